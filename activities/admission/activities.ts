@@ -65,7 +65,7 @@ function resolveBackupPolicy(name: string, { velero, policies }: Cluster): Backu
     const names = [...new Set(['default', ...Object.keys({ ...known, ...policies?.kasten })])];
     const meant = closestName(name, names);
     const hint = meant === null ? '' : ` Did you mean ${meant}?`;
-    const message = `policy: got ${JSON.stringify(name)}, the inventory has ${names.join(', ')}.${hint}`;
+    const message = `policy: ${JSON.stringify(name)} is not in the inventory, which has ${names.join(', ')}.${hint}`;
     throw new RekindleError('policy-unknown', message, { details: { policy: name, known: names } });
   }
   const { schedule = null, namespaces = null, ...rest } = found ?? defaultBackupPolicy;

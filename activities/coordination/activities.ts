@@ -27,7 +27,7 @@ export function createCoordinationActivities({
         if (state.kind === 'running' || (state.kind === 'unknown-to-temporal' && !unknownIsEnded)) continue;
         if (state.kind === 'ended' && state.abrupt) {
           const rest = state.endedAt + heartbeatIntervalMs + settleMs - pace.now();
-          pace.report(`${holder.workflowId} ended abruptly; waiting until its effects are over`);
+          pace.report(`${holder.workflowId} ended abruptly; waiting for its activities to stop`);
           if (rest > 0) await pace.sleep(rest);
         }
         ended.push(holder);

@@ -57,7 +57,7 @@ export function createLeaseClient(options: LeaseClientOptions): LeaseClient {
           priority: leasePriority(cluster),
           workflowIdConflictPolicy: 'USE_EXISTING',
           args: [state],
-          staticSummary: `Who acts on ${cluster}`,
+          staticSummary: `Lease for cluster ${cluster}`,
         });
         return client.workflow.executeUpdateWithStart<LeaseWorkflow, Answer, [unknown]>(name, {
           updateId,
@@ -68,7 +68,10 @@ export function createLeaseClient(options: LeaseClientOptions): LeaseClient {
     ).then((answer) => {
       const because = findAuthenticityProblem(answer);
       if (because === null) return answer;
-      throw new RekindleError('codec-payload-foreign', `the answer of the lease of ${cluster} was refused: ${because}`);
+      throw new RekindleError(
+        'codec-payload-foreign',
+        `the response from the lease of ${cluster} was rejected: ${because}`,
+      );
     });
 
   const call = async <T>(request: () => Promise<T>): Promise<T> => {
@@ -166,18 +169,18 @@ const byStatus: Readonly<Record<number, Code>> = {
 
 /** Translates a Temporal client error to a RekindleError, or to CancelledFailure if the call was cancelled. */
 export function translateTemporalError(error: unknown, cancelled: boolean): Error {
-  if (cancelled) return new CancelledFailure('the call to the lease was cancelled');
+  if (cancelled) return new CancelledFailure('the lease request was cancelled');
   if (error instanceof RekindleError) return error;
   const failure = (code: Code, message: string) => new RekindleError(code, message, { cause: error });
   if (error instanceof WorkflowUpdateFailedError) {
-    return failure('internal', `the lease refused: ${error.cause?.message ?? error.message}`);
+    return failure('internal', `the lease rejected the request: ${error.cause?.message ?? error.message}`);
   }
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) {
-    return failure('unavailable', 'Temporal did not answer the call to the lease in time');
+    return failure('unavailable', 'the lease request to Temporal timed out');
   }
   const grpc = [error, error instanceof Error ? error.cause : undefined].find(isGrpcServiceError);
   const code = grpc === undefined ? 'internal' : (byStatus[grpc.code] ?? 'internal');
-  return failure(code, `Temporal answered the call to the lease with ${grpc?.details ?? String(error)}`);
+  return failure(code, `the lease request to Temporal failed: ${grpc?.details ?? String(error)}`);
 }
 
 function milliseconds(time: { seconds?: unknown; nanos?: number | null } | null | undefined): number {

@@ -39,13 +39,16 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
       const unknown = input.checks?.find((name) => !declared.some((check) => check.name === name));
       if (unknown !== undefined) {
         const known = declared.map(({ name }) => name).join(', ') || 'none';
-        throw new RekindleError('invalid-input', `checks: ${input.cluster} has no check ${unknown}; it has: ${known}`);
+        throw new RekindleError(
+          'invalid-input',
+          `checks: ${input.cluster} has no check ${unknown}; available checks: ${known}`,
+        );
       }
       const elsewhere = declared.find(
         ({ name, namespace }) => input.checks?.includes(name) && input.namespaces?.includes(namespace) === false,
       );
       if (elsewhere !== undefined) {
-        const message = `checks: ${elsewhere.name} is a check of namespace ${elsewhere.namespace}; name that namespace, or none`;
+        const message = `checks: ${elsewhere.name} belongs to namespace ${elsewhere.namespace}; add it to \`namespaces\`, or omit \`namespaces\``;
         throw new RekindleError('invalid-input', message);
       }
       return locate(clusters.cluster(input.cluster), declared, input, pace.signal());
@@ -59,7 +62,7 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
       const { check, limitSeconds } = input;
       const options = check.declared ? (checksOf(input.cluster).find(({ name }) => name === check.name) ?? null) : null;
       if (check.declared && options === null) {
-        throw new RekindleError('invalid-input', `check: the inventory has no check ${check.name} any more`);
+        throw new RekindleError('invalid-input', `check: ${check.name} is no longer in the inventory`);
       }
       const seconds = Math.min(limitSeconds, options?.timeoutSeconds ?? limitSeconds);
       const until = getWaitDeadline(pace, pace.began(), seconds);
@@ -91,7 +94,7 @@ async function runCheckOnce(
 ): Promise<CheckAnswer> {
   const { pod, port } = check;
   if (pod === null) {
-    const detail = check.because ?? 'it has no place to run';
+    const detail = check.because ?? 'no pod was found to run the check in';
     return { server: check.kind, findings: [finding('place', 'unknown', detail, { decides: true })], figures: {} };
   }
   if (options?.kind !== 'http' && options?.kind !== 'tcp')
@@ -190,13 +193,13 @@ function readBaseline(keys: KeyRing | null, key: string, body: string, uri: stri
   try {
     value = JSON.parse(body);
   } catch {
-    return 'it is no JSON';
+    return 'it is not valid JSON';
   }
   checkFormat('baseline', uri, value);
-  if (typeof value !== 'object' || value === null) return 'it is no baseline';
+  if (typeof value !== 'object' || value === null) return 'it is not a valid baseline';
   const authenticity = checkAuthenticity(keys, key, value);
-  if (authenticity === 'forged') return 'it was changed, or made for another cluster';
-  if (authenticity === 'unsigned' && keys !== null) return 'it has no code of ours';
+  if (authenticity === 'forged') return 'it was modified, or belongs to another cluster';
+  if (authenticity === 'unsigned' && keys !== null) return 'it has no verifiable HMAC';
   const parsed = record.safeParse(value);
-  return parsed.success ? parsed.data : 'it is no baseline';
+  return parsed.success ? parsed.data : 'it is not a valid baseline';
 }

@@ -2,6 +2,7 @@
 
 import { posix } from 'node:path';
 import type { ConsistencyCheck } from '../../config/schema.ts';
+import { plural } from '../../lib/text.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import { parseSelector, selects } from '../kubernetes/api/label-selector.ts';
 import type { Pod, Service } from '../kubernetes/api/objects.ts';
@@ -60,7 +61,7 @@ export function assignChecks(
   const found = others.map(detectDatabaseCheck).filter((one) => one !== null);
   const room = Math.max(0, maxChecks - own.length);
   const open = [
-    ...found.slice(room).map((one) => ({ pod: one, why: `only ${maxChecks} checks are run at once` })),
+    ...found.slice(room).map((one) => ({ pod: one, why: `a run is limited to ${maxChecks} checks` })),
     ...others
       .filter((pod) => detectDatabaseCheck(pod) === null)
       .map((pod) => ({ pod: placeOf(pod), why: describeUnknownWorkload(pod) })),
@@ -82,7 +83,7 @@ function listOtherVolumes(checks: readonly LocatedCheck[], pods: readonly Pod[])
     .flatMap(({ namespace, pod, claims }) =>
       claims.map((claim) => ({
         claim: `${namespace}/${claim}`,
-        why: `pod ${pod} mounts it, but not at a directory of its database`,
+        why: `pod ${pod} mounts it outside the database directories`,
       })),
     )
     .filter(({ claim }) => !vouched.has(claim));
@@ -93,7 +94,7 @@ function isFinished(phase: string | undefined): boolean {
 }
 
 function describeUnknownWorkload({ metadata }: Pod): string {
-  return `pod ${metadata.name}, which mounts it, runs no database that is known here`;
+  return `pod ${metadata.name} mounts it, but runs no supported database`;
 }
 
 function claimsOf({ spec }: Pod): readonly string[] {
@@ -138,7 +139,8 @@ function locatePodCheck(check: PodCheck, pods: readonly Pod[]): LocatedCheck {
   const pod = selected.find(isReady) ?? selected[0];
   const about = { name, kind, namespace, declared: true, port: null, tolerancePercent: toleranceOf(check) } as const;
   if (pod === undefined) {
-    const because = labels === null ? `${selector} is no label selector` : `no pod of ${namespace} matches ${selector}`;
+    const because =
+      labels === null ? `${selector} is not a valid label selector` : `no pod in ${namespace} matches ${selector}`;
     return { ...about, pod: null, container: null, claims: [], because };
   }
   const containers = pod.spec.containers ?? [];
@@ -164,7 +166,7 @@ function locateServiceCheck(check: ServiceCheck, service: Service | null, pods: 
     const nowhere = { pod: null, container: null, port: null, claims: [] };
     return { name, kind, namespace, declared: true, tolerancePercent: 0, ...nowhere, because };
   };
-  if (service === null) return none(`there is no Service ${namespace}/${check.service}`);
+  if (service === null) return none(`Service ${namespace}/${check.service} does not exist`);
   const selector = Object.entries(service.spec.selector ?? {});
   const wanted = service.spec.ports?.find(({ name: called, port }) => check.port === port || check.port === called);
   if (wanted === undefined) return none(`Service ${check.service} has no port ${check.port}`);
@@ -174,7 +176,8 @@ function locateServiceCheck(check: ServiceCheck, service: Service | null, pods: 
       metadata.namespace === namespace && selector.every(([key, value]) => metadata.labels?.[key] === value),
   );
   const pod = behind.find(isReady);
-  if (pod === undefined) return none(`Service ${check.service} has no ready pod (${behind.length} in all)`);
+  if (pod === undefined)
+    return none(`Service ${check.service} has no ready pod (${plural(behind.length, 'pod')} in total)`);
   const target = wanted.targetPort ?? wanted.port;
   const ports = (pod.spec.containers ?? []).flatMap(({ ports: own = [] }) => own);
   const port = typeof target === 'number' ? target : ports.find((one) => one.name === target)?.containerPort;

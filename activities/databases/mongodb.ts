@@ -1,3 +1,4 @@
+import { plural } from '../../lib/text.ts';
 import type { CheckAnswer } from './contract.ts';
 import {
   emptyDatabase,
@@ -22,7 +23,7 @@ export function evaluateMongodb(lines: ScriptOutput): CheckAnswer {
     );
     if (login !== null) return { server: 'MongoDB', findings: [login], figures: {} };
     const missing = lines.first('missing')?.[0];
-    const detail = missing === undefined ? 'serverStatus was not answered' : `the container has no ${missing}`;
+    const detail = missing === undefined ? 'serverStatus returned no result' : `the container has no ${missing}`;
     const passing = missing === undefined;
     return {
       server: 'MongoDB',
@@ -38,7 +39,7 @@ export function evaluateMongodb(lines: ScriptOutput): CheckAnswer {
   return {
     server: `MongoDB ${version}`,
     findings: [
-      finding('answers', 'proved', `MongoDB ${version} answers`, decisive),
+      finding('answers', 'proved', `MongoDB ${version} responds`, decisive),
       role === 'none'
         ? finding('role', 'disproved', 'neither primary nor secondary of its replica set', {
             ...decisive,
@@ -52,7 +53,7 @@ export function evaluateMongodb(lines: ScriptOutput): CheckAnswer {
             'collections',
             [],
             complete ? unread : [...unread, 'not all collections were counted'],
-            `read ${total} documents in ${counted.length} collections; validate was not run, because it writes`,
+            `read ${plural(total, 'document')} in ${plural(counted.length, 'collection')}; validate was not run, because it writes`,
             { ...decisive, next: unreadAdvice },
           ),
     ],

@@ -1,3 +1,4 @@
+import { plural } from '../../lib/text.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
 import {
   checkCustomFigures,
@@ -28,7 +29,7 @@ export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
   );
   if (login !== null) return singleFindingResult(login);
   if (server === undefined) {
-    const detail = `the client ended with ${lines.first('server-status')?.[0] ?? 'no status'}`;
+    const detail = `the client exited with code ${lines.first('server-status')?.[0] ?? 'unknown'}`;
     return singleFindingResult(finding('accepts-connections', 'unknown', detail, { ...decisive, passing: true }));
   }
   const [version = '', forced = ''] = server;
@@ -36,10 +37,10 @@ export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
   return {
     server: title,
     findings: [
-      finding('accepts-connections', 'proved', `${title} answers`, decisive),
+      finding('accepts-connections', 'proved', `${title} responds`, decisive),
       summarizeFinding(
         'forced-recovery',
-        forced === '0' ? [] : [`innodb_force_recovery = ${forced}: the server runs to be copied from, not to be used`],
+        forced === '0' ? [] : [`innodb_force_recovery = ${forced}: the server can only be used to dump its data`],
         [],
         'innodb_force_recovery = 0',
         { ...decisive, next: 'Dump the data, load it into a new server, and remove innodb_force_recovery.' },
@@ -76,16 +77,18 @@ function checkTables(lines: ScriptOutput): CheckFinding {
   const wrong = [...damaged].map((table) => `${table}: ${answers.get(table)?.join(' / ')}`);
   const timedOut = status === '124' || status === '143';
   const lost = (status !== '0' && !timedOut) || lines.first('gone') !== undefined;
-  if (lost && last !== '') wrong.push(`the server went away while it checked ${last}`);
+  if (lost && last !== '') wrong.push(`the connection to the server was lost while checking ${last}`);
   const left = Number(asked) - Number(good) - damaged.size - unsupported.size;
   const open = [
-    ...(timedOut ? [`the time budget ended after ${good} tables were checked`] : []),
+    ...(timedOut ? [`timed out after checking ${plural(Number(good), 'table')}`] : []),
     ...(lines.first('tables-status')?.[0] === '0' ? [] : ['the tables could not be listed']),
     ...(asked === '' || Number(asked) === 0 ? ['no table was checked'] : []),
-    ...(left > 0 ? [`${left} of ${asked} tables had no answer`] : []),
+    ...(left > 0 ? [`${left} of ${asked} tables returned no result`] : []),
   ];
   const skipped =
-    unsupported.size === 0 ? '' : `; not checked, as their engine has no check: ${[...unsupported].join(', ')}`;
+    unsupported.size === 0
+      ? ''
+      : `; not checked, because their engine does not support it: ${[...unsupported].join(', ')}`;
   const next =
     wrong.length > 0
       ? 'Stop writes to the database. Rebuild the table if only a secondary index is corrupt; otherwise restore an older snapshot or backup.'
@@ -116,7 +119,7 @@ function checkRows(lines: ScriptOutput): readonly CheckFinding[] {
   }
   const total = counted.reduce((sum, [, count]) => sum + Number(count), 0);
   return [
-    finding('rows', 'proved', `${total} rows in ${counted.length} tables`, decisive),
+    finding('rows', 'proved', `${plural(total, 'row')} in ${plural(counted.length, 'table')}`, decisive),
     ...(total === 0 ? [emptyDatabase('contents', 'the database is empty: no user table has a row')] : []),
   ];
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../lib/text.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
 import {
   checkCustomFigures,
@@ -14,9 +15,9 @@ import {
 /** Exit codes of pg_isready. */
 const readiness: Readonly<Record<string, string>> = {
   '0': 'accepts connections',
-  '1': 'rejects connections, as while starting up',
-  '2': 'does not answer',
-  '3': 'was not asked: bad arguments',
+  '1': 'rejects connections and may be starting up',
+  '2': 'no response',
+  '3': 'no attempt was made: invalid arguments',
 };
 
 const decisive = { decides: true } as const;
@@ -44,7 +45,7 @@ export function evaluatePostgresql(lines: ScriptOutput): CheckAnswer {
     );
   if (ready !== undefined && ready !== '0') {
     const starting = ready === '1' || ready === '2';
-    const said = `pg_isready: ${readiness[ready] ?? `ended with ${ready}`}`;
+    const said = `pg_isready: ${readiness[ready] ?? `exit code ${ready}`}`;
     return singleFindingResult(
       finding('accepts-connections', starting ? 'disproved' : 'unknown', said, {
         ...decisive,
@@ -60,7 +61,7 @@ export function evaluatePostgresql(lines: ScriptOutput): CheckAnswer {
   );
   if (login !== null) return singleFindingResult(login);
   if (server === undefined) {
-    const detail = `psql ended with ${lines.first('server-status')?.[0] ?? 'no status'}`;
+    const detail = `psql exited with code ${lines.first('server-status')?.[0] ?? 'unknown'}`;
     return singleFindingResult(finding('accepts-connections', 'unknown', detail, { ...decisive, passing: true }));
   }
   const [, version = '', recovering, standby, receiver, checksums] = server;
@@ -68,7 +69,7 @@ export function evaluatePostgresql(lines: ScriptOutput): CheckAnswer {
   return {
     server: `PostgreSQL ${version}`,
     findings: [
-      finding('accepts-connections', 'proved', `PostgreSQL ${version} answers`, decisive),
+      finding('accepts-connections', 'proved', `PostgreSQL ${version} responds`, decisive),
       checkRole(recovering === 'yes', standby === 'yes', receiver ?? 'none'),
       ...checkTables(lines),
       ...volatileTables(
@@ -90,11 +91,11 @@ function singleFindingResult(one: CheckFinding): CheckAnswer {
 
 /** A standby is always in recovery. Any other server is in recovery only until it has replayed its WAL. */
 function checkRole(recovering: boolean, standby: boolean, receiver: string): CheckFinding {
-  if (!recovering) return finding('role', 'proved', 'out of recovery, takes writes', decisive);
+  if (!recovering) return finding('role', 'proved', 'not in recovery, accepts writes', decisive);
   if (!standby)
-    return finding('role', 'disproved', 'still replays its log', { ...decisive, passing: true, next: startupAdvice });
+    return finding('role', 'disproved', 'still replaying its WAL', { ...decisive, passing: true, next: startupAdvice });
   if (receiver === 'streaming') return finding('role', 'proved', 'a standby that streams from its primary', decisive);
-  const detail = `a standby that does not stream (receiver: ${receiver}): how far behind its primary it is, nothing says`;
+  const detail = `a standby that is not streaming (receiver: ${receiver}), so its replication lag is unknown`;
   const next =
     'Check that the primary is reachable and still has the WAL that this standby needs; otherwise re-create the standby.';
   return finding('role', 'unknown', detail, { ...decisive, next });
@@ -168,8 +169,10 @@ function checkTables(lines: ScriptOutput): readonly CheckFinding[] {
     return [finding('tables', 'unknown', `${coverage}; ${formatNames(open)}`, { ...decisive, next: unreadAdvice })];
   const byValue = rows.filter(([, , , , toast]) => toast === 'values').length;
   const note =
-    byValue === 0 ? '' : `; the TOAST data of ${byValue} tables was read by value, because the user is no superuser`;
-  const detail = `${sumColumn(rows, 1)} rows in ${rows.length} tables of ${formatNames(databases)}; ${coverage}${note}`;
+    byValue === 0
+      ? ''
+      : `; the TOAST data of ${plural(byValue, 'table')} was read by value, because the user is not a superuser`;
+  const detail = `${plural(sumColumn(rows, 1), 'row')} in ${plural(rows.length, 'table')} of ${formatNames(databases)}; ${coverage}${note}`;
   // Extensions such as PostGIS fill their own tables in a new database.
   const isEmpty = !rows.some(([, count, , origin]) => Number(count) > 0 && origin !== 'extension');
   return [
@@ -200,7 +203,9 @@ function checkPages(lines: ScriptOutput, checksums: string): readonly CheckFindi
       ? finding('checksums', 'not-available', `data_checksums ${checksums}`)
       : summarizeFinding(
           'checksums',
-          after > before ? [`${after - before} pages failed their checksum while the tables were read`] : [],
+          after > before
+            ? [`${plural(after - before, 'page')} failed checksum verification while the tables were read`]
+            : [],
           Number.isNaN(after - before) ? ['checksum failures were not reported'] : [],
           'no page failed its checksum while the tables were read',
           { next: `The server log names the damaged files. ${reindexAdvice}` },
@@ -210,7 +215,7 @@ function checkPages(lines: ScriptOutput, checksums: string): readonly CheckFindi
       : summarizeFinding(
           'amcheck',
           damaged.length > 0 ? damaged : corrupt,
-          open.map(([name, code]) => `pg_amcheck of ${name} ended with ${code}`),
+          open.map(([name, code]) => `pg_amcheck of ${name} exited with code ${code}`),
           `pg_amcheck --heapallindexed found no damage in ${formatNames(checked.map((name) => name ?? ''))}`,
           { next: reindexAdvice },
         ),
@@ -219,9 +224,7 @@ function checkPages(lines: ScriptOutput, checksums: string): readonly CheckFindi
 
 function checkIndexes(lines: ScriptOutput): readonly CheckFinding[] {
   const invalid = lines.all('invalid-index').map(([name = '']) => name);
-  const collations = lines
-    .all('collation')
-    .map(([name]) => `${name} was created with another version of its collation`);
+  const collations = lines.all('collation').map(([name]) => `${name} was created with a different collation version`);
   const next =
     'Run REINDEX, then ALTER DATABASE ... REFRESH COLLATION VERSION or ALTER COLLATION ... REFRESH VERSION. Alternatively, run the image that created the data.';
   // A failed CREATE INDEX CONCURRENTLY leaves an invalid index. Queries ignore it, so it does not decide the result.

@@ -1,9 +1,11 @@
 /** Probes a Service by connecting to one of its ready pods through the API server. */
+
 import { request } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { ConsistencyCheck } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { plural } from '../../lib/text.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import type { CheckAnswer, CheckFinding, LocatedCheck } from './contract.ts';
@@ -36,7 +38,7 @@ export async function probe(
   const server = options.kind;
   try {
     const connection = await cluster.connect({ namespace: check.namespace, pod: check.pod, port: check.port });
-    const stop = () => connection.destroy(new Error('no answer in time'));
+    const stop = () => connection.destroy(new Error('timed out'));
     const timer = setTimeout(stop, attemptMs);
     const signal = pace.signal();
     signal.addEventListener('abort', stop, { once: true });
@@ -52,7 +54,7 @@ export async function probe(
   } catch (error) {
     pace.signal().throwIfAborted();
     if (error instanceof RekindleError && !error.retryable && error.code !== 'not-found') throw error;
-    const detail = `no answer: ${(error as Error).message}`;
+    const detail = `no response: ${(error as Error).message}`;
     return { server, findings: [finding('answers', 'unknown', detail, { ...decisive, passing: true })], figures: {} };
   }
 }
@@ -63,7 +65,7 @@ async function probeHttp(connection: Duplex, options: HttpCheck): Promise<readon
   const { status, body } = await exchange(secure ?? connection, host, options.path);
   const right = status === options.expectStatus;
   const findings = [
-    finding('status', right ? 'proved' : 'disproved', `${options.path} answers ${status}`, {
+    finding('status', right ? 'proved' : 'disproved', `${options.path} returned HTTP ${status}`, {
       ...decisive,
       passing: !right,
     }),
@@ -71,13 +73,18 @@ async function probeHttp(connection: Duplex, options: HttpCheck): Promise<readon
   const { expectBody, rejectBody } = options;
   if (expectBody !== undefined) {
     const found = body.includes(expectBody);
-    const detail = found ? 'the expected text is there' : 'the expected text is not there: it may be another page';
+    const detail = found
+      ? 'the body contains the expected text'
+      : 'the body does not contain the expected text; a different page may be served';
     findings.push(finding('body', found ? 'proved' : 'disproved', detail, { ...decisive, passing: !found }));
   }
   if (rejectBody !== undefined) {
-    const wrong = body.includes(rejectBody) ? ['a text that must not be there is'] : [];
+    const wrong = body.includes(rejectBody) ? ['the body contains the `rejectBody` text'] : [];
     findings.push(
-      summarizeFinding('page', wrong, [], 'nothing that must not be there', { ...decisive, passing: wrong.length > 0 }),
+      summarizeFinding('page', wrong, [], 'the body does not contain the `rejectBody` text', {
+        ...decisive,
+        passing: wrong.length > 0,
+      }),
     );
   }
   if (secure !== null) findings.push(checkCertificate(secure));
@@ -114,8 +121,15 @@ function handshake(connection: Duplex, servername: string): Promise<TLSSocket> {
 
 function checkCertificate(socket: TLSSocket): CheckFinding {
   const days = Math.floor((Date.parse(socket.getPeerCertificate().valid_to) - Date.now()) / dayMs);
-  if (Number.isNaN(days)) return finding('certificate', 'unknown', 'it shows none', decisive);
-  return finding('certificate', days >= 0 ? 'proved' : 'disproved', `its certificate ends in ${days} days`, decisive);
+  if (Number.isNaN(days)) return finding('certificate', 'unknown', 'the server presented no certificate', decisive);
+  return finding(
+    'certificate',
+    days >= 0 ? 'proved' : 'disproved',
+    days >= 0
+      ? `the certificate expires in ${plural(days, 'day')}`
+      : `the certificate expired ${plural(-days, 'day')} ago`,
+    decisive,
+  );
 }
 
 /** Requires a reply: a connection through the API server opens even if nothing listens on the port. */
@@ -124,7 +138,9 @@ function probeTcp(connection: Duplex, { send, expectReply }: TcpCheck): Promise<
     let reply = '';
     const answer = (): readonly CheckFinding[] => {
       const found = reply.includes(expectReply);
-      const detail = found ? 'it gives the expected reply' : `its reply of ${reply.length} characters is another`;
+      const detail = found
+        ? 'received the expected reply'
+        : `received an unexpected reply of ${plural(reply.length, 'character')}`;
       return [finding('reply', found ? 'proved' : 'disproved', detail, { ...decisive, passing: !found })];
     };
     connection.on('data', (chunk: Buffer) => {
@@ -134,7 +150,9 @@ function probeTcp(connection: Duplex, { send, expectReply }: TcpCheck): Promise<
       if (reply.includes(expectReply) || reply.length > maxBytes) resolve(answer());
     });
     connection.once('error', reject);
-    connection.once('end', () => (reply === '' ? reject(new Error('it closed the connection')) : resolve(answer())));
+    connection.once('end', () =>
+      reply === '' ? reject(new Error('the server closed the connection')) : resolve(answer()),
+    );
     if (send !== undefined) connection.write(send);
   });
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../lib/text.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
 import { emptyDatabase, finding, findLoginFailure, type ScriptOutput, summarizeFinding } from './script-output.ts';
 
@@ -16,7 +17,7 @@ export function evaluateRedis(lines: ScriptOutput): CheckAnswer {
     );
     if (login !== null) return { server: 'Redis', findings: [login], figures: {} };
     const missing = told('missing');
-    const detail = missing === undefined ? 'INFO was not answered' : `the container has no ${missing}`;
+    const detail = missing === undefined ? 'INFO returned no result' : `the container has no ${missing}`;
     const passing = missing === undefined;
     return {
       server: 'Redis',
@@ -35,10 +36,10 @@ export function evaluateRedis(lines: ScriptOutput): CheckAnswer {
   return {
     server: title,
     findings: [
-      finding('answers', 'proved', `${title} answers INFO`, decisive),
+      finding('answers', 'proved', `${title} responds to INFO`, decisive),
       told('loading') === '0'
         ? finding('loaded', 'proved', 'loading:0', decisive)
-        : finding('loaded', 'disproved', 'it still loads its data', {
+        : finding('loaded', 'disproved', 'the server is still loading its data', {
             ...decisive,
             passing: true,
             next: 'Run consistency-check once the server has loaded its data.',
@@ -58,7 +59,7 @@ export function evaluateRedis(lines: ScriptOutput): CheckAnswer {
 
 function role(is: string | undefined, link: string | undefined): CheckFinding {
   if (is === 'master') return finding('role', 'proved', 'role:master', decisive);
-  if (is !== 'slave') return finding('role', 'unknown', 'it did not report its role', decisive);
+  if (is !== 'slave') return finding('role', 'unknown', 'the server did not report its role', decisive);
   return link === 'up'
     ? finding('role', 'proved', 'a replica whose link to its master is up', decisive)
     : finding('role', 'disproved', `a replica whose link to its master is ${link}`, {
@@ -86,7 +87,8 @@ function keys(
 ): CheckFinding {
   if (spaces.length > 0)
     return finding('keys', 'proved', spaces.map(([name, count]) => `${name} ${count}`).join(', '), decisive);
-  const wiped = role === 'master' && replicas > 0 ? `, and its ${replicas} replicas copy that` : '';
-  const detail = `no key space has a key${wiped}; with appendonly on, a restored dump.rdb is not read`;
+  const wiped =
+    role === 'master' && replicas > 0 ? `, and the empty dataset is replicated to ${plural(replicas, 'replica')}` : '';
+  const detail = `the database has no keys${wiped}; with appendonly on, a restored dump.rdb is not loaded`;
   return emptyDatabase('keys', detail);
 }

@@ -48,25 +48,25 @@ export async function runDetached(
 ): Promise<DetachedResult> {
   const command = ['sh', '-c', runner, 'rekindle-check', id, String(waitSeconds), script, ...args];
   let lost = 0;
-  let why = 'no connection brought a status';
+  let why = 'the connection closed without an exit status';
   for (;;) {
     const left = Math.max(1, Math.ceil((until - pace.now()) / 1000));
     const limitSeconds = Math.min(left, execSeconds);
     try {
       const outcome = await cluster.exec({ namespace, pod, container, command, limitSeconds, signal: pace.signal() });
       if (outcome.status === 'failure')
-        return { kind: 'unknown', why: `its container has no shell (${outcome.exitCode})` };
+        return { kind: 'unknown', why: `the container has no shell (exit code ${outcome.exitCode})` };
       const answer = outcome.status === 'success' ? parseRunnerOutput(outcome.stdout) : 'silent';
       if (typeof answer === 'object') return answer;
       if (answer === 'lost') lost += 1;
-      if (lost >= maxLostRuns) return { kind: 'unknown', why: 'it ended without an answer, twice' };
-      why = answer === 'running' ? 'it still runs' : (outcome.reason ?? 'its answer was cut off');
+      if (lost >= maxLostRuns) return { kind: 'unknown', why: 'the check exited twice without a result' };
+      why = answer === 'running' ? 'the check is still running' : (outcome.reason ?? 'the output was truncated');
     } catch (error) {
       // Keep trying while the pod is being replaced or the API server is unreachable.
       if (!(error instanceof RekindleError) || !(error.retryable || error.code === 'not-found')) throw error;
       why = error.message;
     }
-    if (pace.now() + pauseMs >= until) return { kind: 'unknown', why: `no answer in time: ${why}` };
+    if (pace.now() + pauseMs >= until) return { kind: 'unknown', why: `timed out: ${why}` };
     pace.report(`check in ${namespace}/${pod}: ${why}`);
     await pace.sleep(pauseMs);
   }

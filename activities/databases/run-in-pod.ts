@@ -52,7 +52,7 @@ export async function runInPod(
   const { namespace, pod, container, name, kind } = check;
   const id = createExecutionId(recoveryId, namespace, pod, name, `${round}`);
   const place = { namespace, pod, container, id };
-  if (kind === 'http' || kind === 'tcp') throw new Error(`${kind} is no check inside a pod`);
+  if (kind === 'http' || kind === 'tcp') throw new Error(`a ${kind} check does not run inside a pod`);
   if (kind === 'command') {
     const command = options?.kind === 'command' ? options.command : [];
     const answer = await runDetached(cluster, { ...place, script: '"$@"', args: command }, pace, until);
@@ -64,7 +64,7 @@ export async function runInPod(
   const args = argumentsOf(engineOf[kind], options, seconds);
   const answer = await runDetached(cluster, { ...place, script: engine.script, args }, pace, until);
   if (answer.kind === 'done' && answer.exitCode === 0) return engine.judge(new ScriptOutput(answer.text));
-  const why = answer.kind === 'unknown' ? answer.why : `the check ended with ${answer.exitCode}`;
+  const why = answer.kind === 'unknown' ? answer.why : `the check exited with code ${answer.exitCode}`;
   return { server: kind, findings: [finding('answers', 'unknown', why, { decides: true })], figures: {} };
 }
 
@@ -105,7 +105,7 @@ export function evaluateCommand(answer: DetachedResult): CheckAnswer {
   const outcome = answer.exitCode === 0 ? 'proved' : ran ? 'disproved' : 'unknown';
   return {
     server,
-    findings: [finding('command', outcome, ran ? detail : `${detail}: it could not be run`, decisive)],
+    findings: [finding('command', outcome, ran ? detail : `${detail}: the command could not be run`, decisive)],
     figures,
   };
 }

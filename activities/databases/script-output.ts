@@ -87,7 +87,7 @@ export function checkCustomFigures(lines: ScriptOutput): readonly CheckFinding[]
   if (asked.length === 0) return [];
   const open = asked
     .filter(([, value = '']) => parseDecimal(value) === null)
-    .map(([name]) => `${name} was not answered with one number`);
+    .map(([name]) => `${name} did not return exactly one number`);
   const told = asked.map(([name, value]) => `${name} ${value}`);
   const next = 'Correct the query under `figures` in the inventory: it must return exactly one number.';
   return [summarizeFinding('figures', [], open, formatNames(told), { ...decisive, next })];
@@ -103,7 +103,7 @@ export function findLoginFailure(lines: ScriptOutput, question: string, credenti
 
 export function emptyDatabase(question: string, detail: string): CheckFinding {
   const next =
-    'Check that the volume has the data where the server looks for it, or restore an earlier backup. If the database is meant to be empty, run consistency-check with `baseline: record` and `acceptLoss: true`.';
+    'Check that the volume has the data in the data directory of the server, or restore an earlier backup. If the database is meant to be empty, run consistency-check with `baseline: record` and `acceptLoss: true`.';
   return finding(question, 'unknown', detail, { ...decisive, empty: true, next });
 }
 

@@ -23,7 +23,7 @@ export interface Cloud {
 const replacement = ['ReplaceUnhealthy'];
 
 export function unmarkedClusterError(cluster: string): RekindleError {
-  return new RekindleError('drill-cluster-unmarked', `the inventory does not say \`drill: true\` of ${cluster}`);
+  return new RekindleError('drill-cluster-unmarked', `the inventory does not set \`drill: true\` for ${cluster}`);
 }
 
 /** Simulates an operator error or a zone outage: force-stops instances and deletes volumes and namespaces. */
@@ -47,18 +47,20 @@ export async function breakCluster(
   await poll(pace, deletionTimeoutSeconds, 'not-yet', async () => {
     const left = await Promise.all(namespaces.map((name) => drill.read(kinds.namespace, { name }, pace.signal())));
     const names = left.flatMap((one) => one?.metadata.name ?? []);
-    return names.length === 0 ? { done: true } : { missing: `${names.join(', ')} still ends` };
+    return names.length === 0 ? { done: true } : { missing: `waiting for the deletion of ${names.join(', ')}` };
   });
   const told = [
     ...(instanceIds.length === 0 ? [] : [`stopped: ${instanceIds.join(', ')}`]),
     ...(volumeIds.length + namespaces.length === 0 ? [] : [`deleted: ${[...volumeIds, ...namespaces].join(', ')}`]),
   ];
-  return told.join('; ') || 'nothing was named';
+  return told.join('; ') || 'no resources were selected';
 }
 
 export async function resumeReplacement(machines: AutoScalingRegion, groups: readonly string[]): Promise<string> {
   for (const name of groups) await machines.resume(name, replacement);
-  return groups.length === 0 ? 'none was kept from it' : `${groups.join(', ')} replace dead nodes again`;
+  return groups.length === 0
+    ? 'no Auto Scaling group was suspended'
+    : `resumed ReplaceUnhealthy in ${groups.join(', ')}`;
 }
 
 /**
@@ -106,7 +108,7 @@ async function requireOwnVolumes(
 }
 
 function foreignResourceError(what: string): RekindleError {
-  return new RekindleError('drill-namespace-taken', `${what} is not of this drill: it is left as it is`);
+  return new RekindleError('drill-namespace-taken', `${what} does not belong to this drill and was not changed`);
 }
 
 /** Detaches first: EC2 does not delete an attached volume. */

@@ -1,5 +1,6 @@
 import { drillLabel } from '../../contracts/marks.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { plural } from '../../lib/text.ts';
 import type { Ec2Region } from '../aws/ec2/port.ts';
 import { folderOf } from '../aws/s3/keys.ts';
 import type { S3Region } from '../aws/s3/port.ts';
@@ -55,7 +56,7 @@ export async function deleteDrillResources(
   for (const name of remains.locations) await deleteStorageLocation(drill, input, name, pace);
   for (const name of remains.configMaps) await drill.remove(kinds.configMap, inVelero(name));
   const { namespaces, volumes, restores, locations } = remains;
-  return `${namespaces.length} namespaces, ${volumes.length} volumes, ${restores.length} Restores and ${locations.length} locations are taken away`;
+  return `deleted ${plural(namespaces.length, 'namespace')}, ${plural(volumes.length, 'volume')}, ${plural(restores.length, 'Restore')} and ${plural(locations.length, 'BackupStorageLocation')}`;
 }
 
 /** Sets the reclaim policy to Delete, even if the backup had Retain, so that the driver deletes the volume. */
@@ -88,9 +89,9 @@ async function deletePods(
     await Promise.all(roots.map(({ metadata }) => drill.remove(kinds.pod, { namespace, name: metadata.name })));
     await poll(pace, podsSeconds, 'not-yet', async () => {
       const left = await drill.list(kinds.pod, { namespace }, pace.signal());
-      if (left.length > 0) return { missing: `${left.length} pods of ${namespace} still end` };
+      if (left.length > 0) return { missing: `waiting for ${plural(left.length, 'pod')} in ${namespace} to terminate` };
       const attached = await countAttachments(drill, remains.volumes, pace);
-      return attached === 0 ? { done: true } : { missing: `${attached} volumes are still attached` };
+      return attached === 0 ? { done: true } : { missing: `waiting for ${plural(attached, 'volume')} to detach` };
     }).catch((error: unknown) => {
       if (!(error instanceof RekindleError && error.code === 'not-yet')) throw error;
     });
@@ -121,7 +122,7 @@ async function checkDeleted(drill: KubernetesPort, { remains }: DeleteDrillResou
   };
   await look(kinds.namespace, remains.namespaces);
   await look(kinds.volume, remains.volumes);
-  return left.length === 0 ? { done: true } : { missing: `still there: ${left.slice(0, 10).join(', ')}` };
+  return left.length === 0 ? { done: true } : { missing: `not yet deleted: ${left.slice(0, 10).join(', ')}` };
 }
 
 /**

@@ -52,7 +52,7 @@ export async function listEarlierDrills(
     if (drills.length === maxDrills) break;
     const uri = s3Uri(bucket, key);
     if (bytes > maxReportBytes) {
-      skipped.push(`${uri}: ${bytes} bytes are too many for a report`);
+      skipped.push(`${uri}: too large for a report (${bytes} bytes)`);
       continue;
     }
     const stored = await store.get(bucket, key, signal);

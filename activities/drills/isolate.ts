@@ -47,7 +47,7 @@ export async function isolate(
       if (!(error instanceof RekindleError && error.code === 'already-exists')) throw error;
     }
   }
-  return `${Object.values(namespaces).join(', ')}: nothing gets out but to the drill itself, to DNS and to its own API server`;
+  return `${Object.values(namespaces).join(', ')}: egress is denied, except to the drill namespaces, DNS and the drill cluster's API server`;
 }
 
 async function createOnce(drill: KubernetesPort, namespace: KubernetesObject, recoveryId: string): Promise<void> {
@@ -60,7 +60,7 @@ async function createOnce(drill: KubernetesPort, namespace: KubernetesObject, re
     if (there !== null && getRecoveryId(there) === recoveryId && there.metadata.deletionTimestamp === undefined) return;
     throw new RekindleError(
       'drill-namespace-taken',
-      `${drill.cluster} has a namespace ${name} that this drill did not make`,
+      `namespace ${name} already exists in ${drill.cluster} and was not created by this drill`,
     );
   }
 }

@@ -60,7 +60,7 @@ export async function probeProduction(
     if (found.control === 'open') answeredAt ??= pace.now();
     const learnt = answeredAt !== null && pace.now() - answeredAt >= policyPropagationMs;
     if (settled || learnt || pace.now() + pauseMs >= until) return found;
-    pace.report(`${input.namespace}: ${found.from ?? 'no pod'} has not answered as it should yet`);
+    pace.report(`${input.namespace}: waiting for ${found.from ?? 'a pod'} to confirm network isolation`);
     await pace.sleep(pauseMs);
   }
 }

@@ -27,10 +27,7 @@ export function createNotificationActivities({
     async sendNotification(request) {
       const channel = notifications?.channels.find(({ name }) => name === request.channel);
       if (channel === undefined) {
-        throw new RekindleError(
-          'notification-refused',
-          `the inventory of this worker has no channel ${request.channel}`,
-        );
+        throw new RekindleError('notification-refused', `channel ${request.channel} is not in this worker's inventory`);
       }
       try {
         await send(outbox, channel, request, { consoleUrl: notifications?.consoleUrl, pace });
@@ -56,7 +53,7 @@ async function send(
     if (status >= 200 && status < 300) return;
     throw new RekindleError(
       permanentStatuses.includes(status) ? 'notification-refused' : 'unavailable',
-      `it answered ${status}`,
+      `the receiver returned HTTP ${status}`,
     );
   };
   switch (channel.kind) {
@@ -74,7 +71,7 @@ async function send(
     case 'email': {
       const { server, tls, from, to, user, password } = channel;
       const all = [...emails, ...to];
-      if (all.length === 0) throw new RekindleError('notification-refused', 'it has nobody to write to');
+      if (all.length === 0) throw new RekindleError('notification-refused', 'the channel has no recipients');
       const colon = server.lastIndexOf(':');
       const login = user === undefined || password === undefined ? null : { user, password: readSecret(password) };
       const place = { host: server.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(server.slice(colon + 1)) };

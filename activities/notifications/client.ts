@@ -11,7 +11,10 @@ const connectMs = 10_000;
 export const outbox: Outbox = {
   async post({ url, headers, body }, signal) {
     // The URL may come from a secret, which no schema validates.
-    if (!isAllowedUrl(url)) throw new Error('its address is not one that may be called');
+    if (!isAllowedUrl(url))
+      throw new Error(
+        'the URL is not allowed: it must use https (or http on localhost), without credentials or a link-local host',
+      );
     await confirmAttempt();
     try {
       const answer = await fetch(url, {
@@ -40,8 +43,9 @@ export const outbox: Outbox = {
     } catch (error) {
       signal.throwIfAborted();
       const { responseCode } = error as { readonly responseCode?: unknown };
-      if (typeof responseCode === 'number' && responseCode >= 500) throw new MailRefused(`it answered ${responseCode}`);
-      throw new Error(typeof responseCode === 'number' ? `it answered ${responseCode}` : reasonOf(error));
+      if (typeof responseCode === 'number' && responseCode >= 500)
+        throw new MailRefused(`the mail server returned ${responseCode}`);
+      throw new Error(typeof responseCode === 'number' ? `the mail server returned ${responseCode}` : reasonOf(error));
     } finally {
       signal.removeEventListener('abort', stop);
       transport.close();
@@ -80,7 +84,7 @@ function message({ from, to, subject, text, messageId, thread }: Email) {
 /** Uses only the error code: messages from `fetch` and mail servers can quote secrets. */
 function reasonOf(error: unknown): string {
   const { name, code, cause } = error as Error & { readonly code?: unknown };
-  if (name === 'TimeoutError') return `no answer within ${limitMs / 1000} s`;
+  if (name === 'TimeoutError') return `no response within ${limitMs / 1000} s`;
   const told = code ?? (cause as { readonly code?: unknown } | undefined)?.code;
-  return typeof told === 'string' && /^\w{1,60}$/.test(told) ? `no answer, ${told}` : 'no answer';
+  return typeof told === 'string' && /^\w{1,60}$/.test(told) ? `no response (${told})` : 'no response';
 }

@@ -89,7 +89,8 @@ export function signNotice(secret: string, notice: Notice, { link }: RenderedNot
 }
 
 function keyOf(secret: string): Buffer {
-  if (secret.length < minSecretLength) throw new Error(`its secret is shorter than ${minSecretLength} characters`);
+  if (secret.length < minSecretLength)
+    throw new Error(`the webhook secret is shorter than ${minSecretLength} characters`);
   return secret.startsWith('whsec_') ? Buffer.from(secret.slice('whsec_'.length), 'base64') : Buffer.from(secret);
 }
 

@@ -40,7 +40,7 @@ export async function describeCloudImpact(around: CloudClients, input: CloudRewi
     ...(nodes === null ? [] : [unknownInstances(around, input, nodes)]),
   ]);
   const returning = input.returningNodes.map(
-    (name) => `Node ${name} comes back; where its instance is gone, the cloud controller takes it away again`,
+    (name) => `Node ${name} is recreated; if its instance no longer exists, the cloud controller deletes it again`,
   );
   return [...lines.flat(), ...returning];
 }
@@ -67,14 +67,14 @@ async function lostVolume(
   const spec = volumes?.get(name)?.spec;
   const handle = parseVolumeHandle(spec?.csi?.volumeHandle ?? spec?.awsElasticBlockStore?.volumeID ?? '');
   const ids = handle === null ? await taggedVolumes(around, name) : [handle.volumeId];
-  return ids.map((id) => `volume ${id} stays in EC2 without its PersistentVolume ${name}`);
+  return ids.map((id) => `EBS volume ${id} is orphaned, because its PV ${name} is deleted`);
 }
 
 async function returningVolume(around: CloudClients, name: string): Promise<readonly string[]> {
   const [id] = await taggedVolumes(around, name);
   return id === undefined
-    ? [`PersistentVolume ${name} comes back, and no volume of EC2 bears its name`]
-    : [`PersistentVolume ${name} comes back; its volume ${id} is still in EC2`];
+    ? [`PV ${name} is recreated, but no EBS volume is tagged with its name`]
+    : [`PV ${name} is recreated; its EBS volume ${id} still exists`];
 }
 
 async function taggedVolumes({ ec2, signal }: CloudClients, name: string): Promise<readonly string[]> {
@@ -96,6 +96,6 @@ async function unknownInstances(
   return found.flatMap(({ name, members }) =>
     members
       .filter(({ instanceId }) => !known.has(instanceId))
-      .map(({ instanceId }) => `instance ${instanceId} of ${name} has no Node afterwards: restart its kubelet`),
+      .map(({ instanceId }) => `Instance ${instanceId} of ${name} has no Node after the restore: restart its kubelet`),
   );
 }

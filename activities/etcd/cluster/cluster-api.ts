@@ -1,6 +1,7 @@
 import { apiFindingIds } from '../../../contracts/api-finding-ids.ts';
 import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { CredentialError } from '../../kubernetes/client/credentials.ts';
@@ -29,7 +30,7 @@ export async function checkClusterApi(
 ): Promise<readonly ApiFinding[]> {
   return Promise.all([
     finding(apiFindingIds.canary, 'POST, GET, DELETE configmaps', () => canary(port, input, signal)),
-    finding(apiFindingIds.kinds, 'GET of each list', () => listEveryKind(port, signal)),
+    finding(apiFindingIds.kinds, 'LIST every kind', () => listEveryKind(port, signal)),
     finding(apiFindingIds.secrets, 'GET secrets', () => decryptEverySecret(port, signal)),
     finding(apiFindingIds.tokens, 'POST tokenreviews', () => reviewOldTokens(port, signal)),
     finding(apiFindingIds.watchers, 'WATCH configmaps', () => checkStaleWatch(port, input, signal)),
@@ -66,14 +67,14 @@ async function canary(port: KubernetesPort, input: CheckApiInput, signal?: Abort
   await port.patch(kinds.configMap, ref, { metadata: { labels: { 'rekindle.io/canary': 'changed' } } });
   const read = await port.read<KubernetesObject>(kinds.configMap, ref, signal);
   if ((read?.data as { recovery?: string } | undefined)?.recovery !== input.recoveryId) {
-    throw new RekindleError('not-found', 'the canary was written and could not be read back');
+    throw new RekindleError('not-found', 'the canary ConfigMap was created but could not be read back');
   }
   const { events } = await watching;
   await port.remove(kinds.configMap, ref);
   if (!events.includes(until)) {
-    throw new RekindleError('not-found', `a watcher did not see the change within ${watchSeconds} s`);
+    throw new RekindleError('not-found', `a watch did not receive the change within ${watchSeconds} s`);
   }
-  return `written at resourceVersion ${made.metadata.resourceVersion}, seen by a watcher, read back, removed`;
+  return `created at resourceVersion ${made.metadata.resourceVersion}, watched, read back and deleted`;
 }
 
 /** Reviews the non-expiring tokens in Secrets, which were signed before the failure. */
@@ -90,12 +91,12 @@ async function reviewOldTokens(port: KubernetesPort, signal?: AbortSignal): Prom
     if (!(status as { authenticated?: boolean } | undefined)?.authenticated) {
       throw new RekindleError(
         'unauthenticated',
-        `the token in Secret ${metadata.namespace}/${metadata.name} is refused`,
+        `the token in Secret ${metadata.namespace}/${metadata.name} was rejected`,
       );
     }
     accepted += 1;
   }
-  return accepted === 0 ? { nothing: 'no Secret holds a token' } : `${accepted} tokens that Secrets hold are accepted`;
+  return accepted === 0 ? { nothing: 'no Secret holds a token' } : `${plural(accepted, 'token')} from Secrets accepted`;
 }
 
 async function checkStaleWatch(
@@ -103,25 +104,28 @@ async function checkStaleWatch(
   { staleRevision }: CheckApiInput,
   signal?: AbortSignal,
 ): Promise<Observation> {
-  if (staleRevision === null) return { nothing: 'nothing was rewound' };
+  if (staleRevision === null) return { nothing: 'etcd was not rolled back' };
   const selection = { namespace: 'kube-system', resourceVersion: String(staleRevision), seconds: watchSeconds };
   const { expired } = await port.watch(kinds.configMap, selection, signal);
-  if (expired) return `a watch from revision ${staleRevision} is told to list again`;
-  throw new RekindleError('drifted', `a watch from revision ${staleRevision} goes on as if nothing had been rewound`);
+  if (expired) return `a watch from revision ${staleRevision} has expired, so clients list again`;
+  throw new RekindleError(
+    'drifted',
+    `a watch from revision ${staleRevision} has not expired, so clients can miss the rollback`,
+  );
 }
 
 async function listEveryKind(port: KubernetesPort, signal?: AbortSignal): Promise<Observation> {
   const { kinds, silent } = await port.discover(signal);
-  if (kinds.length === 0) return { nothing: 'the API names no kind' };
+  if (kinds.length === 0) return { nothing: 'API discovery returned no kinds' };
   let objects = 0;
   for (const kind of kinds) objects += (await port.list(kind, {}, signal)).length;
-  const without = silent.length === 0 ? '' : `; no answer from ${silent.map(({ group }) => group).join(', ')}`;
-  return `${kinds.length} kinds listed, ${objects} objects${without}`;
+  const without = silent.length === 0 ? '' : `; no response from ${silent.map(({ group }) => group).join(', ')}`;
+  return `listed ${plural(kinds.length, 'kind')} with ${plural(objects, 'object')}${without}`;
 }
 
 async function decryptEverySecret(port: KubernetesPort, signal?: AbortSignal): Promise<Observation> {
   const secrets = await port.list<KubernetesObject>(secret, {}, signal);
-  if (secrets.length === 0) return { nothing: 'there is no Secret that could be decrypted' };
+  if (secrets.length === 0) return { nothing: 'the cluster has no Secrets to decrypt' };
   const namespaces = new Set(secrets.map(({ metadata }) => metadata.namespace));
-  return `${secrets.length} Secrets of ${namespaces.size} namespaces decrypted`;
+  return `decrypted ${plural(secrets.length, 'Secret')} in ${plural(namespaces.size, 'namespace')}`;
 }

@@ -17,7 +17,7 @@ interface Provider {
  */
 export function encryptionKeyIds(configuration: string): string[] {
   const parsed = parse(configuration) as { resources?: { providers?: Provider[] }[] } | null;
-  if (!Array.isArray(parsed?.resources)) throw new Error('no EncryptionConfiguration');
+  if (!Array.isArray(parsed?.resources)) throw new Error('not an EncryptionConfiguration');
   const ids = parsed.resources.flatMap(({ providers = [] }) =>
     providers.flatMap((provider) =>
       Object.entries(provider).flatMap(([kind, options]) => {

@@ -2,7 +2,9 @@
  * Fences unreachable control-plane hosts by stopping their EC2 instances and tagging them with the recovery id. A
  * successful recovery never restarts them, because their etcd would return with old data.
  */
+
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import { type AutoScalingRegion, fenceTag, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -19,7 +21,8 @@ export async function fenceHosts(
   const ids = machines.map(({ instanceId }) => instanceId);
   const seen = await region.machines(ids, pace.signal());
   const missing = seen.find(({ state }) => state === 'missing');
-  if (missing !== undefined) throw new RekindleError('not-fenced', `EC2 does not know ${missing.instanceId}`);
+  if (missing !== undefined)
+    throw new RekindleError('not-fenced', `instance ${missing.instanceId} was not found in EC2`);
   const unknown = seen.find(({ state }) => state === 'unknown');
   if (unknown !== undefined) {
     throw new RekindleError('instance-state-unknown', `EC2 does not report the state of ${unknown.instanceId}`);
@@ -29,7 +32,7 @@ export async function fenceHosts(
   if (back !== undefined) {
     throw new RekindleError(
       'fenced-host-runs',
-      `${back.instanceId} was off when the plan was made, and is ${back.state}`,
+      `${back.instanceId} was stopped at planning time, but is now ${back.state}`,
     );
   }
   if (running.length > 0) {
@@ -61,7 +64,8 @@ export async function proveFenced(
     pace.signal(),
   );
   const alive = seen.find((machine) => !isConfirmedDead(machine));
-  if (alive !== undefined) throw new RekindleError('not-fenced', `EC2 says that ${alive.instanceId} is ${alive.state}`);
+  if (alive !== undefined)
+    throw new RekindleError('not-fenced', `EC2 reports that ${alive.instanceId} is ${alive.state}`);
   return describeStopped(machines);
 }
 
@@ -75,13 +79,15 @@ export async function unfenceHosts(
   await poll(pace, limitSeconds, 'not-fenced', async () => {
     const seen = await region.machines(ids, pace.signal());
     const stopping = seen.filter(({ state }) => state === 'stopping');
-    return stopping.length === 0 ? { done: true } : { missing: `${stopping.length} instances are still stopping` };
+    return stopping.length === 0
+      ? { done: true }
+      : { missing: `waiting for ${plural(stopping.length, 'instance')} to stop` };
   });
   const marked = (await region.machines(ids, pace.signal())).filter(({ fencedBy }) => fencedBy === recoveryId);
   const stopped = marked.filter(({ state }) => state === 'stopped');
   if (stopped.length > 0) await region.startMachines(idsOf(stopped));
   if (marked.length > 0) await region.tagMachines(idsOf(marked), { [fenceTag]: '' });
-  return stopped.length === 0 ? 'nothing was stopped' : `started again: ${idsOf(stopped).join(', ')}`;
+  return stopped.length === 0 ? 'this recovery stopped no instance' : `started again: ${idsOf(stopped).join(', ')}`;
 }
 
 function idsOf(machines: readonly { readonly instanceId: string }[]): string[] {

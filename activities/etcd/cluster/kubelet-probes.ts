@@ -3,10 +3,12 @@
  * bound by `nodeName` and has a `nodeSelector` that matches no node: the kubelet rejects it at admission and writes its status, without
  * pulling an image or starting a container.
  */
+
 import { createHash } from 'node:crypto';
 import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
+import { plural } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -61,7 +63,9 @@ export async function probeKubelets(
       silent: namesOf(silent),
       notReady: namesOf(nodes.filter((node) => !isReady(node) && !responded(node))),
     };
-    return silent.length === 0 ? { done: last } : { missing: `waiting for the kubelets of ${silent.length} nodes` };
+    return silent.length === 0
+      ? { done: last }
+      : { missing: `waiting for the kubelet on ${plural(silent.length, 'node')}` };
   };
   try {
     return await poll(pace, input.limitSeconds, 'unavailable', look);

@@ -95,7 +95,7 @@ export function readStoredRecord(keys: KeyRing | null, key: string, text: string
   const record = parseSnapshotRecord(text, bucket === undefined ? recordKey(key) : s3Uri(bucket, recordKey(key)));
   const authenticity = checkAuthenticity(keys, recordKey(key), JSON.parse(text));
   if (authenticity === 'forged') {
-    throw new RekindleError('snapshot-tampered', `the record of ${key} was changed, or made for another snapshot`);
+    throw new RekindleError('snapshot-tampered', `the record of ${key} was modified, or belongs to another snapshot`);
   }
   return authenticity === 'authentic' ? record : { ...record, unsigned: true };
 }

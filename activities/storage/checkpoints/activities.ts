@@ -159,7 +159,7 @@ export class CheckpointFolder {
   }
 
   #describeUnreadable(key: string): string {
-    return `${s3Uri(this.#bucket, key)} is missing, was changed, or was sealed with a key that is not in the key file`;
+    return `${s3Uri(this.#bucket, key)} is missing, was modified, or was encrypted with a key that is not in the key file`;
   }
 
   /** To a role that may list only some prefixes, S3 can report a missing object as forbidden. */

@@ -3,6 +3,7 @@ import { signRecord } from '../../../config/keys/signed-record.ts';
 import { describeRetention } from '../../../contracts/etcd-snapshots.ts';
 import { formatMetadata, isUnsupportedFormat } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import { archiveText, type ConfigObject } from './clean-yaml.ts';
 import { collectConfiguration } from './collect.ts';
 import type { ArchiveSummary, CheckedArchive, ConfigPlace, SaveConfigInput, SavedConfig } from './contract.ts';
@@ -34,9 +35,13 @@ export async function saveConfig(deps: ConfigDependencies, input: SaveConfigInpu
   const { cluster, region, bucket, recoveryId, part } = input;
   const keys = deps.keys();
   if (keys === null)
-    throw new RekindleError('precondition-unmet', 'without a codec key any recorded digest would reveal something', {
-      advice: 'Create a key file, set REKINDLE_CODEC_KEYS on the worker (docs/encryption.md), then start again.',
-    });
+    throw new RekindleError(
+      'precondition-unmet',
+      'a configuration backup needs a codec key, because unkeyed digests could reveal Secret values',
+      {
+        advice: 'Create a key file, set REKINDLE_CODEC_KEYS on the worker (docs/encryption.md), then start again.',
+      },
+    );
   const { records } = await readRecords(deps, input);
   // An unsigned record could have been planted to suppress the backup.
   const own = records.find(
@@ -91,7 +96,7 @@ function entriesAs({ keyId, version }: ConfigRecord, objects: readonly ConfigObj
   if (key === null)
     throw new RekindleError(
       'codec-key-missing',
-      `the last archive was recorded with the key ${JSON.stringify(keyId.slice(0, 80))}, which the key file lacks`,
+      `the last archive was recorded with codec key ${JSON.stringify(keyId.slice(0, 80))}, which is not in the key file`,
     );
   return entriesOf(objects, key, version);
 }
@@ -113,19 +118,23 @@ export async function checkArchive(
   const { archive, cluster } = input;
   const [stored, judged] = await Promise.all([readArchive(deps, input, archive), readRecord(deps, input, archive)]);
   if (stored === null || judged === null)
-    return { stored: false, content: null, detail: 'the archive or its record is not there' };
+    return { stored: false, content: null, detail: 'the archive or its record does not exist' };
   if (judged === 'distrusted')
-    return { stored: false, content: null, detail: 'the record was changed, or made for another place' };
+    return { stored: false, content: null, detail: 'the record was modified, or belongs to another archive' };
   const { record, authenticity } = judged;
   const same = sha256Of(stored) === record.sha256 && authenticity === 'authentic';
   const facts = `${record.bytes} bytes, sha256 ${record.sha256.slice(0, 16)}, digest ${record.digest.slice(0, 16)}`;
   const key = deps.keys()?.get(record.keyId) ?? null;
   if (!same || deps.identities(cluster) === null || key === null)
-    return { stored: same, content: null, detail: `${facts}; not opened${same ? ': no identity here' : ''}` };
+    return {
+      stored: same,
+      content: null,
+      detail: `${facts}; not decrypted${same ? ': the worker has no age identity' : ''}`,
+    };
   const opened = await openArchive(deps, input, archive, record.sha256);
   const content =
     digestOf(key, record.version, opened.text) === record.digest && archiveText(opened.objects) === opened.text;
-  return { stored: same, content, detail: `${facts}; opened: ${opened.objects.length} objects` };
+  return { stored: same, content, detail: `${facts}; decrypted: ${plural(opened.objects.length, 'object')}` };
 }
 
 /**

@@ -68,8 +68,9 @@ async function applyOne(
   const { kind } = entry;
   // A genuine archive has these kinds in one namespace only, so any others were planted.
   if (entry.namespace !== null && object.metadata.namespace !== entry.namespace)
-    return { outcome: 'refused', text: `${id}: ${kind.kind}s are restored in ${entry.namespace} alone` };
-  if (!isConfiguration(object)) return { outcome: 'refused', text: `${id}: a token or lock, which no archive holds` };
+    return { outcome: 'refused', text: `${id}: ${kind.kind}s are restored only in ${entry.namespace}` };
+  if (!isConfiguration(object))
+    return { outcome: 'refused', text: `${id}: tokens and leader-election locks are never restored` };
   const there = await cluster.read(kind, object.metadata, signal);
   try {
     const wanted = await cluster.apply(kind, object, { rehearse: true });
@@ -83,10 +84,10 @@ async function applyOne(
     if (!(error instanceof RekindleError) || !refusals.includes(error.code)) throw error;
     const why =
       {
-        'not-found': 'its namespace is not there',
-        forbidden: 'the worker may not write it',
-        'admission-refused': 'a policy, webhook or limit of the cluster refuses it',
-      }[error.code as string] ?? 'the API refuses it, a field may be immutable';
+        'not-found': 'its namespace does not exist',
+        forbidden: 'the worker has no permission to write it',
+        'admission-refused': 'an admission policy, webhook or quota rejected it',
+      }[error.code as string] ?? 'the API server rejected it; a field may be immutable';
     return { outcome: 'refused', text: `${id}: ${why}` };
   }
 }

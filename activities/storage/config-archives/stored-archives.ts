@@ -122,14 +122,14 @@ export async function openArchive(
   if (!isArchiveOf(cluster, archive)) {
     throw new RekindleError(
       'artefact-forged',
-      `${uri} is no archive of ${cluster}: those begin with ${configPrefix(cluster)}`,
+      `${uri} is not an archive of ${cluster}, whose keys begin with ${configPrefix(cluster)}`,
     );
   }
   const identities = deps.identities(cluster);
   if (identities === null) {
     throw new RekindleError(
       'precondition-unmet',
-      `clusters.${cluster}.configBackup.identityFile: missing; without it nothing can be opened here`,
+      `clusters.${cluster}.configBackup.identityFile is not set, so the archive cannot be decrypted`,
       { advice: 'Set `configBackup.identityFile` in the inventory to the age identity file, and restart the worker.' },
     );
   }
@@ -139,12 +139,12 @@ export async function openArchive(
   if (approved !== null && approved !== sha256) {
     throw new RekindleError(
       'artefact-changed',
-      `${uri} has the digest ${sha256.slice(0, 16)}, the plan was made from ${String(approved).slice(0, 16)}`,
+      `${uri} has SHA-256 ${sha256.slice(0, 16)}, but the plan was approved for ${String(approved).slice(0, 16)}`,
     );
   }
   const judged = await readRecord(deps, place, archive);
   if (judged === 'distrusted' || (judged !== null && judged.record.sha256 !== sha256)) {
-    throw new RekindleError('artefact-forged', `${uri} or its record was changed, or made for another place`);
+    throw new RekindleError('artefact-forged', `${uri} or its record was modified or moved`);
   }
   try {
     const text = await deps.age.decrypt(stored, identities);
@@ -153,7 +153,7 @@ export async function openArchive(
     // The library's error message could quote the content.
     throw new RekindleError(
       'definitions-damaged',
-      `${uri} cannot be opened with the identity of cluster ${cluster}: ${cause instanceof Error ? cause.name : 'unknown reason'}`,
+      `${uri} cannot be decrypted with the age identity of cluster ${cluster}: ${cause instanceof Error ? cause.name : 'unknown reason'}`,
     );
   }
 }

@@ -167,7 +167,7 @@ function foundDefinitions(uri: string, info: ObjectInfo, stored: StoredObject, k
   const facts = savedFacts(uri, info, stored);
   const authenticity = authenticityOfMetadata(keys, info.key, stored.metadata);
   if (authenticity === 'forged') {
-    throw new RekindleError('artefact-forged', `${uri} was changed, or made for another claim or cluster`);
+    throw new RekindleError('artefact-forged', `${uri} was modified, or belongs to another PVC or cluster`);
   }
   return { ...facts, authenticity, definitions: parseDefinitions(stored.body, uri) };
 }
@@ -187,11 +187,7 @@ function savedFacts(uri: string, info: ObjectInfo, stored: StoredObject): SavedD
 }
 
 function damagedDefinitionsError(uri: string): RekindleError {
-  return new RekindleError(
-    'definitions-damaged',
-    `The bytes of ${uri} differ from the digest that was stored with them`,
-    {
-      details: { uri },
-    },
-  );
+  return new RekindleError('definitions-damaged', `The content of ${uri} does not match its stored digest`, {
+    details: { uri },
+  });
 }

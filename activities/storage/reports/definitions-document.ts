@@ -16,7 +16,7 @@ export function definitionsYaml(objects: readonly KubernetesDefinition[]): strin
   if (objects.length === 0 || objects.length > maxObjects) {
     throw new RekindleError(
       'internal',
-      `Between 1 and ${maxObjects} definitions are saved at once, not ${objects.length}`,
+      `A save must have between 1 and ${maxObjects} definitions, got ${objects.length}`,
     );
   }
   for (const object of objects) refuseSecret(object);
@@ -44,7 +44,7 @@ function refuseSecret(value: unknown): void {
     const name = (metadata as { name?: unknown } | undefined)?.name;
     throw new RekindleError(
       'secret-refused',
-      `Secret ${String(name ?? 'without a name')} is not stored outside the cluster`,
+      `Secret ${String(name ?? 'without a name')} was refused: saved definitions never include Secrets`,
     );
   }
   if (Array.isArray(items)) for (const item of items) refuseSecret(item);

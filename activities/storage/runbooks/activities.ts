@@ -63,7 +63,7 @@ export function createRunbookActivities({
         .flatMap(({ key }) => datedName.exec(key.slice(folder.length))?.[0] ?? [])
         .sort()
         .at(-1);
-      if (newest === undefined) return { state: 'missing', detail: `none is stored. Run ${command}.` };
+      if (newest === undefined) return { state: 'missing', detail: `no runbook is stored. Run ${command}.` };
       const page = `${folder}${newest}.html`;
       let madeFrom: string | undefined;
       for (const key of [`${folder}${newest}.md`, page]) {
@@ -75,17 +75,20 @@ export function createRunbookActivities({
           return { state: 'unknown', detail: `${error.message}.` };
         }
         if (found === null || !isAsStored(keys(), key, found)) {
-          const advice = `Do not follow it: find out who wrote it, remove it, and run ${command}.`;
-          return { state: 'altered', detail: `${s3Uri(bucket, key)} is not what a worker stored. ${advice}` };
+          const advice = `Do not follow it. Find out who wrote it, delete it, and run ${command}.`;
+          return {
+            state: 'altered',
+            detail: `${s3Uri(bucket, key)} was modified or was not stored by a worker. ${advice}`,
+          };
         }
         madeFrom = found.metadata.inventory;
       }
       const uri = s3Uri(bucket, page);
       if (madeFrom === own.inventorySha256()) return { state: 'current', detail: uri };
-      const advice = `Run ${command} with theirs, and print it again.`;
+      const advice = `Run ${command} with the current inventory, and print the runbook again.`;
       return {
         state: 'outdated',
-        detail: `${uri} was not made from the inventory that the workers have now. ${advice}`,
+        detail: `${uri} was not generated from the workers' current inventory. ${advice}`,
       };
     },
   };

@@ -2,6 +2,7 @@ import type { EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent
 import { warnOfUnreadable } from '../../../contracts/etcd-snapshots.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { formatTime } from '../../../lib/text.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import { describeAlarms, listUnresolvedAlarms } from '../../shared/etcd/alarms.ts';
 import { badCertificates, expiringCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
@@ -15,12 +16,13 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   const { cluster, force = false, lockDays = 7, keepCount = 30, keepDays = 30 } = input;
   const { controlPlane, etcd } = facts;
   const { region, bucket } = controlPlane;
-  if (controlPlane.kind === 'eks') return refuse('etcd-out-of-reach', `the control plane of ${cluster} is EKS's own`);
+  if (controlPlane.kind === 'eks')
+    return refuse('etcd-out-of-reach', `${cluster} is an EKS cluster, whose etcd is managed by AWS`);
   if (bucket === null)
     return refuse(
       'precondition-unmet',
-      `the inventory names no bucket for the etcd of ${cluster}`,
-      'Name one as `buckets.etcd` of the cluster in the inventory, with object lock, then start again.',
+      `the inventory has no etcd bucket for ${cluster}`,
+      "Set the cluster's `buckets.etcd` in the inventory to a bucket with Object Lock, then start again.",
     );
   const hosts = facts.hosts.flatMap((seen) => (seen.facts === null ? [] : [seen.facts]));
   const chosen = chooseHost(hosts, etcd);
@@ -38,7 +40,7 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   if (!force && isBehind) {
     return refuse(
       'snapshot-would-be-worse',
-      `${cluster} is at revision ${status.revision}, its snapshot of ${newest.takenAt} at ${newest.revision}`,
+      `${cluster} is at revision ${status.revision}, below revision ${newest.revision} of its snapshot from ${formatTime(newest.takenAt)}`,
     );
   }
   const absent = facts.hosts.filter((seen) => seen.facts === null).map(({ host }) => host);
@@ -47,7 +49,9 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   const verdict: Verdict<BackupPlanData> = {
     kind: 'proceed',
     reason:
-      status?.leaderId === status?.memberId ? 'the only healthy member is the leader' : 'healthy, and not the leader',
+      status?.leaderId === status?.memberId
+        ? 'the only healthy member is the leader'
+        : `member ${chosen.etcd.name} is a healthy follower`,
     work: {
       cluster,
       region,
@@ -60,20 +64,25 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
       formerKeys: newest?.totalKeys ?? null,
     },
     draft: {
-      summary: `snapshot of etcd of ${cluster} from ${chosen.etcd.name} in s3://${bucket}`,
+      summary: `Back up etcd of ${cluster} from member ${chosen.etcd.name} to s3://${bucket}`,
       recoveryPoint: {
         ifLostNow: true,
         seconds: last === undefined ? null : Math.max(0, Math.round((now - Date.parse(last.takenAt)) / 1000)),
-        basis: last === undefined ? 'there is no snapshot yet' : `the newest snapshot is of ${last.takenAt}`,
+        basis:
+          last === undefined
+            ? 'there is no snapshot yet'
+            : `the newest snapshot was taken at ${formatTime(last.takenAt)}`,
       },
       preconditions: restorePreconditions(facts.hosts, chosen),
       warnings: [
-        ...(absent.length > 0 ? [`No answer from the agents of ${absent.join(', ')}.`] : []),
+        ...(absent.length > 0 ? [`No response from the agent on ${absent.join(', ')}.`] : []),
         ...bad.map((told) => `The certificate ${told}.`),
         ...warnOfUnreadable(facts.snapshots?.unreadable),
         ...expiringCertificates(hosts),
         ...misnamedCertificates(hosts).map((clause) => `The certificate ${clause}.`),
-        ...(alarms.length > 0 ? [`etcd takes no writes because of the alarm ${describeAlarms(alarms, etcd)}.`] : []),
+        ...(alarms.length > 0
+          ? [`etcd rejects writes because of an active alarm: ${describeAlarms(alarms, etcd)}.`]
+          : []),
       ],
     },
   };
@@ -84,8 +93,8 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
 
 function adviseWithoutHealthyMember(hosts: readonly HostFacts[]): string {
   return hosts.length === 0
-    ? 'Bring the agent of at least one control-plane host back (`systemctl status rekindle-agent` there), then start again.'
-    : 'Run etcd-restore: it finds out whether members have to join again, only lack a leader, or need a snapshot. Then start the backup again.';
+    ? 'Start the agent on at least one control-plane host (check `systemctl status rekindle-agent`), then start again.'
+    : 'Run etcd-restore to diagnose and repair etcd, then start the backup again.';
 }
 
 /** Prefers a healthy follower, to keep the load off the leader. */
@@ -102,10 +111,10 @@ function chooseHost(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null):
 }
 
 function describeEtcdState(hosts: readonly HostFacts[], etcd: EtcdClusterFacts | null): string {
-  if (hosts.length === 0) return 'no agent answers';
+  if (hosts.length === 0) return 'no agent responds';
   const verdict = evaluateEtcd(
     etcd,
     hosts.map((host) => host.etcd),
   );
-  return verdict.kind === 'healthy' ? 'no member answers' : verdict.detail;
+  return verdict.kind === 'healthy' ? 'no member responds' : verdict.detail;
 }

@@ -11,8 +11,11 @@ export const inputSchema = z.strictObject({
     .min(1, '1 or more')
     .max(1000, 'at most 1000')
     .optional()
-    .describe('Newest snapshots that are always kept; default 30.'),
-  keepDays: days.optional().describe('Days for which every snapshot is kept; default 30.'),
-  lockDays: days.optional().describe('Days for which nobody can delete the new snapshot; default 7, 0 for none.'),
-  force: z.boolean().optional().describe('Back up although the cluster is behind its newest snapshot.'),
+    .describe('Number of newest snapshots to keep regardless of age. Default: 30.'),
+  keepDays: days.optional().describe('Keep every snapshot for at least this many days. Default: 30.'),
+  lockDays: days.optional().describe('Days of S3 Object Lock on the new snapshot, or 0 for none. Default: 7.'),
+  force: z
+    .boolean()
+    .optional()
+    .describe("Back up even if etcd's revision is below that of its newest snapshot. Default: false."),
 });

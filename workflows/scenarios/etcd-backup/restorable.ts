@@ -14,9 +14,9 @@ const namePrefix = 'a restore could work on ';
 export function restorePreconditions(hosts: readonly HostReading[], saved: HostFacts): readonly Precondition[] {
   return hosts.map((seen) => {
     const against =
-      seen.facts === null ? [`its agent could not be asked (${seen.why})`] : listRestoreProblems(seen.facts, saved);
+      seen.facts === null ? [`its agent could not be queried (${seen.why})`] : listRestoreProblems(seen.facts, saved);
     const { toolVersion = '' } = seen.facts?.etcd ?? {};
-    const detail = `etcdutl ${toolVersion} fits its member, it has the keys of ${saved.host}, and room for the data`;
+    const detail = `etcdutl ${toolVersion} matches the member, the keys match those of ${saved.host}, and there is enough disk space`;
     const met = against.length === 0;
     return {
       name: `${namePrefix}${seen.host}`,
@@ -33,18 +33,18 @@ function listRestoreProblems(facts: HostFacts, saved: HostFacts): readonly strin
   // A restore needs space for the download, the restored data and etcd's next writes.
   const space = diskSpacePrecondition(facts, (saved.etcd.status?.dbBytes ?? 0) * 3);
   const missing = saved.encryptionKeys.filter((key) => !encryptionKeys.includes(key));
-  const pinned = 'is pinned by its digest alone: name the version beside it, which nobody can ask a stopped pod for';
+  const pinned = 'is pinned only by digest: add a version tag, because a stopped pod cannot report its version';
   const tool = checkRestoreTool(facts);
   return [
     ...findHostProblems([facts]).map(({ found }) => found),
     ...(tool === null ? [] : [`${tool.found}: install etcdutl 3.5.10 or later, of the member's minor version`]),
     ...(runsWithoutDataDirectory(facts) ? ['its etcd data directory was deleted or moved: run etcd-restore'] : []),
-    ...(etcd.version === null ? [`the image of etcd ${pinned}`] : []),
-    ...(kubernetesVersion === null ? [`the image of the API server ${pinned}`] : []),
+    ...(etcd.version === null ? [`the etcd image ${pinned}`] : []),
+    ...(kubernetesVersion === null ? [`the API server image ${pinned}`] : []),
     ...(missing.length > 0 ? [`it lacks the encryption key ${missing.join(', ')} of ${saved.host}`] : []),
-    ...(serviceAccountKey === null ? ['its service-account key cannot be read'] : []),
+    ...(serviceAccountKey === null ? ['its service account key cannot be read'] : []),
     ...(serviceAccountKey !== null && saved.serviceAccountKey !== null && serviceAccountKey !== saved.serviceAccountKey
-      ? [`its service-account key is not that of ${saved.host}`]
+      ? [`its service account key differs from that of ${saved.host}`]
       : []),
     ...(space.met ? [] : [space.detail]),
   ];

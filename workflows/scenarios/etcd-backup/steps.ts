@@ -1,4 +1,5 @@
 import { describeRetention } from '../../../contracts/etcd-snapshots.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { onHost } from '../../shared/etcd/on-host.ts';
 import { pruneEtcdSnapshots, snapshotTransferOptions } from '../../shared/etcd/proxies.ts';
@@ -10,7 +11,7 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
   return [
     {
       id: 'take-snapshot',
-      title: 'Save the member, try the snapshot by a restore, store it',
+      title: 'Take an etcd snapshot, test-restore it and upload it',
       target: `member ${work.member}`,
       effect: 'create',
       expectedSeconds: 20,
@@ -33,7 +34,7 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
     },
     {
       id: 'prune',
-      title: 'Remove snapshots that are no longer kept',
+      title: `Delete snapshots older than ${plural(keepDays, 'day')}, except the newest ${keepCount}`,
       target: `s3://${bucket}`,
       effect: 'delete',
       expectedSeconds: 2,

@@ -1,6 +1,7 @@
 import type { SnapshotRecord } from '../../../activities/etcd/cluster/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { onHost } from '../../shared/etcd/on-host.ts';
 import { snapshotCheckOptions } from '../../shared/etcd/proxies.ts';
@@ -17,7 +18,11 @@ export function checks(
 
 /** A snapshot is useless if the hosts cannot restore it. */
 function restoreReadinessCheck({ cluster }: BackupPlanData, plan: ScenarioContext['plan']): Check {
-  const about = { claim: 'ready', target: `the hosts of ${cluster} for a restore`, source: 'the agents' } as const;
+  const about = {
+    claim: 'ready',
+    target: `restore readiness of the hosts of ${cluster}`,
+    source: 'the agents',
+  } as const;
   return {
     ...about,
     run: async () => ({ ...about, ...evaluateRestorable(plan()?.preconditions.filter(isRestorePrecondition) ?? []) }),
@@ -25,13 +30,17 @@ function restoreReadinessCheck({ cluster }: BackupPlanData, plan: ScenarioContex
 }
 
 export function evaluateRestorable(hosts: readonly Precondition[]): Judgement {
-  if (hosts.length === 0) return { outcome: 'unknown', detail: 'no host was looked at' };
+  if (hosts.length === 0) return { outcome: 'unknown', detail: 'no host was checked' };
   const unmet = hosts.filter(({ met }) => !met);
-  if (unmet.length === 0) return { outcome: 'proved', detail: `${hosts.length} hosts: tools, versions, keys and room` };
+  if (unmet.length === 0)
+    return {
+      outcome: 'proved',
+      detail: `checked tools, versions, keys and disk space on ${plural(hosts.length, 'host')}`,
+    };
   return {
     outcome: 'disproved',
-    detail: unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; '),
-    next: 'The snapshot is stored. Correct this now: on the day when it is needed, etcd-restore would refuse because of it.',
+    detail: unmet.map(({ name, detail }) => `not met: ${name} (${detail})`).join('; '),
+    next: 'The snapshot is stored, but etcd-restore would refuse to restore it. Fix the listed problems now.',
   };
 }
 
@@ -64,7 +73,7 @@ export function evaluateStored(record: SnapshotRecord, { key, sha256, revision }
   if (record.key === key && record.sha256 === (sha256 ?? record.sha256) && record.revision === revision) {
     return { outcome: 'proved', detail };
   }
-  return { outcome: 'disproved', detail: `${detail}: not the snapshot that was taken, of revision ${revision}` };
+  return { outcome: 'disproved', detail: `${detail}: this is not the snapshot that was taken at revision ${revision}` };
 }
 
 function keyCountCheck({ cluster, formerKeys }: BackupPlanData, memory: BackupStepState): Check {
@@ -78,7 +87,7 @@ function keyCountCheck({ cluster, formerKeys }: BackupPlanData, memory: BackupSt
 
 /** Fails if the cluster has lost more than half of its keys since the previous snapshot. */
 export function evaluateContent(totalKeys: number | null, formerKeys: number | null): Judgement {
-  if (totalKeys === null) return { outcome: 'unknown', detail: 'nobody counted the keys' };
-  const detail = `${totalKeys} keys${formerKeys === null ? ', and no snapshot before to compare with' : `, ${formerKeys} in the snapshot before`}`;
+  if (totalKeys === null) return { outcome: 'unknown', detail: 'the keys were not counted' };
+  const detail = `${plural(totalKeys, 'key')}${formerKeys === null ? '; no previous snapshot to compare with' : `, ${formerKeys} in the previous snapshot`}`;
   return { outcome: totalKeys === 0 || totalKeys < (formerKeys ?? 0) / 2 ? 'disproved' : 'proved', detail };
 }

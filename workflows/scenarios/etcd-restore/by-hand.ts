@@ -7,9 +7,9 @@ export const procedure: Procedure = {
   repairs: true,
   symptom: ({ facts }) =>
     facts.kind === 'eks'
-      ? 'The API of the cluster does not answer, or objects are gone. On EKS the control plane and its database belong to AWS.'
-      : 'The API does not answer, or `kubectl` fails with `etcdserver: request timed out` or `no leader`; `etcd_server_has_leader` is 0; a member has the alarm ' +
-        '`CORRUPT`; objects are gone that nobody deleted.',
+      ? 'The Kubernetes API does not respond, or objects are missing. On EKS, AWS manages the control plane and etcd.'
+      : 'The Kubernetes API does not respond, or `kubectl` fails with `etcdserver: request timed out` or `no leader`; `etcd_server_has_leader` is 0; a member has a ' +
+        '`CORRUPT` alarm; objects are missing that were not deleted.',
   starts: (cluster) => (cluster.facts.kind === 'eks' ? onEks(cluster) : selfManaged(cluster)),
   byHand: (cluster) => {
     if (cluster.facts.kind === 'eks') return [eksProcedure(cluster)];
@@ -20,9 +20,13 @@ export const procedure: Procedure = {
 
 function selfManaged({ name }: NamedCluster): Start[] {
   return [
-    { when: 'It finds out by itself whether a member is replaced or a snapshot restored', cluster: name, input: {} },
     {
-      when: 'If a control-plane host is gone for good, and its agent does not answer',
+      when: 'Replaces broken members or restores a snapshot, depending on the state of etcd',
+      cluster: name,
+      input: {},
+    },
+    {
+      when: 'If a control-plane host is permanently lost and its agent does not respond',
       cluster: name,
       input: { fence: true },
     },
@@ -34,7 +38,7 @@ function onEks({ name, priorities }: NamedCluster): Start[] {
   if (priorities.length === 0) return [];
   return [
     {
-      when: 'Restores the critical namespaces from Velero, once the API answers',
+      when: 'Restores the critical namespaces from Velero, once the API responds',
       cluster: name,
       input: { fallback: 'velero' },
     },
@@ -45,17 +49,17 @@ function eksProcedure({ aws, kubectl, facts, context }: NamedCluster): ByHand {
   const named = facts.kind === 'eks' ? facts.eks?.name : undefined;
   const cluster = named ?? /^arn:[^:]+:eks:[^:]+:\d+:cluster\/([A-Za-z0-9][\w-]*)$/.exec(context)?.[1] ?? '';
   return {
-    title: 'the control plane of EKS',
+    title: 'check the EKS control plane',
     steps: [
       {
-        what: 'Ask AWS about the cluster, and the API itself.',
+        what: 'Check the cluster status in AWS, and the readiness of the API server.',
         commands: `
 EKS_CLUSTER=${cluster}
 ${aws} eks describe-cluster --name "\${EKS_CLUSTER:?}" --query 'cluster.[status,version,health.issues]'
 ${kubectl} get --raw '/readyz?verbose'`,
         note:
-          'If it does not answer, open a case with AWS support. If objects are gone, bring them back by “namespace-restore”; if the cluster is, by ' +
-          '“cross-cluster-restore” in another one.',
+          'If the API does not respond, open a case with AWS Support. If objects are missing, restore them with “namespace-restore”. If the cluster is lost, use ' +
+          '“cross-cluster-restore” to restore into another cluster.',
       },
     ],
   };

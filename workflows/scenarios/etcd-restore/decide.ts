@@ -1,6 +1,7 @@
 import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { formatTime } from '../../../lib/text.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import { badCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
 import { type EtcdVerdict, evaluateEtcd } from '../../shared/etcd/members.ts';
@@ -81,7 +82,7 @@ function chooseRemedy(
   if (forgotten !== null) return forgotten;
   const state = stateOf(facts);
   if (state.kind === 'two-clusters') {
-    return refuse('etcd-two-clusters', `members follow leaders of two clusters: ${state.detail}`);
+    return refuse('etcd-two-clusters', `the members follow the leaders of two different clusters: ${state.detail}`);
   }
   const emptied = state.kind === 'lost' ? null : findEmptiedEtcd(facts);
   if (!force && emptied === null && state.kind !== 'lost')
@@ -102,7 +103,7 @@ function chooseRemedy(
     return refuse(
       'etcd-leaderless',
       [
-        `a quorum of the members answers, with the same data, and has no leader: ${state.detail}`,
+        `a quorum of members responds with the same data, but has no leader: ${state.detail}`,
         ...misnamedCertificates(hosts),
       ].join('; '),
     );
@@ -114,8 +115,8 @@ function chooseRemedy(
 
 /** Null if at least one agent responds. */
 function findUnreachableReason(cluster: string, { controlPlane, hosts }: RestoreFacts): string | null {
-  if (controlPlane.kind === 'eks') return `the control plane of ${cluster} is EKS's own`;
-  return hosts.every(({ facts }) => facts === null) ? `no agent of any control-plane host of ${cluster} answers` : null;
+  if (controlPlane.kind === 'eks') return `${cluster} is an EKS cluster, whose etcd is managed by AWS`;
+  return hosts.every(({ facts }) => facts === null) ? `no control-plane agent of ${cluster} responds` : null;
 }
 
 /** Whether a snapshot is needed. Testing one takes minutes. */
@@ -180,7 +181,7 @@ function findEmptiedEtcd({ etcd, snapshots, hosts }: RestoreFacts): string | nul
   const beganEmpty = statuses.every(({ revision, raftIndex }) => revision < newest.revision && revision <= raftIndex);
   if (!isSameCluster || !beganEmpty) return null;
   const revision = Math.max(...statuses.map((status) => status.revision));
-  return `etcd started again on an empty data directory: it is at revision ${revision}, and the snapshot of ${newest.takenAt} at ${newest.revision}`;
+  return `etcd restarted on an empty data directory: it is at revision ${revision}, but the snapshot from ${formatTime(newest.takenAt)} is at ${newest.revision}`;
 }
 
 /** What the plan hash covers. The objects that a restore reverts are left out: they change with every write to the cluster. Pure. */

@@ -9,14 +9,12 @@ export function diskPreconditions(seen: readonly DiskReading[]): Precondition[] 
   const detail = describeDisks(seen);
   if (detail === null) return [];
   const slow = slowDisks(seen).map(({ host }) => host);
-  const advice =
-    `slow on ${slow.join(', ')}: this recovery makes it no faster, and takes longer there; give it more IOPS or another volume, or ` +
-    'replace the host, afterwards';
+  const advice = `the disk is slow on ${slow.join(', ')}, which slows this recovery and is not fixed by it`;
   return [
     {
-      name: 'the disks of etcd are fast enough',
+      name: 'etcd disks are fast enough',
       blocking: false,
-      fix: 'After the recovery, give the etcd volume more IOPS or replace the host.',
+      fix: 'After the recovery, give the etcd volume more IOPS, or replace the volume or the host.',
       met: slow.length === 0,
       detail: slow.length === 0 ? detail : `${advice} (${detail})`,
     },

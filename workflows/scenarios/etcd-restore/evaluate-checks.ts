@@ -6,6 +6,7 @@
 import type { HealthyEtcd, HostFacts, Rewind } from '../../../activities/etcd/agent/host/contract.ts';
 import type { NodeNames, ProbedKubelets } from '../../../activities/etcd/cluster/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { areHashesComparable, evaluateEtcd, quorumOf } from '../../shared/etcd/members.ts';
 import { onEveryHost, onHost, orNull } from '../../shared/etcd/on-host.ts';
@@ -33,25 +34,25 @@ export function evaluateAgreement(
     return unknown('no member reported its state and its hash');
   const all = [members, statuses, hashes].every(({ length }) => length === hosts.length);
   if (!all || !areHashesComparable(answer)) {
-    const told = `${members.length} members, ${statuses.length} statuses, ${hashes.length} hashes`;
-    return unknown(`${told} of ${hosts.length} members, or hashes after different compactions`);
+    const told = `${plural(members.length, 'member')}, ${plural(statuses.length, 'status', 'statuses')} and ${plural(hashes.length, 'hash', 'hashes')} (hashes at different compaction revisions cannot be compared)`;
+    return unknown(`expected ${plural(hosts.length, 'member')} with comparable hashes, got ${told}`);
   }
   const expected = hosts.map(({ member: name, peerUrl, clientUrl }) => ({ name, peerUrl, clientUrl }));
   const state = evaluateEtcd(answer, expected);
   if (state.kind !== 'healthy') return { outcome: 'disproved', detail: state.detail };
   const [alarm] = alarms;
   if (alarm !== undefined)
-    return { outcome: 'disproved', detail: `the alarm ${alarm.alarm} of member ${alarm.memberId} stands` };
+    return { outcome: 'disproved', detail: `the ${alarm.alarm} alarm of member ${alarm.memberId} is active` };
   const behind = statuses.find(({ revision }) => revision < minimumRevision);
   if (behind !== undefined) {
     return {
       outcome: 'disproved',
-      detail: `${behind.endpoint} is at revision ${behind.revision}, not at ${minimumRevision}`,
+      detail: `${behind.endpoint} is at revision ${behind.revision}, expected at least ${minimumRevision}`,
     };
   }
   const detail =
-    `${members.length} voters, leader ${status.leaderId}, cluster ${status.clusterId}, no alarm, ` +
-    `hash ${hash.hash} at revision ${hashRevision} on all`;
+    `${plural(members.length, 'voter')}, leader ${status.leaderId}, cluster ${status.clusterId}, no alarm, ` +
+    `hash ${hash.hash} at revision ${hashRevision} on all members`;
   return { outcome: 'proved', detail };
 }
 
@@ -62,16 +63,16 @@ export function evaluateOldData(
 ): Judgement {
   const each = hosts.map(({ host, hadData = true }): Judgement => {
     const path = before[host];
-    if (path === undefined) return unknown(`${host}: nobody looked for its old data`);
+    if (path === undefined) return unknown(`${host}: its old data was not checked`);
     if (path !== null) return { outcome: 'proved', detail: `${host}: old data at ${path}` };
     return hadData
       ? {
           outcome: 'disproved',
-          detail: `${host}: the data that was there when the plan was made was not found when it was to be moved aside`,
+          detail: `${host}: its data existed at planning time, but was missing when the recovery tried to move it aside`,
         }
       : {
           outcome: 'proved',
-          detail: `${host}: it had no data, when the plan was made and when it was to be moved aside`,
+          detail: `${host}: had no data to keep`,
         };
   });
   return combineResults(each);
@@ -86,20 +87,23 @@ export function evaluateApiServers(ready: readonly string[], hosts: readonly Res
 
 /** Old service account tokens stay valid if the signing key is unchanged. `wanted` is the snapshot's key, if known. */
 export function evaluateSigningKey(facts: readonly HostFacts[], wanted: string | null): Judgement {
-  if (facts.length === 0 || wanted === null) return unknown('the service-account key of the snapshot is not known');
+  if (facts.length === 0 || wanted === null) return unknown("the snapshot's service account key is unknown");
   const unread = facts.filter(({ serviceAccountKey }) => serviceAccountKey === null).map(({ host }) => host);
   const others = facts.filter(({ serviceAccountKey: key }) => key !== null && key !== wanted).map(({ host }) => host);
   if (others.length > 0) {
     const next =
-      'Put the old key pair (sa.key, sa.pub) back on these hosts, or restart every pod so that it gets a new token.';
+      'Restore the previous key pair (sa.key, sa.pub) on these hosts, or restart every pod so that it gets a new token.';
     return {
       outcome: 'disproved',
-      detail: `${others.join(', ')}: another service-account key than the snapshot`,
+      detail: `${others.join(', ')}: the service account key differs from the snapshot's`,
       next,
     };
   }
-  if (unread.length > 0) return unknown(`the service-account key of ${unread.join(', ')} cannot be read`);
-  return { outcome: 'proved', detail: `all ${facts.length} hosts have the service-account key of the snapshot` };
+  if (unread.length > 0) return unknown(`the service account key of ${unread.join(', ')} cannot be read`);
+  return {
+    outcome: 'proved',
+    detail: `the service account key matches the snapshot's on ${plural(facts.length, 'host')}`,
+  };
 }
 
 const checkKubeletsManually = 'Run `systemctl restart kubelet` on every node, or check that a new pod starts on each.';
@@ -115,9 +119,12 @@ export function evaluateKubelets({ responded, silent, notReady }: ProbedKubelets
     };
   }
   if (responded === 0) {
-    return unknown(`no node is Ready${skipped}`, 'Bring the nodes back, then check that a new pod starts on each.');
+    return unknown(`no node is Ready${skipped}`, 'Recover the nodes, then check that a new pod starts on each.');
   }
-  return { outcome: 'proved', detail: `${responded} kubelets acted on a pod created after the restore${skipped}` };
+  return {
+    outcome: 'proved',
+    detail: `${plural(responded, 'kubelet')} acted on a pod created after the restore${skipped}`,
+  };
 }
 
 export function evaluateProbeFailure({
@@ -161,18 +168,18 @@ export function evaluateDataLoss(
   const late = findUnplannedLosses(losses, furthest);
   const more = late.length > maxNames ? `; and ${late.length - maxNames} more` : '';
   const detail =
-    `${lost.count} objects gone, ${returning.count} back, ${changed.count} as they were then; written after the plan, and not named ` +
-    `in it: ${late.length === 0 ? 'nothing' : `${late.slice(0, maxNames).join('; ')}${more}`}`;
+    `the restore deleted ${plural(lost.count, 'object')}, recreated ${returning.count} and reverted ${changed.count}; written after planning and not listed ` +
+    `in the plan: ${late.length === 0 ? 'none' : `${late.slice(0, maxNames).join('; ')}${more}`}`;
   const needed = members - quorumOf(members) + 1;
   if (read.length >= needed) return { outcome: 'proved', detail };
-  const told = `${detail}; by the data of ${read.length} of ${members} members, and others may have had more`;
+  const told = `${detail}; based on the data of ${read.length} of ${members} members, and the others may have had later writes`;
   return read.length === found.length ? { outcome: 'proved', detail: told } : unknown(told);
 }
 
 /** Passes if all pass, and fails if any fails. */
 function combineResults(each: readonly Judgement[]): Judgement {
   const outcomes = each.map(({ outcome }) => outcome);
-  const detail = each.length === 0 ? 'nobody was asked' : each.map((one) => one.detail).join('; ');
+  const detail = each.length === 0 ? 'no host was checked' : each.map((one) => one.detail).join('; ');
   if (outcomes.includes('disproved')) return { outcome: 'disproved', detail };
   return { outcome: outcomes.length > 0 && outcomes.every((one) => one === 'proved') ? 'proved' : 'unknown', detail };
 }
@@ -185,7 +192,7 @@ export function dataLossChecks(work: SnapshotPlanData, { recoveryId, plan }: Sce
   const { cluster, region, hosts, fenced, snapshot: source } = work;
   const losses = plan()?.recoveryPoint.losses ?? [];
   if (source === null || !listsObjects(losses)) return [];
-  const about = { claim: 'restored', target: 'what the rewind took back', source: 'the old data' } as const;
+  const about = { claim: 'restored', target: 'changes reverted by the restore', source: 'the old data' } as const;
   const { bucket, key, sha256 } = source;
   const question = { snapshot: { region, bucket, key }, sha256, endpoints: [], movedAsideBy: recoveryId };
   return [

@@ -1,4 +1,5 @@
 import { ApplicationFailure } from '@temporalio/workflow';
+import { plural } from '../../../lib/text.ts';
 import { saveToBucket, withBucketRetries } from '../../engine/bucket-outage.ts';
 import { changing, undoing } from '../../engine/retries.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
@@ -38,7 +39,7 @@ export function createHostSteps(
 
   const saveFiles: Step = {
     id: `save-host-files${suffix}`,
-    title: 'Save certificates, keys and manifests off the hosts',
+    title: 'Back up the certificates, keys and manifests to S3',
     target,
     effect: 'create',
     expectedSeconds: 3,
@@ -55,7 +56,7 @@ export function createHostSteps(
         bucketOutage.record(`Copies of certificates and manifests are in ${saved.map(({ uri }) => uri).join(', ')}.`);
       }
       const keys = saved.every(({ withPrivateKeys }) => withPrivateKeys);
-      return `${saved.map(({ uri, files }) => `${files} files in ${uri}`).join('; ')}${keys ? '' : '; without private keys: no codec key seals them'}`;
+      return `${saved.map(({ uri, files }) => `${plural(files, 'file')} in ${uri}`).join('; ')}${keys ? '' : '; private keys were omitted, because no codec key is configured to encrypt them'}`;
     },
   };
   const stopClients: Step = {
@@ -67,12 +68,12 @@ export function createHostSteps(
     skippable: false,
     undo: {
       kind: 'put-back',
-      title: 'Put the manifests of API server, controller-manager and scheduler back',
+      title: 'Restore the API server, controller-manager and scheduler manifests',
       run: () => putManifestsBack(clients),
     },
     run: async () => {
       const proofs = await each((host) => stop(host, clients, { graceSeconds: limits.clientGrace }));
-      return `proved stopped: ${proofs.flat().length} pods on ${hosts.length} hosts`;
+      return `verified as stopped: ${plural(proofs.flat().length, 'pod')} on ${plural(hosts.length, 'host')}`;
     },
   };
   const stopEtcd = (undo: StepUndo['kind']): Step => ({
@@ -82,13 +83,14 @@ export function createHostSteps(
     effect: 'change',
     expectedSeconds: 10,
     skippable: false,
-    undo: { kind: undo, title: 'Put the manifest of etcd back', run: () => putManifestsBack(['etcd']) },
+    undo: { kind: undo, title: 'Restore the etcd manifest', run: () => putManifestsBack(['etcd']) },
     run: async () => {
       const proofs = await each((host) => stop(host, ['etcd']));
       return proofs
         .flat()
         .map(
-          ({ closedPorts, exitedContainers }) => `${exitedContainers.length} exited, ${closedPorts.join(' ')} closed`,
+          ({ closedPorts, exitedContainers }) =>
+            `${plural(exitedContainers.length, 'container')} exited, ${closedPorts.join(' ')} closed`,
         )
         .join('; ');
     },
@@ -131,7 +133,7 @@ export async function requireStillLost({ cluster, hosts, fenced, forced }: Snaps
   const state = await readEtcdVerdict(cluster, hosts, hosts.length + fenced.length);
   if (state.kind === 'lost' && !state.leaderless) return;
   throw etcdChangedFailure(
-    `the quorum of ${cluster} was lost when the plan was made, and now ${describeVerdict(state)}`,
+    `etcd of ${cluster} had lost its quorum at planning time, but now ${describeVerdict(state)}`,
   );
 }
 
@@ -143,7 +145,7 @@ export async function requireStillBroken(
   const state = await readEtcdVerdict(cluster, hosts, hosts.length, lostDataDirectory ? member : null);
   if (state.kind === 'minority-broken' && state.broken.some(({ name }) => name === member)) return;
   throw etcdChangedFailure(
-    `${member} was broken while the others held the quorum when the plan was made, and now ${describeVerdict(state)}`,
+    `at planning time ${member} was broken and the other members had a quorum, but now ${describeVerdict(state)}`,
   );
 }
 
@@ -163,7 +165,7 @@ async function readEtcdVerdict(
 }
 
 function describeVerdict(state: EtcdVerdict): string {
-  return state.kind === 'healthy' ? 'all members agree' : state.detail;
+  return state.kind === 'healthy' ? 'all members are healthy' : state.detail;
 }
 
 function etcdChangedFailure(message: string): ApplicationFailure {

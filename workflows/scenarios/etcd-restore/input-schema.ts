@@ -7,22 +7,20 @@ export const inputSchema = z.strictObject({
   snapshot: z
     .union([z.literal('latest'), s3Address])
     .optional()
-    .describe('Snapshot to restore; default: the newest.'),
+    .describe('Snapshot to restore: `latest` or an s3:// URL. Default: latest.'),
   force: z
     .boolean()
     .optional()
-    .describe('Restore although etcd is healthy, or only a minority of its members is broken.'),
+    .describe('Roll back to the snapshot even if etcd has a quorum. Later writes are lost. Default: false.'),
   fence: z
     .boolean()
     .optional()
-    .describe(
-      'Stop hosts that do not answer in EC2, by the instance that the inventory names, and restore on the others.',
-    ),
+    .describe('Stop the EC2 instances of unreachable hosts and restore without them. Default: false.'),
   fallback: z
     .enum(['velero', 'none'])
     .optional()
-    .describe(
-      'Where etcd is out of reach (EKS, or no host answers): restore the critical namespaces from Velero. Default none.',
-    ),
-  backup: subdomain('`latest`, or the name of a backup').optional().describe('Velero backup of the fallback.'),
+    .describe('`velero` restores the critical namespaces if etcd is unreachable (EKS, or no agent). Default: none.'),
+  backup: subdomain('`latest`, or the name of a backup')
+    .optional()
+    .describe('Velero backup for `fallback: velero`. Default: latest.'),
 });

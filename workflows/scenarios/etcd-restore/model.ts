@@ -203,7 +203,7 @@ export interface RestoreStepState {
 /** The snapshot to restore. Throws if the survivor's snapshot has not been taken yet. */
 export function sourceOf(work: SnapshotPlanData, memory: RestoreStepState): SnapshotSource {
   const source = work.snapshot ?? memory.snapshot;
-  if (source === null) throw new Error('the survivor has given no snapshot yet');
+  if (source === null) throw new Error('the snapshot of the surviving member has not been taken yet');
   return source;
 }
 

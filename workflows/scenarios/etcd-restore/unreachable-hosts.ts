@@ -20,7 +20,7 @@ export function classifyUnreachableHosts(
   { hosts, machines, controlPlane }: RestoreFacts,
 ): Refusal | UnreachableHosts {
   if (hosts.length > 0 && hosts.every(({ facts }) => facts === null)) {
-    const message = 'no agent of any control-plane host answers: there is none to restore on';
+    const message = 'no control-plane agent responds, so there is no host to restore etcd on';
     return refuse('host-unreachable', message, adviseWithoutAgents(controlPlane));
   }
   const fenced: FencedHost[] = [];
@@ -29,22 +29,22 @@ export function classifyUnreachableHosts(
     if (seen.facts !== null) continue;
     const { host, why, answered = false } = seen;
     const said = answered
-      ? `the agent of ${host} answers, and cannot read its host (${why})`
-      : `the agent of ${host} does not answer (${why})`;
+      ? `the agent on ${host} responds, but cannot read its host (${why})`
+      : `the agent on ${host} does not respond (${why})`;
     const code = answered ? 'host-not-ready' : 'host-unreachable';
-    const silence = `${said}, so nothing proves that etcd is stopped there`;
+    const silence = `${said}, so etcd cannot be verified as stopped on that host`;
     const back = answered
-      ? `Correct on ${host} what its agent names, then start again.`
-      : `Bring the agent of ${host} back (\`systemctl status rekindle-agent\` there, and its way to Temporal), then start again.`;
+      ? `Fix the problem that the agent reports on ${host}, then start again.`
+      : `Start the agent on ${host} (check \`systemctl status rekindle-agent\` and its connection to Temporal), then start again.`;
     const instanceId = controlPlane.instances[host];
     if (instanceId === undefined) {
-      const name = `If the host is lost, name its \`instanceId\` in the inventory, then start again with \`fence\`.`;
-      return refuse(code, `${silence}; the inventory names no instance of it`, `${back} ${name}`);
+      const name = 'If the host is lost, set its `instanceId` in the inventory, then start again with `fence`.';
+      return refuse(code, `${silence}; the inventory has no instance id for it`, `${back} ${name}`);
     }
     const machine = machineOf(controlPlane, machines, host);
     if (machine === undefined || machine.state === 'missing') {
-      const correct = `If EC2 has forgotten it because it is gone for good, take ${host} out of the inventory, else correct its \`instanceId\`.`;
-      return refuse(code, `${silence}; EC2 does not know its instance ${instanceId}`, `${back} ${correct}`);
+      const correct = `If the instance was terminated and EC2 no longer lists it, remove ${host} from the inventory. Otherwise correct its \`instanceId\`.`;
+      return refuse(code, `${silence}; its instance ${instanceId} was not found in EC2`, `${back} ${correct}`);
     }
     if (machine.state === 'unknown') {
       const wait = `Otherwise check AWS Health for a zone outage, and start again when \`aws ec2 describe-instances --instance-ids ${instanceId}\` returns the instance.`;
@@ -52,7 +52,7 @@ export function classifyUnreachableHosts(
     }
     const off = isInstanceDown(machine);
     if (!fence && !off) {
-      const stop = `If the host is lost, start again with \`fence\`: after an approval ${instanceId} is stopped in EC2, and etcd restored on the others.`;
+      const stop = `If the host is lost, start again with \`fence\`: after approval, ${instanceId} is stopped and etcd is restored on the other hosts.`;
       return refuse(code, silence, `${back} ${stop}`);
     }
     fenced.push({ host, instanceId, off });
@@ -62,9 +62,9 @@ export function classifyUnreachableHosts(
 }
 
 function adviseWithoutAgents({ criticalNamespaces }: RestoreFacts['controlPlane']): string {
-  const name = criticalNamespaces.length === 0 ? ', once the inventory names `criticalNamespaces`' : '';
+  const name = criticalNamespaces.length === 0 ? ' (set `criticalNamespaces` in the inventory first)' : '';
   return (
-    'Bring the agent of at least one host back, then start again. If all are lost, build a new cluster under the same context, then start again ' +
-    `with \`fallback: velero\`${name}: it restores the critical namespaces from a Velero backup.`
+    'Start the agent on at least one host, then start again. If all hosts are lost, create a new cluster under the same kubeconfig context, then start again ' +
+    `with \`fallback: velero\`${name} to restore the critical namespaces from a Velero backup.`
   );
 }

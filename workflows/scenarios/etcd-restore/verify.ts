@@ -117,17 +117,17 @@ function signingKey(work: HostsPlanData, memory: RestoreStepState): () => Promis
 }
 
 function tokens({ cluster }: SnapshotPlanData, key: () => Promise<Judgement>): Check {
-  const about = { claim: 'consistent', target: `service-account tokens of ${cluster}`, source: 'sa.pub' } as const;
+  const about = { claim: 'consistent', target: `service account tokens of ${cluster}`, source: 'sa.pub' } as const;
   return { ...about, run: async () => ({ ...about, ...(await key()) }) };
 }
 
 /** Display text only; findings are matched by their ids. */
 const targets: Readonly<Record<keyof typeof apiFindingIds, string>> = {
-  canary: 'a canary',
-  kinds: 'every kind',
+  canary: 'a canary ConfigMap',
+  kinds: 'every resource kind',
   secrets: 'the Secrets of every namespace',
-  tokens: 'tokens from before',
-  watchers: 'watchers from before',
+  tokens: 'tokens issued before the restore',
+  watchers: 'watches started before the restore',
 };
 
 /**
@@ -156,7 +156,7 @@ function apiChecks(
       ...about,
       run: async (): Promise<Evidence> => {
         const found = (await look()).find((finding) => finding.target === apiFindingIds[name]);
-        if (found === undefined) return { ...about, outcome: 'unknown', detail: 'not looked at', source: 'none' };
+        if (found === undefined) return { ...about, outcome: 'unknown', detail: 'not checked', source: 'none' };
         const { outcome, detail, source } = found;
         if (name !== 'tokens' || outcome !== 'unknown') return { ...about, outcome, detail, source };
         const judged = await signingKey();

@@ -4,12 +4,12 @@ import type { Precondition } from '../../../contracts/recovery/plan.ts';
 
 /** Advice for every `AlarmType` of etcd. A test compares the list with a running etcd. */
 export const knownAlarms = {
-  NONE: 'It is no alarm.',
+  NONE: 'NONE is not an alarm.',
   NOSPACE:
     'NOSPACE: compact, defragment each member (`etcdctl defrag`), raise `--quota-backend-bytes` if that frees too little, then `etcdctl alarm ' +
     'disarm`.',
   CORRUPT:
-    'CORRUPT: no member was found whose data differs. Compare `etcdctl endpoint hashkv --cluster` once more; where all agree, clear the alarm ' +
+    'CORRUPT: no member with diverged data was found. Run `etcdctl endpoint hashkv --cluster`, and if all hashes match, clear the alarm ' +
     '(`etcdctl alarm disarm`).',
 } as const;
 
@@ -47,9 +47,9 @@ export function listUnresolvedAlarms(
 export function describeAlarms(alarms: readonly EtcdAlarm[], facts: EtcdClusterFacts | null): string {
   return alarms
     .map(({ memberId, alarm }) => {
-      if (memberId === noMemberId) return `${alarm} of a member that etcd does not name`;
+      if (memberId === noMemberId) return `${alarm} of an unidentified member`;
       const name = facts?.members.find(({ id }) => id === memberId)?.name;
-      return `${alarm} of ${name ?? `${memberId}, which is no member`}`;
+      return `${alarm} of ${name ?? `${memberId}, which is not a member`}`;
     })
     .join(' and ');
 }
@@ -60,9 +60,9 @@ export function adviceOn(alarms: readonly EtcdAlarm[]): string {
   const each = kinds.map((kind) =>
     isKnown(kind)
       ? knownAlarms[kind]
-      : `${kind}: an alarm that Rekindle does not know; see the documentation of this etcd.`,
+      : `${kind}: Rekindle does not recognise this alarm. See the documentation of your etcd version.`,
   );
-  return `Nothing was changed: a restore does not take the cause away. ${each.join(' ')} \`force\` restores all the same.`;
+  return `Nothing was changed, because a restore would not fix the cause. ${each.join(' ')} To restore anyway, use \`force\`.`;
 }
 
 function isKnown(alarm: string): alarm is keyof typeof knownAlarms {
@@ -72,13 +72,12 @@ function isKnown(alarm: string): alarm is keyof typeof knownAlarms {
 /** Blocks a recovery that would fill etcd's file system. */
 export function diskSpacePrecondition({ host, etcd }: HostFacts, bytes: number): Precondition {
   const [free, needed] = [Math.floor(etcd.freeBytes / 2 ** 20), Math.ceil(bytes / 2 ** 20)];
-  const met = etcd.freeBytes >= bytes;
-  const figures = `${free} MiB are free beside the data of etcd, ${needed} MiB are needed`;
+  const figures = `${free} MiB free on the etcd file system, ${needed} MiB needed`;
   return {
-    name: `room on ${host}`,
+    name: `disk space on ${host}`,
     blocking: true,
     fix: `Free up or add disk space for the etcd data directory on ${host}, then start again.`,
-    met,
-    detail: met ? figures : `${figures}: free some, or give the file system more`,
+    met: etcd.freeBytes >= bytes,
+    detail: figures,
   };
 }

@@ -56,7 +56,7 @@ export function hostTable(hosts: readonly EtcdHost[]): string {
 /** Queries all members with kubeadm's health-check certificate. */
 export function memberStatusStep(hosts: readonly EtcdHost[]): Step {
   return {
-    what: 'Look at every member, from any control-plane host that runs, as root.',
+    what: 'On any running control-plane host, as root: check the status of every member.',
     commands: `
 ${missingAddresses(hosts)}export ETCDCTL_ENDPOINTS=${hosts.map((host) => url(host, 2379)).join(',')}
 export ETCDCTL_CACERT=/etc/kubernetes/pki/etcd/ca.crt
@@ -72,8 +72,8 @@ etcdctl alarm list`,
 function describeQuorum({ length }: readonly EtcdHost[]): string {
   const quorum = Math.floor(length / 2) + 1;
   return length < 3
-    ? `${length === 1 ? 'The only member' : 'Both members'} must be well for etcd to answer: a broken one means “etcd restore”.`
-    : `${quorum} of the ${length} members make the quorum. If at least ${quorum} are healthy and have a leader, replace the broken one. If fewer are, ` +
+    ? `${length === 1 ? 'The only member' : 'Both members'} must be healthy for etcd to serve requests. If a member is broken, restore from a snapshot.`
+    : `The quorum is ${quorum} of the ${length} members. If at least ${quorum} are healthy and have a leader, replace the broken member. Otherwise ` +
         'restore from a snapshot. Never restore the cluster because of one member.';
 }
 

@@ -1,6 +1,8 @@
 /** Turns the agents' certificate facts into refusals, warnings and preconditions. */
+
 import type { CertificateFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 
 /** Warn this long before expiry. kubeadm renews certificates only during upgrades, and assumes one per year. */
 const soonDays = 30;
@@ -11,7 +13,7 @@ interface HostCertificate extends CertificateFacts {
 
 /** Unusable certificates, one clause each. Older agents report none. */
 export function badCertificates(hosts: readonly HostFacts[]): readonly string[] {
-  return all(hosts).flatMap(({ host, file, problem }) => (problem === null ? [] : [`${file} of ${host} ${problem}`]));
+  return all(hosts).flatMap(({ host, file, problem }) => (problem === null ? [] : [`${file} on ${host} ${problem}`]));
 }
 
 /**
@@ -20,7 +22,9 @@ export function badCertificates(hosts: readonly HostFacts[]): readonly string[] 
  */
 export function misnamedCertificates(hosts: readonly HostFacts[]): readonly string[] {
   return all(hosts).flatMap(({ host, file, unnamed }) =>
-    unnamed === undefined ? [] : [`${file} of ${host} does not name ${unnamed}, by which others reach it`],
+    unnamed === undefined
+      ? []
+      : [`${file} on ${host} is not valid for ${unnamed}, the address that peers and clients use`],
   );
 }
 
@@ -28,7 +32,9 @@ export function misnamedCertificates(hosts: readonly HostFacts[]): readonly stri
 export function expiringCertificates(hosts: readonly HostFacts[]): readonly string[] {
   return all(hosts)
     .filter(({ daysLeft, problem }) => problem === null && daysLeft !== null && daysLeft < soonDays)
-    .map(({ host, file, expiresAt }) => `The certificate ${file} of ${host} runs out at ${expiresAt}.`);
+    .map(
+      ({ host, file, expiresAt }) => `The certificate ${file} on ${host} expires at ${formatTime(expiresAt ?? '')}.`,
+    );
 }
 
 /** Preconditions on expiry and host names. Empty if no certificates were reported. */
@@ -36,11 +42,11 @@ export function certificatePreconditions(hosts: readonly HostFacts[]): Precondit
   const misnamed = misnamedCertificates(hosts);
   const seen = all(hosts).length;
   const named = {
-    name: 'the certificates of etcd name their hosts',
+    name: 'etcd certificates match their hosts',
     blocking: false,
     fix: 'Reissue the listed certificates with the name and address of their host (`kubeadm init phase certs`).',
     met: misnamed.length === 0,
-    detail: misnamed.length === 0 ? `none of ${seen} certificates lacks the name of its host` : misnamed.join('; '),
+    detail: misnamed.length === 0 ? `no host name mismatch in ${plural(seen, 'certificate')}` : misnamed.join('; '),
   };
   return [...expiryPreconditions(hosts), ...(seen > 0 ? [named] : [])];
 }
@@ -52,14 +58,14 @@ function expiryPreconditions(hosts: readonly HostFacts[]): Precondition[] {
   if (first === undefined) return [];
   const { host, file, expiresAt, daysLeft } = first;
   const met = (daysLeft ?? 0) >= soonDays;
-  const told = `the first that runs out is ${file} of ${host}, at ${expiresAt}`;
+  const told = `the first to expire is ${file} on ${host}, at ${formatTime(expiresAt ?? '')}`;
   return [
     {
-      name: 'the certificates of the control plane last',
+      name: 'control-plane certificates are not about to expire',
       blocking: false,
       fix: 'Run `kubeadm certs renew all` on the host, and restart the control-plane pods.',
       met,
-      detail: met ? told : `${told}: ${daysLeft} days are left, renew it soon (\`kubeadm certs renew all\`)`,
+      detail: met ? told : `${told} (${plural(daysLeft ?? 0, 'day')} left)`,
     },
   ];
 }

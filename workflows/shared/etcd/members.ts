@@ -2,7 +2,9 @@
  * Logic that etcd-backup and etcd-restore share. It reads the control-plane hosts through their agents and evaluates
  * members, alarms, certificates and disks.
  */
+
 import type { EtcdClusterFacts, MemberStatus } from '../../../activities/etcd/agent/host/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import { corruptMembers } from './alarms.ts';
 
 export interface BrokenMember {
@@ -30,7 +32,7 @@ export type EtcdVerdict =
   | {
       readonly kind: 'lost';
       readonly detail: string;
-      /** So many members answer, with the same data as far as they reported it, that they would be a quorum if they had a leader. */
+      /** A quorum of members responds, with no sign of diverged data, but has no leader. */
       readonly leaderless: boolean;
     };
 
@@ -44,7 +46,7 @@ export interface ExpectedMember {
   readonly name: string;
   readonly peerUrl: string;
   readonly clientUrl: string;
-  /** A quorum of members responds, with no sign of diverged data, but has no leader. */
+  /** The member counts as broken even if it responds. */
   readonly lostDataDirectory?: boolean;
 }
 
@@ -77,7 +79,7 @@ export function evaluateEtcd(
   const quorum = quorumOf(listed > 0 ? listed : hosts);
   const complaints = findMemberProblems(facts, expected, clusterId, quorum);
   if (complaints.size === 0 && expected.length === hosts) return { kind: 'healthy' };
-  const unasked = hosts > expected.length ? [`${hosts - expected.length} hosts do not answer`] : [];
+  const unasked = hosts > expected.length ? [`no response from ${plural(hosts - expected.length, 'host')}`] : [];
   const detail = [...[...complaints].map(([name, { text }]) => `${name} ${text}`), ...unasked].join('; ');
   const good = expected.length - complaints.size;
   if (clusterId === null || good < quorum) {
@@ -147,14 +149,14 @@ function findMemberProblems(
   const complaintOf = ({ peerUrl, clientUrl, lostDataDirectory }: ExpectedMember): MemberProblem | null => {
     const listed = facts?.members.find((member) => member.peerUrl === peerUrl);
     const status = statuses.find(({ endpoint }) => endpoint === clientUrl);
-    if (clusterId !== null && isListRead && listed === undefined) return broken('is not in the list of the members');
-    if (status === undefined) return broken('does not answer');
+    if (clusterId !== null && isListRead && listed === undefined) return broken('is not in the member list');
+    if (status === undefined) return broken('does not respond');
     if (lostDataDirectory) return broken('runs on a data directory that was deleted or moved');
     const own = hashes.get(clientUrl);
     const differs = own !== undefined && own.compactRevision === compacted && own.hash !== common;
     const isCleared = isDecided && hasDifferent && own?.hash === common;
     if (corrupt.has(status.memberId) && !isCleared) {
-      return { ...broken('has the alarm CORRUPT'), differs: differs && isDecided };
+      return { ...broken('has a CORRUPT alarm'), differs: differs && isDecided };
     }
     if (clusterId !== null && status.clusterId !== clusterId) return broken('has the data of another cluster');
     if (leader === null || status.leaderId !== leader) return late('has no leader');
@@ -163,10 +165,10 @@ function findMemberProblems(
     const error = status.errors.find((text) => !text.includes('alarm:'));
     if (error !== undefined) return broken(error);
     if (common === null || own?.hash === common) return null;
-    if (own === undefined) return late('has not reported its hash in time');
+    if (own === undefined) return late('did not report its hash in time');
     if (own.compactRevision !== compacted)
-      return late(`has compacted up to ${own.compactRevision}, not to ${compacted}`);
-    return { ...broken('has other data than the majority'), differs: isDecided };
+      return late(`is compacted to revision ${own.compactRevision}, not ${compacted}`);
+    return { ...broken('has data that differs from the majority'), differs: isDecided };
   };
   const complaints = new Map<string, MemberProblem>();
   for (const member of expected) {

@@ -34,7 +34,7 @@ export async function readHosts(
   const silent = unseen.filter(isUnresponsive).map(({ host }) => host);
   if (silent.length > 0) {
     report(
-      `No answer from the agent of ${silent.join(', ')}: asked for ${limits.agentReturn} s more, in case it comes back`,
+      `No response from the agent on ${silent.join(', ')}; waiting another ${limits.agentReturn} s in case it is restarting`,
     );
   }
   const again = await Promise.all(

@@ -26,7 +26,7 @@ export async function readStableEtcd(cluster: string, hosts: readonly HostFacts[
       requireList(etcd);
       return etcd;
     }
-    reportWait('etcd members do not all answer or agree yet; a leader election may be in progress');
+    reportWait('waiting for all etcd members to respond and agree; a leader election may be in progress');
     await sleep(longestElection.pauseMs);
     reportWait(null);
   }
@@ -40,7 +40,7 @@ function toReachableHost({ host, etcd: { clientUrl } }: HostFacts): ReachableHos
 function requireList(etcd: EtcdClusterFacts | null): void {
   const led = etcd?.statuses.some(({ leaderId }) => leaderId !== '0') ?? false;
   if (!led || !etcd?.unanswered?.includes('members')) return;
-  throw ApplicationFailure.nonRetryable('etcd has a leader and does not list its members', 'etcd-not-healthy');
+  throw ApplicationFailure.nonRetryable('etcd has a leader, but did not return its member list', 'etcd-not-healthy');
 }
 
 /** An election appears as no leader, as one member without a leader, or as an old and a new leader. */

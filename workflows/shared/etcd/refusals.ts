@@ -28,30 +28,30 @@ export function findHostProblems(hosts: readonly HostFacts[]): readonly HostProb
 function reasonOf(facts: HostFacts): Omit<HostProblem, 'host'> | null {
   const { host, problems, pods, etcd } = facts;
   const [problem] = problems;
-  if (problem !== undefined) return { found: problem, next: `Correct this on ${host}, then start again.` };
+  if (problem !== undefined) return { found: problem, next: `Fix this on ${host}, then start again.` };
   const gone = pods.find(({ manifest }) => manifest === 'missing');
   if (gone !== undefined) {
     return {
       found: `no manifest of ${gone.name}`,
-      next: `Put the manifest of ${gone.name} back on ${host} (etcd-restore saves manifests in the artefact bucket before it changes a host), then start again.`,
+      next: `Restore the ${gone.name} manifest on ${host} (etcd-restore saves manifests in the artefact bucket before it changes a host), then start again.`,
     };
   }
   if (etcd.status !== null && !etcd.dataFound && !etcd.dataDirectoryMissing) {
     return {
-      found: 'its member answers, and there is no data where the manifest says that it is',
-      next: `Find out where the member on ${host} keeps its data (--data-dir and the volumes of its manifest), and correct the manifest, then start again.`,
+      found: "its member is running, but the manifest's data directory contains no data",
+      next: `Find the data directory of the member on ${host}, correct --data-dir and the volumes in its manifest, then start again.`,
     };
   }
   const version = etcdVersionOf(facts);
   if (version === null) {
     return {
-      found: 'the image of etcd names no version, and its member does not answer',
-      next: `Name the version beside the digest in the manifest of etcd on ${host} (image: .../etcd:3.6.16-0@sha256:...), then start again.`,
+      found: 'the etcd image has no version tag, and the member does not respond',
+      next: `Add the version tag to the etcd image in the manifest on ${host} (image: .../etcd:3.6.16-0@sha256:...), then start again.`,
     };
   }
   if (minorOf(version) !== minorOf(etcd.toolVersion)) {
     return {
-      found: `etcdutl is ${etcd.toolVersion || 'missing'}, the member runs ${version}`,
+      found: `etcdutl is ${etcd.toolVersion || 'missing'}, but the member runs ${version}`,
       next: `Install etcdutl ${minorOf(version)} for the agent on ${host}, then start again.`,
     };
   }
@@ -111,21 +111,21 @@ export function refuseUnknownMembers(
 ): Refusal | null {
   if (strangers.length === 0) return null;
   const names = strangers.map(({ name }) => name).join(', ');
-  const message = `there are members on no host of the inventory: ${names}`;
-  const hosts = `Name the hosts of ${names} in the inventory, each with its agent, then start again.`;
+  const message = `etcd has members that are not on any inventory host: ${names}`;
+  const hosts = `Add the hosts of ${names} to the inventory and install their agents, then start again.`;
   if ((etcd?.statuses ?? []).some(({ leaderId }) => leaderId !== '0')) {
     const ids = strangers.flatMap(({ memberId }) => (memberId === null ? [] : [BigInt(memberId).toString(16)]));
     const removal = ids.map((id) => `\`etcdctl member remove ${id}\``).join(', ');
     return refuse(
       'hosts-missing',
       message,
-      `${hosts} Where they are gone for good, take them out of the list first: ${removal}.`,
+      `${hosts} If they are permanently lost, remove the members first: ${removal}.`,
     );
   }
   if (force) return null;
   const gone =
-    'Where they are gone for good, start again with `force`: without a leader nobody can remove a member, and the restored cluster has ' +
-    'only the hosts of the inventory.';
+    'If they are permanently lost, start again with `force`. Members cannot be removed without a leader, and the restored cluster will have ' +
+    "only the inventory's hosts.";
   return refuse('hosts-missing', message, `${hosts} ${gone}`);
 }
 
@@ -134,6 +134,6 @@ export function describeUnknownMembers(strangers: readonly UnknownMember[]): rea
   if (strangers.length === 0) return [];
   const names = strangers.map(({ name, peerUrl }) => (name === peerUrl ? name : `${name} (${peerUrl})`)).join(', ');
   return [
-    `${names} must be gone for good: as members they are on no host of the inventory, and nothing proves that they do not run`,
+    `confirm that these members are permanently lost, because they are not on any inventory host and cannot be verified as stopped: ${names}`,
   ];
 }

@@ -1,5 +1,7 @@
 /** Checks the members' disk latency against etcd's recommendations. */
+
 import type { EtcdDisk, Histogram } from '../../../activities/etcd/agent/host/contract.ts';
+import { plural } from '../../../lib/text.ts';
 
 /** `disk` is null if the agent could not measure it. */
 export interface DiskReading {
@@ -71,11 +73,11 @@ export function percentileMs({ count, buckets }: Histogram, share: number): numb
 function describeDisk({ walFsync, backendCommit, seconds, leaderChanges, slowApplies }: EtcdDisk): string {
   const p99 = (calls: Histogram, limit: number) => {
     const ms = percentileMs(calls, 0.99);
-    return `${ms === null ? 'not seen' : `${Math.round(ms)} ms`} of ${calls.count} (etcd advises less than ${limit} ms)`;
+    return `${ms === null ? 'not measured' : `${Math.round(ms)} ms`} over ${plural(calls.count, 'call')} (recommended: under ${limit} ms)`;
   };
   return (
-    `99th percentile of the log's fsync ${p99(walFsync, guidanceMs.walFsync)}, of commits ` +
-    `${p99(backendCommit, guidanceMs.backendCommit)}, in ${Math.round(seconds)} s; since its start ${leaderChanges} changes of the leader, ` +
-    `${slowApplies} slow applies`
+    `p99 WAL fsync ${p99(walFsync, guidanceMs.walFsync)}, p99 backend commit ` +
+    `${p99(backendCommit, guidanceMs.backendCommit)}, measured for ${Math.round(seconds)} s; since the member started: ${plural(leaderChanges, 'leader change')}, ` +
+    plural(slowApplies, 'slow apply', 'slow applies')
   );
 }

@@ -71,7 +71,7 @@ async function withKeyBucket<T>(path: string, use: (database: Database, root: nu
     for await (const { key, value, bucket } of entries(database, root)) {
       if (bucket && key.toString() === 'key') return await use(database, Number(value.readBigUInt64LE(0)));
     }
-    throw new Error('the file has no bucket of keys');
+    throw new Error('the file has no `key` bucket');
   } finally {
     await file.close();
   }
@@ -154,7 +154,7 @@ async function newestMeta(file: FileHandle): Promise<{ pageSize: number; root: n
     });
   }
   const [newest] = found.sort((left, right) => (left.transaction < right.transaction ? 1 : -1));
-  if (newest === undefined) throw new Error('neither meta page is whole');
+  if (newest === undefined) throw new Error('neither meta page is valid');
   return newest;
 }
 

@@ -105,16 +105,13 @@ export async function findDataMismatch(
   // A running container had the directory mounted, so a missing one was deleted or moved. The restore replaces that member.
   if (status === null || dataDirectoryMissing) return null;
   if (!dataFound) {
-    return (
-      `etcd answers, and there is no data in ${data}: it was deleted under the running member, or the member runs on other data than its ` +
-      'manifest names. Restart that etcd alone to see which, then start again'
-    );
+    return `etcd is running, but ${data} contains no data: the data was deleted while the member was running, or the member uses a different directory than its manifest specifies. Restart only that member to find out which, then start again`;
   }
   const folder = log ?? join(data, 'member', 'wal');
   const owner = await readLogOwner(folder).catch(() => null);
-  if (owner === null) return `etcd answers, and its log in ${folder} cannot be read`;
+  if (owner === null) return `etcd is running, but its WAL in ${folder} cannot be read`;
   if (owner.memberId === status.memberId && owner.clusterId === status.clusterId) return null;
-  return `etcd answers as member ${status.memberId}, and the log in ${folder} is of member ${owner.memberId}: it runs on other data`;
+  return `etcd is running as member ${status.memberId}, but the WAL in ${folder} belongs to member ${owner.memberId}: it uses a different data directory`;
 }
 
 /** The host path of the EncryptionConfiguration in the API server's manifest. */
@@ -129,7 +126,7 @@ function encryptionKeys(file: string | undefined, problems: string[]): string[] 
   try {
     return encryptionKeyIds(readFileSync(file, 'utf8'));
   } catch {
-    problems.push('the EncryptionConfiguration that the API server names cannot be read');
+    problems.push("the API server's EncryptionConfiguration cannot be read");
     return [];
   }
 }

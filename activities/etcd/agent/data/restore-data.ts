@@ -57,13 +57,15 @@ export async function prepareData(
   const began = pace.now();
   const stored = await store.getText(input.snapshot.bucket, input.tokenKey, pace.signal());
   if (stored === null)
-    throw new RekindleError('restore-failed', 'the token of this attempt is not in the bucket', {
+    throw new RekindleError('restore-failed', 'the cluster token for this attempt is not in the bucket', {
       advice: tokenAdvice,
     });
   const token = checkFormatPrefix('restore-token', s3Uri(input.snapshot.bucket, input.tokenKey), stored);
   // The token becomes a command-line argument.
   if (!/^[\w-]{8,128}$/.test(token.trim()))
-    throw new RekindleError('restore-failed', `${input.tokenKey} is no token`, { advice: tokenAdvice });
+    throw new RekindleError('restore-failed', `${input.tokenKey} is not a valid cluster token`, {
+      advice: tokenAdvice,
+    });
   const tokenDigest = createHash('sha256').update(stored).digest('hex').slice(0, 16);
   const wanted = { sha256: input.sha256, tokenDigest, bumpRevision: input.bumpRevision };
   const known = readMarker(layout.marker);
@@ -92,7 +94,7 @@ export async function prepareData(
     await downloadSnapshot(store, input.snapshot, input.sha256, file, pace.signal());
   }
   const { size: bytes } = statSync(file);
-  pace.report('restoring it beside the data');
+  pace.report('restoring the snapshot to a staging directory');
   const { flags } = manifestOf(host, 'etcd').pod;
   const { exitCode, stderr } = await etcdutl(
     host,
@@ -111,7 +113,7 @@ export async function prepareData(
   await confirmAttempt();
   if (exitCode !== 0 || !isPrepared(layout)) {
     dropRestored(layout);
-    const message = `${host.settings.host}: etcdutl snapshot restore ended with ${exitCode}`;
+    const message = `${host.settings.host}: etcdutl snapshot restore exited with code ${exitCode}`;
     if (reportsDiskFull(stderr)) {
       throw diskFullError(
         message,
@@ -160,9 +162,9 @@ export function dropPreparedData(host: Host, recoveryId: string): string {
   const layout = checkedLayout(host, recoveryId);
   const { folder, log } = layout;
   dropKeptSnapshots(host);
-  if (findOldDataFolder(layout) !== null) return `${folder} holds old data and stays`;
+  if (findOldDataFolder(layout) !== null) return `kept ${folder}, because it contains the old data`;
   for (const path of [folder, ...(log === null ? [] : [log.folder])]) rmSync(path, { recursive: true, force: true });
-  return `${folder} is gone`;
+  return `deleted ${folder}`;
 }
 
 export async function swapData(host: Host, recoveryId: string, pace: ActivityRuntime): Promise<SwappedData> {
@@ -226,7 +228,7 @@ export async function revertData(host: Host, recoveryId: string, pace: ActivityR
   rmSync(before, { recursive: true, force: true });
   return existsSync(member.live)
     ? `${host.settings.host}: the old data is in place, inode ${statSync(member.live).ino}`
-    : `${host.settings.host}: without data, as before`;
+    : `${host.settings.host}: has no etcd data, as before the restore`;
 }
 
 function describeFolder(path: string): DataFolder {

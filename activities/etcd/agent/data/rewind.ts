@@ -38,7 +38,7 @@ export async function readRewind(
       pace.report('downloading the snapshot');
       await downloadSnapshot(store, snapshot, sha256, file, pace.signal());
     }
-    pace.report('comparing its keys with those of now');
+    pace.report('comparing the snapshot with the current keys');
     return diffKeys(await readKeys(file, prefix), now.keys, now.basis);
   } finally {
     rmSync(scratch, { recursive: true, force: true });
@@ -80,7 +80,7 @@ async function readLiveKeys(
     if (!page.more || last === undefined) break;
     from = Buffer.from(last.key, 'base64').toString();
   }
-  return { keys, basis: 'the members that answer' };
+  return { keys, basis: 'the running members' };
 }
 
 /** Reads this host's data directory while its member is down. */

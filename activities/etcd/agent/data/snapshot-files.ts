@@ -57,7 +57,7 @@ export async function sha256OfFile(file: string): Promise<string> {
 async function readRecord(host: Host, store: S3Region, address: SnapshotAddress, signal?: AbortSignal) {
   const uri = `s3://${address.bucket}/${address.key}`;
   const text = await store.getText(address.bucket, recordKey(address.key), signal);
-  if (text === null) throw new RekindleError('no-etcd-snapshot', `${uri} has no record beside it, or is not there`);
+  if (text === null) throw new RekindleError('no-etcd-snapshot', `${uri} or its record (.json) does not exist`);
   try {
     return readStoredRecord(host.keys ?? null, address.key, text, address.bucket);
   } catch (cause) {
@@ -76,7 +76,7 @@ export async function downloadSnapshot(
 ): Promise<number> {
   const uri = `s3://${address.bucket}/${address.key}`;
   const found = await store.download(address.bucket, address.key, signal);
-  if (found === null) throw new RekindleError('no-etcd-snapshot', `${uri} is not there`);
+  if (found === null) throw new RekindleError('no-etcd-snapshot', `${uri} does not exist`);
   await confirmAttempt().catch((refusal: unknown) => {
     found.body.destroy();
     throw refusal;
@@ -97,7 +97,7 @@ export async function downloadSnapshot(
   const digest = hash.digest('hex');
   if (digest !== sha256) {
     rmSync(file, { force: true });
-    throw new RekindleError('snapshot-tampered', `${uri} has the digest ${digest}, its record says ${sha256}`, {
+    throw new RekindleError('snapshot-tampered', `${uri} has SHA-256 ${digest}, but its record has ${sha256}`, {
       details: { uri, digest, recorded: sha256 },
     });
   }
@@ -111,7 +111,10 @@ export async function downloadSnapshot(
 export async function readSnapshotStatus(host: Host, file: string, signal: AbortSignal): Promise<SnapshotStatus> {
   const { size } = statSync(file);
   if (size % 512 !== 32) {
-    throw new RekindleError('snapshot-broken', `${size} bytes: the snapshot lacks the digest at its end`);
+    throw new RekindleError(
+      'snapshot-broken',
+      `the snapshot is truncated: its ${size} bytes do not end with an integrity hash`,
+    );
   }
   const answer = await etcdutl(host, ['snapshot', 'status', file, '--write-out=json'], restoreLimitSeconds, signal);
   if (answer.exitCode !== 0) throw new RekindleError('snapshot-broken', 'etcdutl snapshot status: the file is damaged');
@@ -130,10 +133,10 @@ export async function testRestore(host: Host, file: string, scratch: string, sig
     if (exitCode !== 0 && reportsDiskFull(stderr)) {
       throw new RekindleError(
         'host-not-ready',
-        `${host.settings.host}: the trial restore failed because the disk that holds ${host.settings.scratch} is full`,
+        `${host.settings.host}: the test restore failed because the disk that holds ${host.settings.scratch} is full`,
       );
     }
-    if (exitCode !== 0) throw new RekindleError('snapshot-broken', 'a trial restore by etcdutl failed');
+    if (exitCode !== 0) throw new RekindleError('snapshot-broken', 'the test restore with etcdutl failed');
   } finally {
     rmSync(trial, { recursive: true, force: true });
   }
@@ -161,7 +164,7 @@ export async function checkSnapshot(
     if (revision !== record.revision) {
       throw new RekindleError(
         'snapshot-tampered',
-        `the snapshot is of revision ${revision}, its record says ${record.revision}`,
+        `the snapshot is at revision ${revision}, but its record has ${record.revision}`,
       );
     }
     if (!triedNext) await testRestore(host, file, scratch, signal);
@@ -186,7 +189,7 @@ async function revisionOf(file: string): Promise<number> {
   try {
     return await newestRevision(file);
   } catch (cause) {
-    throw new RekindleError('snapshot-broken', 'the file is no whole database', { cause });
+    throw new RekindleError('snapshot-broken', 'the file is not a valid etcd database', { cause });
   }
 }
 
@@ -197,8 +200,8 @@ function requireDiskSpace(host: Host, folder: string, { bytes, key }: SnapshotRe
   if (bavail * bsize >= needed) return;
   throw new RekindleError(
     'host-not-ready',
-    `${host.settings.host}: ${key} and its trial need ${Math.ceil(needed / 2 ** 20)} MiB in ${host.settings.scratch}, there are ` +
-      `${Math.floor((bavail * bsize) / 2 ** 20)} MiB`,
+    `${host.settings.host}: the download and test restore of ${key} need ${Math.ceil(needed / 2 ** 20)} MiB in ${host.settings.scratch}, but only ` +
+      `${Math.floor((bavail * bsize) / 2 ** 20)} MiB are free`,
   );
 }
 

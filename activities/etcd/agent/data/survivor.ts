@@ -55,7 +55,11 @@ export async function startSurvivor(host: Host, recoveryId: string, pace: Activi
   if (!copy.inUse) {
     const { file, place, pod } = manifestOf(host, 'etcd');
     await proveStopped(host, ['etcd'], pace);
-    if (place !== 'parked') throw new RekindleError('not-proved-stopped', `${name}: the manifest of etcd is in place`);
+    if (place !== 'parked')
+      throw new RekindleError(
+        'not-proved-stopped',
+        `${name}: the etcd manifest is still in the kubelet's manifest directory`,
+      );
     await confirmAttempt();
     copyData(host, copy);
     const kept = backUpManifest(host, file, recoveryId);
@@ -71,7 +75,7 @@ export async function startSurvivor(host: Host, recoveryId: string, pace: Activi
     renameSync(join(parked, `${file}.new`), join(parked, file));
   }
   await startPods(host, ['etcd'], limitSeconds, true, pace);
-  return `${name}: etcd runs alone on a copy of its data`;
+  return `${name}: single-node etcd is running on a copy of the data`;
 }
 
 function copyData(host: Host, { onHost }: Copy): void {
@@ -91,10 +95,10 @@ export async function endSurvivor(host: Host, recoveryId: string, pace: Activity
     await stopPods(host, { pods: ['etcd'], limitSeconds }, pace);
     await confirmAttempt();
     const kept = joinWithin(parked, `${file}.before-${recoveryId}`);
-    if (!existsSync(kept)) throw new RekindleError('host-not-ready', `${name}: ${kept} is gone`);
+    if (!existsSync(kept)) throw new RekindleError('host-not-ready', `${name}: ${kept} no longer exists`);
     writeFileSync(join(parked, `${file}.new`), readFileSync(kept), { mode: 0o600 });
     renameSync(join(parked, `${file}.new`), join(parked, file));
   }
   rmSync(copy.onHost, { recursive: true, force: true });
-  return `${name}: the copy is gone, etcd has its previous manifest again`;
+  return `${name}: deleted the copy and restored the previous etcd manifest`;
 }

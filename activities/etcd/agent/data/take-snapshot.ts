@@ -35,13 +35,13 @@ export async function takeSnapshot(
   const done = await recordOfRecovery(host, store, { bucket, recoveryId }, pace.signal());
   if (done !== null) return done;
   if (input.kmsDemanded && !(await store.encryptsWithKms(bucket, pace.signal()))) {
-    throw new RekindleError('bucket-without-kms', `${bucket} does not encrypt what it stores with a KMS key`, {
+    throw new RekindleError('bucket-without-kms', `bucket ${bucket} does not use KMS encryption by default`, {
       details: { bucket },
     });
   }
   const facts = await readHostFacts(host, pace.signal());
   const { status, clientUrl, initialCluster, name } = facts.etcd;
-  if (status === null) throw new RekindleError('unavailable', `the member ${name} does not answer`);
+  if (status === null) throw new RekindleError('unavailable', `member ${name} does not respond`);
   const scratch = createScratchFolder(host, 'backup');
   try {
     const file = join(scratch, 'snapshot.db');
@@ -49,8 +49,8 @@ export async function takeSnapshot(
     pace.report('saving the snapshot');
     const saved = await etcdctl(host, [clientUrl], ['snapshot', 'save', file], saveLimitSeconds, pace.signal());
     if (saved.exitCode !== 0)
-      throw new RekindleError('unavailable', `etcdctl snapshot save ended with ${saved.exitCode}`);
-    pace.report('trying it by a restore');
+      throw new RekindleError('unavailable', `etcdctl snapshot save exited with code ${saved.exitCode}`);
+    pace.report('running a test restore');
     const seen = await readSnapshotStatus(host, file, pace.signal());
     await testRestore(host, file, scratch, pace.signal());
     const sha256 = await sha256OfFile(file);
@@ -67,7 +67,7 @@ export async function takeSnapshot(
       // While a file is open its deletion frees no space, which etcd may need.
       body.destroy();
     }
-    pace.report('reading it back');
+    pace.report('verifying the upload');
     await verifyUpload(store, bucket, key, sha256, pace.signal());
     const record: SnapshotRecord = {
       version: 1,
@@ -107,7 +107,7 @@ async function verifyUpload(store: S3Region, bucket: string, key: string, sha256
   const hash = createHash('sha256');
   if (stored !== null) for await (const chunk of stored.body) hash.update(chunk as Buffer);
   if (hash.digest('hex') !== sha256) {
-    throw new RekindleError('unavailable', `s3://${bucket}/${key} does not hold the bytes that were sent`);
+    throw new RekindleError('unavailable', `s3://${bucket}/${key} does not match the uploaded snapshot`);
   }
 }
 

@@ -92,7 +92,7 @@ export function monitorStart(
 
   return async () => {
     if (pace.now() - checkedAt >= checkIntervalMs) {
-      state = `; ${(await unlessRuntimeFails(check)) ?? 'the container runtime does not answer'}`;
+      state = `; ${(await unlessRuntimeFails(check)) ?? 'the container runtime does not respond'}`;
       checkedAt = pace.now();
     }
     return state;
@@ -150,7 +150,8 @@ export async function waitApiServerReady(host: Host, limitSeconds: number, pace:
       const good = text.split('\n').filter((line) => line.startsWith('[+]')).length;
       return { done: `${host.settings.host}: /readyz is ok, ${good} checks` };
     }
-    const answer = `${host.settings.host}: /readyz answers ${status || 'nothing'} ${bad[0]?.slice(3, 80) ?? ''}`.trim();
+    const answer =
+      `${host.settings.host}: /readyz returned ${status || 'no response'} ${bad[0]?.slice(3, 80) ?? ''}`.trim();
     return { missing: status === 0 ? `${answer}${await containerState()}` : answer };
   });
 }

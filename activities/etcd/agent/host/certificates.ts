@@ -2,10 +2,12 @@
  * Checks the certificates of etcd, the API server and the agent, by the host's clock. With expired certificates every
  * member looks dead although its data is intact. A restore would lose data and fix nothing.
  */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
+import { formatTime } from '../../../../lib/text.ts';
 import type { CertificateFacts } from './contract.ts';
 import { firstUrl, type Host } from './host.ts';
 import { onHost } from './host-paths.ts';
@@ -110,18 +112,17 @@ function problemOf(
   { key, authority }: Omit<CertificateTexts, 'certificate'>,
   { from, until, now }: { readonly from: number; readonly until: number; readonly now: number },
 ): string | null {
-  if (now > until) return `ran out at ${new Date(until).toISOString()}`;
-  if (now < from)
-    return `is not valid before ${new Date(from).toISOString()}, and the clock of the host says ${new Date(now).toISOString()}`;
+  if (now > until) return `expired at ${formatTime(until)}`;
+  if (now < from) return `is not valid before ${formatTime(from)}, and the host's clock shows ${formatTime(now)}`;
   // An unreadable CA or key file does not make the certificate invalid.
   const signers = [...certificatesIn(authority ?? null), ...chain.filter((other) => other !== leaf)];
   if (
     typeof authority === 'string' &&
     !signers.some((signer) => leaf.checkIssued(signer) && leaf.verify(signer.publicKey))
   ) {
-    return 'is signed by none of the authorities by which it is checked';
+    return 'is not signed by a trusted CA';
   }
-  if (typeof key === 'string' && !matchesKey(leaf, key)) return 'does not belong to its key';
+  if (typeof key === 'string' && !matchesKey(leaf, key)) return 'does not match its private key';
   return null;
 }
 

@@ -40,7 +40,10 @@ export async function readContainers(host: Host): Promise<(name: StaticPodName) 
   });
   const all = exitCode === 0 ? containersIn(stdout) : null;
   if (all === null) {
-    throw new RekindleError('unavailable', `${settings.host}: crictl ps gave no answer (exit code ${exitCode})`);
+    throw new RekindleError(
+      'unavailable',
+      `${settings.host}: crictl ps returned no container list (exit code ${exitCode})`,
+    );
   }
   const names = allManifests(host).map(({ pod }) => pod.name);
   return (name) => {

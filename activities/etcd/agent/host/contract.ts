@@ -251,17 +251,17 @@ export interface RaftLog {
   readonly commitIndex: number;
 }
 
-/** Whoever starts a recovery by hand names it as they like. An agent has no use for the name, so nothing of it comes in. */
+/** A workflow id can be any string. The agent does not need it, and discards it. */
 const workflowId = z
   .string()
   .max(1_000)
   .transform(() => '');
 const seconds = z.number().positive().max(86_400);
 const count = z.int().min(0);
-/** More members than etcd can have. */
+/** Above any real etcd cluster size. */
 const manyMembers = 50;
 const endpoints = z.array(httpsEndpoint).max(manyMembers);
-const someEndpoints = endpoints.min(1, 'must name a member');
+const someEndpoints = endpoints.min(1, 'must list at least one member');
 const pods = z.array(z.enum(staticPods)).min(1).max(staticPods.length);
 const cluster = (name: z.ZodType<string>) =>
   z
@@ -274,13 +274,13 @@ const cluster = (name: z.ZodType<string>) =>
  * repeat them but not choose them. No accepted value can act as a flag, escape a directory or name another recovery's object.
  */
 export function hostInputSchemas(clusterName: string, own: AgentBuckets) {
-  const region = z.literal(own.region, `the inventory of this host says ${own.region}`);
+  const region = z.literal(own.region, `must be ${own.region}, the region in this host's inventory`);
   const oneOf = (buckets: readonly string[]) =>
     z
       .string()
       .refine(
         (bucket) => buckets.includes(bucket),
-        `the inventory of this host knows ${buckets.join(', ') || 'no bucket'}`,
+        `must be a bucket in this host's inventory: ${buckets.join(', ') || 'none'}`,
       );
   const snapshotBucket = oneOf(own.snapshotBuckets);
   const ownSnapshotBucket = oneOf(own.ownSnapshotBucket === null ? [] : [own.ownSnapshotBucket]);
@@ -386,7 +386,7 @@ export function hostInputSchemas(clusterName: string, own: AgentBuckets) {
   };
 }
 
-/** `etcd/<cluster>/restores/<recovery>/token-<attempt>`: the one object whose content becomes an argument. */
+/** `etcd/<cluster>/restores/<recovery>/token-<attempt>` is the only object whose content becomes an argument. */
 function isTokenOf(cluster: string, recovery: string, key: string): boolean {
   const beginning = `etcd/${cluster}/restores/${recovery}/token-`;
   return key.startsWith(beginning) && /^\d{1,4}$/.test(key.slice(beginning.length));

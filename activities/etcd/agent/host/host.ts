@@ -76,7 +76,7 @@ export function joinWithin(folder: string, ...names: readonly string[]): string 
   const path = join(folder, ...names);
   const plain = names.every((name) => name !== '' && name !== '.' && name !== '..' && !/[/\0]/.test(name));
   if (plain && resolveLinks(path).startsWith(`${resolveLinks(folder)}${sep}`)) return path;
-  throw new RekindleError('host-not-ready', `${path.slice(0, 200)} leads out of ${folder}`);
+  throw new RekindleError('host-not-ready', `${path.slice(0, 200)} resolves outside ${folder}`);
 }
 
 /** Like `realpath`, but allows trailing components that do not exist yet. */
@@ -85,7 +85,7 @@ function resolveLinks(path: string): string {
     try {
       return realpathSync(path);
     } catch (cause) {
-      throw new RekindleError('host-not-ready', `${path} is a link that leads nowhere`, { cause });
+      throw new RekindleError('host-not-ready', `${path} is a broken symbolic link`, { cause });
     }
   }
   const parent = dirname(path);

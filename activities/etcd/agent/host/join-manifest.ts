@@ -3,10 +3,12 @@
  * change to a live one restarts the pod. The original is saved next to it. Both join flags affect only a member
  * without data.
  */
+
 import { copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isMap, isSeq, parseDocument, type YAMLSeq } from 'yaml';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import { plural } from '../../../../lib/text.ts';
 import type { JoinInput } from './contract.ts';
 import type { Host } from './host.ts';
 import { joinWithin } from './host.ts';
@@ -67,7 +69,11 @@ export function backUpManifest({ settings: { parked } }: Host, file: string, rec
 export function joinExistingCluster(host: Host, { recoveryId, initialCluster }: JoinInput): string {
   const { parked, host: name } = host.settings;
   const { file, place } = manifestOf(host, 'etcd');
-  if (place !== 'parked') throw new RekindleError('not-proved-stopped', `${name}: the manifest of etcd is in place`);
+  if (place !== 'parked')
+    throw new RekindleError(
+      'not-proved-stopped',
+      `${name}: the etcd manifest is still in the kubelet's manifest directory`,
+    );
   const manifest = join(parked, file);
   const kept = backUpManifest(host, file, recoveryId);
   const text = withFlags(readFileSync(kept, 'utf8'), {
@@ -76,5 +82,5 @@ export function joinExistingCluster(host: Host, { recoveryId, initialCluster }: 
   });
   writeFileSync(`${manifest}.new`, text, { mode: 0o600 });
   renameSync(`${manifest}.new`, manifest);
-  return `${name}: etcd joins ${initialCluster.length} members; its previous manifest is ${kept}`;
+  return `${name}: etcd is configured to join a cluster of ${plural(initialCluster.length, 'member')}; its previous manifest is ${kept}`;
 }

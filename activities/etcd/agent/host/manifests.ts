@@ -79,13 +79,10 @@ export function findManifestProblem(host: Host, name: StaticPodName): string | n
   if (first === undefined) return `no manifest of ${name} in ${host.settings.manifests}`;
   const second = found.find((other) => other !== first && (other.place === first.place || !sameOutcome(first, other)));
   if (second !== undefined) {
-    return (
-      `${pathOf(host, first)} and ${pathOf(host, second)} both define ${name}; the kubelet reads every file whose name does not begin with a ` +
-      'dot: move the one that is not valid out of the folder'
-    );
+    return `${pathOf(host, first)} and ${pathOf(host, second)} both define ${name}; the kubelet reads every file whose name does not begin with a dot, so move the obsolete one out of the directory`;
   }
   const [unclear] = first.pod.unclear;
-  return unclear === undefined ? null : `${pathOf(host, first)} is not understood: ${unclear}`;
+  return unclear === undefined ? null : `${pathOf(host, first)} is not supported: ${unclear}`;
 }
 
 function sameOutcome(one: FoundManifest, other: FoundManifest): boolean {

@@ -28,13 +28,13 @@ export function getMemberPaths(host: Host): MemberPaths {
 export function resolveMemberPaths(host: Host): MemberPaths | string {
   const doubt = findManifestProblem(host, 'etcd');
   const pod = findManifest(host, 'etcd')?.pod;
-  if (doubt !== null || pod === undefined) return doubt ?? 'there is no manifest of etcd';
+  if (doubt !== null || pod === undefined) return doubt ?? 'the etcd manifest is missing';
   const places = placesOf(pod);
   if (typeof places === 'string') return places;
   const other = allManifests(host).find(
     (one) => one.pod.name !== 'etcd' && onHost(one.pod.mounts, one.pod.flags['data-dir'] ?? '') === places.data,
   );
-  if (other !== undefined) return `the static pod ${other.pod.name} of ${other.file} runs on the data of etcd as well`;
+  if (other !== undefined) return `static pod ${other.pod.name} in ${other.file} also uses the etcd data directory`;
   const resolved = { ...places, data: withoutLinks(places.data) };
   const { data, log } = resolved;
   const moved = [
@@ -54,16 +54,16 @@ export function resolveMemberPaths(host: Host): MemberPaths | string {
 /** Uses only the manifest. */
 function placesOf({ flags, mounts }: StaticPodFacts): MemberPaths | string {
   const inContainer = flags['data-dir'] ?? '';
-  if (!inContainer.startsWith('/')) return 'the manifest of etcd names no absolute --data-dir';
+  if (!inContainer.startsWith('/')) return 'the etcd manifest has no absolute --data-dir';
   const data = onHost(mounts, inContainer);
-  if (data === null) return `--data-dir=${inContainer} of etcd is in no hostPath volume of its pod`;
+  if (data === null) return `etcd's --data-dir=${inContainer} is not in a hostPath volume`;
   const log = flags['wal-dir'];
   if (!log || posix.resolve('/', log) === posix.join(inContainer, 'member', 'wal')) return { data, log: null };
   const logOnHost = log.startsWith('/') ? onHost(mounts, log) : null;
-  if (logOnHost === null) return `--wal-dir=${log} of etcd is in no hostPath volume of its pod`;
+  if (logOnHost === null) return `etcd's --wal-dir=${log} is not in a hostPath volume`;
   // etcd creates a WAL directory by renaming a temporary one, which fails on a mount point.
   if (mountOf(mounts, log)?.inContainer === posix.resolve('/', log))
-    return `--wal-dir=${log} of etcd is a mount point of its pod: name a folder below it`;
+    return `etcd's --wal-dir=${log} is a mount point of its pod: use a subdirectory of it`;
   return { data, log: logOnHost };
 }
 

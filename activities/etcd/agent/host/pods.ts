@@ -23,9 +23,10 @@ const lateRestartMs = 25_000;
 /** The pod's addresses if its manifest is parked and all ports are closed. Otherwise the reason as a string. */
 async function closedPorts({ settings }: Host, name: StaticPodName, manifest: FoundManifest | null) {
   if (manifest === null) return `${settings.host}: no manifest of ${name}, so its ports are not known`;
-  if (manifest.place === 'in-place') return `${settings.host}: the manifest of ${name} is in place`;
+  if (manifest.place === 'in-place')
+    return `${settings.host}: the ${name} manifest is still in the kubelet's manifest directory`;
   const addresses = addressesOf(manifest.pod);
-  if (addresses.length === 0) return `${settings.host}: the manifest of ${name} names no port`;
+  if (addresses.length === 0) return `${settings.host}: the ${name} manifest specifies no port`;
   for (const address of addresses) {
     if (await listens(address)) return `${settings.host}: ${addressText(address)} of ${name} is open`;
   }
@@ -52,7 +53,7 @@ async function collectStopProofs(
   for (const [pod, ports] of closed) {
     const { running, exited, doubtful } = containers(pod);
     const [alive] = [...running, ...doubtful];
-    if (alive !== undefined) return `${host.settings.host}: ${pod} runs in container ${alive.slice(0, 12)}`;
+    if (alive !== undefined) return `${host.settings.host}: ${pod} is running in container ${alive.slice(0, 12)}`;
     proofs.push({ pod, exitedContainers: exited, closedPorts: ports, provedAt });
   }
   return proofs;
@@ -143,7 +144,7 @@ export async function startPods(
     if (place === 'parked') renameSync(join(parked, file), join(manifests, file));
     else if (existsSync(join(parked, file))) renameSync(join(parked, file), join(parked, `${file}.superseded`));
   }
-  if (!untilListening) return `manifests in place: ${names.join(', ')}`;
+  if (!untilListening) return `manifests restored: ${names.join(', ')}`;
   await Promise.all(
     names.map((name) => {
       const containerState = monitorStart(host, name, limitSeconds, pace);
@@ -161,9 +162,9 @@ async function checkStarted(host: Host, name: StaticPodName): Promise<PollResult
   const { pod } = manifestOf(host, name);
   for (const address of addressesOf(pod)) {
     if (await listens(address)) continue;
-    return { missing: `${host.settings.host}: ${name} does not listen on ${addressText(address)} yet` };
+    return { missing: `${host.settings.host}: ${name} is not listening on ${addressText(address)} yet` };
   }
   const forPeers = firstUrl(pod.flags['listen-peer-urls']);
   if (await respondsToPeers(host, forPeers, answerMs)) return { done: true };
-  return { missing: `${host.settings.host}: ${name} does not answer its peers on ${forPeers} yet` };
+  return { missing: `${host.settings.host}: ${name} is not responding to its peers on ${forPeers} yet` };
 }

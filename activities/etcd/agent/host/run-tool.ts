@@ -58,7 +58,7 @@ export async function runTool({ program, args, env, limitSeconds, signal }: Tool
         reject(
           new RekindleError(
             'unavailable',
-            `${program} ${args.find((word) => !word.startsWith('-')) ?? ''} ended with ${killedBy}`,
+            `${program} ${args.find((word) => !word.startsWith('-')) ?? ''} was killed by ${killedBy}`,
           ),
         );
       } else resolve({ exitCode, stdout, stderr });

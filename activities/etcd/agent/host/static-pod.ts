@@ -53,7 +53,7 @@ function readPod(manifest: PodManifest | null): StaticPodFacts | null {
     unclear:
       user === 0 || metadata.name !== 'etcd'
         ? unclear
-        : [...unclear, `it runs as user ${user}, who could not open restored data`],
+        : [...unclear, `it runs as user ${user}, which cannot open restored data`],
   };
 }
 
@@ -159,7 +159,7 @@ export function readCommandLine(program: string, container: ContainerSpec): Comm
   const start = words.findIndex(
     (word) => word === program || (/^[\w./-]+$/.test(word) && word.endsWith(`/${program}`)),
   );
-  if (start < 0) unclear.push(`its command line does not start ${program} itself`);
+  if (start < 0) unclear.push(`its command does not start ${program} directly`);
   const flags = new Map<string, string>();
   if (program === 'etcd') {
     for (const { name, value } of env) {
@@ -171,7 +171,7 @@ export function readCommandLine(program: string, container: ContainerSpec): Comm
   }
   for (const [flag, value] of flagsOf(words.slice(start + 1))) flags.set(flag, value);
   if (program === 'etcd' && flags.has('config-file')) {
-    unclear.push('with --config-file it ignores every flag: write its settings as flags');
+    unclear.push('with --config-file, etcd ignores all flags: set its options as flags instead');
   }
   const unknown = [...flags].find(
     ([flag, value]) => value.includes('$(') && (program === 'etcd' || listenFlags.includes(flag)),

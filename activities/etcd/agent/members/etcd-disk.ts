@@ -69,7 +69,7 @@ function scrapeMetrics(host: Host, url: URL, signal: AbortSignal): Promise<DiskC
     });
     const request =
       url.protocol === 'https:' ? https.get(url, { ...common, ...certificates() }, read) : http.get(url, common, read);
-    request.once('timeout', () => request.destroy(new Error('no answer')));
+    request.once('timeout', () => request.destroy(new Error('timed out')));
     request.once('error', failed);
   });
 }

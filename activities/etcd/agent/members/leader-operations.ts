@@ -17,7 +17,7 @@ export async function changeEtcd(
 ): Promise<string> {
   const { exitCode, stdout } = await etcdctl(host, endpoints, args, changeLimitSeconds, pace.signal());
   if (exitCode === 0) return stdout;
-  throw new RekindleError('etcd-not-healthy', `etcdctl ${args.slice(0, 2).join(' ')} ended with ${exitCode}`);
+  throw new RekindleError('etcd-not-healthy', `etcdctl ${args.slice(0, 2).join(' ')} exited with code ${exitCode}`);
 }
 
 /** Reads the cluster state. Throws `etcd-not-healthy` if there is no leader or the `needed` query failed. */
@@ -29,7 +29,7 @@ export async function readFactsFromLeader(
 ): Promise<EtcdClusterFacts> {
   const facts = await etcdClusterFacts(host, endpoints, pace.signal());
   if (facts.unanswered?.includes(needed))
-    throw new RekindleError('etcd-not-healthy', `etcd does not report its ${needed}`);
+    throw new RekindleError('etcd-not-healthy', `etcd did not report its ${needed}`);
   if (facts.members.length > 0 && facts.statuses.some(({ leaderId }) => leaderId !== '0')) return facts;
-  throw new RekindleError('etcd-not-healthy', 'no member of etcd has a leader');
+  throw new RekindleError('etcd-not-healthy', 'no etcd member has a leader');
 }

@@ -2,7 +2,9 @@
  * Changes etcd's membership. Each operation reads the member list first, so it is safe to retry. A voter is removed
  * only if the remaining members keep the quorum.
  */
+
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
+import { plural } from '../../../../lib/text.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import type {
   AddedLearner,
@@ -27,15 +29,15 @@ export async function removeMember(
 ): Promise<string> {
   const facts = await readFactsFromLeader(host, endpoints, pace);
   const member = facts.members.find(({ id }) => id === memberId);
-  if (member === undefined) return `member ${memberId} is not in the list`;
-  if (onlyLearner && !member.learner) return `member ${memberId} is a voter and stays`;
+  if (member === undefined) return `member ${memberId} is not in the member list`;
+  if (onlyLearner && !member.learner) return `member ${memberId} is a voter and was not removed`;
   if (!member.learner) {
     const against = findQuorumRisk(facts, memberId);
     if (against !== null) throw new RekindleError('quorum-at-risk', against);
   }
   await changeEtcd(host, endpoints, ['member', 'remove', '--', hexId(memberId)], pace);
   const voters = facts.members.filter(({ id, learner }) => id !== memberId && !learner).length;
-  return `member ${memberId} is removed, ${voters} voters are left`;
+  return `removed member ${memberId}; ${plural(voters, 'voter')} left`;
 }
 
 export async function addLearner(
@@ -50,7 +52,7 @@ export async function addLearner(
   }
   const { members } = found === undefined ? await readFactsFromLeader(host, endpoints, pace) : before;
   const added = members.find((member) => member.peerUrl === peerUrl);
-  if (added === undefined) throw new RekindleError('etcd-not-healthy', `the members do not list ${peerUrl} yet`);
+  if (added === undefined) throw new RekindleError('etcd-not-healthy', `${peerUrl} is not in the member list yet`);
   return {
     memberId: added.id,
     learner: added.learner,
@@ -70,7 +72,7 @@ export async function promoteLearner(
   return pollHost(pace, limitSeconds, 'learner-not-in-sync', async () => {
     const facts = await etcdClusterFacts(host, endpoints, pace.signal());
     const member = facts.members.find(({ id }) => id === memberId);
-    if (member === undefined) return { missing: `member ${memberId} is not in the list` };
+    if (member === undefined) return { missing: `member ${memberId} is not in the member list` };
     const voters = facts.members.filter(({ learner }) => !learner).length;
     if (!member.learner) return { done: `member ${memberId} is a voter, one of ${voters}` };
     const missing = findLearnerLag(facts, memberId);
@@ -82,7 +84,12 @@ export async function promoteLearner(
       changeLimitSeconds,
       pace.signal(),
     );
-    return { missing: exitCode === 0 ? 'the promotion is not listed yet' : 'etcd does not promote the learner yet' };
+    return {
+      missing:
+        exitCode === 0
+          ? 'waiting for the member list to show the promotion'
+          : 'etcd has not accepted the promotion yet',
+    };
   });
 }
 
@@ -97,7 +104,7 @@ export function findQuorumRisk(facts: EtcdClusterFacts, memberId: string): strin
   const good = rest.filter(({ id }) => isHealthy(facts, id));
   const needed = quorumOf(rest.length);
   if (rest.length > 0 && good.length >= needed) return null;
-  return `without ${memberId} the cluster would have ${rest.length} voters, of which ${good.length} are healthy; ${needed} are needed`;
+  return `without ${memberId} the cluster would have ${plural(rest.length, 'voter')}, ${good.length} of them healthy; the quorum is ${needed}`;
 }
 
 function isHealthy({ statuses }: EtcdClusterFacts, memberId: string): boolean {
@@ -113,10 +120,10 @@ function isHealthy({ statuses }: EtcdClusterFacts, memberId: string): boolean {
  */
 export function findLearnerLag({ statuses }: EtcdClusterFacts, memberId: string): string | null {
   const learner = statuses.find((status) => status.memberId === memberId);
-  if (learner === undefined) return 'the learner does not answer yet';
+  if (learner === undefined) return 'the learner is not responding yet';
   const leader = statuses.find((status) => status.memberId === status.leaderId);
-  if (leader === undefined) return 'no member says that it is the leader';
-  if (learner.clusterId !== leader.clusterId) return 'the learner is of another cluster';
+  if (leader === undefined) return 'no member reports being the leader';
+  if (learner.clusterId !== leader.clusterId) return 'the learner belongs to a different cluster';
   const behind = leader.raftAppliedIndex - learner.raftAppliedIndex;
   return behind > entriesBehind ? `the learner is ${behind} entries behind the leader` : null;
 }

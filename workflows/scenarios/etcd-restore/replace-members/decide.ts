@@ -29,11 +29,11 @@ export function decideWithQuorum(
 ): Verdict<RestorePlanData> {
   const [silent = fenced[0]] = running;
   const slow = slowDisks(facts.disks);
-  const agreed = `all members of ${admitted.input.cluster} agree`;
+  const agreed = `all etcd members of ${admitted.input.cluster} agree`;
   const alarms = listUnresolvedAlarms(facts.etcd, state.kind === 'healthy' ? [] : state.broken);
   if (alarms.length > 0) {
     const seen = state.kind === 'healthy' ? agreed : state.detail;
-    const message = `${seen}; etcd takes no writes because of the alarm ${describeAlarms(alarms, facts.etcd)}`;
+    const message = `${seen}; etcd rejects writes because of an active alarm: ${describeAlarms(alarms, facts.etcd)}`;
     return refuse('etcd-alarm', message, adviceOn(alarms));
   }
   if (state.kind === 'minority-broken' && running.length === 0) {
@@ -44,16 +44,16 @@ export function decideWithQuorum(
     if (slow.length > 0) return refuseSlowDisks(state.kind === 'healthy' ? agreed : state.detail, slow);
     const unanswered = facts.etcd?.unanswered ?? [];
     if (unanswered.length > 0) {
-      return refuse('etcd-unclear', `${agreed}, but nobody answered when asked for ${unanswered.join(' and ')}`);
+      return refuse('etcd-unclear', `${agreed}, but etcd did not report its ${unanswered.join(' and ')}`);
     }
     return { kind: 'nothing-to-do', code: 'etcd-healthy', message: agreed };
   }
   const { host, off } = silent;
   return refuse(
     'host-unreachable',
-    `${off ? `${host} is stopped` : `the agent of ${host} does not answer`}; the others hold the quorum`,
-    `Nothing needs a restore. ${off ? `Start ${host} again` : `Bring the agent of ${host} back`}, then start again: if its member is broken, it rejoins. ` +
-      `If the host is gone for good, take its member out of the list (\`etcdctl member remove\`) and the host out of the inventory.`,
+    `${off ? `${host} is stopped` : `the agent on ${host} does not respond`}; the other members have a quorum`,
+    `No restore is needed. ${off ? `Start ${host}` : `Start the agent on ${host}`}, then start again to replace its member if it is broken. ` +
+      `If the host is permanently lost, remove its member (\`etcdctl member remove\`) and remove the host from the inventory.`,
   );
 }
 
@@ -88,7 +88,7 @@ function replace(
     broken,
     alarmed: [...corruptMembers(etcd)].filter((id) => !broken.some(({ memberId }) => memberId === id)).sort(),
   };
-  const reason = `${state.detail}; the others hold the quorum`;
+  const reason = `${state.detail}; the other members have a quorum`;
   const whole = broken.filter(
     ({ member, memberId }) => memberId !== null && survivors.some((one) => one.member === member),
   );
@@ -126,8 +126,8 @@ function replaceDraft(
   const names = broken.map(({ host }) => host).join(', ');
   const bytes = Math.max(0, ...(etcd?.statuses ?? []).map(({ dbBytes }) => dbBytes));
   return {
-    summary: `the member of etcd on ${names} rejoins ${cluster}, with the data of the others`,
-    recoveryPoint: { seconds: 0, basis: 'the members that hold the quorum have everything' },
+    summary: `Replace the etcd ${broken.length === 1 ? 'member' : 'members'} of ${cluster} on ${names}, and copy the data from the healthy members`,
+    recoveryPoint: { seconds: 0, basis: 'the healthy members have a quorum and all committed writes' },
     preconditions: [
       ...hosts
         .filter(({ host }) => broken.some((one) => one.host === host))
@@ -137,10 +137,10 @@ function replaceDraft(
     ],
     ...((whole.length > 0 || late.length > 0) && { approvalBecause: describeApprovalReasons({ whole, late }) }),
     warnings: [
-      `The API server, controller-manager and scheduler of ${names} are stopped meanwhile: what they cached may come from broken data. ` +
-        'The API answers through the other hosts.',
-      'From the removal until the promotion no further member may fail: the plan looks at the quorum before each change.',
-      'The old data stays beside the new.',
+      `The API server, controller-manager and scheduler on ${names} are stopped during the replacement, because their caches may hold corrupt data. ` +
+        'The API stays available on the other hosts.',
+      'Another member failure between the removal and the promotion can lose the quorum. The quorum is checked before a member is removed.',
+      'The old data is moved aside on the host, not deleted.',
     ],
   };
 }
@@ -151,14 +151,12 @@ function describeApprovalReasons({ whole, late }: DoubtfulMembers): string {
     ...(whole.length === 0
       ? []
       : [
-          `the data on ${named(whole)} can be opened, so its member may only have to be started: look first at the kubelet, the manifest, ` +
-            'the flags, the ports and the space there',
+          `the data on ${named(whole)} is readable, so the member may only need a restart: first check the kubelet, manifest, flags, ports and disk space on that host`,
         ]),
     ...(late.length === 0
       ? []
       : [
-          `the member on ${named(late)} answers, and may have nothing wrong with its data: look first at its peer ports, the load and the ` +
-            'disk there',
+          `the member on ${named(late)} responds and its data may be intact: first check the peer ports, load and disk on that host`,
         ]),
   ].join('; ');
 }

@@ -1,4 +1,5 @@
 import { ApplicationFailure } from '@temporalio/workflow';
+import { plural } from '../../../../lib/text.ts';
 import { undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { onHost } from '../../../shared/etcd/on-host.ts';
@@ -48,7 +49,7 @@ function stepsOf(
   const sound = listHealthyHosts(work);
   const helper = (options = hostWaitOptions(limits.membership)) => onHost(cluster, sound[0]?.host ?? '', options);
   const endpoints = sound.map(({ clientUrl }) => clientUrl);
-  const target = `member ${member.member} of etcd of ${cluster}`;
+  const target = `etcd member ${member.member} of ${cluster}`;
 
   const join: readonly Step[] = [
     onBroken.saveFiles,
@@ -62,64 +63,64 @@ function stepsOf(
     onBroken.stopEtcd('revert'),
     {
       id: `set-data-aside${suffix}`,
-      title: 'Move the old data aside',
+      title: 'Move the old etcd data aside',
       target: member.host,
       effect: 'change',
       expectedSeconds: 2,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: 'Put the old data back',
+        title: 'Restore the old etcd data',
         run: () => agent(member, undoing).putBackEtcdData({ recoveryId }),
       },
       run: async () => {
         const aside = await agent(member).setAsideEtcdData({ recoveryId });
         memory.before[member.host] = aside?.path ?? null;
-        return `${member.host}: old data at ${aside?.path ?? 'none'}`;
+        return aside === null ? `${member.host}: had no data` : `${member.host}: old data at ${aside.path}`;
       },
     },
     {
       id: `remove-member${suffix}`,
-      title: 'Take the broken member out of the list',
+      title: 'Remove the failed etcd member',
       target,
       effect: 'delete',
       expectedSeconds: 2,
       skippable: false,
       undo: null,
-      pointOfNoReturn: 'a member that was removed never comes back under its id; it can only rejoin',
+      pointOfNoReturn: 'a removed member cannot return under its old ID; it can only rejoin as a new member',
       run: async () => {
-        if (member.memberId === null) return 'it was not in the list';
+        if (member.memberId === null) return 'the member was not in the member list';
         return helper().removeEtcdMember({ endpoints, memberId: member.memberId, onlyLearner: false });
       },
     },
     {
       id: `add-learner${suffix}`,
-      title: 'Add it as a learner, which has no vote, and let it copy the data',
+      title: 'Add the member as a non-voting learner and copy the data to it',
       target,
       effect: 'create',
       expectedSeconds: 15,
       skippable: false,
       undo: {
         kind: 'put-back',
-        title: 'Take a learner away that was not promoted',
+        title: 'Remove the learner if it was not promoted',
         run: () => removeUnpromoted(),
       },
       run: async () => {
         const { member: name, peerUrl } = member;
         const added = await helper().addEtcdLearner({ endpoints, name, peerUrl });
         memory.joined[member.host] = added.memberId;
-        if (!added.learner) return `member ${added.memberId} is a voter already`;
+        if (!added.learner) return `member ${added.memberId} is already a voter`;
         const { initialCluster } = added;
         const running = await agent(member).readHostFacts();
         const inPlace = running.pods.find((pod) => pod.name === 'etcd')?.manifest === 'in-place';
         if (!inPlace) await agent(member).joinEtcdCluster({ recoveryId, initialCluster });
         await start(member, ['etcd']);
-        return `learner ${added.memberId} of cluster ${clusterId} runs, one of ${initialCluster.length} members`;
+        return `learner ${added.memberId} is running in cluster ${clusterId}, which has ${plural(initialCluster.length, 'member')}`;
       },
     },
     {
       id: `promote-member${suffix}`,
-      title: 'Promote it once it is in sync',
+      title: 'Promote the learner once it has caught up',
       target,
       effect: 'change',
       expectedSeconds: 10,
@@ -135,7 +136,7 @@ function stepsOf(
   ];
   const clear: Step = {
     id: `clear-alarm${suffix}`,
-    title: 'Clear the alarm CORRUPT, which has no cause any more',
+    title: 'Clear obsolete CORRUPT alarms',
     target,
     effect: 'change',
     expectedSeconds: 1,
@@ -144,7 +145,7 @@ function stepsOf(
     run: async () => {
       const replaced = work.broken.flatMap(({ memberId }) => (memberId === null ? [] : [memberId]));
       const memberIds = [...replaced, ...(work.alarmed ?? [])];
-      if (memberIds.length === 0) return 'no member that was replaced had an id, and so none had an alarm';
+      if (memberIds.length === 0) return 'no alarm to clear: the replaced members were not in the member list';
       return helper().disarmCorruptAlarm({ endpoints, memberIds });
     },
   };
@@ -153,14 +154,14 @@ function stepsOf(
   async function removeUnpromoted(): Promise<string> {
     const { members, unanswered = [] } = await helper(undoing).readEtcdCluster({ endpoints });
     if (members.length === 0 || unanswered.includes('members')) {
-      throw ApplicationFailure.nonRetryable('etcd does not list its members', 'etcd-not-healthy');
+      throw ApplicationFailure.nonRetryable('etcd did not return its member list', 'etcd-not-healthy');
     }
     const learner = members.find((found) => found.peerUrl === member.peerUrl && found.learner);
-    if (learner === undefined) return 'there is none';
+    if (learner === undefined) return 'there is no learner to remove';
     await agent(member, undoing).stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
     const removal = { endpoints, memberId: learner.id, onlyLearner: true };
     const removed = await helper(undoing).removeEtcdMember(removal);
-    return `${removed}; etcd on ${member.host} is stopped, its old data aside`;
+    return `${removed}; etcd on ${member.host} is stopped, and its old data remains moved aside`;
   }
 }
 

@@ -21,17 +21,17 @@ export function restoreSnapshot(cluster: NamedCluster): ByHand {
   const hosts = etcdHosts(cluster);
   const all = hosts.length === 1 ? 'the host' : `all ${hosts.length} hosts`;
   return {
-    title: 'etcd restore from a snapshot, on all control-plane hosts',
+    title: 'restore etcd from a snapshot on all control-plane hosts',
     before: [
-      'Everything since the snapshot is lost: objects that were made since vanish, deleted ones come back. For hosts as kubeadm makes them, with `etcdutl` ' +
-        'and `etcdctl` of the minor version of the members. Do each step on every host before the next one begins.',
+      'All changes after the snapshot are lost: newer objects are deleted, and deleted objects return. These steps are for kubeadm hosts, with `etcdutl` ' +
+        'and `etcdctl` of the same minor version as the members. Complete each step on every host before you start the next.',
       hostTable(hosts),
     ].join('\n\n'),
     steps: [
       memberStatusStep(hosts),
       fetchSnapshot(cluster, hosts),
       {
-        what: `On ${all}, as root: keep certificates and manifests, and look at the names of the member.`,
+        what: `On ${all}, as root: back up the certificates and manifests, and check the member's flags.`,
         commands: `
 (umask 077; tar -czf "/var/lib/kubernetes-$(date -u +%Y%m%dT%H%M%SZ).tar.gz" /etc/kubernetes)
 grep -E -- '--(name|initial-advertise-peer-urls|data-dir|wal-dir)=' /etc/kubernetes/manifests/etcd.yaml
@@ -43,7 +43,7 @@ etcdutl snapshot status ${file} --write-out=table`,
       {
         what: `On ${all}: stop the API servers and controllers.`,
         commands: stopPods(clients),
-        note: '**Wait until every host has said `stopped`.** An API server that hangs on a dead etcd is ended by `crictl stop ID`.',
+        note: '**Wait until every host has printed `stopped`.** If an API server hangs because etcd is down, stop it with `crictl stop ID`.',
       },
       { what: `On ${all}: stop etcd.`, commands: stopPods(['etcd']), note: fencing(cluster, hosts) },
       {
@@ -58,7 +58,7 @@ echo "TOKEN=by-hand-$(openssl rand -hex 16) REVISION=$(( HIGHEST + ${revisionMar
           'restore used another bump: set `HIGHEST` to the highest revision that `etcdutl snapshot status /var/lib/etcd/member/snap/db` prints on any host.',
       },
       {
-        what: `On ${all}: restore beside the old data, then exchange them. The same lines everywhere.`,
+        what: `On ${all}: restore the snapshot next to the old data, then swap the directories. Use the same commands on every host.`,
         commands: `
 ${missingAddresses(hosts)}INITIAL_CLUSTER=${hosts.map((host) => `${host.name}=${url(host, 2380)}`).join(',')}
 NAME=$(sed -n 's/^ *- --name=//p' ${parked}/etcd.yaml)
@@ -69,37 +69,37 @@ etcdutl snapshot restore ${file} --data-dir "$ASIDE/restored" --name "\${NAME:?}
   --initial-cluster "$INITIAL_CLUSTER" --initial-cluster-token "\${TOKEN:?}" --bump-revision "$(( \${REVISION:?} - \${FROM:?} ))" --mark-compacted &&
   { [ ! -e /var/lib/etcd/member ] || mv /var/lib/etcd/member "$ASIDE/"; } && mv "$ASIDE/restored/member" /var/lib/etcd/ && echo "restored on $(hostname)"`,
         note:
-          '**Wait until every host has said `restored`.** If etcdutl does not find the name or the URL in `INITIAL_CLUSTER`, write there what the manifests say, the same ' +
-          'on every host. **Until the API servers start, all of it can be taken back**: with etcd stopped on every host, move `/var/lib/etcd/member` away and the one ' +
-          'in `$ASIDE` back.',
+          '**Wait until every host has printed `restored`.** If etcdutl does not find the name or the URL in `INITIAL_CLUSTER`, set it to the values in the manifests, identically ' +
+          'on every host. **You can roll back until the API servers start**: with etcd stopped on every host, replace `/var/lib/etcd/member` with the `member` directory ' +
+          'in `$ASIDE`.',
       },
       {
-        what: `On ${all}, one soon after the other: start etcd.`,
+        what: `On ${all}, in quick succession: start etcd.`,
         commands: startPods(['etcd']),
-        note: `Then look again, as in step 1: ${hosts.length === 1 ? 'the member answers and leads' : `${hosts.length} members, one leader, no learner`}, no alarm.`,
+        note: `Repeat step 1, and expect ${hosts.length === 1 ? 'one member that is the leader' : `${hosts.length} members, one leader, no learner`} and no alarm.`,
       },
       {
-        what: `On ${all}: start the API servers. From here on there is no way back: the old data has a lower revision than clients have seen.`,
+        what: `On ${all}: start the API servers. This is the point of no return: the old data has a lower revision than clients will have seen.`,
         commands: startPods(['kube-apiserver']),
       },
       {
-        what: 'On your own machine: see what the snapshot does not know, before the controllers act on it.',
+        what: 'On your own machine: check what is missing from the snapshot, before the controllers act on it.',
         commands: `
 ${cluster.kubectl} get --raw '/readyz?verbose'
 ${cluster.kubectl} get nodes,pv
 ${cluster.kubectl} get secrets --all-namespaces > /dev/null && echo "Secrets can be decrypted"`,
-        note: 'Volumes and instances that are newer than the snapshot have no object any more; PersistentVolumes that were deleted are back with dead volumes.',
+        note: 'EBS volumes and instances created after the snapshot have no PV or Node. PVs deleted after the snapshot exist again, possibly without their EBS volume.',
       },
       {
         what: `On ${all}: start the controllers.`,
         commands: startPods(['kube-controller-manager', 'kube-scheduler']),
       },
       {
-        what: 'Restart everything that caches: the kubelet of every node, and what watches the API.',
+        what: 'Restart everything that caches API objects: the kubelet on every node, and all controllers.',
         commands: `
 ${cluster.kubectl} -n kube-system rollout restart deployment
 ${cluster.kubectl} -n kube-system rollout restart daemonset`,
-        note: 'On every node `systemctl restart kubelet`; then your operators. Afterwards delete the snapshot from the hosts: it holds every Secret.',
+        note: 'Run `systemctl restart kubelet` on every node, then restart your operators. Finally delete the snapshot from the hosts, because it contains every Secret.',
       },
     ],
   };
@@ -115,24 +115,24 @@ ${aws} s3api list-objects-v2 --bucket "$BUCKET" --prefix ${quote(snapshotPrefix(
 
 SNAPSHOT=`;
   return {
-    what: 'On your own machine: fetch a snapshot, compare its digest, and copy it to the hosts.',
+    what: 'On your own machine: download a snapshot, verify its checksum, and copy it to the hosts.',
     commands: `
 ${missingAddresses(hosts)}${find}
 (umask 077; ${aws} s3 cp "s3://\${BUCKET:?}/\${SNAPSHOT:?}" etcd-snapshot.db)
 ${aws} s3 cp "s3://\${BUCKET:?}/\${SNAPSHOT:?}.json" - | jq -r '.sha256 + "  etcd-snapshot.db"' | sha256sum --check
 for HOST in ${hosts.map(({ address }) => address).join(' ')}; do scp -p etcd-snapshot.db "$HOST:${file}"; done`,
     note:
-      `${bucket === undefined ? 'The inventory names no bucket of etcd snapshots: fill in where yours are. ' : ''}\`SNAPSHOT\` is the last key of the list, ` +
-      'or an earlier one if the damage is older. Go on only if the digest is `OK`, and only with the same file on every host.',
+      `${bucket === undefined ? 'The inventory has no etcd bucket, so fill in the location of your snapshots. ' : ''}\`SNAPSHOT\` is the last key in the list, ` +
+      'or an earlier one if the damage is older. Continue only if the checksum is `OK`, and use the same file on every host.',
   };
 }
 
 function fencing({ aws }: NamedCluster, hosts: readonly EtcdHost[]): string {
   const ids = hosts.flatMap(({ instanceId }) => instanceId ?? []);
-  const which = ids.length === 0 ? 'its instance id' : `its id of the table above`;
+  const which = ids.length === 0 ? 'its instance id' : 'its id from the table above';
   return (
-    '**Wait until every host has said `stopped`.** A host that cannot be reached must be stopped in EC2 before you go on ' +
+    '**Wait until every host has printed `stopped`.** Stop any unreachable host in EC2 before you continue ' +
     `(\`${aws} ec2 stop-instances --instance-ids ID\` with ${which}, then \`${aws} ec2 wait instance-stopped --instance-ids ID\`), ` +
-    'and is left out of `INITIAL_CLUSTER` below.'
+    'and omit it from `INITIAL_CLUSTER` below.'
   );
 }

@@ -1,8 +1,10 @@
 /** Chooses the snapshot, or the surviving member, from which all members are restored. */
+
 import type { HostFacts } from '../../../../activities/etcd/agent/host/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { hashJson } from '../../../../lib/canonical-json.ts';
+import { plural } from '../../../../lib/text.ts';
 import { type EtcdVerdict, quorumOf } from '../../../shared/etcd/members.ts';
 import { describeUnknownMembers, type UnknownMember } from '../../../shared/etcd/refusals.ts';
 import type { EtcdRestoreInput } from '../contract.ts';
@@ -102,29 +104,26 @@ function listApprovalReasons(
   const whole = survivors.map(({ host }) => host).sort();
   const another = listForeignClusterSigns(record, reached, etcd);
   return [
-    ...(silent.running.length > 0 ? ['machines are stopped that nobody could look at'] : []),
+    ...(silent.running.length > 0 ? ['the plan stops EC2 instances that could not be inspected'] : []),
     ...describeUnknownMembers(strangers),
-    ...(record.unsigned === true
-      ? ['nothing proves that Rekindle took the snapshot: its record has no code that can be checked']
-      : []),
+    ...(record.unsigned === true ? ['the snapshot cannot be authenticated: its record has no verifiable HMAC'] : []),
     ...(record.members.length > hosts.length
       ? [
-          `the snapshot is of ${record.members.length} members, and the restored cluster has only the hosts of the inventory: the others ` +
-            `(${record.members.map(({ name }) => name).join(', ')}) must be gone for good`,
+          `the snapshot has ${plural(record.members.length, 'member')} (${record.members.map(({ name }) => name).join(', ')}), but only the inventory's hosts are restored: confirm that the others are permanently lost`,
         ]
       : []),
     ...(another.length > 0
-      ? [`the snapshot seems to be of another cluster that had the name ${record.cluster}: ${another.join('; ')}`]
+      ? [`the snapshot may come from an earlier cluster named ${record.cluster}: ${another.join('; ')}`]
       : []),
     ...(force !== true && emptied === null && whole.length >= quorumOf(hosts.length)
       ? [
-          `the data on ${whole.join(', ')} can be opened, and would be a quorum: find out first why etcd does not run with it ` +
-            '(kubelet, manifest, flags, ports, space), for a snapshot is older',
+          `the data on ${whole.join(', ')} is readable, newer than the snapshot and enough for a quorum: first find out why etcd does not start ` +
+            '(kubelet, manifest, flags, ports, disk space)',
         ]
       : []),
   ];
 }
 
 function reasonOf(state: EtcdVerdict): string {
-  return state.kind === 'healthy' ? 'asked for although etcd is healthy' : `etcd: ${state.detail}`;
+  return state.kind === 'healthy' ? 'the restore was forced although etcd is healthy' : `etcd: ${state.detail}`;
 }

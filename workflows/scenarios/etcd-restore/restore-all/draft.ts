@@ -2,6 +2,7 @@ import type { CountedNames, HostFacts, Rewind } from '../../../../activities/etc
 import type { SnapshotRecord } from '../../../../activities/etcd/cluster/contract.ts';
 import { warnOfUnreadable } from '../../../../contracts/etcd-snapshots.ts';
 import type { PlanDraft, Precondition } from '../../../../contracts/recovery/plan.ts';
+import { formatTime, plural } from '../../../../lib/text.ts';
 import { diskSpacePrecondition } from '../../../shared/etcd/alarms.ts';
 import { certificatePreconditions } from '../../../shared/etcd/certificates.ts';
 import { minorsAhead } from '../../../shared/etcd/host-state.ts';
@@ -10,12 +11,12 @@ import { diskPreconditions } from '../disk-draft.ts';
 import type { RestoreFacts, RewindImpact, SnapshotPlanData } from '../model.ts';
 
 const commonWarnings = [
-  'Volumes, instances and load balancers that were made since then stay in AWS without their objects; those that were ' +
-    'deleted since then come back as objects without anything behind them.',
-  'Pods that the snapshot does not know are stopped by their kubelets.',
-  'The API is unreachable while etcd is replaced. The old data stays beside the new on every host.',
-  'Kubelets, the cloud controller, CSI sidecars and operators of your own cache what they saw: restart them afterwards. ' +
-    'The API servers, the controller-manager and the scheduler are restarted here.',
+  'EBS volumes, instances and load balancers created after the restore point stay in AWS without their Kubernetes objects. ' +
+    'Objects deleted after the restore point return without their AWS resources.',
+  'Kubelets stop all pods that are not in the restored data.',
+  'The Kubernetes API is unavailable during the restore. The old etcd data is moved aside on every host, not deleted.',
+  'After the restore, restart the kubelets, the cloud controller, CSI sidecars and your operators, because their caches are stale. ' +
+    'This recovery restarts only the API servers, controller-managers and schedulers.',
 ];
 
 /** The plan for a restore from a snapshot. */
@@ -35,10 +36,10 @@ export function draftOf(
   const removal =
     keepsAgents === false ? `; this removes the Rekindle agents (reinstall them with \`helm upgrade --install\`)` : '';
   return {
-    summary: `etcd of ${cluster} on ${names} goes back to s3://${bucket}/${record.key} of ${record.takenAt}${removal}`,
+    summary: `Restore etcd of ${cluster} on ${names} from s3://${bucket}/${record.key}, taken at ${formatTime(record.takenAt)}${removal}`,
     recoveryPoint: {
       seconds: age,
-      basis: `the snapshot was taken at ${record.takenAt}`,
+      basis: `the snapshot was taken at ${formatTime(record.takenAt)}`,
       losses: lossesOf(rewind),
     },
     preconditions: [
@@ -51,7 +52,7 @@ export function draftOf(
     ],
     ...(toAsk.length > 0 && { approvalBecause: toAsk.join('; ') }),
     warnings: [
-      `Everything written to the API of ${cluster} after ${record.takenAt} (revision ${record.revision}) is gone afterwards.`,
+      `All changes to Kubernetes objects in ${cluster} after ${formatTime(record.takenAt)} (revision ${record.revision}) will be lost.`,
       ...commonWarnings,
       ...(old === null ? [] : [`${old[0]?.toUpperCase()}${old.slice(1)}.`]),
       ...fenceWarnings(fenced, planned.length),
@@ -59,7 +60,7 @@ export function draftOf(
       ...warnOfUnreadable(snapshots?.unreadable?.filter(({ key }) => key > record.key)),
       ...(controlPlane.bucket === bucket
         ? []
-        : [`The snapshot is in ${bucket}, which is not the bucket of ${cluster}.`]),
+        : [`The snapshot is in ${bucket}, which is not the etcd bucket of ${cluster}.`]),
     ],
   };
 }
@@ -91,10 +92,9 @@ function fenceWarnings(fenced: SnapshotPlanData['fenced'], left: number): string
   if (fenced.length === 0) return [];
   const names = fenced.map(({ host, instanceId }) => `${host} (${instanceId})`).join(', ');
   return [
-    `${names} are stopped in EC2 and are no members afterwards: etcd has ${left} of ${left + fenced.length}. Data on instance ` +
-      'stores of theirs is lost.',
-    'Start a fenced host only to let it rejoin: one at a time, each followed by etcd-restore, which moves its old data aside. The token ' +
-      'of the restored cluster keeps it out until then, but two fenced hosts together may hold the quorum of the old cluster.',
+    `Fenced in EC2 and removed from etcd: ${names}. etcd keeps ${left} of ${left + fenced.length} members. Data on the instance stores of fenced hosts is lost.`,
+    'Start fenced hosts only to rejoin them, one at a time, and run etcd-restore after each to move its old data aside. The new cluster token ' +
+      'keeps a fenced host out until then, but two fenced hosts together can form a quorum of the old cluster.',
   ];
 }
 
@@ -105,12 +105,12 @@ export function survivorDraft(
   { survivors, etcd, disks, snapshot, snapshots }: RestoreFacts,
 ): PlanDraft {
   const bytes = Math.max(1_000_000, ...(etcd?.statuses ?? []).map(({ dbBytes }) => dbBytes));
-  const each = survivors.map(({ host, term, commitIndex }) => `${host}: term ${term}, committed ${commitIndex}`);
+  const each = survivors.map(({ host, term, commitIndex }) => `${host}: term ${term}, commit index ${commitIndex}`);
   return {
-    summary: `etcd of ${cluster} on ${planned.map(({ host }) => host).join(', ')} is rebuilt from the data of ${survivor?.host}`,
+    summary: `Rebuild etcd of ${cluster} on ${planned.map(({ host }) => host).join(', ')} from the data of ${survivor?.host}`,
     recoveryPoint: {
       seconds: null,
-      basis: `no snapshot serves; the data that goes furthest is kept (${each.join('; ')}). Writes that only other hosts had are gone`,
+      basis: `no snapshot is usable, so the data with the highest commit index is kept (${each.join('; ')}). Writes that reached only other hosts are lost`,
     },
     preconditions: [
       ...hosts.map((host) => diskSpacePrecondition(host, bytes * 4)),
@@ -118,37 +118,37 @@ export function survivorDraft(
       ...diskPreconditions(disks),
     ],
     approvalBecause: [
-      'acknowledged writes may be gone that only lost hosts had',
+      'acknowledged writes that reached only the lost hosts may be lost',
       ...describeUnknownMembers(strangers),
     ].join('; '),
     warnings: [
       ...commonWarnings,
       ...fenceWarnings(fenced, planned.length),
       ...warnOfUnreadable(snapshots?.unreadable),
-      ...(snapshot?.kind === 'bad' ? [`The only snapshot, ${snapshot.key}, is of no use: ${snapshot.message}.`] : []),
+      ...(snapshot?.kind === 'bad' ? [`The only snapshot, ${snapshot.key}, is unusable: ${snapshot.message}.`] : []),
     ],
   };
 }
 
 function tokensStayValid({ serviceAccountKey: wanted }: SnapshotRecord, hosts: readonly HostFacts[]): Precondition {
   const about = {
-    name: 'tokens of service accounts stay valid',
+    name: 'service account tokens stay valid',
     blocking: false,
     fix: "Put the snapshot's `sa.key` and `sa.pub` on every host, or recreate all pods after the restore.",
   } as const;
-  if (wanted === null) return { ...about, met: false, detail: 'the record of the snapshot has no service-account key' };
+  if (wanted === null) return { ...about, met: false, detail: "the snapshot's record has no service account key" };
   const unread = hosts.filter(({ serviceAccountKey }) => serviceAccountKey === null).map(({ host }) => host);
   const others = hosts.filter(({ serviceAccountKey: key }) => key !== null && key !== wanted).map(({ host }) => host);
   if (unread.length + others.length === 0) {
-    return { ...about, met: true, detail: 'the service-account key of every host is that of the snapshot' };
+    return { ...about, met: true, detail: "every host has the snapshot's service account key" };
   }
   const clauses = [
     ...(others.length > 0
       ? [
-          `${others.join(', ')} has another service-account key than the snapshot: pods must be recreated to get valid tokens`,
+          `the service account key of ${others.join(', ')} differs from the snapshot's: pods must be recreated to get valid tokens`,
         ]
       : []),
-    ...(unread.length > 0 ? [`the service-account key of ${unread.join(', ')} cannot be read`] : []),
+    ...(unread.length > 0 ? [`the service account key of ${unread.join(', ')} cannot be read`] : []),
   ];
   return { ...about, met: false, detail: clauses.join('; ') };
 }
@@ -156,7 +156,7 @@ function tokensStayValid({ serviceAccountKey: wanted }: SnapshotRecord, hosts: r
 /** Kubernetes reads objects stored by the previous minor version. Older objects may need a migration. */
 function objectsCanBeRead({ kubernetesVersion: stored }: SnapshotRecord, hosts: readonly HostFacts[]): Precondition {
   const about = {
-    name: 'the API servers know what the snapshot holds',
+    name: "the API servers can read the snapshot's objects",
     blocking: false,
     fix: "Run API servers of the snapshot's Kubernetes version for the restore, and upgrade afterwards.",
   } as const;
@@ -164,17 +164,19 @@ function objectsCanBeRead({ kubernetesVersion: stored }: SnapshotRecord, hosts: 
   const old = describeVersionSkew(stored, hosts);
   if (old !== null) return { ...about, met: false, detail: old };
   if (unknown.length > 0) {
-    const names = unknown
-      .map(({ host, kubernetesVersion }) => `${host}: ${kubernetesVersion ?? 'not known'}`)
-      .join(', ');
+    const names = unknown.map(({ host, kubernetesVersion }) => `${host}: ${kubernetesVersion ?? 'unknown'}`).join(', ');
     return {
       ...about,
       met: false,
-      detail: `versions of Kubernetes cannot be compared: snapshot: ${stored ?? 'not known'}, ${names}`,
+      detail: `the Kubernetes versions cannot be compared: snapshot: ${stored ?? 'unknown'}, ${names}`,
     };
   }
   const served = [...new Set(hosts.map(({ kubernetesVersion }) => kubernetesVersion))].join(' and ');
-  return { ...about, met: true, detail: `the snapshot is of Kubernetes ${stored}, the API servers are ${served}` };
+  return {
+    ...about,
+    met: true,
+    detail: `the snapshot is from Kubernetes ${stored}, and the API servers run ${served}`,
+  };
 }
 
 /** Describes a skew of more than one minor version. Null if there is none. */
@@ -182,22 +184,22 @@ export function describeVersionSkew(stored: string | null, hosts: readonly HostF
   const far = hosts.find(({ kubernetesVersion }) => (minorsAhead(kubernetesVersion, stored) ?? 0) > 1);
   if (far === undefined) return null;
   return (
-    `the snapshot is of Kubernetes ${stored}, the API servers are ${far.kubernetesVersion}: versions of objects that are not served any more may ` +
-    'be in it. Consider API servers of the version of the snapshot, and then an upgrade'
+    `the snapshot is from Kubernetes ${stored}, but the API servers run ${far.kubernetesVersion}: it may contain API versions that are no longer served. ` +
+    "Consider restoring with API servers of the snapshot's version, and upgrading afterwards"
   );
 }
 
-const unreadable = 'What there is now cannot be read: no member answers and no data of a member is whole.';
+const unreadable = 'The affected objects cannot be listed: no member responds, and no member has readable data.';
 
 /** The lines of the plan that list what the restore reverts. */
 export function lossesOf(rewind: RewindImpact | null): readonly string[] {
   if (rewind === null) return [unreadable];
   const { objects, cloud } = rewind;
   return [
-    ...describeObjects('gone afterwards, made since the snapshot', objects.lost, objects),
-    ...describeObjects('back afterwards, deleted since the snapshot', objects.returning, objects),
-    ...describeObjects('as they were then, changed since the snapshot', objects.changed, objects),
-    ...(cloud ?? ['EC2 and Auto Scaling could not be asked.']),
+    ...describeObjects('deleted (created after the snapshot)', objects.lost, objects),
+    ...describeObjects('recreated (deleted after the snapshot)', objects.returning, objects),
+    ...describeObjects('reverted (modified after the snapshot)', objects.changed, objects),
+    ...(cloud ?? ['EC2 and Auto Scaling could not be queried.']),
   ];
 }
 
@@ -220,16 +222,19 @@ export function findUnplannedLosses(
   const named = new Set(losses.flatMap((line) => line.replace(moreNames, '').split(between)));
   const unnamed = (what: string, { names }: CountedNames) =>
     names.filter((name) => !named.has(name)).map((name) => `${what} ${name}`);
-  return [...unnamed('gone', lost), ...unnamed('back', returning), ...unnamed('as it was then', changed)];
+  return [...unnamed('deleted', lost), ...unnamed('recreated', returning), ...unnamed('reverted', changed)];
 }
 
 const between = '; ';
 const moreNames = /, and \d+ more$/;
 
 function describeObjects(what: string, { count, kinds, names }: CountedNames, { basis }: Rewind): string[] {
-  if (count === 0) return [`0 objects ${what} (by ${basis})`];
+  if (count === 0) return [`0 objects will be ${what}, compared with ${basis}`];
   const each = Object.entries(kinds).sort(([, left], [, right]) => right - left);
   const counts = each.map(([kind, number]) => `${number} ${kind}`).join(', ');
   const more = count > names.length ? `, and ${count - names.length} more` : '';
-  return [`${count} objects ${what} (by ${basis}): ${counts}`, `${names.join(between)}${more}`];
+  return [
+    `${plural(count, 'object')} will be ${what}, compared with ${basis}: ${counts}`,
+    `${names.join(between)}${more}`,
+  ];
 }

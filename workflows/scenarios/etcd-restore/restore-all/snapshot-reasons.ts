@@ -9,6 +9,7 @@ import {
   revisionsPerSecond,
 } from '../../../../contracts/etcd-snapshots.ts';
 import { type Code, entryOf } from '../../../../errors/codes.ts';
+import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import { etcdVersionOf, minorOf, minorsAhead } from '../../../shared/etcd/host-state.ts';
 import type { Refusal } from '../../../shared/etcd/refusals.ts';
@@ -23,9 +24,9 @@ export function missingSnapshot({ controlPlane, snapshots, survivors }: RestoreF
   const unusable = snapshots?.unusable.length ?? 0;
   const message =
     bucket === null
-      ? 'the inventory names no bucket for etcd'
+      ? 'the inventory has no etcd bucket'
       : unusable > 0
-        ? `none of the ${unusable} snapshots in ${bucket} has a record that fits it`
+        ? `${bucket} has ${plural(unusable, 'snapshot')}, but none with a valid record`
         : `no snapshot in ${bucket}`;
   return refuse('no-etcd-snapshot', message, adviseWithoutSnapshot(controlPlane, survivors, isNamed));
 }
@@ -36,14 +37,14 @@ function adviseWithoutSnapshot(
   survivors: RestoreFacts['survivors'],
   isNamed: boolean,
 ): string {
-  const whole = `The data on ${survivors.map(({ host }) => host).join(', ')} can be opened`;
+  const whole = `The data on ${survivors.map(({ host }) => host).join(', ')} is readable`;
   if (survivors.length > 0 && bucket === null) {
-    return `${whole}: name a bucket (\`buckets.etcd\` of the cluster in the inventory), then start again to rebuild etcd from it.`;
+    return `${whole}: set the cluster's \`buckets.etcd\` in the inventory, then start again to rebuild etcd from it.`;
   }
   if (survivors.length > 0 && isNamed) return `${whole}: start again without \`snapshot\` to rebuild etcd from it.`;
   return (
-    'There is no data of a lost member to rebuild etcd from either. Copy a snapshot and its record (`<key>.json`) into the bucket of the cluster, under the `key` that the ' +
-    'record names, or build a new cluster and restore its namespaces from Velero (cross-cluster-restore).'
+    "No failed member has data to rebuild etcd from either. Copy a snapshot and its record (`<key>.json`) into the cluster's etcd bucket, under the `key` in the " +
+    'record, or create a new cluster and restore the namespaces from Velero (cross-cluster-restore).'
   );
 }
 
@@ -57,13 +58,10 @@ export function checkSnapshotLocation(
   { bucket: own, snapshotBuckets = own === null ? [] : [own] }: RestoreFacts['controlPlane'],
 ): Refusal | null {
   if (!snapshotBuckets.includes(bucket)) {
-    return refuse('snapshot-elsewhere', `the inventory names no etcd bucket ${bucket}`);
+    return refuse('snapshot-elsewhere', `${bucket} is not an etcd bucket in the inventory`);
   }
   if (key.startsWith(etcdFolder(cluster))) return null;
-  return refuse(
-    'snapshot-elsewhere',
-    `${key} is not below ${etcdFolder(cluster)}, where everything of etcd of ${cluster} is kept`,
-  );
+  return refuse('snapshot-elsewhere', `${key} is not under ${etcdFolder(cluster)}, the etcd prefix of ${cluster}`);
 }
 
 /** `known` is the number of hosts in the inventory, fenced ones included. */
@@ -78,14 +76,14 @@ export function checkSnapshotCompatibility(
     return refuse('no-etcd-snapshot', `${asked} is a snapshot of ${record.cluster}, not of ${cluster}`);
   }
   if (record.key !== asked) {
-    return refuse('snapshot-tampered', `the record beside ${asked} is that of ${record.key}`);
+    return refuse('snapshot-tampered', `the record next to ${asked} belongs to ${record.key}`);
   }
   if (record.members.length > known && !force) {
     return refuse(
       'hosts-missing',
-      `the snapshot is of ${record.members.length} members, the inventory has ${known} hosts`,
-      'Name every control-plane host in the inventory, each with its agent, then start again. Where the cluster has become smaller since, start ' +
-        'again with `force`, or with an earlier or later `snapshot`.',
+      `the snapshot has ${plural(record.members.length, 'member')}, but the inventory has ${plural(known, 'host')}`,
+      'Add every control-plane host to the inventory and install its agent, then start again. If the cluster was scaled down after the snapshot, start ' +
+        'again with `force`, or with a different `snapshot`.',
     );
   }
   for (const facts of hosts) {
@@ -94,15 +92,15 @@ export function checkSnapshotCompatibility(
     if (minorOf(version ?? '') !== minorOf(record.etcdVersion)) {
       return refuse(
         'snapshot-version-skew',
-        `the snapshot is of etcd ${record.etcdVersion}, ${host} runs ${version}`,
-        `Put etcd ${minorOf(record.etcdVersion)} into the manifest of every host, and etcdutl ${minorOf(record.etcdVersion)} beside its agent, then start again.`,
+        `the snapshot is from etcd ${record.etcdVersion}, but ${host} runs ${version}`,
+        `On every host, set etcd ${minorOf(record.etcdVersion)} in the manifest and install etcdutl ${minorOf(record.etcdVersion)}, then start again.`,
       );
     }
     if ((minorsAhead(record.kubernetesVersion, kubernetesVersion) ?? 0) > 0) {
       return refuse(
         'snapshot-version-skew',
-        `the snapshot is of Kubernetes ${record.kubernetesVersion}, ${host} runs ${kubernetesVersion}, which may not know what it holds`,
-        `Put Kubernetes ${minorOf(record.kubernetesVersion ?? '')} into the manifests of every host, then start again.`,
+        `the snapshot is from Kubernetes ${record.kubernetesVersion}, but ${host} runs ${kubernetesVersion}, which may not be able to read its objects`,
+        `Set Kubernetes ${minorOf(record.kubernetesVersion ?? '')} in the manifests of every host, then start again.`,
       );
     }
     const absent = record.encryptionKeys.filter((key) => !encryptionKeys.includes(key));
@@ -110,7 +108,7 @@ export function checkSnapshotCompatibility(
       return refuse(
         'encryption-key-missing',
         `${host} lacks the encryption key ${absent.join(', ')} of the snapshot`,
-        `Put ${absent.join(', ')} back into the EncryptionConfiguration of every host, then start again; without it no Secret can be read.`,
+        `Add ${absent.join(', ')} to the EncryptionConfiguration of every host, then start again. Without it, the restored Secrets cannot be decrypted.`,
       );
     }
   }
@@ -149,7 +147,7 @@ export function addAlternativeAdvice(
       next: `${entryOf(refusal.code).next} ${adviseWithoutSnapshot(controlPlane, survivors, isNamed)}`,
     };
   }
-  const instead = `start again with \`snapshot\` s3://${bucket}/${other.key} (of ${other.takenAt}).`;
+  const instead = `start again with \`snapshot\` s3://${bucket}/${other.key} (taken at ${formatTime(other.takenAt)}).`;
   const first = refusal.code === 'format-unsupported' ? entryOf(refusal.code).next : refusal.next;
   const next = first === undefined ? `S${instead.slice(1)}` : `${first} Or ${instead}`;
   return { ...refusal, next };
@@ -176,15 +174,15 @@ export function listForeignClusterSigns(
   const isSameKey = keys.some((key) => key !== null && key === record.serviceAccountKey);
   return [
     ...(otherKey.length > 0
-      ? [`its service-account key is not that of ${otherKey.map(({ host }) => host).join(', ')}`]
+      ? [`its service account key differs from that of ${otherKey.map(({ host }) => host).join(', ')}`]
       : []),
     ...(ids.size > 0 && !isSameId && others.length > 0
       ? [
-          `it is of cluster ${record.clusterId} with ${others.join(', ')}, and now there is ${[...ids].join(' and ')} without`,
+          `it has cluster ID ${record.clusterId} and includes ${others.join(', ')}, which the current cluster ${[...ids].join(' and ')} does not`,
         ]
       : []),
     ...(!isSameId && !isSameKey && otherKey.length === 0
-      ? ['neither a service-account key nor an id of etcd shows that it is of this one']
+      ? ['neither its service account key nor its etcd cluster ID can be matched to this cluster']
       : []),
   ];
 }

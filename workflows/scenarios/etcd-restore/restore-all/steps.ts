@@ -1,5 +1,6 @@
 import { patched } from '@temporalio/workflow';
 import { revisionMargin } from '../../../../contracts/etcd-snapshots.ts';
+import { plural } from '../../../../lib/text.ts';
 import { changing, reading, undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { onEveryHost, onHost } from '../../../shared/etcd/on-host.ts';
@@ -47,7 +48,7 @@ export function restoreAllSteps(
       }),
     );
     const digests = new Set(prepared.map(({ tokenDigest }) => tokenDigest));
-    const detail = `${prepared.length} members from ${prepared[0]?.bytes ?? 0} bytes each, token ${[...digests].join(', ')}`;
+    const detail = `prepared ${plural(prepared.length, 'member')} from ${prepared[0]?.bytes ?? 0} bytes each, token ${[...digests].join(', ')}`;
     return [detail, ...prepared.flatMap(({ warning }) => warning ?? [])].join('; ');
   };
 
@@ -74,7 +75,7 @@ export function restoreAllSteps(
   const fromSource: readonly Step[] = [
     {
       id: 'make-token',
-      title: 'Make a fresh cluster token for this attempt',
+      title: 'Create a new etcd cluster token',
       target: `cluster ${cluster}`,
       effect: 'create',
       expectedSeconds: 1,
@@ -104,14 +105,14 @@ export function restoreAllSteps(
     },
     {
       id: 'prepare-data',
-      title: 'Download, check and restore the snapshot beside the data',
+      title: 'Download the snapshot and restore it to a staging directory',
       target,
       effect: 'create',
       expectedSeconds: 20,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: 'Take the prepared data away',
+        title: 'Delete the staged data',
         run: async () => (await each((host) => agent(host, undoing).dropPreparedData({ recoveryId }))).join('; '),
       },
       run: prepareData,
@@ -128,7 +129,7 @@ export function restoreAllSteps(
     onHosts.stopEtcd('put-back'),
     {
       id: 'prove-stopped',
-      title: 'Prove on every host that nothing of the control plane runs',
+      title: 'Verify that the control plane is stopped on every host',
       target,
       effect: 'read',
       expectedSeconds: 3,
@@ -137,7 +138,7 @@ export function restoreAllSteps(
       run: async () => {
         const proofs = await each((host) => agent(host).proveStopped({ pods: [...clients, 'etcd'] }));
         const fenced = work.fenced.length === 0 ? [] : [await proveFenced({ region, machines: work.fenced })];
-        const proved = `${proofs.flat().length} proofs from ${proofs.length} of ${hosts.length} hosts`;
+        const proved = `verified ${plural(proofs.flat().length, 'pod')} as stopped on ${proofs.length} of ${plural(hosts.length, 'host')}`;
         return [proved, ...fenced, ...(await confirmRevisions())].join('; ');
       },
     },
@@ -152,14 +153,14 @@ export function restoreAllSteps(
       : [...standstill, ...survivorSteps(work, work.survivor, memory, context), ...fromSource]),
     {
       id: 'swap-data',
-      title: 'Move the old data aside and the restored data into its place',
+      title: 'Replace the etcd data with the snapshot (the old data is moved aside)',
       target,
       effect: 'change',
       expectedSeconds: 2,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: 'Put the old data back',
+        title: 'Restore the old etcd data',
         // Per host, so that an unreachable host does not block the rollback of the others.
         run: async () => {
           const back = await each(async (host) => {
@@ -175,12 +176,14 @@ export function restoreAllSteps(
           ...(await agent(host).swapEtcdData({ recoveryId })),
         }));
         for (const { host, before } of swapped) memory.before[host] = before?.path ?? null;
-        return swapped.map(({ host, before }) => `${host}: old data at ${before?.path ?? 'none'}`).join('; ');
+        return swapped
+          .map(({ host, before }) => (before === null ? `${host}: had no data` : `${host}: old data at ${before.path}`))
+          .join('; ');
       },
     },
     {
       id: 'start-etcd',
-      title: 'Start etcd and wait until the members agree',
+      title: 'Start etcd and wait until all members are healthy',
       target,
       effect: 'change',
       expectedSeconds: 15,
@@ -192,14 +195,14 @@ export function restoreAllSteps(
         for (const host of hosts) await onHosts.start(host, ['etcd']);
         const facts = await waitForRestoredMembers(work, memory, limits.etcd, true);
         const cleared = (facts.clearedAlarms ?? []).map(
-          ({ alarm, memberId }) => `; cleared: alarm ${alarm} of former member ${memberId}`,
+          ({ alarm, memberId }) => `; cleared the ${alarm} alarm of former member ${memberId}`,
         );
-        return `${facts.members.length} voters, one leader, revision ${facts.hashRevision}, equal hashes${cleared.join('')}`;
+        return `${plural(facts.members.length, 'voter')}, one leader, revision ${facts.hashRevision}, equal hashes${cleared.join('')}`;
       },
     },
     {
       ...onHosts.startApiServers,
-      pointOfNoReturn: 'clients write to the restored cluster, and those writes exist nowhere else',
+      pointOfNoReturn: 'clients start writing to the restored cluster, and a rollback would lose those writes',
     },
     onHosts.startControllers,
   ];
@@ -240,14 +243,14 @@ function fenceSteps(
   return [
     {
       id: 'fence-hosts',
-      title: 'Stop the hosts that do not answer in EC2',
+      title: 'Stop the EC2 instances of unreachable hosts',
       target: fenced.map(({ host, instanceId }) => `${host} (${instanceId})`).join(', '),
       effect: 'change',
       expectedSeconds: 120,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: 'Start the fenced hosts again',
+        title: 'Start the fenced instances',
         run: () => fencing.unfenceHosts(order),
       },
       run: () => fencing.fenceHosts(order),
@@ -269,21 +272,21 @@ function survivorSteps(
   return [
     {
       id: 'start-survivor',
-      title: 'Start etcd alone on a copy of the data that goes furthest',
-      target: `${host}, committed up to ${commitIndex}`,
+      title: 'Start a single-node etcd from the member with the highest commit index',
+      target: `${host} (commit index ${commitIndex})`,
       effect: 'create',
       expectedSeconds: 20,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: 'End it and take the copy away',
+        title: 'Stop the single-node etcd and delete its copy of the data',
         run: () => agent(undoing).endSurvivor({ recoveryId }),
       },
       run: () => agent(hostWaitOptions(limits.start)).startSurvivor({ recoveryId }),
     },
     {
       id: 'save-survivor',
-      title: 'Take a snapshot of it, tried by a restore',
+      title: 'Take a snapshot of the single-node etcd and test-restore it',
       target: `s3://${bucket}`,
       effect: 'create',
       expectedSeconds: 20,
@@ -304,7 +307,7 @@ function survivorSteps(
     },
     {
       id: 'end-survivor',
-      title: 'End it again',
+      title: 'Stop the single-node etcd and delete its copy of the data',
       target: host,
       effect: 'change',
       expectedSeconds: 10,

@@ -1,6 +1,7 @@
 /** Plans the Velero fallback: which namespaces are restored from which backup. */
 
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import type { PriorityBackup, RestoreFacts, RestorePlanData, VeleroPlanData, VeleroWave } from '../model.ts';
 
@@ -11,15 +12,15 @@ export function planVeleroFallback(
   now: number,
 ): Verdict<RestorePlanData> {
   if (controlPlane.criticalNamespaces.length === 0) {
-    return refuse('no-critical-namespaces', `the inventory names none for ${cluster}`);
+    return refuse('no-critical-namespaces', `the inventory lists no critical namespaces for ${cluster}`);
   }
   const waves = wavesOf(backups);
   const without = backups.filter(({ found }) => found.backup === null);
   const missing = without.flatMap(({ namespaces }) => namespaces);
   if (waves.length === 0) {
     const others = [...new Set(without.flatMap(({ found }) => found.others))];
-    const there = others.length === 0 ? 'there is none at all' : `there is: ${others.join('; ')}`;
-    return refuse('no-backup', `${cluster} has no such backup that holds ${missing.join(', ')}; ${there}`);
+    const there = others.length === 0 ? 'no other backup exists' : `other backups: ${others.join('; ')}`;
+    return refuse('no-backup', `${cluster} has no matching backup that contains ${missing.join(', ')}; ${there}`);
   }
   const work: VeleroPlanData = { remedy: 'velero', cluster, waves, missing };
   return { kind: 'proceed', reason, work, draft: veleroDraft(work, backups, now) };
@@ -65,18 +66,19 @@ function veleroDraft(
   );
   const passed = seen.flatMap(({ found }) => (found.backup === null ? [] : found.others));
   return {
-    summary: `the critical namespaces of ${cluster} come back by Velero: ${each.join('; ')}`,
+    summary: `Restore the critical namespaces of ${cluster} from Velero: ${each.join('; ')}`,
     recoveryPoint: {
       seconds: oldest === undefined ? null : Math.max(0, Math.round((now - Date.parse(oldest)) / 1000)),
-      basis: oldest === undefined ? 'no backup says when it was taken' : `the oldest backup was taken at ${oldest}`,
+      basis:
+        oldest === undefined ? 'no backup has a start time' : `the oldest backup was taken at ${formatTime(oldest)}`,
     },
     preconditions: [],
     warnings: [
-      'etcd is not restored. Objects outside of these namespaces, and those that were made after the backup, do not come back.',
-      'Each wave is a recovery of its own (namespace-restore), with a report of its own; objects that are there stay as they are.',
-      ...(missing.length === 0 ? [] : [`No backup holds ${missing.join(', ')}: these namespaces do not come back.`]),
-      ...(lacking.length === 0 ? [] : [`Not all that is wanted is in the backups: ${lacking.join('; ')}`]),
-      ...(passed.length === 0 ? [] : [`Newer backups that were passed over: ${[...new Set(passed)].join('; ')}`]),
+      'etcd is not restored. Objects outside these namespaces, and objects created after the backup, are not restored.',
+      'Each step runs as a separate namespace-restore with its own report. Existing objects are not changed or deleted.',
+      ...(missing.length === 0 ? [] : [`No backup contains ${missing.join(', ')}: these namespaces are not restored.`]),
+      ...(lacking.length === 0 ? [] : [`The backups are incomplete: ${lacking.join('; ')}`]),
+      ...(passed.length === 0 ? [] : [`Newer backups were skipped: ${[...new Set(passed)].join('; ')}`]),
     ],
     ...(seen.some(({ found }) => found.olderHoldsMore === true) && {
       approvalBecause: `older backups cover more than the latest: ${lacking.join('; ')}`,

@@ -16,7 +16,7 @@ import type { PriorityBackup, RestoreStepState, VeleroPlanData, VeleroWave } fro
 export function veleroSteps(work: VeleroPlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
   return work.waves.map((wave) => ({
     id: wave.id,
-    title: wave.resources === null ? 'Restore the rest' : `Restore ${wave.resources.join(', ')}`,
+    title: wave.resources === null ? 'Restore all remaining resources' : `Restore ${wave.resources.join(', ')}`,
     target: `namespaces ${wave.namespaces.join(', ')}`,
     effect: 'create',
     expectedSeconds: 60,
@@ -53,7 +53,7 @@ async function restoreWave(
     ...(resources !== null && { resources }),
     // The parent's approved plan already lists the namespaces and the backup.
     approval: 'automatic',
-    reason: `etcd of ${cluster} is out of reach`,
+    reason: `etcd of ${cluster} is unreachable`,
     requestedBy: parent,
     ...requester?.(),
   };
@@ -94,7 +94,7 @@ export function veleroChecks({ waves, missing }: VeleroPlanData, memory: Restore
       run: async () => {
         const ended = memory.waves[id];
         const source = 'namespace-restore';
-        if (ended === undefined) return { ...about, source, outcome: 'unknown', detail: 'it was not restored' };
+        if (ended === undefined) return { ...about, source, outcome: 'unknown', detail: 'the restore did not run' };
         const fine = ['recovered', 'nothing-to-do', 'refused'].includes(ended.status);
         // A namespace without any object is not in the backup.
         const outcome = fine && !ended.nothing ? 'proved' : 'disproved';
@@ -107,13 +107,13 @@ export function veleroChecks({ waves, missing }: VeleroPlanData, memory: Restore
 
 function missingNamespaceCheck(namespace: string): Check {
   const about = { claim: 'restored', target: `namespace ${namespace}` } as const;
-  const next = 'Name another backup with `backup`, or bring the namespace back by other means.';
+  const next = 'Choose another backup with `backup`, or restore the namespace manually.';
   return {
     ...about,
     run: async () => ({
       ...about,
       outcome: 'disproved',
-      detail: 'no completed backup holds it',
+      detail: 'no completed backup contains the namespace',
       source: 'GET backups',
       next,
     }),
