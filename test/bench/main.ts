@@ -15,11 +15,12 @@ import { measureNodes } from './measure-nodes.ts';
 import { measureOne } from './measure-one.ts';
 import { benchNamespaceRestore } from './namespace-restore/bench.ts';
 import { benchReadiness } from './readiness/bench.ts';
-import { type Figures, renderFigures } from './render.ts';
+import { type Figures, renderFigures, renderProcessorTime } from './render.ts';
 import { renderNodes } from './render-nodes.ts';
 import { benchScale } from './scale/bench.ts';
 import { replaceSection, sectionOf } from './sections.ts';
 import { benchServer } from './server/bench.ts';
+import { renderProfile } from './time-profile.ts';
 
 const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | readiness | server | scale | files | temporal-cloud [options]
 
@@ -101,6 +102,7 @@ async function volumeSection(ground: BenchGround): Promise<string> {
   if (wanted('one')) {
     console.log(`one recovery at a time, ${rounds} rounds`);
     figures.one = await measureOne(ground, rounds);
+    console.log(`  by activity: ${renderProfile(figures.one.profile, 7, 2)}`);
   }
   if (wanted('kill')) {
     console.log(`SIGKILL, ${rounds} rounds of each kind`);
@@ -109,8 +111,9 @@ async function volumeSection(ground: BenchGround): Promise<string> {
   if (wanted('many')) {
     console.log(`${values['at-once']} volumes lost at once`);
     figures.many = await measureMany(ground, Number(values['at-once']), Number(values['plain-sample']));
+    console.log(`  CPU time: ${renderProcessorTime(figures.many.used)}`);
   }
-  return renderFigures('volume-rebind', figures, new Date());
+  return renderFigures('volume-rebind', figures);
 }
 
 /** Written after each size, so that a large one that fails takes nothing of the others with it. */
@@ -121,7 +124,7 @@ async function nodesSection(ground: BenchGround): Promise<string> {
   let section = '';
   const leaveLast = values.sandbox === undefined;
   await measureNodes(ground, sizes, Number(values['plain-nodes']), leaveLast, (recoveries) => {
-    section = renderNodes(slug, recoveries, new Date(), before);
+    section = renderNodes(slug, recoveries, before);
     publish(slug, section);
   });
   return section;
@@ -178,11 +181,11 @@ async function main(): Promise<number> {
     return 0;
   }
   if (slug === 'server') {
-    publish(slug, await benchServer(Number(values.recoveries), new Date()));
+    publish(slug, await benchServer(Number(values.recoveries)));
     return 0;
   }
   if (slug === 'files') {
-    publish(slug, benchFiles(rounds, new Date()));
+    publish(slug, benchFiles(rounds));
     return 0;
   }
   const sectionOf = sections[slug];

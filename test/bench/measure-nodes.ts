@@ -13,7 +13,7 @@ import { resultOf, type StartedRecovery } from '../worlds/recovery-in-namespace.
 import type { BenchGround } from './bench-ground.ts';
 import { runPlainProgram } from './plain-run.ts';
 import { type ProcessorTime, watchProcessorTime } from './processor-time.ts';
-import { type TimeProfile, timeProfile } from './time-profile.ts';
+import { renderProfile, type TimeProfile, timeProfile } from './time-profile.ts';
 
 /** One mass failure: so many dead nodes, replaced in waves. */
 export interface NodesRecovery {
@@ -73,6 +73,7 @@ export async function measureNodes(
     const plainly = { sample, seconds: perNode * count };
     const recovery = await measureFleet(ground, count, plainly, leaveLast && index === sizes.length - 1);
     tell(JSON.stringify(recovery));
+    tell(`by activity: ${renderProfile(recovery.profile, 6, 0)}`);
     recoveries.push(recovery);
     done(recoveries);
   }

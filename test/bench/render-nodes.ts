@@ -1,58 +1,33 @@
 import { loadavg } from 'node:os';
 import type { NodesRecovery } from './measure-nodes.ts';
-import { headOf, renderProcessorTime } from './render.ts';
-import { renderProfile } from './time-profile.ts';
+import { renderHeading, renderTable } from './sections.ts';
 
-/** The section of docs/benchmarks.md on dead nodes. Sizes that `earlier`, the section as it was, has and this run has not are kept. */
-export function renderNodes(
-  slug: string,
-  recoveries: readonly NodesRecovery[],
-  date: Date,
-  earlier: string | null,
-): string {
-  const row = (what: string, figure: (one: NodesRecovery) => string) => [what, ...recoveries.map(figure)];
-  const [load = 0] = loadavg().slice(1);
+/** The node-replacement section of docs/benchmarks.md. Keeps the sizes of the `earlier` section that this run did not measure. */
+export function renderNodes(slug: string, recoveries: readonly NodesRecovery[], earlier: string | null): string {
+  const row = (name: string, figure: (one: NodesRecovery) => string) => [name, ...recoveries.map(figure)];
+  const [, load = 0] = loadavg();
   const table = [
-    row('dead nodes', ({ count }) => `${count}`),
-    row('measured on', () => `${date.toISOString().slice(0, 10)}, load ${load.toFixed(1)}`),
-    row('waves', ({ waves }) => `${waves}`),
-    row('Rekindle', ({ seconds }) => `${seconds.toFixed(0)} s`),
-    row('a program that replaces one after another', ({ plainSeconds }) => `${plainSeconds.toFixed(0)} s`),
-    row('ratio', ({ seconds, plainSeconds }) => `**${(seconds / plainSeconds).toFixed(3)}**`),
-    row('nodes behind the figure of the program', ({ plainSample }) => `${plainSample}`),
-    row('by activity', ({ profile }) => renderProfile(profile, 6, 0)),
-    row('processor time', ({ used }) => renderProcessorTime(used)),
-    row('calls to AWS that read, waits included', ({ awsReads }) => `${awsReads}`),
-    row('the same for each node', ({ awsReads, count }) => (awsReads / count).toFixed(1)),
-    row('calls to AWS that change', ({ awsEffects }) => told(awsEffects)),
-    row('calls to Kubernetes that read, waits included', ({ kubernetesReads }) => `${kubernetesReads}`),
-    row('the same for each node', ({ kubernetesReads, count }) => (kubernetesReads / count).toFixed(1)),
-    row('calls to Kubernetes that change', ({ kubernetesEffects }) => told(kubernetesEffects)),
-    row('events of the history (runs)', ({ events, runs }) => `${events} (${runs})`),
-    row('history', ({ historyBytes }) => `${(historyBytes / 1024).toFixed(0)} KiB`),
-    row('largest resident set of the worker', ({ workerBytes }) => `${(workerBytes / 1024 ** 2).toFixed(0)} MiB`),
+    row('Dead nodes', ({ count }) => `${count}`),
+    row('Load', () => load.toFixed(1)),
+    row('Rekindle, s', ({ seconds }) => seconds.toFixed(0)),
+    row('Baseline, s', ({ plainSeconds }) => plainSeconds.toFixed(0)),
+    row('Baseline sample', ({ plainSample }) => `${plainSample}`),
+    row('Ratio', ({ seconds, plainSeconds }) => `**${(seconds / plainSeconds).toFixed(3)}**`),
+    row('AWS reads/writes', ({ awsReads, awsEffects }) => `${awsReads}/${sumCounts(awsEffects)}`),
+    row('Kubernetes reads/writes', (one) => `${one.kubernetesReads}/${sumCounts(one.kubernetesEffects)}`),
+    row('Worker peak memory, MiB', ({ workerBytes }) => (workerBytes / 1024 ** 2).toFixed(0)),
   ];
-  const merged = mergeColumns(tableOf(earlier ?? ''), table);
-  const [header = [], ...rows] = merged.map((cells) => `| ${cells.join(' | ')} |`);
   return [
-    ...headOf(slug, date),
-    header,
-    `|---|${'---:|'.repeat((merged[0]?.length ?? 1) - 1)}`,
-    ...rows,
+    ...renderHeading(slug),
+    '`maxParallel` is 100; the default is 10. The baseline replaces one node at a time and is extrapolated from its sample.',
     '',
-    'The program makes the same calls without Temporal, one node at a time; its figure is the mean of a few nodes times their number.',
-    'A node that is fenced, and a pod or node object that Kubernetes did not take away in time, are calls by item; everything else goes by',
-    'pages, groups and waves.',
+    ...renderTable(mergeColumns(tableOf(earlier ?? ''), table)),
     '',
   ].join('\n');
 }
 
-/** `515: 15 create bindings, 500 patch nodes` */
-function told(counts: Readonly<Record<string, number>>): string {
-  const all = Object.values(counts).reduce((sum, count) => sum + count, 0);
-  return `${all}: ${Object.entries(counts)
-    .map(([what, count]) => `${count} ${what}`)
-    .join(', ')}`;
+function sumCounts(counts: Readonly<Record<string, number>>): number {
+  return Object.values(counts).reduce((sum, count) => sum + count, 0);
 }
 
 /** Cells of the table in a section, row by row, without the line under its header. Pure. */

@@ -1,9 +1,9 @@
-import { cpus, loadavg, totalmem } from 'node:os';
 import type { KillFigures } from './measure-kill.ts';
 import type { ManyRecoveries } from './measure-many.ts';
 import type { OneRecovery } from './measure-one.ts';
 import type { ProcessorTime } from './processor-time.ts';
-import { between, renderProfile, type TimeProfile } from './time-profile.ts';
+import { renderHeading } from './sections.ts';
+import { between, type TimeProfile } from './time-profile.ts';
 
 /** What was not measured is absent. */
 export interface Figures {
@@ -14,69 +14,39 @@ export interface Figures {
 
 const records = ['findLostRun', 'saveCheckpoint', 'acquireScopes', 'releaseScopes', 'saveReport'];
 
-function row(what: string, figure: string, goal: string): string {
-  return `| ${what} | ${figure} | ${goal} |`;
-}
-
-/** One section of docs/benchmarks.md. */
-export function renderFigures(slug: string, { one, many, kill }: Figures, date: Date): string {
+/** The volume-rebind section of docs/benchmarks.md. */
+export function renderFigures(slug: string, { one, many, kill }: Figures): string {
+  const rows: (readonly [string, string])[] = [];
+  if (one !== undefined) {
+    rows.push(
+      [`One volume, Rekindle : baseline (median of ${one.rounds})`, ratio(one.rekindleSeconds, one.plainSeconds, 2)],
+      ['Temporal overhead', secondsOf(one.profile, [between])],
+      ['Checkpoints, lease and report', secondsOf(one.profile, records)],
+      ['History', `${one.activities} activities, ${one.events} events, ${(one.historyBytes / 1024).toFixed(0)} KiB`],
+    );
+  }
+  if (kill !== undefined) {
+    const delay = ({ median, longest }: KillFigures['restarted']) => `**${seconds(median)}**, ${seconds(longest)}`;
+    rows.push(
+      [`SIGKILL to retry on a second worker (median, maximum of ${kill.rounds})`, delay(kill.secondWorker)],
+      ['SIGKILL to retry on a restarted worker', delay(kill.restarted)],
+    );
+  }
+  if (many !== undefined) {
+    rows.push([
+      `${many.count} volumes, Rekindle : baseline (extrapolated from ${many.plainSample})`,
+      ratio(many.rekindleSeconds, many.plainSeconds, 3),
+    ]);
+  }
   return [
-    ...headOf(slug, date),
-    '| what | figure | goal |',
-    '|---|---|---|',
-    ...(one === undefined
-      ? []
-      : [
-          row(
-            `one recovery, Rekindle : plain program (medians of ${one.rounds})`,
-            ratio(one.rekindleSeconds, one.plainSeconds, 2),
-            '<= 1.05',
-          ),
-          row("of Rekindle's time, between activities: Temporal's own steps", secondsOf(one.profile, [between]), ''),
-          row('in what the plain program does not do: checkpoints, lease, report', secondsOf(one.profile, records), ''),
-          row('by activity', renderProfile(one.profile, 7, 2), ''),
-          row('events of a recovery', `${one.events} for ${one.activities} activities`, ''),
-          row('history of a recovery', `${(one.historyBytes / 1024).toFixed(0)} KiB`, ''),
-        ]),
-    ...(kill === undefined
-      ? []
-      : [
-          row(
-            `SIGKILL of a worker until the interrupted activity runs on a second one (median, longest of ${kill.rounds})`,
-            `**${seconds(kill.secondWorker.median)}**, ${seconds(kill.secondWorker.longest)}`,
-            '<= 3 s',
-          ),
-          row(
-            'the same with one worker that is started again at once',
-            `**${seconds(kill.restarted.median)}**, ${seconds(kill.restarted.longest)}`,
-            '<= 3 s',
-          ),
-        ]),
-    ...(many === undefined
-      ? []
-      : [
-          row(
-            `${many.count} volumes lost at once, Rekindle : plain program one after another`,
-            ratio(many.rekindleSeconds, many.plainSeconds, 3),
-            '<= 0.05',
-          ),
-          row('processor time meanwhile', renderProcessorTime(many.used), ''),
-          '',
-          `The plain program's ${seconds(many.plainSeconds)} are the mean of ${many.plainSample} recoveries times ${many.count}.`,
-        ]),
+    ...renderHeading(slug),
+    '| Measurement | Result |',
+    '|---|---|',
+    ...rows.map(([name, result]) => `| ${name} | ${result} |`),
+    '',
+    'The heartbeat timeout is 2.7 s; the default is 20 s. The volumes hold a marker file, not a database.',
     '',
   ].join('\n');
-}
-
-/** Title of a section, and the conditions of the measure. */
-export function headOf(slug: string, date: Date): string[] {
-  const gibibytes = Math.round(totalmem() / 1024 ** 3);
-  return [
-    `## ${slug}`,
-    '',
-    `Measured on ${date.toISOString().slice(0, 10)}, ${cpus().length} cores, ${gibibytes} GiB, Node ${process.versions.node}, load ${load()}.`,
-    '',
-  ];
 }
 
 export function renderProcessorTime({ worker, temporal, controlPlane, standIns }: ProcessorTime): string {
@@ -94,12 +64,6 @@ function seconds(value: number): string {
   return `${value.toFixed(1)} s`;
 }
 
-function ratio(rekindle: number, plain: number, digits: number): string {
+export function ratio(rekindle: number, plain: number, digits: number): string {
   return `**${(rekindle / plain).toFixed(digits)}** (${seconds(rekindle)} : ${seconds(plain)})`;
-}
-
-/** What else the machine had to do, by its own word: the averages over 5 and 15 minutes. */
-function load(): string {
-  const [, five = 0, fifteen = 0] = loadavg();
-  return `${five.toFixed(1)} and ${fifteen.toFixed(1)}`;
 }

@@ -1,3 +1,28 @@
+import { availableParallelism, loadavg, totalmem } from 'node:os';
+
+/** The first lines of a section: its title, the command that produced it, and the hardware. */
+export function renderHeading(slug: string, args: readonly string[] = process.argv.slice(2)): string[] {
+  // Paths and addresses of one machine stay out of the page.
+  const command = args
+    .join(' ')
+    .replace(/--sandbox[ =]\S+/, '--sandbox DIR')
+    .replace(/--temporal[ =]\S+/, '--temporal ADDR');
+  const [, load = 0] = loadavg();
+  const hardware = `${availableParallelism()} cores, ${Math.round(totalmem() / 1024 ** 3)} GiB`;
+  return [
+    `## ${slug}`,
+    '',
+    `\`npm run bench -- ${command}\` (${hardware}, Node ${process.versions.node}, load ${load.toFixed(1)})`,
+    '',
+  ];
+}
+
+/** A Markdown table whose first row is the header and whose figures are right-aligned. */
+export function renderTable([header = [], ...rows]: readonly (readonly string[])[]): string[] {
+  const line = (cells: readonly string[]) => `| ${cells.join(' | ')} |`;
+  return [line(header), `|---|${'---:|'.repeat(header.length - 1)}`, ...rows.map(line)];
+}
+
 /** The section `## <title>` of a document, or null. */
 export function sectionOf(document: string, title: string): string | null {
   const lines = document.split('\n');

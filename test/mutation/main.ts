@@ -1,22 +1,21 @@
-/** `npm run mutate [-- FILES]`: which changes of our decisions no unit test notices, and the scores into docs/testing.md. */
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { replaceSection } from '../bench/sections.ts';
+/** `npm run mutate [-- FILES]`: which changes of our decisions no unit test notices, and the scores into test/mutation/scores.json. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { readOptions } from '../read-options.ts';
 import { bundle } from './bundle.ts';
 import { compiling } from './compiling.ts';
 import { decisions } from './decisions.ts';
 import { type Mutant, mutantsOf, narrowedTo } from './mutants.ts';
 import { noticedBefore } from './remembered.ts';
-import { readScores, renderScore, renderScores, type Score } from './score.ts';
+import { renderScore, renderScores, type Score, saveScore } from './score.ts';
 import { verdicts } from './verdicts.ts';
 
 const usage = `npm run mutate [-- FILES] [--survivors] [--every N] [--tests PATH ...] [--no-write]
 
 FILES     modules, or folders of them; by default all decisions (test/mutation/decisions.ts)
 --survivors  skips what an earlier run noticed, while the module and that test file are unchanged
---every N   judges one in N, drawn at random, for an estimate within minutes; leaves docs/testing.md as it is
+--every N   judges one in N, drawn at random, for an estimate within minutes; leaves test/mutation/scores.json as it is
 --tests PATH  asks only the unit tests below it, which is much faster and gives a lower bound
---no-write  leaves docs/testing.md as it is`;
+--no-write  leaves test/mutation/scores.json as it is`;
 
 const { values, positionals } = readOptions(
   {
@@ -32,8 +31,7 @@ const { values, positionals } = readOptions(
   usage,
 );
 
-const trackRecord = 'docs/testing.md';
-const title = 'Mutation score';
+const scoresFile = 'test/mutation/scores.json';
 /** These read the repository as a whole or make their cases by chance, and one tries every state there is. */
 const notAsked = /^test\/(unit\/(architecture|sandbox|ci|bench|deploy)|fuzz)\/|any-state/;
 
@@ -89,20 +87,7 @@ function record(file: string): void {
   const score = { file, mutants: own.length, noticed: own.filter(({ id }) => noticed.has(id)).length, on };
   measured.push(score);
   console.log(renderScore(score));
-  if (every > 1 || !values.write) return;
-  const document = readFileSync(trackRecord, 'utf8');
-  const others = readScores(document).filter((other) => existsSync(other.file) && other.file !== file);
-  writeFileSync(
-    trackRecord,
-    replaceSection(
-      document,
-      title,
-      renderScores(
-        title,
-        [...others, score].filter(({ mutants }) => mutants > 0),
-      ),
-    ),
-  );
+  if (every === 1 && values.write) saveScore(scoresFile, score);
 }
 
 for (const file of wanted) record(file);
@@ -116,4 +101,4 @@ for await (const { mutant, verdict } of verdicts([...byId.keys()], code, asked))
   } else console.log(`${verdict}: ${shown(known)}`);
   record(known.file);
 }
-console.log(`\n${renderScores(title, measured)}`);
+console.log(`\n${renderScores(measured)}`);

@@ -1,4 +1,6 @@
-/** What is known of a module: rows of the table in `docs/testing.md`, which is the only place where scores are kept. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+
+/** The result for one module, as stored in `scores.json`. It is valid for the module as it was on that day. */
 export interface Score {
   readonly file: string;
   /** Mutants that compile. */
@@ -8,16 +10,16 @@ export interface Score {
   readonly on: string;
 }
 
-const row = /^\| `([^`]+\.ts)` \| (\d+) \| (\d+) \| \d+ % \| (\S+) \|$/gm;
-
-export function readScores(document: string): readonly Score[] {
-  return [...document.matchAll(row)].map(([, file = '', mutants, noticed, on = '']) => ({
-    file,
-    mutants: Number(mutants),
-    noticed: Number(noticed),
-    on,
-  }));
+/** Replaces the module's entry in the JSON file at `path`. Drops modules that no longer exist or have no mutants. */
+export function saveScore(path: string, score: Score): void {
+  const stored = JSON.parse(readFileSync(path, 'utf8')) as readonly Score[];
+  const scores = [...stored.filter(({ file }) => file !== score.file), score]
+    .filter(({ file, mutants }) => mutants > 0 && existsSync(file))
+    .sort(byFile);
+  writeFileSync(path, `${JSON.stringify(scores, null, 2)}\n`);
 }
+
+const byFile = (left: Score, right: Score) => (left.file < right.file ? -1 : 1);
 
 /** The folder of a module, as far as one judges it as a whole: `workflows/scenarios/etcd-restore`, `config`. */
 const folderOf = (file: string) =>
@@ -36,16 +38,14 @@ export function renderScore(score: Score): string {
   return `| \`${file}\` | ${mutants} | ${noticed} | ${percent(score)} | ${on} |`;
 }
 
-export function renderScores(title: string, scores: readonly Score[]): string {
-  const sorted = [...scores].sort((a, b) => (a.file < b.file ? -1 : 1));
+export function renderScores(scores: readonly Score[]): string {
+  const sorted = [...scores].sort(byFile);
   const folders = [...new Set(sorted.map(({ file }) => folderOf(file)))].map((folder) => ({
     folder,
     ...sum(sorted.filter(({ file }) => folderOf(file) === folder)),
   }));
   const all = sum(sorted);
   return [
-    `## ${title}`,
-    '',
     '| folder | mutants | noticed | score |',
     '|---|---|---|---|',
     ...folders.map((of) => `| ${of.folder} | ${of.mutants} | ${of.noticed} | ${percent(of)} |`),

@@ -8,14 +8,15 @@ import { inputOf, lightWorld, lose, workflowIdOf } from '../../worlds/claim-worl
 import { type CloudWorker, startCloudWorker } from '../../worlds/cloud-worker.ts';
 import { resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { median } from '../bench-ground.ts';
+import { renderHeading } from '../sections.ts';
 import { type Actions, actionKinds, countActions } from './actions.ts';
 
 const labels: Record<keyof Actions, string> = {
-  activities: 'activities started or retried',
-  heartbeats: 'heartbeats',
-  confirmations: 'confirmations of the attempt fence',
-  upserts: 'search attribute upserts',
-  other: 'workflow start, lease updates, timers and version markers',
+  activities: 'Activity attempts',
+  heartbeats: 'Heartbeats',
+  confirmations: 'Fence confirmations',
+  upserts: 'Search attribute upserts',
+  other: 'Starts, updates, timers and markers',
 };
 
 export async function benchTemporalCloud(sandbox: Sandbox, rounds: number): Promise<string> {
@@ -36,16 +37,14 @@ export async function benchTemporalCloud(sandbox: Sandbox, rounds: number): Prom
   const total = median(measured.map(({ actions }) => Object.values(actions).reduce((sum, count) => sum + count)));
   const seconds = median(measured.map((one) => one.seconds)).toFixed(0);
   return [
-    '## temporal-cloud',
+    ...renderHeading('temporal-cloud'),
+    `[Billable actions](https://docs.temporal.io/cloud/actions) of one ${seconds} s volume-rebind; medians of ${rounds}. ` +
+      'The worker uses default heartbeats and a local Temporal server with 150 ms of added latency. No client watches the run.',
     '',
-    `Measured on ${new Date().toISOString().slice(0, 10)}: medians of ${rounds} recoveries of one lost volume, ${seconds} s each. The worker has the default heartbeat settings and`,
-    'reaches a real Temporal server through a proxy that denies the operator service and adds 150 ms to each round trip. The proxy counts heartbeats and queries;',
-    "the other actions come from the histories of the recovery and its lease, by [Temporal Cloud's definition](https://docs.temporal.io/cloud/actions). No client watches the run.",
-    '',
-    '| billed actions of one volume-rebind | count |',
+    '| Action | Count |',
     '|---|---|',
     ...actionKinds.map((kind) => `| ${labels[kind]} | ${median(measured.map(({ actions }) => actions[kind]))} |`),
-    `| total | **${total}** |`,
+    `| Total | **${total}** |`,
   ].join('\n');
 }
 

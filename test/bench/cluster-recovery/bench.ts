@@ -12,7 +12,7 @@ import { openStormGround, type StormGround } from '../../matrix/storms/storm-gro
 import { endOf } from '../../matrix/storms/storm-run.ts';
 import { answerEverything } from '../../worlds/answering.ts';
 import { type Disaster, prepareDisaster } from '../../worlds/disaster.ts';
-import { headOf } from '../render.ts';
+import { renderHeading } from '../sections.ts';
 
 const cluster = 'prod';
 const policy = { cluster, approval: 'automatic' } as const;
@@ -31,10 +31,11 @@ export async function benchClusterRecovery(sandbox: Sandbox, light: number): Pro
   try {
     const own = await struck(ground, light, () => run(ground, whole.workflowType, whole.workflowId(policy), policy));
     console.log(`one command: ${own.seconds.toFixed(0)} s`);
+    for (const { layer, ownSeconds } of own.report.layers ?? []) console.log(`  ${layer}: ${ownSeconds?.toFixed(0)} s`);
     const byHand = await struck(ground, light, (disaster) => oneAfterAnother(ground, disaster));
     const sum = byHand.reduce((seconds, one) => seconds + one.seconds, 0);
     console.log(`one after another: ${sum.toFixed(0)} s`);
-    return render(own, byHand, light + 2);
+    return render(own.seconds, sum, light + 2);
   } finally {
     await ground.close();
   }
@@ -79,32 +80,11 @@ async function oneAfterAnother(ground: StormGround, { worlds }: Disaster): Promi
   return runs;
 }
 
-function render({ seconds, report }: Run, byHand: readonly Run[], claims: number): string {
-  const sum = byHand.reduce((total, one) => total + one.seconds, 0);
-  const layers = report.layers ?? [];
-  // Of those that run side by side the longest; what is left is what the whole itself took.
-  const ofParts = layers.map(({ recoveries }) => Math.max(0, ...recoveries.map((one) => one.recoveryTimeSeconds ?? 0)));
-  const own = seconds - ofParts.reduce((total, one) => total + one, 0);
-  const [ground, machines, ...others] = byHand.map((one) => one.seconds);
-  const restored = others.pop() ?? 0;
-  const rebound = others.reduce((total, one) => total + one, 0);
-  const alone = [ground, machines, rebound, restored];
+function render(seconds: number, baseline: number, volumes: number): string {
   return [
-    ...headOf('cluster-recovery', new Date()),
-    `\`disaster\`: the data of three etcd members, the machines of one zone of three, ${claims} volumes, and a critical namespace. The script starts the same`,
-    'scenarios by hand, one after another, and waits for each; nobody looks at the cluster in between. One run of each.',
-    '',
-    '| what | figure | goal |',
-    '|---|---|---|',
-    `| one command : one after another | **${(seconds / sum).toFixed(2)}** (${seconds.toFixed(0)} s : ${sum.toFixed(0)} s) | <= 0.7 where recoveries run side by side, <= 1.1 otherwise |`,
-    `| of the one command, beside its recoveries: looking, planning, the lease, the report | ${own.toFixed(0)} s, ${((100 * own) / seconds).toFixed(0)} % | |`,
-    '',
-    '| layer | back after | by itself | one after another |',
-    '|---|---:|---:|---:|',
-    ...layers.map(
-      ({ layer, recoveryTimeSeconds, ownSeconds }, index) =>
-        `| ${layer} | ${recoveryTimeSeconds?.toFixed(0) ?? '-'} s | ${ownSeconds?.toFixed(0) ?? '-'} s | ${alone[index]?.toFixed(0) ?? '-'} s |`,
-    ),
+    ...renderHeading('cluster-recovery'),
+    `The cluster loses all etcd data, one of three zones, ${volumes} volumes and a namespace. The baseline starts the same scenarios one after another. ` +
+      `In one run each, Rekindle : baseline is **${(seconds / baseline).toFixed(2)}** (${seconds.toFixed(0)} s : ${baseline.toFixed(0)} s).`,
     '',
   ].join('\n');
 }

@@ -1,9 +1,10 @@
-/** Time and memory of the whole command for large and oversized files, as ratios to a small valid file in the same run. */
+/** Time and memory of the whole command for large and oversized files. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { availableParallelism, loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { renderHeading } from '../sections.ts';
 import { largeInventory, oversizedFiles } from './generated-files.ts';
 
 const program = fileURLToPath(new URL('../../../bin/rekindle.js', import.meta.url));
@@ -12,6 +13,7 @@ const reportUsage = `data:text/javascript,import{writeSync}from'node:fs';process
 
 interface Case {
   readonly name: string;
+  readonly isValid?: true;
   readonly args: readonly string[];
   /** In the command's output; otherwise the case measured something else. */
   readonly expected: RegExp;
@@ -49,8 +51,8 @@ function writeCases(folder: string, small: string): readonly Case[] {
   const huge = write('');
   truncateSync(huge, 700e6);
   return [
-    { name: 'valid: 1 cluster', args: check(small), expected: /: valid/ },
-    { name: 'valid: 1,000 clusters (2.6 MB)', args: check(write(largeInventory(1_000))), expected: /: valid/ },
+    { name: '1 cluster', isValid: true, args: check(small), expected: /: valid/ },
+    { name: '1,000 clusters (2.6 MB)', isValid: true, args: check(write(largeInventory(1_000))), expected: /: valid/ },
     ...oversizedFiles.map((file) => ({ name: file.name, args: check(write(file.write())), expected: file.message })),
     { name: '700 MB', args: check(huge), expected: /too large/ },
     { name: '`/dev/zero`', args: check('/dev/zero'), expected: /too large/ },
@@ -65,7 +67,7 @@ function median(costs: readonly Cost[], figure: keyof Cost): number {
   );
 }
 
-export function benchFiles(rounds: number, now: Date): string {
+export function benchFiles(rounds: number): string {
   const folder = mkdtempSync(join(tmpdir(), 'rekindle-bench-files-'));
   try {
     const small = join(folder, 'small.yaml');
@@ -77,24 +79,21 @@ export function benchFiles(rounds: number, now: Date): string {
     for (let round = 0; round < rounds; round += 1) {
       for (const { one, costs } of measured) costs.push(run(one, small));
     }
-    const base = measured[0]?.costs ?? [];
-    const cell = (costs: readonly Cost[], figure: keyof Cost, digits: number, unit: string) =>
-      `**${(median(costs, figure) / median(base, figure)).toFixed(2)}** (${median(costs, figure).toFixed(digits)} ${unit})`;
+    /** Each figure is the highest median among the cases. */
+    const row = (name: string, among: typeof measured) => {
+      const worst = (figure: keyof Cost) => Math.max(...among.map(({ costs }) => median(costs, figure)));
+      return `| ${name} | ${worst('seconds').toFixed(2)} s | ${worst('cpuSeconds').toFixed(2)} s | ${worst('megabytes').toFixed(0)} MB |`;
+    };
+    const rejected = measured.filter(({ one }) => !one.isValid);
+    for (const file of rejected) console.log(row(file.one.name, [file]));
     return [
-      '## files',
+      ...renderHeading('files'),
+      `Time to validate an inventory or reject an oversized file; medians of ${rounds}.`,
       '',
-      `Measured on ${now.toISOString().slice(0, 10)}, ${availableParallelism()} cores, Node ${process.versions.node}, load ${loadavg()[0]?.toFixed(1)}.`,
-      '',
-      `The whole command (\`rekindle config check\` unless noted), medians of ${rounds}, as a ratio to the first row. Every file that is not`,
-      'marked valid is refused by a [limit](cli.md#files). The goal for a refusal is 1 s and 300 MB on an idle machine.',
-      'When the load exceeds the number of cores, elapsed time is mostly waiting for a core, and CPU time is the figure to compare.',
-      '',
-      '| file | elapsed time | CPU time | peak memory |',
+      '| File | Elapsed | CPU | Peak memory |',
       '|---|---|---|---|',
-      ...measured.map(
-        ({ one, costs }) =>
-          `| ${one.name} | ${cell(costs, 'seconds', 2, 's')} | ${cell(costs, 'cpuSeconds', 2, 's')} | ${cell(costs, 'megabytes', 0, 'MB')} |`,
-      ),
+      ...measured.filter(({ one }) => one.isValid).map((file) => row(file.one.name, [file])),
+      row(`Worst of ${rejected.length} rejected files`, rejected),
     ].join('\n');
   } finally {
     rmSync(folder, { recursive: true });

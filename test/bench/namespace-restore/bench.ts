@@ -1,4 +1,3 @@
-import { cpus, loadavg, totalmem } from 'node:os';
 import { type BenchGround, median } from '../bench-ground.ts';
 import { peakResidentBytes } from '../etcd-restore/memory.ts';
 import { openRestoreBench } from './ground.ts';
@@ -64,14 +63,9 @@ export async function benchNamespaceRestore(
       workerMib: peakResidentBytes(ground.worker().pid) / 1024 ** 2,
       openedBytes: await openedBytesAnObject(objects),
     });
-    section = renderRestores(measured, rounds, whereMeasured());
+    console.log(JSON.stringify(measured.at(-1)));
+    section = renderRestores(measured, rounds);
     publish(section);
   }
   return section;
-}
-
-function whereMeasured(): string {
-  const [, load = 0] = loadavg();
-  const machine = `${cpus().length} cores, ${Math.round(totalmem() / 1024 ** 3)} GiB, Node ${process.versions.node}`;
-  return `${new Date().toISOString().slice(0, 10)}, ${machine}, load ${load.toFixed(1)}`;
 }

@@ -1,6 +1,7 @@
 import { clusterReadiness } from '../../../workflows/services/readiness/workflow.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
 import { LookedAt } from '../../unit/workflows/services/readiness/looked-at.ts';
+import { renderHeading } from '../sections.ts';
 
 /** What a look at a cluster of so many critical namespaces costs, by the calls that it makes: everything it asks is in memory. */
 export async function benchReadiness(sizes: readonly number[], now: Date): Promise<string> {
@@ -15,14 +16,16 @@ export async function benchReadiness(sizes: readonly number[], now: Date): Promi
     const found = await withActivities(world, () => clusterReadiness({ cluster: 'prod', proofs }));
     const milliseconds = Math.round(performance.now() - began);
     if (found.score !== 100) throw new Error(`a cluster that lacks nothing has ${found.score} points`);
-    if (index > 0) rows.push(`| ${size} | ${world.calls.length} | ${world.lists} | ${milliseconds} ms |`);
+    if (index === 0) continue;
+    console.log(`${size} namespaces: ${milliseconds} ms`);
+    rows.push(`| ${size} | ${world.calls.length} | ${world.lists} |`);
   }
-  return `## readiness
-
-${now.toISOString().slice(0, 10)}, \`npm run bench -- readiness\`. Clusters, EC2 and agents in memory: what is counted is what a look asks, and how long it thinks. Lists of a
-real cluster come in pages of 500 objects, so these calls grow with the pages.
-
-| critical namespaces | activities | lists of the API | time |
-|---|---|---|---|
-${rows.join('\n')}`;
+  return [
+    ...renderHeading('readiness'),
+    'Calls per readiness check, against in-memory fakes. A real cluster needs one list call per 500 objects.',
+    '',
+    '| Critical namespaces | Activities | List calls |',
+    '|---|---|---|',
+    ...rows,
+  ].join('\n');
 }

@@ -1,7 +1,7 @@
 /** What more workers bring, and what open recoveries cost one of them. Real volume rebinds, each proved afterwards. */
 
 import { randomUUID } from 'node:crypto';
-import { availableParallelism, loadavg } from 'node:os';
+import { loadavg } from 'node:os';
 import { tsToMs } from '@temporalio/common/lib/time.js';
 import { Recoveries } from '../../../client/recoveries/recoveries.ts';
 import { priorityOf } from '../../../contracts/task-queues.ts';
@@ -15,6 +15,7 @@ import type { StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
 import { type BenchGround, openBenchGround, removeWorlds } from '../bench-ground.ts';
 import { peakResidentBytes } from '../etcd-restore/memory.ts';
 import { usedByAll } from '../processor-time.ts';
+import { renderHeading } from '../sections.ts';
 
 export interface ScaleOptions {
   readonly workers: readonly number[];
@@ -47,16 +48,16 @@ export async function benchScale(sandbox: Sandbox, { workers, atOnce, open, temp
   };
   const rows: string[] = [];
   for (const count of workers) rows.push(await withWorkers(count, throughput(atOnce)));
-  return `## scale
-
-${new Date().toISOString().slice(0, 10)}, \`npm run bench -- scale\`. ${atOnce} volumes lost at once; workers, cluster and cloud share ${availableParallelism()} cores. Temporal: ${temporal === undefined ? `${partVersions['temporal-server']} on PostgreSQL, four shards` : 'the server named by `--temporal`'}.
-Queueing is the time from the scheduling of an activity to the start of its first attempt, of those that needed no second. [Sizing](sizing.md) says what follows.
-
-| workers | recoveries a minute | queueing, p95 | activities retried | workers' CPU a recovery | peak memory of a worker | load average |
-|---|---|---|---|---|---|---|
-${rows.join('\n')}
-
-${await withWorkers(1, manyOpen(open))}`;
+  return [
+    ...renderHeading('scale'),
+    `${atOnce} simultaneous volume recoveries. Temporal: ${temporal === undefined ? `${partVersions['temporal-server']} on PostgreSQL, four shards` : 'an external server'}.`,
+    '',
+    '| Workers | Recoveries/min | Activity queue time, p95 | Retries | CPU per recovery | Peak memory | Load |',
+    '|---|---|---|---|---|---|---|',
+    ...rows,
+    '',
+    await withWorkers(1, manyOpen(open)),
+  ].join('\n');
 }
 
 function throughput(count: number): Measure {
@@ -71,7 +72,7 @@ function throughput(count: number): Measure {
     const all = (await Promise.all(runs.map(({ handle }) => queueingOf(handle)))).flat();
     const waits = all.filter((wait) => wait !== null).sort((left, right) => left - right);
     await removeWorlds(ground, worlds);
-    const queueing = [`${waits[Math.floor(waits.length * 0.95)]} ms`, `${all.length - waits.length} of ${all.length}`];
+    const queueing = [`${waits[Math.floor(waits.length * 0.95)]} ms`, `${all.length - waits.length}/${all.length}`];
     return `| ${[workers.length, (count / minutes).toFixed(0), ...queueing, ...costs].join(' | ')} |`;
   };
 }
@@ -95,7 +96,7 @@ function manyOpen(count: number): Measure {
       (await client.workflow.count('RekindleWaitingFor = "awaiting-approval"')).count === count;
     await waitFor(`${count} plans`, allWait, { timeoutMs: 900_000, intervalMs: 2_000 });
     const seconds = ((performance.now() - began) / 1000).toFixed(0);
-    const line = `${count} recoveries open at once on one worker: all planned and awaiting approval after ${seconds} s, peak memory ${peakMemory(workers)}, load average ${load()}.`;
+    const line = `One worker plans ${count} concurrent recoveries in ${seconds} s, with a peak of ${peakMemory(workers)} (load ${load()}).`;
     await removeWorlds(ground, [world]);
     return line;
   };

@@ -1,5 +1,5 @@
 import { mkdtempSync, rmSync } from 'node:fs';
-import { loadavg, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Recoveries } from '../../../client/recoveries/recoveries.ts';
 import { withSession } from '../../../client/session.ts';
@@ -7,6 +7,7 @@ import { CliWorld } from '../../workflow/cli/cli-world.ts';
 import { startClaims, untilAsked } from '../../worlds/awaiting-recoveries.ts';
 import { type ServerProcess, startServerProcess, writeCallers } from '../../worlds/server-process.ts';
 import { startTemporal } from '../../worlds/temporary-temporal.ts';
+import { renderHeading } from '../sections.ts';
 import { askFor, type Speed } from './ask-for.ts';
 
 const page = 50;
@@ -17,7 +18,7 @@ const asked = 50;
 const callers = 400;
 
 /** What `rekindle server` answers in a second with so many recoveries in Temporal, against the same questions without it. */
-export async function benchServer(count: number, now: Date): Promise<string> {
+export async function benchServer(count: number): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'rekindle-bench-server-'));
   const temporal = await startTemporal();
   const world = await CliWorld.open(temporal.address, 'bench');
@@ -34,7 +35,7 @@ export async function benchServer(count: number, now: Date): Promise<string> {
     // The others wait for a worker: Temporal has them, and this machine does not spend minutes on them.
     await startClaims(world, names.slice(asked), 'nobody');
     await untilAsked(world, ids.length);
-    const idle = peakMiB();
+    console.log(`server memory before the first request: ${Math.round(peakMiB())} MiB`);
     const call = async (path: string, index: number) => {
       const headers = { authorization: `Bearer ${tokens[index % callers]}` };
       const answer = await fetch(`${url}${path}`, { headers });
@@ -46,28 +47,25 @@ export async function benchServer(count: number, now: Date): Promise<string> {
       const straight = straightTo(recoveries);
       return [
         row(
-          `list, ${page} of ${count}`,
+          `List ${page}`,
           await askFor(seconds, (index) => call(`/v1/recoveries?limit=${page}`, index)),
           await askFor(seconds, straight.list),
         ),
         row(
-          'show',
+          'Show',
           await askFor(seconds, (index) => call(`/v1/recoveries/${encodeURIComponent(idOf(index))}`, index)),
           await askFor(seconds, (index) => straight.show(idOf(index))),
         ),
       ];
     }, world.settings());
-    return `## server
-
-Measured on ${now.toISOString().slice(0, 10)}, \`npm run bench -- server\`, 2 cores, Node ${process.versions.node}, load ${loadavg()[0]?.toFixed(1)} at the end. ${count} recoveries in Temporal, ${asked} of
-which wait for an approval and are shown; 16 callers at a time for ${seconds} s. The baseline asks Temporal the same by the same client, as the command line does without a server. All of it shares the cores:
-callers, server, worker and Temporal.
-
-| call | server : baseline | server, calls a second | p99 | baseline, calls a second | p99 |
-|---|---|---|---|---|---|
-${rows.join('\n')}
-
-The server's largest resident set: ${Math.round(idle)} MiB before the first call, ${Math.round(peakMiB())} MiB after the last.`;
+    return [
+      ...renderHeading('server'),
+      `16 concurrent callers for ${seconds} s, with ${count} recoveries. The baseline queries Temporal directly. The server's peak memory is ${Math.round(peakMiB())} MiB.`,
+      '',
+      '| Request | Ratio | Server, requests/s | p99 | Baseline, requests/s | p99 |',
+      '|---|---|---|---|---|---|',
+      ...rows,
+    ].join('\n');
   } finally {
     await server?.kill();
     await world.close();

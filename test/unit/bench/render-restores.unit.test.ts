@@ -8,14 +8,10 @@ const small: Measured = {
 };
 
 it('compares a size that Velero did not restore with the rate that it had before', () => {
-  const section = renderRestores(
-    [small, { ...small, objects: 100_000, veleroRate: null, raisedRate: null }],
-    1,
-    'today',
-  );
-  expect(section).toContain('| objects | goal | 2,000 | 100,000 |');
-  expect(section).toContain('| a run : Velero with its defaults | >= 10 | **10.0** | **10.0** (by its rate) |');
-  expect(section).toContain('| a run : Velero without its client limits | >= 5 | **5.0** | **5.0** (by its rate) |');
-  expect(section).toContain('| creation in a run : all that the API server creates | >= 0.8 | **0.90** | **0.90** |');
-  expect(section).toContain('| objects a second, Velero with its defaults |  | 40 |  |');
+  const section = renderRestores([small, { ...small, objects: 100_000, veleroRate: null, raisedRate: null }], 1);
+  expect(section).toContain('| Objects | 2,000 | 100,000 |');
+  expect(section).toContain('| Speedup over Velero | **10.0** | **10.0**\\* |');
+  expect(section).toContain('without client rate limits | **5.0** | **5.0**\\* |');
+  expect(section).toContain('| API server alone, objects/s | 500 | 500 |');
+  expect(section).toContain('| Velero, objects/s | 40 |  |');
 });

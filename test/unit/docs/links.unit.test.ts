@@ -19,18 +19,20 @@ it.each(pages)('%s links to what is there', (path) => {
 // The package ships the pages and no source, so a page names a module by its path and does not link to it.
 it.each(pages)('%s names only modules that exist', (path) => {
   const named =
-    readRepositoryFile(path).match(/(?<=`)(?:activities|client|contracts|test|worker|workflows)\/[\w./-]+\.ts(?=`)/g) ??
-    [];
+    readRepositoryFile(path).match(
+      /(?<=`)(?:activities|client|contracts|lib|server|test|worker|workflows)\/[\w./-]+\.ts(?=`)/g,
+    ) ?? [];
   expect(named.filter((module) => !existsSync(join(repositoryRoot, module)))).toEqual([]);
 });
 
 describe('the decisions', () => {
-  const decisions = pages.filter((path) => /^docs\/decisions\/(?!README|template)/.test(path));
+  const decisions = pages.filter((path) => /^docs\/decisions\/(?!README|dependencies)/.test(path));
 
-  it.each(decisions)('%s has a date and a status, and is listed', (path) => {
+  it.each(decisions)('%s has a date, a status and the standard sections, and is listed', (path) => {
     expect(readRepositoryFile(path).split('\n')[2]).toMatch(
       /^\d{4}-\d\d-\d\d, (accepted|superseded by \[.+\]\(.+\))\.$/,
     );
+    expect(readRepositoryFile(path)).toMatch(/\*\*Context\.\*\*.+\*\*Decision\.\*\*.+\*\*Consequences\.\*\*/s);
     expect(readRepositoryFile('docs/decisions/README.md')).toContain(`](${path.replace('docs/decisions/', '')})`);
   });
 });
