@@ -1,0 +1,29 @@
+import { expect, it } from 'vitest';
+import { commandLoaders } from '../../../client/cli/commands/loaders.ts';
+import type { CommandName } from '../../../client/cli/commands.ts';
+import { checkedInput, findScenario, readInputText } from '../../../client/cli/read-input.ts';
+import { readRepositoryFile } from '../architecture/source-file.ts';
+
+const page = readRepositoryFile('docs/on-call.md');
+const lines = page.match(/(?<=^|`)rekindle [^`#\n]+/gm) ?? [];
+
+it('finds the commands of the on-call guide', () => {
+  expect(lines.length).toBeGreaterThan(20);
+});
+
+it.each([...new Set(lines)])('the CLI accepts the options and input of `%s`', async (line) => {
+  const [, name, ...args] = [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
+  const command = await commandLoaders[name as CommandName]();
+  let accepted = 0;
+  for (const one of [command, ...command.commands]) {
+    one.exitOverride().action(() => {
+      accepted += 1;
+    });
+  }
+  await command.parseAsync(args, { from: 'user' });
+  expect(accepted).toBe(1);
+  if (name !== 'start' && name !== 'run') return;
+  const { cluster, input } = command.opts<{ cluster: string; input?: string }>();
+  const checked = checkedInput(findScenario(args[0] ?? ''), readInputText(input), { cluster, requestedBy: 'test' });
+  expect(checked.cluster).toBe(cluster);
+});
