@@ -1,14 +1,14 @@
-# Temporal with PostgreSQL, its UI, a worker and the HTTP API: for a trial beside a real cluster. Not for production: one node,
+# Temporal with PostgreSQL, its UI, a worker and the HTTP API: for evaluation against a real cluster. Not for production: one node,
 # no TLS. `npm run demo` needs none of it. Needs Compose 2.23.1 or later. `npm run test:real` starts it.
-# Log in once at http://127.0.0.1:8081 with the token in codec-token, and http://127.0.0.1:8080 shows recoveries decrypted.
+# Log in once at http://127.0.0.1:8081 with the token in codec-token to see decrypted recoveries at http://127.0.0.1:8080.
 #
 #   export REKINDLE_HOME=/etc/rekindle      # holds rekindle.yaml, kubeconfig, codec-keys.json, codec-token and api-tokens.json (mode 0600)
 #   (umask 077; openssl rand -hex 24 > $REKINDLE_HOME/database-password)
-#   export REKINDLE_USER=$(id -u):$(id -g)  # who may read them
+#   export REKINDLE_USER=$(id -u):$(id -g)  # the owner of these files
 #   docker compose up --build
 #
-# With `--profile monitoring` also Prometheus (http://127.0.0.1:9090), Alertmanager (9093) and Grafana (3000, with the dashboard). REKINDLE_HOME
-# then also holds viewer-token and operator-token: tokens of api-tokens.json, for the scrape and for alerts that start recoveries.
+# `--profile monitoring` adds Prometheus (http://127.0.0.1:9090), Alertmanager (9093) and Grafana (3000, with the dashboard). REKINDLE_HOME
+# must then also hold viewer-token (for scraping) and operator-token (for alerts), both listed in api-tokens.json.
 name: rekindle
 
 x-rekindle: &rekindle
@@ -63,7 +63,7 @@ secrets:
 
 configs:
   dynamic-config:
-    # docs/sizing.md says what each is for.
+    # See docs/sizing.md.
     content: |
       history.transferProcessorMaxPollRPS:
         - value: 2000
@@ -147,7 +147,7 @@ services:
       schema: { condition: service_completed_successfully }
     user: ${REKINDLE_USER}
     secrets: [database-password]
-    # Temporal takes the password from its environment alone; the script is the image's own command.
+    # Temporal reads the password only from its environment. The script is the image's default command.
     command:
       [/bin/sh, -ec, 'export POSTGRES_PWD="$$(cat /run/secrets/database-password)"; exec /etc/temporal/entrypoint.sh']
     environment:
@@ -183,14 +183,14 @@ services:
     environment:
       TEMPORAL_ADDRESS: temporal:7233
       TEMPORAL_CODEC_ENDPOINT: http://127.0.0.1:8081
-      # The browser sends the session that it got by logging in at the codec server.
+      # The browser sends its codec server session cookie.
       TEMPORAL_CODEC_INCLUDE_CREDENTIALS: "true"
     ports:
       - 127.0.0.1:8080:8080
 
   codec-server:
     <<: *rekindle
-    # On the network of this machine itself: it listens on the loopback alone, where it needs no TLS.
+    # Uses the host network to listen on loopback, where TLS is not required.
     network_mode: host
     command: [codec-server, --token-file=/etc/rekindle/codec-token, --ui-origin=http://127.0.0.1:8080, --port=8081]
     environment:
@@ -224,7 +224,7 @@ services:
 
   server:
     <<: *rekindle
-    # The published port is on the loopback of this machine alone.
+    # The port is published on loopback only.
     command: [server, --behind-proxy]
     environment:
       <<: *rekindle-environment
@@ -273,7 +273,7 @@ services:
     image: grafana/grafana:12.1.0
     profiles: [monitoring]
     environment:
-      # On the loopback of this machine alone, and only to look.
+      # Anonymous read-only access, published on loopback only.
       GF_AUTH_ANONYMOUS_ENABLED: "true"
       GF_AUTH_DISABLE_LOGIN_FORM: "true"
     configs:

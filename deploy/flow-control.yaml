@@ -1,6 +1,6 @@
-# Optional: a share of the API server's capacity that belongs to restores (API Priority and Fairness). Without it a worker that is a user shares
-# `global-default`, 49 of 600 seats, with every person and tool that is looking at the incident, and each slows the other down.
-# A worker that is a ServiceAccount has no such groups: it is in `workload-low`, which is larger, or add it to `subjects`.
+# Optional: reserves API server capacity for restores (API Priority and Fairness). Without it, a worker that authenticates as a user
+# shares `global-default` (49 of 600 seats) with everyone who is investigating the incident.
+# A ServiceAccount is not in these groups. It uses the larger `workload-low`, unless you add it to `subjects`.
 apiVersion: flowcontrol.apiserver.k8s.io/v1
 kind: PriorityLevelConfiguration
 metadata:
@@ -8,9 +8,9 @@ metadata:
 spec:
   type: Limited
   limited:
-    # About 130 seats beside the default levels: a restore has at most 128 writes under way.
+    # About 130 seats with the default levels. A restore has at most 128 writes in flight.
     nominalConcurrencyShares: 70
-    # Most days nothing is restored, and other levels borrow the seats.
+    # Other levels borrow the seats while no restore is running.
     lendablePercent: 90
     limitResponse:
       type: Queue

@@ -123,16 +123,16 @@ function parseJsonBody(body: Buffer): unknown {
     return text.trim() === '' ? {} : parseStrictJson(text);
   } catch (cause) {
     if (cause instanceof TextFileError)
-      throw new RekindleError('request-unreadable', `the body ${cause.reason} Nothing was done`, { cause });
+      throw new RekindleError('request-unreadable', `the body ${cause.reason} Nothing was changed`, { cause });
     if (!(cause instanceof JsonError)) throw cause;
-    throw new RekindleError('request-unreadable', `the body is ${cause.message}; nothing was done`, { cause });
+    throw new RekindleError('request-unreadable', `the body is ${cause.message}; nothing was changed`, { cause });
   }
 }
 
 function describeUnknownRoute({ method, url }: FastifyRequest): string {
   const asked = sanitizeLine(`${method} ${url.slice(0, 200)}`);
   const started = method === 'POST' && /^\/v1\/recoveries\/[^/]*$/.test(url);
-  return `there is no ${asked}${started ? `; what can be started: ${scenarios.map(({ slug }) => slug).join(', ')}` : ''}`;
+  return `no route matches ${asked}${started ? `; available scenarios: ${scenarios.map(({ slug }) => slug).join(', ')}` : ''}`;
 }
 
 /** A request waits at most 10 s for a worker. */

@@ -60,12 +60,12 @@ export async function startServer(
   const host = address.slice(0, colon).replace(/^\[|\]$/g, '');
   if (!isLoopback(host) && tls === null && !behindProxy) {
     throw createPreconditionError(
-      `${host} can be reached by others, who would read every token: give --tls-cert and --tls-key, or --behind-proxy`,
+      `${host} is not a loopback address, so tokens would cross the network unencrypted: pass --tls-cert and --tls-key, or --behind-proxy`,
     );
   }
   if (tokensFile === null && identityProvider === null) {
     throw createPreconditionError(
-      'nobody could call: set REKINDLE_API_TOKENS to a file of tokens, or REKINDLE_OIDC_ISSUER and what belongs to it',
+      'no authentication is configured: set REKINDLE_API_TOKENS to a token file, or set REKINDLE_OIDC_ISSUER and the related variables',
     );
   }
   const { inventory } = settings;
@@ -82,14 +82,14 @@ export async function startServer(
   const served = tls === null ? null : readTls(tls);
   if (access.knowsCertificates && !tls?.clientCaFile) {
     throw createPreconditionError(
-      `${tokensFile} names certificates, which nobody could show: give --client-ca with their authority`,
+      `${tokensFile} lists client certificates, but no CA is configured to verify them: pass --client-ca`,
     );
   }
   const login = identityProvider?.login ?? null;
   const { consoleUrl } = inventory.notifications ?? {};
   if (login !== null && consoleUrl === undefined && !isLoopback(host)) {
     throw createPreconditionError(
-      'nobody could come back from the login: set notifications.consoleUrl in the inventory to the address of this server',
+      'OIDC login needs a redirect URL: set notifications.consoleUrl in the inventory to the address of this server',
     );
   }
   let url = '';

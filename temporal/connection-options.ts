@@ -70,7 +70,7 @@ function findProxyTunnel({ address, tls }: TemporalConnectionOptions, proxy: Out
 const denials: readonly number[] = [7, 16];
 
 export const denialAdvice =
-  'Check the key in temporal.apiKeyFile and the certificate in temporal.tls of the inventory: one may have expired, or lack the rights.';
+  'Check the key in temporal.apiKeyFile and the certificate in temporal.tls of the inventory: one may have expired or lack permissions.';
 
 /**
  * Temporal's message if it denied the caller, otherwise null. The SDK reports a denial as a connection failure with

@@ -41,7 +41,7 @@ export async function ensureSearchAttributes(connection: Connection, namespace: 
     await connection.operatorService.addSearchAttributes({ namespace, searchAttributes: wanted });
   } catch (cause) {
     if ((await checkSearchAttributes(connection, namespace)).missing.length === 0) return [];
-    const message = `the namespace ${namespace} lacks the search attributes ${names.join(', ')}, and this worker may not create them`;
+    const message = `the namespace ${namespace} lacks the search attributes ${names.join(', ')}, and this worker is not allowed to create them`;
     const advice = explainCreation(namespace, missing);
     throw new RekindleError('forbidden', message, { cause, advice, details: { missing: names } });
   }

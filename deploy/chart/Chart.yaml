@@ -1,6 +1,6 @@
 apiVersion: v2
 name: rekindle
-description: Durable disaster recovery for Kubernetes on AWS. Install it in a cluster that is not among those it recovers.
+description: Durable disaster recovery for Kubernetes on AWS. Install it outside the clusters that it recovers.
 type: application
 version: 0.2.0
 appVersion: 0.2.0

@@ -1,24 +1,24 @@
-# Every value is described in values.schema.json. Only `inventory` must be given.
+# values.schema.json describes the values. Only `inventory` is required.
 
 image:
-  repository: rekindle # of your registry: deploy/image/Dockerfile makes it
+  repository: rekindle # build it from deploy/image/Dockerfile and push it to your registry
   tag: "" # default: the chart's appVersion
-  digest: "" # sha256:..., wins over the tag
+  digest: "" # sha256:..., overrides the tag
   pullPolicy: IfNotPresent
   pullSecrets: []
 
 # The inventory, as in rekindle.yaml. For the cluster that this chart is installed in, `context: inClusterContext` means its ServiceAccount.
 inventory: {}
 
-# Files that only Rekindle may read, from a Secret of that name or, by the secrets-store CSI driver, from a SecretProviderClass.
-# Mounted at /etc/rekindle/credentials, where the inventory names them too (TLS of Temporal, identities of age).
+# Secret files, from a Secret or from a SecretProviderClass of the secrets-store CSI driver.
+# They are mounted at /etc/rekindle/credentials. The inventory can refer to them there (Temporal TLS, age identities).
 credentials:
   secret: ""
   secretProviderClass: ""
-  codecKeys: codec-keys.json # "" for none: Temporal then stores inputs and results readable
+  codecKeys: codec-keys.json # "" disables encryption: Temporal then stores inputs and results in plain text
   apiTokens: api-tokens.json
-  kubeconfig: "" # the file with the contexts of other clusters; not needed for clusters with `eks: {name}`
-  clientCa: "" # the authority of client certificates that Alertmanager may show; needs server.tlsSecret
+  kubeconfig: "" # kubeconfig for other clusters; not needed for clusters with `eks: {name}`
+  clientCa: "" # CA for the client certificates of webhook senders; requires server.tlsSecret
 
 serviceAccount:
   create: true
@@ -26,7 +26,7 @@ serviceAccount:
   # IRSA: eks.amazonaws.com/role-arn. Pod Identity needs no annotation, but an association with this ServiceAccount.
   annotations: {}
 
-# What Rekindle may do in the cluster that it is installed in: names of files of deploy/rbac. Other clusters get them by kubectl.
+# Permissions in the cluster that hosts this release, as file names from deploy/rbac. Apply those files to other clusters with kubectl.
 rbac:
   features: []
   veleroNamespace: velero
@@ -39,7 +39,7 @@ worker:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 1Gi }
   env: {}
-  # By the tasks that wait in Temporal's queue, as an external metric of your metrics adapter.
+  # Scales on the Temporal task queue backlog, which your metrics adapter must expose as an external metric.
   autoscaling:
     enabled: false
     maxReplicas: 6
@@ -54,11 +54,11 @@ server:
     requests: { cpu: 100m, memory: 256Mi }
     limits: { memory: 512Mi }
   env: {}
-  # TLS ends at the Ingress or mesh before it; without a Secret of type kubernetes.io/tls only that may reach it.
+  # A Secret of type kubernetes.io/tls. Without one, an Ingress or mesh must terminate TLS and be the only way to reach the server.
   tlsSecret: ""
 
-# Agents on the control-plane hosts of the cluster that this chart is installed in (kubeadm). Mostly the hosts have it as a systemd unit
-# instead: deploy/agent. They must run while the API server does not.
+# Runs agents on the kubeadm control-plane hosts of this cluster. Prefer the systemd unit in deploy/agent:
+# agents must keep running while the API server is down.
 agent:
   enabled: false
   cluster: ""
@@ -69,7 +69,7 @@ agent:
 
 networkPolicy:
   enabled: true
-  # Who may call the server and read metrics: peers of a NetworkPolicy. Empty: every pod of the namespace, and the monitoring stack.
+  # NetworkPolicy peers that may reach the server and metrics. Empty: all pods in the namespace, and the monitoring stack.
   from: []
 
 # The defaults fit a kube-prometheus-stack release of that name in the namespace `monitoring`.

@@ -1,9 +1,9 @@
-# The image of Rekindle: worker, server, agent and command line.
+# The Rekindle image: worker, server, agent and CLI.
 #
 #   docker build -f deploy/image/Dockerfile -t registry.example.com/rekindle:VERSION .
 #
-# Debian, since Temporal's library wants glibc. The digests are those of Node 22.23.3 and 22.23.4 for all platforms, as Docker publishes them in
-# docker-library/repo-info; renew them with each release, for Debian's and Node's security fixes.
+# Debian, because Temporal's native library needs glibc. The digests are the multi-platform ones of Node 22.23.3 and 22.23.4 from
+# docker-library/repo-info. Update them with each release to get security fixes.
 ARG BUILDER=node:22-bookworm@sha256:0e5f906573693feaa1e21057ebdcfdb5bd5021f050b2dc7c9deceb629c7da2a8
 ARG NODE=node:22-bookworm-slim@sha256:5ec23b7c622b00547753bc6ffd78085dd868a68aeb41c8e0a1418f033e13d96d
 
@@ -14,7 +14,7 @@ COPY bin/prepare.js bin/
 RUN npm ci --no-audit --no-fund
 COPY . .
 RUN npm pack --pack-destination /tmp && mkdir /package && tar -xzf /tmp/rekindle-*.tgz -C /package --strip-components=1
-# What runs beside dist/, as the lock file fixes it. dist/bom.json names what was joined in, and sbom.json this.
+# Unbundled dependencies, pinned by the lock file and listed in sbom.json. dist/bom.json lists the bundled ones.
 WORKDIR /package
 RUN cp /source/package-lock.json . \
   && npm ci --omit=dev --ignore-scripts --no-audit --no-fund \
@@ -26,12 +26,12 @@ FROM ${NODE}
 # Nothing is installed or built in a running container. /var/lib/dpkg/status stays for vulnerability scanners, and /bin/sh for the agent's DaemonSet.
 RUN rm -rf /usr/local/lib/node_modules /usr/local/bin/npm /usr/local/bin/npx /usr/local/bin/corepack /usr/local/bin/yarn* /opt/yarn* \
   /usr/bin/apt /usr/bin/apt-* /usr/lib/apt /usr/bin/dpkg /usr/bin/dpkg-* /usr/sbin/dpkg-* /usr/lib/dpkg /usr/libexec/dpkg
-# The slim image trusts nobody, and Temporal's library asks the system whom to trust.
+# The slim image has no CA certificates, and Temporal's library uses the system trust store.
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build --chown=root:root /package /opt/rekindle
 # The user has no entry in /etc/passwd, where Node would look for its home.
 ENV NODE_ENV=production HOME=/tmp
-# Memory that was freed goes back to the system: docs/sizing.md.
+# Returns freed memory to the operating system: see docs/sizing.md.
 ENV MALLOC_ARENA_MAX=1 MALLOC_MMAP_THRESHOLD_=131072 NODE_OPTIONS=--max-semi-space-size=4
 USER 10001:10001
 WORKDIR /tmp

@@ -9,5 +9,5 @@ export function prometheusRule(rules: string): string {
     metadata: { name: 'rekindle', labels: { release: 'kube-prometheus-stack' } },
     spec: parse(rules) as object,
   };
-  return `# Made from rules.yaml by \`npm run schema\`.\n${stringify(object, { lineWidth: 0 })}`;
+  return `# Generated from rules.yaml by \`npm run schema\`.\n${stringify(object, { lineWidth: 0 })}`;
 }

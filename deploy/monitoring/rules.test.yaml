@@ -1,4 +1,4 @@
-# When each rule fires, and that it stays silent beside a cluster that is well: `promtool test rules rules.test.yaml`.
+# Checks that each rule fires, and stays silent for a healthy cluster: `promtool test rules rules.test.yaml`.
 rule_files: [rules.yaml]
 evaluation_interval: 1m
 tests:
@@ -18,7 +18,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", rekindle: "true", severity: "critical" }
             exp_annotations:
-              summary: etcd of prod has lost its quorum; nothing can be changed in the cluster.
+              summary: etcd in prod has lost quorum and cannot accept writes.
               runbook_url: https://rekindle.example.com/runbook
   - name: EtcdWithoutLeader
     interval: 1m
@@ -33,7 +33,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", rekindle: "true", severity: "critical" }
             exp_annotations:
-              summary: No member of etcd of prod knows a leader.
+              summary: etcd in prod has no leader.
               runbook_url: https://rekindle.example.com/runbook
   - name: EtcdMemberDown
     interval: 1m
@@ -48,7 +48,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", rekindle: "true", severity: "warning" }
             exp_annotations:
-              summary: A member of etcd of prod is down.
+              summary: An etcd member in prod is down.
               runbook_url: https://rekindle.example.com/runbook
   - name: EtcdLeaderChanges
     interval: 1m
@@ -62,7 +62,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", severity: "warning" }
             exp_annotations:
-              summary: etcd of prod keeps changing its leader; look at disks and network first.
+              summary: etcd in prod has frequent leader changes; check disk and network latency.
               runbook_url: https://rekindle.example.com/runbook
   - name: EtcdDatabaseFull
     interval: 1m
@@ -78,7 +78,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", severity: "critical" }
             exp_annotations:
-              summary: The database of etcd of prod is nearly as large as its quota; then it takes no more writes.
+              summary: The etcd database in prod uses over 95% of its quota; etcd rejects writes at 100%.
               runbook_url: https://rekindle.example.com/runbook
   - name: EtcdDiskSlow
     interval: 1m
@@ -114,7 +114,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", instance: "a", severity: "warning" }
             exp_annotations:
-              summary: The disk of the etcd member a takes more than a second for a write.
+              summary: The p99 WAL fsync latency of etcd member a is above 1 second.
               runbook_url: https://rekindle.example.com/runbook
   - name: ApiServerDown
     interval: 1m
@@ -129,7 +129,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", severity: "critical" }
             exp_annotations:
-              summary: No API server of prod answers.
+              summary: All API servers in prod are unreachable.
               runbook_url: https://rekindle.example.com/runbook
   - name: NodesNotReady
     interval: 1m
@@ -165,7 +165,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", rekindle: "true", severity: "critical" }
             exp_annotations:
-              summary: More than a third of the nodes of prod are not ready.
+              summary: More than 30% of the nodes in prod are not ready.
               runbook_url: https://rekindle.example.com/runbook
   - name: NodeNotReady
     interval: 1m
@@ -189,7 +189,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", rekindle: "true", severity: "warning" }
             exp_annotations:
-              summary: A node of prod is not ready.
+              summary: A node in prod is not ready.
               runbook_url: https://rekindle.example.com/runbook
   - name: PersistentVolumeClaimLost
     interval: 1m
@@ -216,7 +216,7 @@ tests:
                 severity: "critical",
               }
             exp_annotations:
-              summary: The claim shop/data of prod has lost its volume.
+              summary: PVC shop/data in prod has lost its PV.
               runbook_url: https://rekindle.example.com/runbook
   - name: BackupLate
     interval: 1m
@@ -230,7 +230,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", schedule: "nightly", severity: "warning" }
             exp_annotations:
-              summary: The Velero schedule nightly of prod has had no successful backup for more than a day.
+              summary: The Velero schedule nightly in prod has had no successful backup for over 26 hours.
               runbook_url: https://rekindle.example.com/runbook
   - name: BackupNever
     interval: 1m
@@ -245,7 +245,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", schedule: "nightly", severity: "warning" }
             exp_annotations:
-              summary: The Velero schedule nightly of prod has never had a successful backup.
+              summary: The Velero schedule nightly in prod has never had a successful backup.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleServerDown
     interval: 1m
@@ -258,7 +258,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: "critical" }
             exp_annotations:
-              summary: rekindle server does not answer; alerts start no recoveries.
+              summary: The Rekindle server is down, so alerts cannot start recoveries.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleWithoutWorker
     interval: 1m
@@ -272,7 +272,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: "critical", task_queue: "rekindle" }
             exp_annotations:
-              summary: No worker of Rekindle asks for work; no recovery goes on.
+              summary: No Rekindle worker is polling the task queue, so its recoveries cannot progress.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleRecoveryUnreadable
     interval: 1m
@@ -306,7 +306,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", scenario: "volume-rebind", severity: "critical" }
             exp_annotations:
-              summary: A volume-rebind of prod has stopped and waits for a decision.
+              summary: A step of volume-rebind in prod has failed and needs an operator decision.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleAwaitsApproval
     interval: 1m
@@ -323,7 +323,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", scenario: "volume-rebind", severity: "warning" }
             exp_annotations:
-              summary: The plan of a volume-rebind of prod has waited for an approval for 15 minutes.
+              summary: The plan for volume-rebind in prod has been awaiting approval for 15 minutes.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleScheduleMissed
     interval: 1m
@@ -337,7 +337,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", scenario: "etcd-backup", severity: "warning" }
             exp_annotations:
-              summary: The schedule of etcd-backup of prod has missed a start.
+              summary: A scheduled run of etcd-backup in prod was missed.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleNotReady
     interval: 1m
@@ -351,7 +351,7 @@ tests:
         exp_alerts:
           - exp_labels: { cluster: "prod", severity: "warning" }
             exp_annotations:
-              summary: Something of prod could not be recovered if it were lost now.
+              summary: Part of prod cannot be recovered; run rekindle readiness for details.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleUnknown
     interval: 1m
@@ -365,7 +365,7 @@ tests:
         exp_alerts:
           - exp_labels: { of: "schedules", severity: "warning" }
             exp_annotations:
-              summary: rekindle server cannot ask Temporal for schedules, so alerts about them stay silent.
+              summary: The Rekindle server cannot query schedules, so the related alerts cannot fire.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleCertificateEnds
     interval: 1m
@@ -377,7 +377,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: "warning" }
             exp_annotations:
-              summary: The certificate of rekindle server ends within two weeks.
+              summary: The TLS certificate of the Rekindle server expires within 14 days.
               runbook_url: https://rekindle.example.com/runbook
   - name: RekindleKeyOld
     interval: 1m
@@ -390,7 +390,7 @@ tests:
         exp_alerts:
           - exp_labels: { key: "codec", severity: "warning" }
             exp_annotations:
-              summary: The file of the codec key has not been changed for a year.
+              summary: The codec key file has not been rotated for a year.
               runbook_url: https://rekindle.example.com/runbook
   - name: a server that answers, with a certificate that lasts
     interval: 1m

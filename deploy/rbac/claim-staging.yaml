@@ -3,7 +3,7 @@ kind: ClusterRole
 metadata:
   name: rekindle-claim-staging
 rules:
-  # A scratch namespace, with a claim and a pod that mounts it.
+  # A temporary namespace with a PVC and a pod that mounts it.
   - apiGroups: [""]
     resources: [namespaces, pods]
     verbs: [get, create, delete]
@@ -13,14 +13,14 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, create]
-  # Its volume is deleted with it, even where the class says Retain.
+  # Deletes the staged PV, even if its StorageClass says Retain.
   - apiGroups: [""]
     resources: [persistentvolumes]
     verbs: [get, list, patch]
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshots, volumesnapshotcontents]
     verbs: [get, create]
-  # Copies of Kasten K10.
+  # Kasten K10 restore points.
   - apiGroups: [apps.kio.kasten.io]
     resources: [restorepointcontents, restorepointcontents/details]
     verbs: [get, list]

@@ -3,14 +3,14 @@ kind: ClusterRole
 metadata:
   name: rekindle-cluster-backup
 rules:
-  # Which claims no backup protects.
+  # Finds PVCs that no backup covers.
   - apiGroups: [""]
     resources: [namespaces, persistentvolumeclaims, persistentvolumes, pods]
     verbs: [list]
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotclasses, volumesnapshots, volumesnapshotcontents]
     verbs: [list]
-  # Which other tools save volumes.
+  # Detects other backup tools.
   - apiGroups: [snapscheduler.backube]
     resources: [snapshotschedules]
     verbs: [list]

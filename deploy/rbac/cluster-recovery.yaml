@@ -1,4 +1,4 @@
-# Only to find out what is lost and whether the applications work: each layer is recovered with the rights of its own scenario.
+# Only for assessing the damage and checking the applications. Recovering a layer needs that scenario's own permissions.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# Only for `config-backup` with `restore`. Whoever writes permissions may give himself any: bind it when it is needed.
+# Only for `config-backup` with `restore`. Writing RBAC objects allows privilege escalation, so bind this role only when needed.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -9,7 +9,7 @@ rules:
   - apiGroups: [""]
     resources: [services]
     verbs: [get]
-  # Databases are asked inside their containers, pages and ports through a connection to a pod. A web socket is opened by a GET.
+  # Data checks use exec and port-forward. A WebSocket connection starts with a GET.
   - apiGroups: [""]
     resources: [pods/exec, pods/portforward]
     verbs: [get, create]

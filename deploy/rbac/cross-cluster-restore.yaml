@@ -1,27 +1,27 @@
-# For the cluster that is restored into. The other one is never asked.
+# For the target cluster. The source cluster is never contacted.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   name: rekindle-cross-cluster-restore
 rules:
-  # A backup may hold every kind; each object of it is compared with the live one. Only `list`: `get` on everything would open every
-  # subresource too, such as pods/exec and nodes/proxy.
+  # A backup can hold any kind, and each object is compared with the live one. Only `list`: a wildcard `get` would also grant
+  # subresources such as pods/exec and nodes/proxy.
   - apiGroups: ["*"]
     resources: ["*"]
     verbs: [list]
-  # Checks of the data, inside containers and through connections to pods. A web socket is opened by a GET.
+  # Data checks use exec and port-forward. A WebSocket connection starts with a GET.
   - apiGroups: [""]
     resources: [pods/exec, pods/portforward]
     verbs: [get, create]
-  # Webhooks without a backend are passed over, and put back.
+  # Temporarily sets failurePolicy: Ignore on unreachable admission webhooks.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [get, patch]
-  # Neutralised Ingresses name a placeholder class.
+  # Disabled Ingresses use a placeholder class.
   - apiGroups: [networking.k8s.io]
     resources: [ingressclasses]
     verbs: [create]
-  # What was neutralised is promoted.
+  # Re-enables the disabled resources on promotion.
   - apiGroups: [""]
     resources: [services]
     verbs: [get, patch]
@@ -34,7 +34,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets]
     verbs: [get, patch]
-  # Volumes of the zone mapping stand bound to their claims before Velero begins.
+  # Zone-mapped PVs are bound to their PVCs before Velero starts.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, create]

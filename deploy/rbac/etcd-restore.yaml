@@ -3,16 +3,16 @@ kind: ClusterRole
 metadata:
   name: rekindle-etcd-restore
 rules:
-  # After a restore of etcd every kind is listed, and every Secret decrypted. Only `list`: `get` on everything would open every
-  # subresource too, such as pods/exec and nodes/proxy.
+  # Verification lists every kind, which also decrypts every Secret. Only `list`: a wildcard `get` would also grant
+  # subresources such as pods/exec and nodes/proxy.
   - apiGroups: ["*"]
     resources: ["*"]
     verbs: [list]
-  # Tokens from before are accepted.
+  # Checks that existing tokens are still accepted.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
-  # The way through Velero, where etcd itself is out of reach: webhooks without a backend, checks of databases.
+  # For a restore through Velero when etcd is not accessible: bypasses unreachable webhooks and checks databases.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [get, patch]
@@ -42,7 +42,7 @@ metadata:
   name: rekindle-etcd-canary
   namespace: kube-system
 rules:
-  # Written, seen by a watcher, read back and removed.
+  # A probe object is created, watched, read back and deleted.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, create, patch, delete, watch]

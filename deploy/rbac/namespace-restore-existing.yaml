@@ -1,7 +1,7 @@
-# For `existing: update` or `recreate`, and for restoring directly: kinds that are missing here are restored by Velero. What is deleted is what is
-# recreated, and what a cancelled restore has created. Narrow it to the kinds that you restore.
-# These are the kinds of Kubernetes itself that Velero restores. `*` would also give their subresources: tokens of every ServiceAccount,
-# commands in every pod. For your own kinds add a rule for each of their API groups.
+# For `existing: update` or `recreate`, and for direct restores. Velero restores the kinds that are not listed here.
+# `delete` is used to recreate objects and to roll back a cancelled restore. Narrow the list to the kinds that you restore.
+# It lists built-in kinds, because `*` would also grant subresources such as ServiceAccount tokens and pods/exec.
+# Add a rule for each API group of your custom resources.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -44,14 +44,14 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [create, patch, delete]
-  # Nobody can give himself more than he has by these: the API server refuses it.
+  # The API server prevents privilege escalation through these.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterrolebindings, clusterroles, rolebindings, roles]
     verbs: [create, patch, delete]
   - apiGroups: [resource.k8s.io]
     resources: [resourceclaims, resourceclaimtemplates]
     verbs: [create, patch, delete]
-  # Kinds of the whole cluster: only a restore of a whole backup changes them.
+  # Cluster-scoped kinds, which only the restore of a whole backup changes.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations, validatingwebhookconfigurations]
     verbs: [create, patch, delete]

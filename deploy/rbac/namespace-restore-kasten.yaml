@@ -3,11 +3,11 @@ kind: ClusterRole
 metadata:
   name: rekindle-namespace-restore-kasten
 rules:
-  # What a restore point holds. Never `delete`: deleting a content deletes the backup.
+  # Never grant `delete`: deleting a RestorePointContent deletes the backup.
   - apiGroups: [apps.kio.kasten.io]
     resources: [restorepointcontents, restorepointcontents/details]
     verbs: [get]
-  # A lost namespace took its RestorePoints with it.
+  # RestorePoints are deleted with their namespace and must be recreated.
   - apiGroups: [apps.kio.kasten.io]
     resources: [restorepoints]
     verbs: [get, create]

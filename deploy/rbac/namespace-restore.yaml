@@ -3,16 +3,16 @@ kind: ClusterRole
 metadata:
   name: rekindle-namespace-restore
 rules:
-  # A backup may hold every kind; each object of it is compared with the live one. Only `list`: `get` on everything would open every
-  # subresource too, such as pods/exec and nodes/proxy.
+  # A backup can hold any kind, and each object is compared with the live one. Only `list`: a wildcard `get` would also grant
+  # subresources such as pods/exec and nodes/proxy.
   - apiGroups: ["*"]
     resources: ["*"]
     verbs: [list]
-  # Checks of the data, inside containers and through connections to pods. A web socket is opened by a GET.
+  # Data checks use exec and port-forward. A WebSocket connection starts with a GET.
   - apiGroups: [""]
     resources: [pods/exec, pods/portforward]
     verbs: [get, create]
-  # Webhooks without a backend are passed over, and put back.
+  # Temporarily sets failurePolicy: Ignore on unreachable admission webhooks.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [validatingwebhookconfigurations, mutatingwebhookconfigurations]
     verbs: [get, patch]

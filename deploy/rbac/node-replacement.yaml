@@ -3,11 +3,11 @@ kind: ClusterRole
 metadata:
   name: rekindle-node-replacement
 rules:
-  # Dead nodes are tainted and taken away, living ones cordoned.
+  # Taints and deletes dead nodes, and cordons live ones.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [get, list, patch, delete]
-  # By force only after a second proof that the machine is dead.
+  # Pods are force-deleted only after a second check confirms that the instance is down.
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, delete]
@@ -24,7 +24,7 @@ rules:
   - apiGroups: [apps]
     resources: [replicasets, statefulsets]
     verbs: [list]
-  # What else repairs nodes here.
+  # Detects other node repair controllers.
   - apiGroups: [apps]
     resources: [deployments, daemonsets]
     verbs: [list]

@@ -1,4 +1,4 @@
-# For the cluster whose loss is rehearsed: who it is, and what its namespaces are labelled with. Nothing of it is changed.
+# For the source cluster of a drill. Read-only: the cluster's identity and its namespace labels.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# For the cluster where a drill happens, beside cross-cluster-restore.yaml and velero.yaml. Never for the one whose loss is rehearsed.
+# For the cluster that hosts a drill, with cross-cluster-restore.yaml and velero.yaml. Never apply it to the source cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -13,7 +13,7 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]
-  # Nothing gets out of the namespaces of a drill, which is tried from a pod.
+  # Denies egress from the drill namespaces, and tests that from a pod.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [create]
@@ -23,7 +23,7 @@ rules:
   - apiGroups: [""]
     resources: [pods/exec, pods/portforward]
     verbs: [get, create]
-  # What came back is taken away again.
+  # Deletes the restored resources after the drill.
   - apiGroups: [""]
     resources: [replicationcontrollers]
     verbs: [list, delete]

@@ -1,4 +1,4 @@
-# In the namespace of Velero. Another name of it: sed 's/namespace: velero/namespace: NAME/'.
+# For Velero's namespace. To use another name: sed 's/namespace: velero/namespace: NAME/'.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -11,7 +11,7 @@ rules:
   - apiGroups: [velero.io]
     resources: [podvolumebackups]
     verbs: [list]
-  # Whether the server lives and how it is set up, and what it has written down.
+  # Reads the Velero server's health, configuration and logs.
   - apiGroups: [apps]
     resources: [deployments, daemonsets]
     verbs: [get]
@@ -55,7 +55,7 @@ rules:
   - apiGroups: [velero.io]
     resources: [schedules]
     verbs: [create, patch, delete]
-  # Policies of volumes, and the results of restore tests.
+  # Volume policies and restore test results.
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, create, patch, delete]
@@ -114,7 +114,7 @@ metadata:
   name: rekindle-velero-location
   namespace: velero
 rules:
-  # The bucket of the other cluster, to be read only; taken away again with the Backups known from it.
+  # Adds the source cluster's bucket as a read-only location, and later deletes it with its synced Backups.
   - apiGroups: [velero.io]
     resources: [backupstoragelocations]
     verbs: [create, patch, delete]
@@ -148,7 +148,7 @@ rules:
   - apiGroups: [apps]
     resources: [daemonsets]
     verbs: [get, list]
-  # The data of one claim, without a Restore.
+  # Restores the data of one PVC without a Restore.
   - apiGroups: [velero.io]
     resources: [podvolumerestores, datadownloads]
     verbs: [get, create]

@@ -9,11 +9,11 @@ rules:
   - apiGroups: [""]
     resources: [nodes, events]
     verbs: [list]
-  # The claim stays or is recreated; its volume object is exchanged.
+  # Keeps or recreates the PVC, and replaces its PV.
   - apiGroups: [""]
     resources: [persistentvolumeclaims, persistentvolumes]
     verbs: [get, list, create, patch, delete]
-  # One pod of a StatefulSet is stopped alone: a finalizer delays its replacement.
+  # Stops a single StatefulSet pod: a finalizer delays its replacement.
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, patch, delete]
@@ -23,7 +23,7 @@ rules:
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [list]
-  # Checks of the data, inside containers and through connections to pods. A web socket is opened by a GET.
+  # Data checks use exec and port-forward. A WebSocket connection starts with a GET.
   - apiGroups: [""]
     resources: [pods/exec, pods/portforward]
     verbs: [get, create]
@@ -33,7 +33,7 @@ rules:
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
     verbs: [list]
-  # Workloads are stopped while their volume is exchanged, with what would start them again.
+  # Scales down workloads during the volume swap, and pauses controllers that would restart them.
   - apiGroups: [""]
     resources: [replicationcontrollers]
     verbs: [get, list, patch]
@@ -67,7 +67,7 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csidrivers, volumeattachments, volumeattributesclasses]
     verbs: [list]
-  # Volumes of other CSI drivers come back through snapshots.
+  # Volumes of other CSI drivers are restored from snapshots.
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshots]
     verbs: [get, list, create, delete]
@@ -77,7 +77,7 @@ rules:
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotclasses]
     verbs: [list]
-  # Whether another Ceph may have newer data.
+  # Checks whether a Ceph mirror may have newer data.
   - apiGroups: [ceph.rook.io]
     resources: [cephblockpools]
     verbs: [list]

@@ -227,5 +227,5 @@ export function findStartBlocker(
 /** Alertmanager drops a notification after a 4xx response, so every client error is reported as transient. */
 function toRetryableError(error: unknown): unknown {
   if (!(error instanceof ClientError)) return error;
-  return new RekindleError('unavailable', `not every alert could be taken: ${error.message}`, { cause: error });
+  return new RekindleError('unavailable', `not all alerts were processed: ${error.message}`, { cause: error });
 }

@@ -10,7 +10,7 @@ const alertSchema = z.looseObject({
   labels: z.record(z.string(), z.string()),
   annotations: z.unknown().optional(),
   startsAt: z.iso.datetime({ offset: true }),
-  fingerprint: z.string().regex(/^[0-9a-f]{1,64}$/, 'the fingerprint of an alert, in hexadecimal digits'),
+  fingerprint: z.string().regex(/^[0-9a-f]{1,64}$/, 'a hexadecimal alert fingerprint'),
 });
 
 /**
@@ -23,8 +23,8 @@ export const notificationSchema = z.looseObject({
     .int()
     .min(0)
     .default(0)
-    .describe('Alerts of the group that `max_alerts` of the receiver left out.'),
-  receiver: z.string().describe('May be empty in a test notification of Grafana.'),
+    .describe('Number of alerts omitted because of the receiver’s `max_alerts`.'),
+  receiver: z.string().describe('May be empty in a Grafana test notification.'),
   groupLabels: z.record(z.string(), z.string()).default({}),
   alerts: z.array(alertSchema).max(10_000, 'at most 10000 alerts'),
 });
@@ -96,7 +96,7 @@ export async function fetchTruncatedAlerts(
       redirect: 'error',
       signal: AbortSignal.timeout(fetchTimeoutMs),
     });
-    if (!answer.ok) throw new Error(`it answered ${answer.status}`);
+    if (!answer.ok) throw new Error(`HTTP status ${answer.status}`);
     const listed = activeAlertsSchema.parse(JSON.parse(await readResponseText(answer)));
     const came = new Set(alerts.map(({ fingerprint }) => fingerprint));
     const missing = listed.filter(
@@ -107,9 +107,9 @@ export async function fetchTruncatedAlerts(
   } catch (cause) {
     const why =
       cause instanceof z.ZodError || cause instanceof SyntaxError
-        ? 'it sent no list of alerts'
+        ? 'the response is not a list of alerts'
         : describeFetchError(cause);
-    throw new RekindleError('unavailable', `the alerts that were left out cannot be read from ${url}: ${why}`, {
+    throw new RekindleError('unavailable', `cannot fetch the truncated alerts from ${url}: ${why}`, {
       cause,
     });
   }
@@ -117,7 +117,7 @@ export async function fetchTruncatedAlerts(
 
 async function readResponseText({ body }: Response): Promise<string> {
   const bytes = await readBounded(body, maxResponseBytes);
-  if (bytes === null) throw new Error(`its answer is longer than ${maxResponseBytes} bytes`);
+  if (bytes === null) throw new Error(`the response exceeds ${maxResponseBytes} bytes`);
   return bytes.toString('utf8');
 }
 

@@ -68,7 +68,7 @@ function matchFiringAlert(
   const { name, scenario, cooldownMs } = rule;
   const unusable = (why: string): AlertMatch => ({ kind: 'unusable', rule: name, why });
   const missing = labelsOf(rule.input).filter((label) => !signal.labels.get(label));
-  if (missing.length > 0) return unusable(`there is no label ${missing.join(', ')}`);
+  if (missing.length > 0) return unusable(`missing ${missing.length === 1 ? 'label' : 'labels'} ${missing.join(', ')}`);
   const given = fillTemplate(rule.input, signal.labels) as Record<string, unknown>;
   const unknown = unknownClusters(given, clusters);
   if (unknown.length > 0) return unusable(unknown.join(' '));

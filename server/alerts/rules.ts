@@ -13,11 +13,11 @@ export interface ValidatedAlertRule extends Omit<AlertRule, 'scenario' | 'cooldo
 
 /** Input fields that a rule must not set, with the reason. */
 const forbiddenRuleFields: Readonly<Record<string, string>> = {
-  force: 'that data is lost is the word of a person, not of an alert',
-  requestedBy: 'it is whoever posts the alert',
-  requestProof: 'the server gives it',
+  force: 'only an operator can confirm data loss',
+  requestedBy: 'the server sets it to the sender of the alert',
+  requestProof: 'the server sets it',
   requesterAccount: 'the server sets it',
-  planHash: 'nobody has seen the plan yet',
+  planHash: 'no plan exists before the alert fires',
 };
 
 /**
@@ -39,7 +39,7 @@ export function validateAlertRules({ alerts, clusters }: Pick<Inventory, 'alerts
   const lines = problems.map((problem) => `  ${problem}`);
   throw new RekindleError(
     'alert-rules-invalid',
-    ['the rules for alerts are not valid:', ...lines, 'no alert starts anything until they are'].join('\n'),
+    ['the alert rules are invalid:', ...lines, 'no alert can start a recovery until they are fixed'].join('\n'),
   );
 }
 

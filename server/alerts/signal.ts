@@ -22,7 +22,7 @@ export function normalizeTimestamp(time: string): string {
 
 /** An event as EventBridge delivers it, unchanged by an input transformer. */
 export const awsEventSchema = z.looseObject({
-  id: z.string().regex(/^[\w-]{1,100}$/, 'the id of an event'),
+  id: z.string().regex(/^[\w-]{1,100}$/, 'an event id'),
   source: z.string().describe('For example: aws.ec2'),
   'detail-type': z.string().describe('For example: EC2 Instance State-change Notification'),
   time: z.iso.datetime({ offset: true }),

@@ -2,42 +2,38 @@ import { Counter, Gauge, Histogram, Registry } from 'prom-client';
 
 /** Type, labels and help text by metric name. */
 const definitions = {
-  rekindle_api_calls_total: ['counter', ['operation', 'status'], 'Calls of the HTTP API.'],
-  rekindle_api_call_duration_seconds: ['histogram', ['operation'], 'Time to the answer of a call.'],
-  rekindle_api_alerts_total: [
-    'counter',
-    ['source', 'outcome'],
-    'Alerts and AWS events that were posted, by what became of them.',
-  ],
-  rekindle_api_event_streams: ['gauge', [], 'Followers of recoveries that are connected.'],
-  rekindle_recoveries: ['gauge', ['scenario', 'cluster', 'state'], 'Recoveries under way, by what they wait for.'],
+  rekindle_api_calls_total: ['counter', ['operation', 'status'], 'HTTP API requests.'],
+  rekindle_api_call_duration_seconds: ['histogram', ['operation'], 'HTTP API request duration.'],
+  rekindle_api_alerts_total: ['counter', ['source', 'outcome'], 'Alerts and AWS events received, by outcome.'],
+  rekindle_api_event_streams: ['gauge', [], 'Open event streams.'],
+  rekindle_recoveries: ['gauge', ['scenario', 'cluster', 'state'], 'Running recoveries by state.'],
   rekindle_unreadable_recovery: [
     'gauge',
     ['workflow_id', 'scenario', 'cluster', 'cause'],
-    '1 for a running recovery that is unreadable.',
+    '1 for each running recovery that is unreadable.',
   ],
   rekindle_recovery_last_duration_seconds: [
     'gauge',
     ['scenario', 'cluster', 'result'],
-    'How long the last recovery took, with the wait for people.',
+    'Duration of the last finished run, including waits for approvals and decisions.',
   ],
   rekindle_recovery_last_end_timestamp_seconds: [
     'gauge',
     ['scenario', 'cluster', 'result'],
-    'When the last recovery ended.',
+    'End time of the last finished run.',
   ],
   rekindle_schedule_missed_total: [
     'counter',
     ['scenario', 'cluster'],
-    'Starts that a schedule missed, because Temporal was away for too long or the last run still ran.',
+    'Scheduled runs that were missed because Temporal was unavailable or the previous run was still running.',
   ],
-  rekindle_schedule_paused: ['gauge', ['scenario', 'cluster'], '1 for a schedule that is paused.'],
-  rekindle_workers: ['gauge', ['task_queue'], 'Workers that ask for recoveries to run.'],
-  rekindle_readiness_score: ['gauge', ['cluster'], 'Whether the cluster could be recovered, 0 to 100.'],
-  rekindle_not_ready: ['gauge', ['cluster'], '1 for a cluster of which something could not be recovered.'],
-  rekindle_certificate_end_timestamp_seconds: ['gauge', [], 'When the certificate of the server ends.'],
-  rekindle_key_changed_timestamp_seconds: ['gauge', ['key'], 'When the file of a key was last changed.'],
-  rekindle_unknown: ['gauge', ['of'], '1 for what could not be asked: its other metrics are missing.'],
+  rekindle_schedule_paused: ['gauge', ['scenario', 'cluster'], '1 if the schedule is paused.'],
+  rekindle_workers: ['gauge', ['task_queue'], 'Workers polling the task queue.'],
+  rekindle_readiness_score: ['gauge', ['cluster'], 'Recovery readiness of the cluster, from 0 to 100.'],
+  rekindle_not_ready: ['gauge', ['cluster'], '1 if part of the cluster cannot be recovered or could not be checked.'],
+  rekindle_certificate_end_timestamp_seconds: ['gauge', [], 'Expiry time of the server certificate.'],
+  rekindle_key_changed_timestamp_seconds: ['gauge', ['key'], 'Modification time of the key file.'],
+  rekindle_unknown: ['gauge', ['of'], '1 if the source could not be queried, so its other metrics are missing.'],
 } as const;
 
 type MetricName = keyof typeof definitions;

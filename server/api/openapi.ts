@@ -7,8 +7,8 @@ type Json = Record<string, unknown>;
 /** Unauthenticated probes for load balancers and kubelets. */
 const health: Json = Object.fromEntries(
   [
-    ['/healthz', 'live', 'Answers while the process lives'],
-    ['/readyz', 'ready', 'Answers 200 while Temporal can be reached, else 503'],
+    ['/healthz', 'live', 'Liveness probe'],
+    ['/readyz', 'ready', 'Readiness probe: 200 if Temporal is reachable, otherwise 503'],
   ].map(([path, operationId, summary]) => [
     path,
     {
@@ -16,7 +16,7 @@ const health: Json = Object.fromEntries(
         operationId,
         summary,
         security: [],
-        responses: { 200: { description: 'yes' }, 503: { description: 'no' } },
+        responses: { 200: { description: 'Healthy.' }, 503: { description: 'Unhealthy.' } },
       },
     },
   ]),
@@ -36,7 +36,7 @@ export function buildOpenApi(operations: readonly Operation[], version: string):
       title: 'Rekindle',
       version,
       description:
-        'Durable disaster recovery for Kubernetes on AWS. A workflow id is one part of a path: write its slashes as %2F.',
+        'Durable disaster recovery for Kubernetes on AWS. A workflow id is one path segment: encode its slashes as %2F.',
       license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
     },
     servers: [{ url: '/' }],
@@ -47,7 +47,7 @@ export function buildOpenApi(operations: readonly Operation[], version: string):
       schemas: { Problem: jsonSchema(problem) },
       responses: {
         Problem: {
-          description: 'The call was not done; `code` and `detail` say why, `next` what to do.',
+          description: 'The request failed. `code` and `detail` give the cause, and `next` suggests a fix.',
           content: { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } },
         },
       },
@@ -64,7 +64,7 @@ function describeOperation(operation: Operation): Json {
   return {
     operationId: id,
     summary,
-    description: `Needs the role ${role}.`,
+    description: `Requires the ${role} role.`,
     parameters: [
       ...(path.includes('{workflowId}')
         ? [parameter('path', 'workflowId', true, { type: 'string', minLength: 1, maxLength: 500 })]
@@ -82,7 +82,7 @@ function describeOperation(operation: Operation): Json {
       },
     }),
     responses: {
-      [status]: { description: 'Done.', content },
+      [status]: { description: 'Success.', content },
       ...Object.fromEntries(
         Object.entries(otherStatuses).map(([other, description]) => [
           other,

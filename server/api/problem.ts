@@ -70,17 +70,17 @@ export function toProblem(error: unknown): Problem {
   }
   const status = (error as { readonly statusCode?: unknown } | null)?.statusCode;
   if (typeof status === 'number' && status >= 400 && status < 500) {
-    const what = parseErrorMessages[status] ?? 'the request cannot be read';
+    const what = parseErrorMessages[status] ?? 'the request is malformed';
     return problem('request-unreadable', status, what, codes['request-unreadable'].next);
   }
-  return problem('internal', 500, 'the server failed', codes.internal.next);
+  return problem('internal', 500, 'internal server error', codes.internal.next);
 }
 
 /** Fixed messages, because a parser's own message would quote the request. */
 const parseErrorMessages: Readonly<Record<number, string>> = {
-  408: 'the request did not come in time',
+  408: 'the request timed out',
   413: 'the body is too large',
-  415: 'the body is not said to be JSON: send `content-type: application/json`',
+  415: 'unsupported content type: send `content-type: application/json`',
 };
 
 function problem(code: string, status: number, detail: string, next?: string): Problem {

@@ -15,13 +15,13 @@ export const problem = z
     type: z.string(),
     title: z.string(),
     status: z.int(),
-    detail: z.string().describe('What was found and why the call was not done.'),
-    code: z.string().describe('Never changes its meaning.'),
-    next: z.string().optional().describe('What to do next.'),
+    detail: z.string().describe('Why the request failed.'),
+    code: z.string().describe('Stable error code.'),
+    next: z.string().optional().describe('Suggested next step.'),
     problems: z
       .array(z.object({ path: z.string(), given: z.string(), expected: z.string(), advice: z.string() }))
       .optional()
-      .describe('Field by field, for an input that is not valid.'),
+      .describe('Validation errors by field.'),
   })
   .describe('RFC 9457');
 
@@ -29,7 +29,7 @@ export const startedRecovery = z.object({ workflowId: z.string(), runId: z.strin
 
 export const controlResponse = z.object({
   workflowId: z.string(),
-  answer: z.string().describe('What the recovery said to it.'),
+  answer: z.string().describe('The recovery’s response.'),
 });
 
 const result = z
@@ -37,10 +37,10 @@ const result = z
     status: z.enum(['recovered', 'planned', 'nothing-to-do', 'refused', 'partial', 'cancelled']),
   })
   .nullable()
-  .describe('How it ended; null while it runs, and for a run that broke.');
+  .describe('The result. Null while the recovery is running, or if the run failed unexpectedly.');
 
 export const plan = z.looseObject({
-  hash: z.string().describe('An approval names it.'),
+  hash: z.string().describe('Required to approve the plan.'),
   summary: z.string(),
   steps: z.array(z.looseObject({ id: z.string(), title: z.string(), target: z.string(), effect: z.string() })),
   warnings: z.array(z.string()),
@@ -51,9 +51,12 @@ export const plan = z.looseObject({
 export const progress = z.looseObject({
   workflowId: z.string(),
   runId: z.string(),
-  status: z.string().describe('Of the workflow: `running`, `completed`, `failed`, `terminated`...'),
+  status: z.string().describe('Workflow status: `running`, `completed`, `failed`, `terminated`...'),
   phase: z.string(),
-  standstill: z.string().nullable().describe('What it waits for: `awaiting-approval`, `needs-operator`, `paused`...'),
+  standstill: z
+    .string()
+    .nullable()
+    .describe('Why the recovery is waiting: `awaiting-approval`, `needs-operator`, `paused`...'),
   plan: plan.nullable(),
   steps: z.array(z.looseObject({ id: z.string(), title: z.string(), state: z.string() })),
   waits: z
@@ -62,7 +65,7 @@ export const progress = z.looseObject({
     .describe('What a running recovery and its child recoveries are waiting for.'),
   timeline: z.array(z.looseObject({ at: milliseconds, what: z.string(), actor: z.string().nullable() })),
   result,
-  error: z.string().optional().describe('Why the run broke.'),
+  error: z.string().optional().describe('Why the run failed.'),
   warnings: z.array(z.string()).optional().describe('For a finished run: problems with its stored report.'),
 });
 
@@ -88,7 +91,7 @@ export const recoveryListResponse = z.object({
       result: z.string().nullable(),
       startedAt: time,
       closedAt: time.nullable(),
-      restoredFrom: z.array(z.string()).optional().describe('The restore points that it has proved.'),
+      restoredFrom: z.array(z.string()).optional().describe('The restore points that this run verified.'),
       unreadable: z
         .object({ cause: z.enum(unreadableCauses), detail: z.string() })
         .optional()
@@ -97,7 +100,7 @@ export const recoveryListResponse = z.object({
     }),
   ),
   problems: z.array(z.string()).optional().describe('With `history=true`: why runs may be missing.'),
-  next: z.string().nullable().describe('`cursor` of the next page; null on the last.'),
+  next: z.string().nullable().describe('The `cursor` for the next page. Null on the last page.'),
 });
 
 export const schedules = z.array(
@@ -111,14 +114,14 @@ export const alertsResponse = z.object({
       outcome: z
         .enum(['started', 'repeated', 'under-way', 'cooling-down', 'resolved', 'no-rule'])
         .describe(
-          '`repeated`: this alert or event was handled before. `under-way`: its target is being recovered. `cooling-down`: it was, a short while ago.',
+          '`repeated`: this alert or event was already handled. `under-way`: a recovery of its target is running. `cooling-down`: one ended recently.',
         ),
       rule: z.string().nullable(),
       workflowId: z.string().nullable(),
       deferred: z
         .boolean()
         .describe('True if this request was stored: a recovery starts after the current run and the cooldown.'),
-      ignored: z.enum(ignoreReasons).optional().describe('Why an alert of Grafana was not matched against the rules.'),
+      ignored: z.enum(ignoreReasons).optional().describe('Why a Grafana alert was not matched against the rules.'),
     }),
   ),
 });
@@ -128,11 +131,11 @@ export const deferredStarts = z.object({
     z.object({
       id: z.string().describe('Workflow id of the record in Temporal. Terminate that workflow to discard the start.'),
       deferredAt: time,
-      workflowId: z.string().nullable().describe('Of the recovery. Null if the record is unreadable.'),
+      workflowId: z.string().nullable().describe('Workflow id of the recovery. Null if the record is unreadable.'),
       rule: z.string().nullable(),
       requestedBy: z.string().nullable(),
       reason: z.string().nullable(),
-      problem: z.string().nullable().describe('Why this server cannot start it. Null if it only waits.'),
+      problem: z.string().nullable().describe('Why this server cannot start the recovery. Null if it is only waiting.'),
     }),
   ),
 });
@@ -140,31 +143,31 @@ export const deferredStarts = z.object({
 export const runbook = z.object({
   clusters: z.array(z.string()),
   madeAt: time,
-  inventorySha256: z.string().describe('As `sha256sum` prints it of the inventory that the server was started with.'),
+  inventorySha256: z.string().describe('SHA-256 of the inventory file that the server loaded.'),
   markdown: z.string(),
 });
 
 const state = z
   .enum(['ready', 'partly', 'not-ready'])
   .describe(
-    '`not-ready`: something cannot be recovered, or could not be asked. `partly`: something is late or unproved.',
+    '`not-ready`: something cannot be recovered or could not be checked. `partly`: something is overdue or unverified.',
   );
 
 export const readiness = z.object({
-  readiness: state.nullable().describe('The worst of all clusters; null while one of them is looked at.'),
+  readiness: state.nullable().describe('The worst state of all clusters. Null while a check is pending.'),
   clusters: z.array(
     z.looseObject({
       cluster: z.string(),
       madeAt: time,
       readiness: state,
-      score: z.int().describe('0 to 100; 100 means that nothing is missing.'),
+      score: z.int().describe('0 to 100, where 100 means no findings.'),
       reasons: z.array(
         z.looseObject({ detail: z.string(), next: z.string(), targets: z.array(z.string()), count: z.int() }),
       ),
       targets: z.array(z.looseObject({ kind: z.string(), name: z.string(), readiness: state })),
     }),
   ),
-  pending: z.array(z.string()).describe('Clusters that are looked at now: ask again when `retry-after` is over.'),
+  pending: z.array(z.string()).describe('Clusters that are being checked. Retry after `retry-after` seconds.'),
 });
 
 export const backups = z.object({
@@ -177,24 +180,27 @@ export const backups = z.object({
           z.looseObject({
             kind: z.string(),
             name: z.string(),
-            claim: z.string().nullable().describe('`namespace/claim`; null for a backup of namespaces.'),
+            claim: z.string().nullable().describe('The PVC as `namespace/name`. Null for a namespace backup.'),
             takenAt: time.nullable(),
             domain: z
               .string()
               .describe(
-                'What is lost together with it: `storage` or `region` of the cluster; `elsewhere`: it lies in another region.',
+                'Failure domain of the restore point: the cluster’s `storage` or `region`, or `elsewhere` for another region.',
               ),
             usable: z.boolean(),
-            because: z.string().nullable().describe('Why it cannot be used, or what to look at before.'),
-            provedAt: time.nullable().describe('When it was last restored from and all checks held.'),
+            because: z
+              .string()
+              .nullable()
+              .describe('Why the restore point is unusable, or what to check before using it.'),
+            provedAt: time.nullable().describe('When a restore from it last passed all checks.'),
           }),
         )
         .describe('Newest first.'),
       exposed: z
         .array(z.looseObject({ claim: z.string(), domain: z.string().nullable(), because: z.string() }))
-        .describe('Claims without a usable copy (`domain: null`), or without one outside of the region.'),
-      unread: z.array(z.string()).describe('What could not be asked: restore points may be missing.'),
+        .describe('PVCs with no usable backup (`domain: null`), or none outside the region.'),
+      unread: z.array(z.string()).describe('Sources that could not be queried. Restore points may be missing.'),
     }),
   ),
-  pending: z.array(z.string()).describe('Clusters that are looked at now: ask again when `retry-after` is over.'),
+  pending: z.array(z.string()).describe('Clusters that are being scanned. Retry after `retry-after` seconds.'),
 });

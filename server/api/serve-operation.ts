@@ -106,7 +106,7 @@ function validatePart(what: string, schema: z.ZodType | null, value: unknown): u
   const outcome = checkInput(schema, value);
   if (outcome.ok) return outcome.input;
   const { problems, message } = outcome;
-  throw new RekindleError('invalid-input', `${what} is not valid; nothing was done: ${message}`, {
+  throw new RekindleError('invalid-input', `${what} is not valid; nothing was changed: ${message}`, {
     details: { problems },
   });
 }

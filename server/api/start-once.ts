@@ -89,7 +89,7 @@ export class StartOnce {
           workflowExecutionTimeout: '1 minute',
           workflowIdReusePolicy: WorkflowIdReusePolicy.REJECT_DUPLICATE,
           memo: { asked },
-          staticSummary: 'Key of a request to the API; ended once its recovery was started',
+          staticSummary: 'Idempotency key of an API request; terminated once its recovery has started',
         });
         return null;
       } catch (error) {
@@ -102,7 +102,7 @@ export class StartOnce {
       if (comparable && memo?.asked !== asked) {
         throw new RekindleError(
           'request-key-reused',
-          'this Idempotency-Key was sent before with another request; nothing was started',
+          'this Idempotency-Key was already used for a different request; nothing was started',
         );
       }
       if (status.name !== 'TERMINATED') return null;
@@ -121,7 +121,7 @@ export class StartOnce {
   async #close(recordId: string, reason: string): Promise<ClientError | null> {
     const handle = this.#client.workflow.getHandle(recordId);
     try {
-      await this.#recoveries.asking('end the record of a request', recordId, () => handle.terminate(reason));
+      await this.#recoveries.asking('close the idempotency record', recordId, () => handle.terminate(reason));
       return null;
     } catch (error) {
       if (error instanceof ClientError) return error;

@@ -41,17 +41,18 @@ export class Authenticator {
     const token = parseBearerToken(authorization);
     if (token === null) return this.#certified(certificate);
     const known = this.#known.tokens.get(digest(token)) ?? (await this.#identity?.callerOf(token)) ?? null;
-    if (known === null) throw new RekindleError('caller-unknown', 'the token is unknown, over, or gives no role');
+    if (known === null)
+      throw new RekindleError('caller-unknown', 'the token is unknown, has expired or grants no role');
     return known;
   }
 
   /** Matches the common name or a DNS name exactly. Wildcard names match nothing. */
   #certified(certificate: X509Certificate | null): Caller {
-    if (certificate === null) throw new RekindleError('caller-unknown', 'the call carries no token');
+    if (certificate === null) throw new RekindleError('caller-unknown', 'the request has no bearer token');
     for (const [name, caller] of this.#known.certificates) {
       if (certificate.checkHost(name, { subject: 'always', wildcards: false }) !== undefined) return caller;
     }
-    throw new RekindleError('caller-unknown', 'the certificate has no name that the server knows');
+    throw new RekindleError('caller-unknown', 'no name in the client certificate is listed in the token file');
   }
 
   #reread(): void {
@@ -63,7 +64,7 @@ export class Authenticator {
     try {
       this.#known = readTokens(this.#file);
     } catch (error) {
-      this.#trouble(`the tokens stay as they were: ${(error as Error).message}`);
+      this.#trouble(`cannot reload the token file, so the previous tokens remain valid: ${(error as Error).message}`);
     }
   }
 }

@@ -6,7 +6,7 @@ import { type Caller, formatRoles, groupOverage, hasRole, hasRoleInAnyScope, typ
 
 /** Requires the role in at least one scope, which can be checked before the body is read. Throws `role-too-low`. */
 export function requireRoleInAnyScope(caller: Caller | null, role: Role, id: string): asserts caller is Caller {
-  if (caller === null) throw new RekindleError('caller-unknown', 'nobody is known to call');
+  if (caller === null) throw new RekindleError('caller-unknown', 'the request is not authenticated');
   if (!hasRoleInAnyScope(caller, role)) throw createRoleError(caller, role, id);
 }
 
@@ -33,6 +33,6 @@ function createRoleError(caller: Caller, role: Role, id: string, about?: Subject
   const where = clusters.map((cluster) => `${cluster}${scenario}`).join(' and ');
   return new RekindleError(
     'role-too-low',
-    `${caller.actor} is ${formatRoles(caller) || 'nothing'}, and ${id} needs the role ${role}${where && ` for ${where}`}; nothing was done${caller.groupsOmitted ? `. ${groupOverage}` : ''}`,
+    `${id} requires the role ${role}${where && ` for ${where}`}, but ${caller.actor} has ${formatRoles(caller) || 'no role'}; nothing was changed${caller.groupsOmitted ? `. ${groupOverage}` : ''}`,
   );
 }

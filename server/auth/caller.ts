@@ -31,7 +31,7 @@ export interface Caller {
 export const groupOverage =
   'The identity provider left the groups out of the token, because the user is in too many (group overage). Assign app roles, or emit only the groups assigned to the application.';
 
-export const grantSyntax = `${roles.join(', ')}; or bound: approver@staging, operator@prod/volume-rebind, operator@*/etcd-backup`;
+export const grantSyntax = `${roles.join(', ')}; or a scoped role such as approver@staging, operator@prod/volume-rebind, operator@*/etcd-backup`;
 
 /**
  * Parses `role`, `role@cluster` or `role@cluster/scenario`, where the cluster may be `*`. Returns null if malformed.

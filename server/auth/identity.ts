@@ -50,7 +50,7 @@ export class OidcVerifier {
     const options = { ...listAccepted(this.#provider), algorithms, requiredClaims: ['exp', 'sub'] };
     const verified = await jwtVerify(token, this.#keys, options).catch((cause: unknown) => {
       if (invalidTokenErrors.some((kind) => cause instanceof kind)) return null;
-      throw new RekindleError('unavailable', `the keys of ${this.#provider.issuer} cannot be read`, { cause });
+      throw new RekindleError('unavailable', `cannot fetch the signing keys of ${this.#provider.issuer}`, { cause });
     });
     return verified === null ? null : callerFromClaims(verified.payload, this.#provider);
   }

@@ -117,9 +117,13 @@ export class ProviderLogin {
   }
 
   #unavailable(cause: unknown): RekindleError {
-    return new RekindleError('unavailable', `${this.#provider.issuer} does not answer as an identity provider`, {
-      cause,
-    });
+    return new RekindleError(
+      'unavailable',
+      `the identity provider ${this.#provider.issuer} is unreachable or misconfigured`,
+      {
+        cause,
+      },
+    );
   }
 }
 

@@ -34,6 +34,6 @@ export function createRateLimiter(
 export async function enforceRateLimit(limiter: RateLimiter, request: FastifyRequest): Promise<void> {
   const waitSeconds = await limiter(request);
   if (waitSeconds > 0) {
-    throw new RekindleError('too-many-calls', 'too many calls in a short time', { details: { waitSeconds } });
+    throw new RekindleError('too-many-calls', 'rate limit exceeded', { details: { waitSeconds } });
   }
 }

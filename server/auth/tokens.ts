@@ -15,7 +15,7 @@ const token = z
   .string()
   .regex(
     new RegExp(`^[\\x21-\\x7e]{${minTokenLength},512}$`),
-    `a token of ${minTokenLength} to 512 visible characters, such as \`openssl rand -hex 32\` makes`,
+    `a token of ${minTokenLength} to 512 visible characters, for example from \`openssl rand -hex 32\``,
   )
   .optional();
 
@@ -93,7 +93,7 @@ export function parseTokens(text: string, file: string): KnownCallers {
     throw new PrivateFileError(file, `no token; expected one for any of ${roles.join(', ')}`);
   }
   if (known.tokens.size < callers.length || known.certificates.size < certified.length) {
-    throw new PrivateFileError(file, 'the same token or certificate is there twice: make one for each');
+    throw new PrivateFileError(file, 'a token or certificate is listed twice: each entry needs its own');
   }
   return known;
 }
@@ -104,7 +104,7 @@ function parseTokenJson(text: string, file: string): unknown {
   } catch (error) {
     // The parser's message could quote a token.
     if (error instanceof JsonError)
-      throw new PrivateFileError(file, `not valid JSON, or a field is written twice${locateJsonError(text, error)}`);
+      throw new PrivateFileError(file, `not valid JSON, or a field is duplicated${locateJsonError(text, error)}`);
     throw error;
   }
 }

@@ -30,18 +30,18 @@ export function resolveListenOptions({ uiOrigins, host = '127.0.0.1', names = []
   }
   if (tls === undefined) {
     throw createPreconditionError(
-      `${host} can be reached by others, who would read the token and every payload: give --tls-cert and --tls-key`,
+      `${host} is not a loopback address, so the token and payloads would cross the network unencrypted: pass --tls-cert and --tls-key`,
     );
   }
   const own = names.map(lower);
   if (own.length === 0)
     throw createPreconditionError(
-      `${host} can be reached by others: give the host name of this server, --name codec.example.com`,
+      `${host} is not a loopback address: pass the host name of this server, such as --name codec.example.com`,
     );
   const shared = origins.map((origin) => new URL(origin).hostname).find((name) => own.includes(name));
   if (shared !== undefined) {
     throw createPreconditionError(
-      `${shared} is the host of the Temporal UI, which would get the cookie of every session: give the codec server a name of its own`,
+      `${shared} is the host of the Temporal UI, which would receive every session cookie: give the codec server its own host name`,
     );
   }
   return { host, origins: new Set(origins), hosts: new Set(own) };
@@ -62,7 +62,7 @@ export function readToken(file: string): string {
     if (bits >= minTokenBits) return token;
     throw new PrivateFileError(
       file,
-      `the token has at most ${bits} bits, expected ${minTokenBits}: make one with \`openssl rand -hex 32\``,
+      `the token has at most ${bits} bits, expected ${minTokenBits}: generate one with \`openssl rand -hex 32\``,
     );
   } catch (error) {
     if (!(error instanceof PrivateFileError)) throw error;
@@ -82,7 +82,7 @@ function parseOrigin(text: string): string {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url !== null && /^https?:$/.test(url.protocol)) return url.origin;
   throw createPreconditionError(
-    `${JSON.stringify(text.slice(0, 100))} is no origin of a Temporal UI, such as https://temporal.example.com`,
+    `${JSON.stringify(text.slice(0, 100))} is not a valid Temporal UI origin: expected a URL such as https://temporal.example.com`,
   );
 }
 

@@ -1,13 +1,13 @@
 export type LoginState = 'asked' | 'wrong' | 'waiting' | 'in';
 
 const loginMessages: Readonly<Record<LoginState, string>> = {
-  asked: 'Paste the token of this codec server, so that the Temporal UI in this browser can read encrypted recoveries.',
-  wrong: 'This is not the token. Read it from the file that the codec server was started with.',
-  waiting: 'Too many wrong tokens came from this address. Wait some minutes, then try again.',
+  asked: 'Enter the codec server’s token to let the Temporal UI in this browser decrypt recoveries.',
+  wrong: 'Wrong token. Use the token in the codec server’s --token-file.',
+  waiting: 'Too many failed logins from this address. Try again in up to 15 minutes.',
   in:
-    'This browser may read recoveries now. If the Temporal UI still shows them encrypted, open its codec settings (the glasses at the top ' +
+    'You are logged in. If the Temporal UI still shows encrypted payloads, open its codec settings (the glasses icon at the top ' +
     'right): choose “Use my browser setting and ignore Cluster-level setting”, enter the address of this page without /login as the endpoint, ' +
-    'and switch on “include cross-origin credentials”. A UI server with TEMPORAL_CODEC_INCLUDE_CREDENTIALS=true needs none of this.',
+    'and enable “include cross-origin credentials”. A UI server with TEMPORAL_CODEC_INCLUDE_CREDENTIALS=true needs none of this.',
 };
 
 /** The page has no scripts and echoes nothing from the request. */

@@ -84,7 +84,7 @@ export async function startCodecServer(options: CodecServerOptions): Promise<Cod
     await reply
       .code(401)
       .header('www-authenticate', 'Bearer')
-      .send({ message: 'show the token as `authorization: Bearer ...`, or log in at the address of this server' });
+      .send({ message: 'send the token as `authorization: Bearer ...`, or log in at the address of this server' });
   };
   for (const [path, convert] of [
     ['/encode', codec.encode.bind(codec)],
@@ -124,7 +124,7 @@ function createServer(tls: CodecServerOptions['tls']): FastifyInstance {
     try {
       return parseStrictJson(String(body), bodyLimit);
     } catch (cause) {
-      throw Object.assign(new Error('the body is not usable JSON', { cause }), { statusCode: 400 });
+      throw Object.assign(new Error('the body is not valid JSON', { cause }), { statusCode: 400 });
     }
   });
   server.setErrorHandler((error: Error & { statusCode?: number }, _request, reply) => {
@@ -133,9 +133,7 @@ function createServer(tls: CodecServerOptions['tls']): FastifyInstance {
     }
     const status = error.statusCode ?? 500;
     // A parser's message would quote the request.
-    return reply
-      .code(status)
-      .send({ message: status < 500 ? 'the request cannot be read' : 'the codec server failed' });
+    return reply.code(status).send({ message: status < 500 ? 'the request is malformed' : 'the codec server failed' });
   });
   return server;
 }
@@ -143,7 +141,7 @@ function createServer(tls: CodecServerOptions['tls']): FastifyInstance {
 function restrictHosts(server: FastifyInstance, hosts: ReadonlySet<string>): void {
   server.addHook('onRequest', async (request, reply) => {
     if (hosts.has(parseHostHeader(request.headers.host))) return;
-    await reply.code(421).send({ message: `this server is reached as ${[...hosts].join(', ')}` });
+    await reply.code(421).send({ message: `unknown host name; use one of: ${[...hosts].join(', ')}` });
   });
 }
 
@@ -154,7 +152,7 @@ function restrictOrigins(server: FastifyInstance, allowed: ReadonlySet<string>):
     const { origin, host } = request.headers;
     if (origin === undefined || origin === `${request.protocol}://${host}`) return;
     if (!allowed.has(origin)) {
-      await reply.code(403).send({ message: 'this origin is not one of the Temporal UI’s' });
+      await reply.code(403).send({ message: 'this origin is not allowed: add it with --ui-origin' });
       return;
     }
     reply.header('access-control-allow-origin', origin).header('access-control-allow-credentials', 'true');

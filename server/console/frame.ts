@@ -65,7 +65,7 @@ export function recoveryPath(workflowId: string): string {
 
 export function getForm({ body }: FastifyRequest): URLSearchParams {
   if (body instanceof URLSearchParams) return body;
-  throw new RekindleError('request-unreadable', 'the body is no form; nothing was done');
+  throw new RekindleError('request-unreadable', 'the request body is not a form; nothing was changed');
 }
 
 /** Rejects a form that the browser marks as coming from another site. */
@@ -75,7 +75,10 @@ export async function rejectCrossSite({ headers }: FastifyRequest): Promise<void
 }
 
 export function createCsrfError(): RekindleError {
-  return new RekindleError('form-foreign', 'this form was not made by a page of your session; nothing was done');
+  return new RekindleError(
+    'form-foreign',
+    'this form does not belong to your session (CSRF check failed); nothing was changed',
+  );
 }
 
 /** Accepts only local paths, which prevents open redirects after the login. */

@@ -71,7 +71,7 @@ export const routes: readonly ConsoleRoute[] = [
     const workflowId = getWorkflowId(request);
     requireRole(caller, 'viewer', subjectOf(workflowId, 'own'), 'this page');
     const { progress, status, trouble } = await parts.api.historyLooks.at(workflowId);
-    if (progress === null) throw new RekindleError('unavailable', trouble ?? 'no worker answers');
+    if (progress === null) throw new RekindleError('unavailable', trouble ?? 'no worker is responding');
     const after =
       progress.result?.status === 'planned' ? renderStartAfterDryRun(request, session, csrf, parts, progress) : '';
     const shown = {
@@ -126,7 +126,7 @@ export const routes: readonly ConsoleRoute[] = [
       const { slug, schema } = getScenario(request);
       const kept = parts.sessions.unseal(session, form.get('kept')) as DryRunInput | null;
       if (form.has('kept') && kept?.slug !== slug)
-        throw new RekindleError('form-foreign', 'this page is of another session');
+        throw new RekindleError('form-foreign', 'this page belongs to another session');
       const input =
         kept?.input ?? parseFormInput(listFormFields(schema, Object.keys(parts.api.inventory.clusters)), form);
       const dryRun = kept === null;
@@ -196,7 +196,7 @@ async function callOperation(
   { workflowId, query = {}, body = {}, accept, key }: CallOptions,
 ): Promise<OperationResponse> {
   const operation = operations.find((one) => one.id === id);
-  if (operation === undefined) throw new RekindleError('route-unknown', `there is no ${id}`);
+  if (operation === undefined) throw new RekindleError('route-unknown', `unknown operation ${id}`);
   const headers = { ...(accept !== undefined && { accept }), ...(key !== undefined && { 'idempotency-key': key }) };
   return runOperation(parts.api, operation, request.served, { workflowId, query, body, headers });
 }
@@ -208,13 +208,13 @@ function getWorkflowId({ params }: FastifyRequest): string {
 function getScenario({ params }: FastifyRequest): StartableScenario {
   const { slug } = params as { readonly slug: string };
   const scenario = scenarios.find((one) => one.slug === slug);
-  if (scenario === undefined) throw new RekindleError('route-unknown', 'there is no such scenario');
+  if (scenario === undefined) throw new RekindleError('route-unknown', 'unknown scenario');
   return scenario;
 }
 
 function getVerb(form: URLSearchParams): (typeof verbs)[number] {
   const verb = verbs.find((one) => one === form.get('verb'));
   if (verb === undefined)
-    throw new RekindleError('request-unreadable', 'the form does not say what to do; nothing was done');
+    throw new RekindleError('request-unreadable', 'the form names no action; nothing was changed');
   return verb;
 }

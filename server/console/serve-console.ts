@@ -69,7 +69,7 @@ function servePage(scope: FastifyInstance, parts: ServerParts, limiter: RateLimi
     handler: async (request, reply) => {
       const { session, served } = request;
       if (session === null || served.caller === null)
-        throw new RekindleError('caller-unknown', 'nobody is known to call');
+        throw new RekindleError('caller-unknown', 'the request is not authenticated');
       const form = method === 'POST' ? getForm(request) : new URLSearchParams();
       const csrf = reply.generateCsrf();
       const answer = await handle({ parts, request, session, csrf, caller: served.caller, form });

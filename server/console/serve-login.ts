@@ -76,15 +76,14 @@ export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
     const next = toLocalPath(form.get('next'));
     // Checked before the token, so that a throttled attempt learns nothing, even if it is correct.
     if (await isThrottled(failures, request, reply))
-      return sendLoginPage(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+      return sendLoginPage(parts, reply, next, 'Too many failed logins. Try again in a few minutes.', 429);
     const token = (form.get('token') ?? '').trim();
     try {
       request.served.caller = await access.callerOf(`Bearer ${token}`);
     } catch (error) {
       if (!(error instanceof RekindleError && error.code === 'caller-unknown')) throw error;
       await failures(request);
-      const problem =
-        error.message === groupOverage ? groupOverage : 'The server does not know this token, or it is over.';
+      const problem = error.message === groupOverage ? groupOverage : 'This token is unknown or has expired.';
       return sendLoginPage(parts, reply, next, problem, 401);
     }
     return sessions.create(reply, token).redirect(next, 303);
@@ -115,10 +114,17 @@ function serveProvider(
   });
   scope.get('/login/callback', { config }, async (request, reply) => {
     const login = sessions.takeLogin(request, reply);
-    if (login === null) return sendLoginPage(parts, reply, '/', 'This login was not begun here, or too long ago.', 401);
+    if (login === null)
+      return sendLoginPage(
+        parts,
+        reply,
+        '/',
+        'This login has expired or was started in another browser. Log in again.',
+        401,
+      );
     const { next } = login;
     if (await isThrottled(failures, request, reply))
-      return sendLoginPage(parts, reply, next, 'Too many attempts. Wait a minute.', 429);
+      return sendLoginPage(parts, reply, next, 'Too many failed logins. Try again in a few minutes.', 429);
     const query = request.url.split('?')[1] ?? '';
     const scopeRejected = new URLSearchParams(query).get('error') === 'invalid_scope';
     if (scopeRejected && login.addedGroups) {
@@ -127,7 +133,7 @@ function serveProvider(
     }
     let problem = scopeRejected
       ? `${provider.name} rejected a requested scope. An administrator must correct REKINDLE_OIDC_SCOPES.`
-      : `${provider.name} gives you no role here, or did not log you in.`;
+      : `The login at ${provider.name} failed, or your account has no Rekindle role.`;
     try {
       const caller = await provider.end(query, login);
       if (caller !== null) return sessions.create(reply, caller).redirect(next, 303);
@@ -168,9 +174,9 @@ async function isThrottled(failures: RateLimiter, request: FastifyRequest, reply
 function loginPage(next: string, problem: string | null, provider: string | null): Html {
   return html`<h1>Rekindle</h1>
 ${problem === null ? '' : html`<p class="problem" role="alert">${problem}</p>\n`}${provider === null ? '' : html`<p><a class="button" href="/login/provider?next=${encodeURIComponent(next)}">Log in with ${provider}</a></p>\n`}<form class="fields" method="post" action="/login">${hiddenFields({ next })}
-<label>Token of the API
+<label>API token
 <input type="password" name="token" autocomplete="current-password" required maxlength="3000" autofocus /></label>
 <button class="main">Log in</button>
 </form>
-<p class="quiet">Whoever runs the server hands tokens out. What you may do here is what the token may do.</p>`;
+<p class="quiet">Ask the server’s administrator for a token. Its role determines your permissions.</p>`;
 }

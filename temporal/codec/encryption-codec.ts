@@ -62,12 +62,12 @@ export class EncryptionCodec implements PayloadCodec {
     const declared = payload.metadata?.[bindingField];
     if (!declared) {
       const opened = this.#open(key, payload, (data) => openGcm(key.bytes, Buffer.from(key.id), data));
-      return this.#reader === 'agent' ? this.#foreign(opened, 'it is bound to no workflow') : opened;
+      return this.#reader === 'agent' ? this.#foreign(opened, 'it is not bound to a workflow') : opened;
     }
     const place = text(declared);
     const opened = this.#open(key, payload, (data) => decryptFor(key, 'temporal-payload', place, data));
     if (context === undefined || place === formatBinding(context)) return opened;
-    if (place === unbound) return this.#foreign(opened, 'it is bound to no workflow', true);
+    if (place === unbound) return this.#foreign(opened, 'it is not bound to a workflow', true);
     return this.#foreign(opened, `it was written for ${place}`);
   }
 
@@ -76,6 +76,7 @@ export class EncryptionCodec implements PayloadCodec {
     try {
       return PayloadMessage.decode(decrypt(bytes));
     } catch {
+      // `classifyFailure` matches this wording, also across releases.
       const message = `a payload does not open with its key "${key.id}" (${bytes.length} bytes)`;
       throw new RekindleError('codec-payload-damaged', message, { details: { keyId: key.id } });
     }

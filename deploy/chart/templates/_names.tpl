@@ -3,7 +3,7 @@
 {{- end }}
 
 {{- define "rekindle.serviceAccount" -}}
-{{- if .Values.serviceAccount.create }}{{ .Values.serviceAccount.name | default (include "rekindle.name" .) }}{{ else }}{{ required "serviceAccount.name: name one, or let the chart create it" .Values.serviceAccount.name }}{{ end }}
+{{- if .Values.serviceAccount.create }}{{ .Values.serviceAccount.name | default (include "rekindle.name" .) }}{{ else }}{{ required "serviceAccount.name: required if serviceAccount.create is false" .Values.serviceAccount.name }}{{ end }}
 {{- end }}
 
 {{/* Called with (list $ "component"). */}}
@@ -24,7 +24,7 @@ helm.sh/chart: {{ printf "%s-%s" (first .).Chart.Name (first .).Chart.Version }}
 {{- with .Values.image }}{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}{{ end }}
 {{- end }}
 
-{{/* With the labels that Prometheus selects by. Called with (list $ "component"). */}}
+{{/* Adds the labels that Prometheus selects on. Called with (list $ "component"). */}}
 {{- define "rekindle.monitoringLabels" -}}
 {{- merge (fromYaml (include "rekindle.labels" .)) (first .).Values.monitoring.labels | toYaml }}
 {{- end }}

@@ -1,4 +1,4 @@
-{{/* What the pods of worker and server share. Called with (list $ "component"). */}}
+{{/* Pod settings shared by the worker and the server. Called with (list $ "component"). */}}
 {{- define "rekindle.podMetadata" -}}
 {{- $root := first . -}}
 labels: {{- include "rekindle.labels" . | nindent 2 }}
@@ -18,7 +18,7 @@ securityContext:
   runAsNonRoot: true
   runAsUser: 10001
   runAsGroup: 10001
-  fsGroup: 10001 # makes the credentials readable for this group alone
+  fsGroup: 10001 # only this group can read the credentials
   seccompProfile: { type: RuntimeDefault }
 topologySpreadConstraints:
   {{- range $key := list "topology.kubernetes.io/zone" "kubernetes.io/hostname" }}
@@ -44,7 +44,7 @@ volumes:
 
 {{- define "rekindle.credentialsVolume" -}}
 {{- with .Values.credentials }}
-{{- if and .secret .secretProviderClass }}{{ fail "credentials: name a secret or a secretProviderClass, not both" }}{{ end }}
+{{- if and .secret .secretProviderClass }}{{ fail "credentials: set secret or secretProviderClass, not both" }}{{ end }}
 {{- if .secret }}
 - name: credentials
   secret: { secretName: {{ .secret }}, defaultMode: 0400 }

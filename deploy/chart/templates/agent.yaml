@@ -15,7 +15,7 @@ spec:
       automountServiceAccountToken: false
       serviceAccountName: {{ include "rekindle.serviceAccount" . }}
       priorityClassName: system-node-critical
-      hostNetwork: true # etcd serves its metrics on the loopback of the host; and no network of pods may be needed here
+      hostNetwork: true # etcd serves metrics on the host's loopback, and the pod network may be down
       dnsPolicy: Default
       # A restore can delete this pod from the API. The agent then keeps running until the restore ends, at most 55 minutes.
       # At any other time it exits at once.
@@ -38,19 +38,19 @@ spec:
         - name: agent
           image: {{ include "rekindle.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          # A host is called in the inventory as its node is.
+          # The host name in the inventory must equal the node name.
           command: [/bin/sh, -c]
           args:
             - |
               printf 'cluster: "%s"\nhost: "%s"\ndaemonSet: %s\n' "$CLUSTER" "$NODE" "$DAEMON_SET" > /tmp/agent.yaml
               exec node /opt/rekindle/bin/rekindle.js agent --config /tmp/agent.yaml
           env: {{- include "rekindle.environment" (list . .Values.agent.env) | nindent 12 }}
-            - { name: CLUSTER, value: {{ required "agent.cluster: name the cluster of the inventory whose hosts these are" .Values.agent.cluster }} }
+            - { name: CLUSTER, value: {{ required "agent.cluster: set it to this cluster's name in the inventory" .Values.agent.cluster }} }
             - { name: NODE, valueFrom: { fieldRef: { fieldPath: spec.nodeName } } }
             - { name: DAEMON_SET, value: {{ printf "%s/%s" .Release.Namespace $name | quote }} }
             - { name: PATH, value: "/usr/local/sbin:/usr/bin:/bin:/opt/host/bin:/usr/local/bin" }
           securityContext:
-            runAsUser: 0 # manifests, keys and the data of etcd belong to root
+            runAsUser: 0 # manifests, keys and etcd data are owned by root
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: { drop: [ALL], add: [DAC_OVERRIDE, FOWNER] }

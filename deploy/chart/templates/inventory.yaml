@@ -1,4 +1,4 @@
-{{- if not .Values.inventory.clusters }}{{ fail "inventory: give the inventory, as in rekindle.yaml" }}{{ end }}
+{{- if not .Values.inventory.clusters }}{{ fail "inventory: required, in the format of rekindle.yaml" }}{{ end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,5 +1,5 @@
 {{- if .Values.networkPolicy.enabled }}
-{{- /* Workers reach Temporal, API servers and AWS wherever those are; nobody reaches a worker but probes and Prometheus. */}}
+{{- /* Egress is unrestricted, because Temporal, API servers and AWS can be anywhere. Only probes and Prometheus may reach a worker. */}}
 {{- range $component, $ports := dict "worker" (list 9464 8088) "server" (list 8090) }}
 {{- if or (eq $component "worker") $.Values.server.enabled }}
 ---

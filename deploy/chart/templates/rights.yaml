@@ -9,7 +9,7 @@ metadata:
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 {{- end }}
-{{- /* The manifests of deploy/rbac as they are. A ServiceAccount has no groups, so it takes their place in the bindings of its features. */}}
+{{- /* Installs the manifests of deploy/rbac. A ServiceAccount cannot join their groups, so it replaces the group in the bindings of the enabled features. */}}
 {{- $features := .Values.rbac.features }}
 {{- $groups := list }}
 {{- range $features }}{{ $groups = append $groups (printf "rekindle:%s" .) }}{{ end }}

@@ -1,6 +1,7 @@
 import type { z } from 'zod';
 import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { plural } from '../../../lib/text.ts';
 import {
   fetchTruncatedAlerts,
   type Notification,
@@ -29,7 +30,8 @@ export const alerts: readonly Operation[] = [
     id: 'takeAlerts',
     method: 'POST',
     path: '/v1/alerts/alertmanager',
-    summary: 'Webhook of Alertmanager (version 4) or Grafana (version 1): starts what the rules of the inventory say',
+    summary:
+      'Receive an Alertmanager (version 4) or Grafana (version 1) webhook and start the recoveries that the alert rules specify',
     role: 'operator',
     webhook: true,
     refusals: [422],
@@ -50,7 +52,7 @@ export const alerts: readonly Operation[] = [
     id: 'takeAwsEvent',
     method: 'POST',
     path: '/v1/events/aws',
-    summary: 'An event of EventBridge: starts what the rules of the inventory say',
+    summary: 'Receive an EventBridge event and start the recovery that the alert rules specify',
     role: 'operator',
     webhook: true,
     refusals: [422],
@@ -66,7 +68,7 @@ export const alerts: readonly Operation[] = [
     id: 'listDeferredStarts',
     method: 'GET',
     path: '/v1/deferred-starts',
-    summary: 'Events and alerts that wait for a running recovery or its cooldown, oldest first',
+    summary: 'List events and alerts that are waiting for a running recovery or its cooldown, oldest first',
     role: 'viewer',
     answers: deferredStarts,
     async handle({ deferredStarts: store }, { caller }) {
@@ -89,12 +91,12 @@ async function loadTruncatedAlerts(
   metrics.recordAlerts('alertmanager', 'left-out', count);
   if (notification.version === '1') {
     // The inventory's Alertmanager does not know Grafana's alerts, and its empty answer would hide the loss.
-    const message = `Grafana left out ${count} alerts of the group: set Max Alerts of the contact point to 0`;
+    const message = `Grafana omitted ${plural(count, 'alert')} of the group: set the contact point's Max Alerts to 0`;
     return { left: [], trouble: new RekindleError('alerts-truncated', message) };
   }
   const alertmanager = inventory.alerts?.alertmanager;
   if (alertmanager === undefined) {
-    const message = `\`max_alerts\` of the receiver left out ${count} alerts of the group`;
+    const message = `the receiver's \`max_alerts\` omitted ${plural(count, 'alert')} of the group`;
     return { left: [], trouble: new RekindleError('alerts-truncated', message) };
   }
   try {
@@ -156,7 +158,7 @@ function authorizeMatch(wish: AlertMatch, caller: Caller): AlertMatch {
   return {
     kind: 'unusable',
     rule: wish.start.rule,
-    why: `${caller.actor} is only ${formatRoles(caller)}, and it would start ${workflowId}`,
+    why: `${caller.actor} (${formatRoles(caller)}) is not allowed to start ${workflowId}`,
   };
 }
 
@@ -164,5 +166,8 @@ function rejectUnusableAlerts(unusable: readonly string[]): void {
   if (unusable.length === 0) return;
   const more = unusable.length > maxNamedAlerts ? `; and ${unusable.length - maxNamedAlerts} more` : '';
   const named = unusable.slice(0, maxNamedAlerts).join('; ');
-  throw new RekindleError('alerts-unusable', `${unusable.length} matched a rule and cannot be used: ${named}${more}`);
+  throw new RekindleError(
+    'alerts-unusable',
+    `${plural(unusable.length, 'alert')} matched a rule but cannot start a recovery: ${named}${more}`,
+  );
 }

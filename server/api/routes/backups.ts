@@ -11,25 +11,27 @@ const cacheTtlMs = 10 * 60 * 1000;
 const retryAfterSeconds = 5;
 
 const query = z.strictObject({
-  cluster: label('the name of a cluster').optional().describe('Of this cluster only; default: all of the inventory.'),
-  namespace: label('the name of a namespace').optional().describe('Of this namespace only, which may be gone.'),
-  claim: subdomain('the name of a PersistentVolumeClaim').optional().describe('Of this claim of the namespace only.'),
+  cluster: label('the name of a cluster')
+    .optional()
+    .describe('Filter by cluster. Default: all clusters in the inventory.'),
+  namespace: label('the name of a namespace').optional().describe('Filter by namespace, including a deleted one.'),
+  claim: subdomain('the name of a PersistentVolumeClaim').optional().describe('Filter by PVC. Requires `namespace`.'),
 });
 
 export const backups: Operation = operation({
   id: 'listBackups',
   method: 'GET',
   path: '/v1/backups',
-  summary: 'What clusters could be restored from, over all backup tools, and which claims have no usable copy',
+  summary: 'List the restore points of all backup tools, and the PVCs without a usable backup',
   role: 'viewer',
-  otherStatuses: { 202: 'A cluster is looked at: ask again.' },
+  otherStatuses: { 202: 'A scan is in progress. Retry later.' },
   // The scan failed.
   refusals: [409],
   query,
   answers,
   async handle(api, { caller, query: { cluster, namespace = null, claim = null } }) {
     if (claim !== null && namespace === null) {
-      throw new RekindleError('invalid-input', 'claim: name its namespace as well');
+      throw new RekindleError('invalid-input', 'claim: the namespace parameter is also required');
     }
     const names = listVisibleClusters(caller, api.inventory, cluster);
     const asked = { maxAgeMs: cacheTtlMs, deadline: Date.now() };

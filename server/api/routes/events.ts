@@ -24,10 +24,10 @@ export const events: readonly Operation[] = [
     headers: {
       'last-event-id': {
         required: false,
-        description: 'Id of the last event that was read: what came after it is sent.',
+        description: 'Id of the last event received. The stream resumes after it.',
       },
     },
-    otherStatuses: { 204: 'It is over, and its end was read: do not ask again.' },
+    otherStatuses: { 204: 'The recovery has ended and its last event was delivered. Do not reconnect.' },
     answers: { 'text/event-stream': z.unknown().describe('`data` of each event is JSON.') },
     async handle({ looks, closing, metrics }, { workflowId, headers }) {
       const { 'last-event-id': last } = headers;
@@ -36,7 +36,7 @@ export const events: readonly Operation[] = [
       // Tells a browser not to reconnect.
       if (first.ended && first.text === '') return { body: '', status: 204 };
       if (metrics.streams >= maxStreams) {
-        throw new RekindleError('too-many-calls', `${maxStreams} follow recoveries already`, {
+        throw new RekindleError('too-many-calls', `the limit of ${maxStreams} event streams is reached`, {
           details: { waitSeconds: 30 },
         });
       }

@@ -11,16 +11,18 @@ const cacheTtlMs = 60 * 60 * 1000;
 const retryAfterSeconds = 15;
 
 const query = z.strictObject({
-  cluster: label('the name of a cluster').optional().describe('Of this cluster only; default: all of the inventory.'),
+  cluster: label('the name of a cluster')
+    .optional()
+    .describe('Filter by cluster. Default: all clusters in the inventory.'),
 });
 
 export const readiness: Operation = operation({
   id: 'showReadiness',
   method: 'GET',
   path: '/v1/readiness',
-  summary: 'Whether clusters could be recovered now, with the reasons; at most an hour old',
+  summary: 'Get the recovery readiness of clusters, with findings; cached for up to an hour',
   role: 'viewer',
-  otherStatuses: { 202: 'A cluster is looked at: ask again.' },
+  otherStatuses: { 202: 'A check is in progress. Retry later.' },
   // The check failed.
   refusals: [409],
   query,

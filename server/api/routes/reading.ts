@@ -19,28 +19,28 @@ const maxCursor = 10_000;
 const integerParameter = (least: number, most: number) =>
   z
     .string()
-    .regex(/^\d{1,5}$/, `a whole number from ${least} to ${most}`)
-    .refine((text) => Number(text) >= least && Number(text) <= most, `a whole number from ${least} to ${most}`)
+    .regex(/^\d{1,5}$/, `an integer from ${least} to ${most}`)
+    .refine((text) => Number(text) >= least && Number(text) <= most, `an integer from ${least} to ${most}`)
     .transform(Number);
 
 const filter = z.strictObject({
-  cluster: label('the name of a cluster').optional().describe('Of this cluster only.'),
-  scenario: z.enum(slugs).optional().describe('Of this scenario only.'),
-  running: z.enum(['true', 'false']).optional().describe('Only those that are not over.'),
+  cluster: label('the name of a cluster').optional().describe('Filter by cluster.'),
+  scenario: z.enum(slugs).optional().describe('Filter by scenario.'),
+  running: z.enum(['true', 'false']).optional().describe('List only running recoveries.'),
   history: z
     .enum(['true', 'false'])
     .optional()
     .describe('Also list older runs from their reports in the artefact bucket.'),
-  limit: integerParameter(1, 200).optional().describe('So many on a page; default 50.'),
-  cursor: integerParameter(0, maxCursor).optional().describe('`next` of the page before.'),
+  limit: integerParameter(1, 200).optional().describe('Maximum number of results. Default: 50.'),
+  cursor: integerParameter(0, maxCursor).optional().describe('The `next` value of the previous page.'),
 });
 
 const oneRun = z.strictObject({
-  run: uuid.optional().describe('Which recovery, where a workflow id has had several: its runId. Default: the last.'),
+  run: uuid.optional().describe('Run id, if the workflow id has several runs. Default: the latest run.'),
 });
 
 const oneCluster = z.strictObject({
-  cluster: label('the name of a cluster').optional().describe('Default: every cluster, one after the other.'),
+  cluster: label('the name of a cluster').optional().describe('Default: all clusters.'),
 });
 
 /** The report has inline styles and loads nothing else. */
@@ -57,7 +57,7 @@ export const readOperations: readonly Operation[] = [
     id: 'listRecoveries',
     method: 'GET',
     path: '/v1/recoveries',
-    summary: 'Recoveries: running ones first, then the last that ended',
+    summary: 'List recoveries: running ones first, then the most recently finished',
     role: 'viewer',
     query: filter,
     answers: recoveryListResponse,
@@ -81,7 +81,7 @@ export const readOperations: readonly Operation[] = [
     id: 'showRecovery',
     method: 'GET',
     path: '/v1/recoveries/{workflowId}',
-    summary: 'A recovery as it is now: phase, plan, steps, evidence, timeline',
+    summary: 'Get a recovery’s phase, plan, steps, evidence and timeline',
     role: 'viewer',
     query: oneRun,
     answers: progress,
@@ -98,13 +98,13 @@ export const readOperations: readonly Operation[] = [
     id: 'showPlan',
     method: 'GET',
     path: '/v1/recoveries/{workflowId}/plan',
-    summary: 'The plan: what is done to what, what is lost, and the hash that an approval names',
+    summary: 'Get the plan: steps, expected data loss, and the hash required for approval',
     role: 'viewer',
     query: oneRun,
     answers: plan,
     async handle({ history }, { workflowId, query: { run } }) {
       const { plan: made, phase } = await history.progress(workflowId, run);
-      if (made === null) throw new RekindleError('plan-missing', `${workflowId} has no plan: it is ${phase}`);
+      if (made === null) throw new RekindleError('plan-missing', `${workflowId} has no plan (phase: ${phase})`);
       return { body: made };
     },
   }),
@@ -112,7 +112,7 @@ export const readOperations: readonly Operation[] = [
     id: 'showReport',
     method: 'GET',
     path: '/v1/recoveries/{workflowId}/report',
-    summary: 'The report so far; final once the recovery is over',
+    summary: 'Get the report, which is final once the recovery has ended',
     role: 'viewer',
     query: oneRun,
     refusals: [406],
@@ -134,7 +134,7 @@ export const readOperations: readonly Operation[] = [
     id: 'listSchedules',
     method: 'GET',
     path: '/v1/schedules',
-    summary: 'What is started by itself: the schedules of the inventory and of Temporal',
+    summary: 'List the schedules in the inventory and in Temporal',
     role: 'viewer',
     answers: schedules,
     async handle({ inventory, schedules: kept }, { caller }) {
@@ -146,7 +146,7 @@ export const readOperations: readonly Operation[] = [
     id: 'showRunbook',
     method: 'GET',
     path: '/v1/runbook',
-    summary: 'The runbook: contacts, order, and each recovery step by step, also by hand',
+    summary: 'Get the runbook: contacts, recovery order, and automated and manual procedures',
     role: 'viewer',
     query: oneCluster,
     refusals: [406],
@@ -177,7 +177,10 @@ function negotiateMediaType<Type extends string>(
     if (weight > (best?.weight ?? 0)) best = { type, weight };
   }
   if (best !== null) return best.type;
-  throw new RekindleError('format-unavailable', `there is ${offered.join(' and ')}, and \`accept\` allows neither`);
+  throw new RekindleError(
+    'format-unavailable',
+    `\`accept\` allows none of the available formats: ${offered.join(', ')}`,
+  );
 }
 
 interface MediaRange {

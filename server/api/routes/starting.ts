@@ -9,8 +9,8 @@ import { type Operation, operation } from '../operation.ts';
 import { startedRecovery } from '../response-schemas.ts';
 
 const keyDescription =
-  'A value of your own for this request, such as a UUID. Repeated with the same body it starts nothing and gives the first answer again; ' +
-  'with another body it is refused.';
+  'A unique value for this request, such as a UUID. A retry with the same body starts nothing and returns the first response. ' +
+  'The same key with a different body is rejected.';
 
 /** One route per scenario. */
 export const startOperations: readonly Operation[] = scenarios.map((scenario) =>
@@ -46,7 +46,7 @@ function parseIdempotencyKey(header: string | string[] | undefined): string {
   if (typeof header === 'string' && /^[\x21-\x7e]{1,255}$/.test(header)) return header;
   throw new RekindleError(
     'request-key-missing',
-    `idempotency-key: got ${header === undefined || header === '' ? 'nothing' : 'something else'}, expected 1 to 255 visible characters`,
+    `idempotency-key: got ${header === undefined || header === '' ? 'nothing' : 'an invalid value'}, expected 1 to 255 visible ASCII characters`,
   );
 }
 
@@ -60,7 +60,7 @@ function buildStartInput(
   if (given.requestedBy !== undefined && given.requestedBy !== actor) {
     throw createInputError(
       slug,
-      `requestedBy: got ${JSON.stringify(given.requestedBy)}, but it is ${actor} who calls. Remove the field.`,
+      `requestedBy: got ${JSON.stringify(given.requestedBy)}, but the caller is ${actor}. Remove the field.`,
     );
   }
   for (const field of ['requestProof', 'requesterAccount'] as const) {

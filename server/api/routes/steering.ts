@@ -7,14 +7,14 @@ import type { Caller, Role } from '../../auth/caller.ts';
 import { type Api, type Operation, operation } from '../operation.ts';
 import { controlResponse } from '../response-schemas.ts';
 
-const comment = paragraphs(2_000).optional().describe('Kept in the report.');
-const planHash = sha256.describe('Hash of the plan that was read; another one is rejected.');
+const comment = paragraphs(2_000).optional().describe('Recorded in the report.');
+const planHash = sha256.describe('Hash of the reviewed plan. The request is rejected if the plan has changed.');
 
 const commentBody = z.strictObject({ comment });
 const approvalBody = z.strictObject({ planHash, comment });
 const decisionBody = z.strictObject({
   decision: z.enum(['retry', 'skip', 'abort']),
-  stepId: line(800).optional().describe('The step that it is about; default: the one that waits.'),
+  stepId: line(800).optional().describe('Default: the step that is waiting for a decision.'),
   comment,
 });
 
@@ -61,38 +61,37 @@ export const controlOperations: readonly Operation[] = [
   defineControlOperation(
     'reject',
     'approver',
-    'Reject the plan: the recovery ends refused',
+    'Reject the plan; the recovery ends with the status `refused`',
     approvalBody,
     sendApproval('reject'),
   ),
-  defineControlOperation(
-    'pause',
-    'operator',
-    'Let the running step finish and hold the next one',
-    commentBody,
-    (api, id, by) => api.steering.pause(id, by),
+  defineControlOperation('pause', 'operator', 'Pause after the current step', commentBody, (api, id, by) =>
+    api.steering.pause(id, by),
   ),
-  defineControlOperation('resume', 'operator', 'Go on after a pause', commentBody, (api, id, by) =>
+  defineControlOperation('resume', 'operator', 'Resume a paused recovery', commentBody, (api, id, by) =>
     api.steering.resume(id, by),
   ),
   defineControlOperation(
     'cancel',
     'operator',
-    'Undo what may be undone and end in a declared state',
+    'Cancel the recovery and roll back the steps that can be rolled back',
     commentBody,
     (api, id, by) => api.steering.cancel(id, by),
   ),
   defineControlOperation(
     'decide',
     'operator',
-    'Decide about a step that ran out of retries',
+    'Retry, skip or abort a step that has exhausted its retries',
     decisionBody,
     async (api, workflowId, by, { decision, stepId }) => {
       const progress = await api.recoveries.progress(workflowId);
       const step = stepId ?? progress.operatorRequest?.stepId;
       if (step === undefined) {
         const state = progress.standstill ?? progress.phase;
-        throw new RekindleError('nothing-to-decide', `no step of ${workflowId} waits for a decision: it is ${state}`);
+        throw new RekindleError(
+          'nothing-to-decide',
+          `no step of ${workflowId} is waiting for a decision (state: ${state})`,
+        );
       }
       return api.steering.decide(progress, { ...by, decision, stepId: step });
     },
@@ -101,7 +100,7 @@ export const controlOperations: readonly Operation[] = [
     id: 'terminateRecovery',
     method: 'POST',
     path: '/v1/recoveries/{workflowId}/terminate',
-    summary: 'End a run at once, without rollback; for a run that cannot be cancelled',
+    summary: 'Terminate a run immediately, without rollback; for a run that cannot be cancelled',
     // It can leave a cluster half restored, so it needs the role that may approve destructive plans.
     role: 'approver',
     body: z.strictObject({

@@ -19,7 +19,7 @@ export function readinessPage(clusters: readonly ClusterReadiness[], pending: re
 ${runbook === undefined ? '' : html`<p>Runbook ${runbook.state}: ${withCode(runbook.detail)}</p>`}
 ${
   reasons.length === 0
-    ? html`<p>Nothing is missing.</p>`
+    ? html`<p>No findings.</p>`
     : list(
         reasons.map(
           ({ detail, next, count }) =>
@@ -30,8 +30,8 @@ ${
     ),
   );
   return html`<h1>Readiness</h1>
-<p>Whether each cluster could be recovered if it were lost now; at most an hour old.</p>
+<p>Shows whether each cluster could be recovered now. Results are at most an hour old.</p>
 <div id="live" data-state="readiness" data-over="${pending.length === 0 ? 'yes' : 'no'}">
-${pending.length === 0 ? '' : html`<p>${badge({ mark: '–', word: 'Looking', tone: 'plain' })} at ${pending.join(', ')}. This takes minutes.</p>`}
+${pending.length === 0 ? '' : html`<p>${badge({ mark: '–', word: 'Checking', tone: 'plain' })} ${pending.join(', ')}. This can take a few minutes.</p>`}
 ${shown}</div>`;
 }

@@ -5,20 +5,30 @@ import { resultBadge, unverifiedBadge, utc } from '../../../client/reports/html/
 import { recoveryPath } from '../frame.ts';
 
 const waitBadges: Readonly<Record<string, Badge>> = {
-  'awaiting-approval': { mark: '!', word: 'Waits for an approval', tone: 'warn' },
-  'needs-operator': { mark: '!', word: 'Waits for a decision', tone: 'warn' },
-  'awaiting-scope': { mark: '–', word: 'Waits for another recovery', tone: 'plain' },
+  'awaiting-approval': { mark: '!', word: 'Awaiting approval', tone: 'warn' },
+  'needs-operator': { mark: '!', word: 'Needs a decision', tone: 'warn' },
+  'awaiting-scope': { mark: '–', word: 'Waiting for another recovery', tone: 'plain' },
   paused: { mark: '!', word: 'Paused', tone: 'warn' },
 };
 
 export function runningBadge(waitingFor: string | null, phase: string | null): Badge {
   if (waitingFor !== null && Object.hasOwn(waitBadges, waitingFor)) return waitBadges[waitingFor] as Badge;
-  return { mark: '–', word: waitingFor ?? phase ?? 'beginning', tone: 'plain' };
+  return { mark: '–', word: waitingFor ?? phase ?? 'starting', tone: 'plain' };
 }
 
-function stateCell({ workflowId, status, waitingFor, phase, result, unreadable, unverified }: ListedRecovery): Html {
+function stateCell({
+  workflowId,
+  scenario,
+  status,
+  waitingFor,
+  phase,
+  result,
+  unreadable,
+  unverified,
+}: ListedRecovery): Html {
   if (unverified !== undefined) return badge(unverifiedBadge(result));
-  const ended: Badge = status === 'completed' ? resultBadge(result) : { mark: '✗', word: status, tone: 'bad' };
+  const ended: Badge =
+    status === 'completed' ? resultBadge(result, scenario) : { mark: '✗', word: status, tone: 'bad' };
   if (unreadable === undefined) return badge(status === 'running' ? runningBadge(waitingFor, phase) : ended);
   const flag = badge({ mark: '✗', word: `Unreadable (${unreadable.cause})`, tone: 'bad' });
   return html`${status === 'running' ? '' : badge(ended)} ${flag} <code>${workflowId}</code>`;
@@ -42,8 +52,8 @@ export function recoveriesPage(recoveries: readonly ListedRecovery[], problems: 
 <div id="live" data-state="recoveries">
 ${
   running.length === 0
-    ? html`<p class="lead">Nothing is under way.</p>`
-    : table('Under way', columns, rows(running.toSorted((one, other) => waiting(one) - waiting(other))))
+    ? html`<p class="lead">No recovery is running.</p>`
+    : table('Running', columns, rows(running.toSorted((one, other) => waiting(one) - waiting(other))))
 }
-${ended.length === 0 ? '' : table('Ended', columns, rows(ended))}${problems.map(warning)}</div>`;
+${ended.length === 0 ? '' : table('Finished', columns, rows(ended))}${problems.map(warning)}</div>`;
 }

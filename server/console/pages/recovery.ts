@@ -48,13 +48,12 @@ ${over || phase === 'reporting' ? '' : controlForm(progress, caller, csrf)}
 
 function statusLine(progress: Progress, status: string, trouble: string | null): Html {
   const { result, standstill, phase, elapsedSeconds, etaSeconds, lateSeconds = 0, cluster } = progress;
-  if (trouble !== null)
-    return html`<p>${badge({ mark: '✗', word: 'Broke off', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
+  if (trouble !== null) return html`<p>${badge({ mark: '✗', word: 'Failed', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
   if (result !== null)
-    return html`<p>${badge(resultBadge(result.status))} on ${cluster}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n`;
+    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n`;
   if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
-  const eta = etaSeconds === null ? '' : `, about ${duration(etaSeconds)} to go`;
-  const late = lateSeconds > 0 ? `; the running step is ${duration(lateSeconds)} over its plan` : '';
+  const eta = etaSeconds === null ? '' : `, about ${duration(etaSeconds)} remaining`;
+  const late = lateSeconds > 0 ? `; the current step is ${duration(lateSeconds)} over its estimate` : '';
   return html`<p>${badge(runningBadge(standstill, phase))} on ${cluster}, after ${duration(elapsedSeconds)}${eta}${late}</p>\n`;
 }
 
@@ -70,7 +69,7 @@ function steps({ steps: all }: Progress): Shown {
     withCode(target),
     withCode(detail || '–'),
   ]);
-  return section('steps', 'Steps', table('In their order', ['Step', 'State', 'Target', 'Detail'], rows));
+  return section('steps', 'Steps', table('In execution order', ['Step', 'State', 'Target', 'Detail'], rows));
 }
 
 function evidence({ evidence: all }: Progress): Shown {
@@ -84,7 +83,7 @@ function evidence({ evidence: all }: Progress): Shown {
   return section(
     'evidence',
     'Evidence',
-    table('What was claimed, and what was seen', ['Claim', 'Outcome', 'Target', 'Seen'], rows),
+    table('Verification checks', ['Check', 'Outcome', 'Target', 'Observed'], rows),
   );
 }
 
@@ -97,11 +96,11 @@ function timeline({ timeline: all }: Progress): Shown {
   return section('timeline', 'Timeline', list(items.toReversed()));
 }
 
-const comment = html`<label>Comment, kept in the report
+const comment = html`<label>Comment (recorded in the report)
 <textarea name="comment" rows="2" maxlength="2000"></textarea></label>`;
 
 const decisionLabels: Readonly<Record<string, string>> = {
-  retry: 'Try again',
+  retry: 'Retry',
   skip: 'Skip the step',
   abort: 'Abort the recovery',
 };
@@ -120,7 +119,7 @@ ${buttons}
 <button class="danger" name="verb" value="reject">Reject</button>`;
     const answer = reaches('approver')
       ? form({ planHash: plan.hash }, buttons)
-      : html`<p>You are ${formatRoles(caller)}. Ask somebody who may approve.</p>`;
+      : html`<p>Approval requires the approver role. You have ${formatRoles(caller)}.</p>`;
     return promptSection('Approve this plan?', html`${planImpact(plan)}${answer}`);
   }
   if (standstill === 'needs-operator' && operatorRequest !== null) {
@@ -130,8 +129,8 @@ ${buttons}
     );
     const answer = reaches('operator')
       ? form({ verb: 'decide', stepId: operatorRequest.stepId }, buttons)
-      : html`<p>You are ${formatRoles(caller)}. Ask an operator.</p>`;
-    return promptSection('A step stopped: what now?', html`${failedStepDetails(operatorRequest)}${answer}`);
+      : html`<p>A decision requires the operator role. You have ${formatRoles(caller)}.</p>`;
+    return promptSection('A step failed and needs a decision', html`${failedStepDetails(operatorRequest)}${answer}`);
   }
   return '';
 }
@@ -141,12 +140,12 @@ function controlForm({ standstill, workflowId }: Progress, caller: Caller, csrf:
   if (!hasRole(caller, 'operator', subjectOf(workflowId, 'all'))) return '';
   const hold =
     standstill === 'paused'
-      ? html`<button class="main" name="verb" value="resume">Go on</button>`
+      ? html`<button class="main" name="verb" value="resume">Resume</button>`
       : html`<button name="verb" value="pause">Pause</button>`;
   return html`<form class="act" method="post" action="${recoveryPath(workflowId)}/act">${hiddenFields({ csrf })}
 ${comment}
 ${hold}
-<button class="danger" name="verb" value="cancel">Cancel and undo</button>
+<button class="danger" name="verb" value="cancel">Cancel and roll back</button>
 </form>`;
 }
 
@@ -172,11 +171,11 @@ export function planImpact({ summary, steps, recoveryPoint, warnings, preconditi
   const named = (title: string, items: readonly Shown[]) =>
     items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items)}`;
   return html`<p class="lead">${withCode(summary)}</p>
-<p>Takes about ${duration(plan.recoveryTimeSeconds)}.${plan.approvalBecause === undefined ? '' : html` Somebody must look: ${withCode(plan.approvalBecause)}`}</p>
-<h3>What is lost</h3>
+<p>Estimated duration: ${duration(plan.recoveryTimeSeconds)}.${plan.approvalBecause === undefined ? '' : html` Approval required: ${withCode(plan.approvalBecause)}`}</p>
+<h3>Data loss</h3>
 <p>${withCode(recoveryPoint.basis)}</p>
-${(recoveryPoint.losses ?? []).length === 0 ? '' : list((recoveryPoint.losses ?? []).map(withCode))}<h3>What is deleted</h3>
-${destroyed.length === 0 ? html`<p>Nothing.</p>` : list(destroyed)}${named('No way back after', noReturn)}${named('Warnings', [...warnings, ...unmet].map(withCode))}`;
+${(recoveryPoint.losses ?? []).length === 0 ? '' : list((recoveryPoint.losses ?? []).map(withCode))}<h3>Deletions</h3>
+${destroyed.length === 0 ? html`<p>Nothing.</p>` : list(destroyed)}${named('Cannot be rolled back after', noReturn)}${named('Warnings', [...warnings, ...unmet].map(withCode))}`;
 }
 
 function failedStepDetails({ title, code, message, next }: OperatorRequest): Html {

@@ -5,7 +5,7 @@ import { hiddenFields } from '../frame.ts';
 
 export function startPage(scenarios: readonly { readonly slug: string; readonly summary: string }[]): Html {
   return html`<h1>Start a recovery</h1>
-<p>Each begins with a dry run: you see the plan before anything is changed.</p>
+<p>Every scenario starts with a dry run, so you can review the plan before anything changes.</p>
 ${list(scenarios.map(({ slug, summary }) => html`<a href="/start/${slug}">${slug}</a><br />${summary}`))}`;
 }
 
@@ -23,7 +23,7 @@ export function formPage(
 <form class="fields" method="post" action="/start/${slug}">${hiddenFields({ csrf, key })}
 ${required.map(control)}${options.length === 0 ? '' : html`<details><summary>Options</summary>\n${options.map(control)}</details>`}
 <button class="main">Show the plan</button>
-<p class="quiet">A dry run: nothing is changed.</p>
+<p class="quiet">This is a dry run and changes nothing.</p>
 </form>`;
 }
 
@@ -42,7 +42,7 @@ function control({ name, required, description, kind }: Field): Html {
       case 'text':
         return html`<input name="${field}" maxlength="${kind.maxLength}" autocapitalize="off" autocomplete="off" spellcheck="false"${must} />`;
       default:
-        return html`<textarea name="${field}" rows="3" spellcheck="false" placeholder="${kind.type === 'lines' ? 'one a line' : 'JSON'}"${must}></textarea>`;
+        return html`<textarea name="${field}" rows="3" spellcheck="false" placeholder="${kind.type === 'lines' ? 'One per line' : 'JSON'}"${must}></textarea>`;
     }
   })();
   return html`<label>${name}${hint}
@@ -54,7 +54,7 @@ ${input}</label>
 export function confirmStartForm(slug: string, { csrf, key, kept }: { csrf: string; key: string; kept: string }): Html {
   return html`<section class="ask" aria-labelledby="ask">
 <h2 id="ask">Start it now?</h2>
-<p>If the cluster is no longer as this plan found it, somebody is asked again.</p>
+<p>If the plan has changed since this dry run, the new plan requires approval.</p>
 <form class="act" method="post" action="/start/${slug}">${hiddenFields({ csrf, key, kept })}
 <button class="main">Start the recovery</button>
 </form>
