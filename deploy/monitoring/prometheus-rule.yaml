@@ -1,4 +1,4 @@
-# Made from rules.yaml by `npm run schema`.
+# Generated from rules.yaml by `npm run schema`.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -18,7 +18,7 @@ spec:
             severity: critical
             rekindle: "true"
           annotations:
-            summary: etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost its quorum; nothing can be changed in the cluster.
+            summary: etcd in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost quorum and cannot accept writes.
             runbook_url: https://rekindle.example.com/runbook
         - alert: EtcdWithoutLeader
           expr: max by (cluster) (etcd_server_has_leader{job=~"etcd|kube-etcd"}) == 0
@@ -27,7 +27,7 @@ spec:
             severity: critical
             rekindle: "true"
           annotations:
-            summary: No member of etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} knows a leader.
+            summary: etcd in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has no leader.
             runbook_url: https://rekindle.example.com/runbook
         - alert: EtcdMemberDown
           expr: |-
@@ -38,7 +38,7 @@ spec:
             severity: warning
             rekindle: "true"
           annotations:
-            summary: A member of etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is down.
+            summary: An etcd member in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is down.
             runbook_url: https://rekindle.example.com/runbook
         - alert: EtcdLeaderChanges
           expr: max by (cluster) (increase(etcd_server_leader_changes_seen_total{job=~"etcd|kube-etcd"}[15m])) >= 4
@@ -46,7 +46,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} keeps changing its leader; look at disks and network first.
+            summary: etcd in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has frequent leader changes; check disk and network latency.
             runbook_url: https://rekindle.example.com/runbook
         - alert: EtcdDatabaseFull
           expr: max by (cluster) (etcd_mvcc_db_total_size_in_bytes{job=~"etcd|kube-etcd"} / etcd_server_quota_backend_bytes{job=~"etcd|kube-etcd"}) > 0.95
@@ -54,7 +54,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: The database of etcd of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is nearly as large as its quota; then it takes no more writes.
+            summary: The etcd database in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} uses over 95% of its quota; etcd rejects writes at 100%.
             runbook_url: https://rekindle.example.com/runbook
         - alert: EtcdDiskSlow
           expr: histogram_quantile(0.99, sum by (cluster, instance, le) (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"etcd|kube-etcd"}[5m]))) > 1
@@ -62,7 +62,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The disk of the etcd member {{ $labels.instance }} takes more than a second for a write.
+            summary: The p99 WAL fsync latency of etcd member {{ $labels.instance }} is above 1 second.
             runbook_url: https://rekindle.example.com/runbook
         - alert: ApiServerDown
           expr: sum by (cluster) (up{job="apiserver"}) == 0
@@ -70,7 +70,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: No API server of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} answers.
+            summary: All API servers in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} are unreachable.
             runbook_url: https://rekindle.example.com/runbook
         - alert: NodesNotReady
           expr: |-
@@ -81,7 +81,7 @@ spec:
             severity: critical
             rekindle: "true"
           annotations:
-            summary: More than a third of the nodes of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} are not ready.
+            summary: More than 30% of the nodes in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} are not ready.
             runbook_url: https://rekindle.example.com/runbook
         - alert: NodeNotReady
           expr: min by (cluster) (kube_node_status_condition{condition="Ready", status="true"}) == 0
@@ -90,7 +90,7 @@ spec:
             severity: warning
             rekindle: "true"
           annotations:
-            summary: A node of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is not ready.
+            summary: A node in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is not ready.
             runbook_url: https://rekindle.example.com/runbook
         - alert: PersistentVolumeClaimLost
           expr: max by (cluster, namespace, persistentvolumeclaim) (kube_persistentvolumeclaim_status_phase{phase="Lost"}) == 1
@@ -99,7 +99,7 @@ spec:
             severity: critical
             rekindle: "true"
           annotations:
-            summary: The claim {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost its volume.
+            summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost its PV.
             runbook_url: https://rekindle.example.com/runbook
         - alert: BackupLate
           expr: time() - max by (cluster, schedule) (velero_backup_last_successful_timestamp{schedule!=""}) > 26 * 3600
@@ -107,7 +107,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The Velero schedule {{ $labels.schedule }} of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has had no successful backup for more than a day.
+            summary: The Velero schedule {{ $labels.schedule }} in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has had no successful backup for over 26 hours.
             runbook_url: https://rekindle.example.com/runbook
         - alert: BackupNever
           expr: |-
@@ -117,7 +117,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The Velero schedule {{ $labels.schedule }} of {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has never had a successful backup.
+            summary: The Velero schedule {{ $labels.schedule }} in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has never had a successful backup.
             runbook_url: https://rekindle.example.com/runbook
     - name: rekindle-itself
       rules:
@@ -127,7 +127,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: rekindle server does not answer; alerts start no recoveries.
+            summary: The Rekindle server is down, so alerts cannot start recoveries.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleWithoutWorker
           expr: max by (task_queue) (rekindle_workers) == 0
@@ -135,7 +135,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: No worker of Rekindle asks for work; no recovery goes on.
+            summary: No Rekindle worker is polling the task queue, so its recoveries cannot progress.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleNeedsOperator
           expr: sum by (cluster, scenario) (rekindle_recoveries{state="needs-operator"}) > 0
@@ -143,7 +143,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: A {{ $labels.scenario }} of {{ $labels.cluster }} has stopped and waits for a decision.
+            summary: A step of {{ $labels.scenario }} in {{ $labels.cluster }} has failed and needs an operator decision.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleRecoveryUnreadable
           expr: max by (workflow_id, cluster, cause) (rekindle_unreadable_recovery) == 1
@@ -159,14 +159,14 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The plan of a {{ $labels.scenario }} of {{ $labels.cluster }} has waited for an approval for 15 minutes.
+            summary: The plan for {{ $labels.scenario }} in {{ $labels.cluster }} has been awaiting approval for 15 minutes.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleScheduleMissed
           expr: max by (cluster, scenario) (increase(rekindle_schedule_missed_total[1h])) > 0
           labels:
             severity: warning
           annotations:
-            summary: The schedule of {{ $labels.scenario }} of {{ $labels.cluster }} has missed a start.
+            summary: A scheduled run of {{ $labels.scenario }} in {{ $labels.cluster }} was missed.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleNotReady
           expr: max by (cluster) (rekindle_not_ready) == 1
@@ -174,7 +174,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: Something of {{ $labels.cluster }} could not be recovered if it were lost now.
+            summary: Part of {{ $labels.cluster }} cannot be recovered; run rekindle readiness for details.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleUnknown
           expr: max by (of) (rekindle_unknown) == 1
@@ -182,19 +182,19 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: rekindle server cannot ask Temporal for {{ $labels.of }}, so alerts about them stay silent.
+            summary: The Rekindle server cannot query {{ $labels.of }}, so the related alerts cannot fire.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleCertificateEnds
           expr: min(rekindle_certificate_end_timestamp_seconds) - time() < 14 * 86400
           labels:
             severity: warning
           annotations:
-            summary: The certificate of rekindle server ends within two weeks.
+            summary: The TLS certificate of the Rekindle server expires within 14 days.
             runbook_url: https://rekindle.example.com/runbook
         - alert: RekindleKeyOld
           expr: time() - max by (key) (rekindle_key_changed_timestamp_seconds) > 365 * 86400
           labels:
             severity: warning
           annotations:
-            summary: The file of the {{ $labels.key }} key has not been changed for a year.
+            summary: The {{ $labels.key }} key file has not been rotated for a year.
             runbook_url: https://rekindle.example.com/runbook
