@@ -103,6 +103,9 @@ function collectDrillProblems({ evidence, problems, result }: JournalState): rea
  */
 function problemId(about: string, backup: string | null): string {
   const lasting = (backup === null ? about : about.replaceAll(backup, 'the backup'))
+    // Stored drill reports hashed the earlier wording of these two targets.
+    .replace(/^bound PVCs of /, 'bound claims of ')
+    .replace(/^consistent PVC /, 'consistent claim ')
     .replaceAll(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '')
     .replaceAll(/(^|\s)\d+(?=\s|$)/g, '$1');
   return hashJson(lasting).slice(0, 12);

@@ -15,10 +15,10 @@ const maxTargets = 3;
 export const procedure: Procedure = {
   repairs: true,
   symptom: ({ name }) =>
-    `${inCode(name)} is lost, or will not be back in time: its API cannot be brought back, or its region is down.`,
+    `${inCode(name)} is lost or will not be back within the RTO: its API server cannot be recovered, or its region is down.`,
   starts: (source) =>
     otherClusters(source).map((target) => ({
-      when: `Into ${inCode(target.name)}; what would act outside is held back until the same is started with \`"promote":true\``,
+      when: `Restore into ${inCode(target.name)}; external side effects stay disabled until you run the same command with \`"promote":true\``,
       cluster: target.name,
       input: { fromCluster: source.name, toCluster: target.name, backup: 'latest', ...getCriticalNamespaces(source) },
     })),
@@ -41,11 +41,11 @@ function describeRestoreInto(source: NamedCluster, target: NamedCluster): ByHand
   const near = source.facts.region === target.facts.region;
   const without = near ? '' : ' --exclude-resources persistentvolumeclaims,persistentvolumes';
   return {
-    title: `into ${inCode(target.name)}`,
-    before: `Every command acts on ${inCode(target.name)}; the lost cluster is never asked. If ${inCode(source.name)} still runs anywhere, stop its workloads first: two of them must not write to the same systems outside.`,
+    title: `restore into ${inCode(target.name)}`,
+    before: `The lost cluster is never contacted; every Kubernetes command runs against ${inCode(target.name)}. If ${inCode(source.name)} is still running, stop its workloads first, so that the two clusters do not write to the same external systems.`,
     steps: [
       {
-        what: 'Make the backups known there, read-only.',
+        what: 'Add the source’s bucket as a read-only backup storage location.',
         commands: `
 BUCKET=${source.facts.buckets.velero === undefined ? '' : quote(source.facts.buckets.velero)}
 ${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.buckets.veleroRegion ?? source.facts.region)} --access-mode ReadOnly${credentialFlag(source)}
@@ -55,14 +55,14 @@ ${velero} backup get --selector velero.io/storage-location=${location}
 
 BACKUP=`,
         note:
-          'It must be `Available`. Without `ReadOnly` this cluster would delete the other one’s expired backups. If Velero wrote below a folder of the bucket, ' +
+          'The location must be `Available`. Without `ReadOnly`, this cluster would delete the source’s expired backups. If the backups are under a prefix in the bucket, ' +
           'add `--prefix`.',
       },
       holdBackStep(target),
       ...(source.account === target.account ? [] : [shareSnapshotsStep(source, target)]),
       ...(near ? [] : crossRegionVolumeSteps(source, target)),
       {
-        what: 'Restore; where several priorities are given, run it once for each, in their order.',
+        what: 'Restore the namespaces. If there are several priorities, run this once for each, in order.',
         commands: `
 NAMESPACES=${getCriticalNamespaces(source).namespaces?.join(',') ?? ''}
 RESTORE=by-hand-$(date -u +%Y%m%d%H%M%S)
@@ -70,16 +70,16 @@ ${velero} restore create "$RESTORE" --from-backup "\${BACKUP:?}" --include-names
 ${velero} restore describe "$RESTORE" --details
 for NAMESPACE in \${NAMESPACES//,/ }; do ${kubectl} -n "$NAMESPACE" get deployments,statefulsets,pvc,pods,services,ingresses,cronjobs; done`,
         note: near
-          ? 'Velero makes EBS volumes in the zone of the lost ones: this cluster needs nodes there.'
-          : 'Claims and volumes are left out, because a snapshot cannot be used in another region: you made them in the step before.',
+          ? 'Velero creates EBS volumes in their original zones, so this cluster needs nodes there.'
+          : 'PVCs and PVs are excluded, because a snapshot cannot be used in another region. You created them in the previous step.',
       },
       {
-        what: 'Verify, then let it act: resume the CronJobs, give Services and Ingresses back their type and class, and change DNS.',
+        what: 'Verify the restore, then promote it: resume the CronJobs, restore the Service types and Ingress classes, and update DNS.',
         commands: `
 for NAMESPACE in \${NAMESPACES//,/ }; do
   ${kubectl} -n "$NAMESPACE" get cronjobs -o name | xargs -r -n 1 ${kubectl} -n "$NAMESPACE" patch --type merge -p '{"spec":{"suspend":false}}'
 done`,
-        note: 'The old types and classes are in your manifests, or in the backup. CronJobs that were suspended before must be suspended again.',
+        note: 'The original types and classes are in your manifests or in the backup. Suspend any CronJob that was suspended in the source.',
       },
     ],
   };
@@ -93,7 +93,7 @@ function credentialFlag({ facts }: NamedCluster): string {
 /** Velero resource modifiers that prevent external side effects until the restore is verified. */
 function holdBackStep({ kubectl, facts }: NamedCluster): Step {
   return {
-    what: 'Hold back what acts outside of the cluster: CronJobs, load balancers, ingresses and their DNS records.',
+    what: 'Disable external side effects: CronJobs, load balancers, Ingresses and their DNS records.',
     commands: `
 cat > held-back.yaml <<'END'
 version: v1
@@ -107,7 +107,7 @@ resourceModifierRules:
 END
 ${kubectl} -n ${quote(facts.velero.namespace)} create configmap by-hand-held-back --from-file=held-back.yaml`,
     note:
-      'If this cluster takes over at once and for good, leave this step and `--resource-modifier-configmap` out. These rules do not hold back custom resources. While ' +
+      'For an immediate, permanent failover, skip this step and `--resource-modifier-configmap`. These rules do not hold back custom resources. While ' +
       'the source runs, exclude them with `--exclude-resources`: a restored TargetGroupBinding deregisters the source’s targets.',
   };
 }
@@ -120,7 +120,7 @@ ACCOUNT=$(${target.aws} sts get-caller-identity --query Account --output text)
 for SHARED in $(${source.aws} ec2 describe-snapshots --owner-ids self --filters "Name=tag:velero.io/backup,Values=\${BACKUP:?}" --query 'Snapshots[].SnapshotId' --output text); do
   ${source.aws} ec2 modify-snapshot-attribute --snapshot-id "$SHARED" --attribute createVolumePermission --operation-type add --user-ids "\${ACCOUNT:?}"
 done`,
-    note: 'A snapshot that the default key `aws/ebs` encrypts cannot be shared; a customer managed key must allow the other account. After the restore, run the same with `--operation-type remove`.',
+    note: 'A snapshot encrypted with the default key `aws/ebs` cannot be shared, and a customer managed key must allow the other account. After the restore, repeat the commands with `--operation-type remove`.',
   };
 }
 
@@ -129,7 +129,7 @@ function crossRegionVolumeSteps(source: NamedCluster, target: NamedCluster): Ste
   const from = quote(source.facts.region);
   return [
     {
-      what: `For each claim: copy its snapshot from ${source.facts.region} to ${target.facts.region}. (If ${source.facts.region} is down, only copies made before can be used.)`,
+      what: `For each PVC, copy its snapshot from ${source.facts.region} to ${target.facts.region}. (If ${source.facts.region} is down, only existing copies can be used.)`,
       commands: `
 NAMESPACE=
 CLAIM=
@@ -143,7 +143,7 @@ ${target.kubectl} get nodes -L topology.kubernetes.io/zone
 
 ZONE=
 SIZE=`,
-      note: 'An encrypted snapshot also needs `--encrypted --kms-key-id` with a key of the new region. `SIZE` is in GiB, not less than the snapshot’s.',
+      note: 'An encrypted snapshot also needs `--encrypted --kms-key-id` with a key in the new region. `SIZE` is in GiB, and at least the size of the snapshot.',
     },
     createVolumeStep(target),
     createClaimStep(target),
@@ -152,12 +152,11 @@ SIZE=`,
 
 function describeRestoreIntoNewCluster({ facts }: NamedCluster): ByHand {
   return {
-    title: 'into a new cluster',
-    before:
-      'The inventory has no other cluster. Make one, then install Velero in it, of the version that took the backups.',
+    title: 'restore into a new cluster',
+    before: 'The inventory has no other cluster. Create one, and install the Velero version that took the backups.',
     steps: [
       {
-        what: 'Install Velero with the same bucket; the location becomes read-only before anything is written.',
+        what: 'Install Velero with the same bucket, and set the location to read-only before anything is written.',
         commands: `
 CONTEXT=
 PLUGIN=
@@ -168,8 +167,8 @@ kubectl --context "\${CONTEXT:?}" -n ${quote(facts.velero.namespace)} patch back
 sleep 90
 velero --kubecontext "\${CONTEXT:?}" --namespace ${quote(facts.velero.namespace)} backup get`,
         note:
-          '`PLUGIN` is the image of Velero’s plugin for AWS that fits its version, such as `velero/velero-plugin-for-aws:v1.14.3` for Velero 1.18; `credentials` is a ' +
-          'file in the format of the AWS command line. Then go on as in “namespace-restore”, with this context.',
+          '`PLUGIN` is the matching image of Velero’s AWS plugin, such as `velero/velero-plugin-for-aws:v1.14.3` for Velero 1.18. `credentials` is a ' +
+          'file in the AWS CLI credentials format. Then follow “namespace-restore” with this context.',
       },
     ],
   };

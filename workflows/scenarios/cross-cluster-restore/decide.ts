@@ -1,6 +1,7 @@
 import type { NeutralisedObject, PendingRestore } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Precondition, Verdict } from '../../../contracts/recovery/plan.ts';
+import { plural } from '../../../lib/text.ts';
 import { medians } from '../../engine/eta.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { decide as decideRestore, identifyVeleroRestore, needsVelero } from '../namespace-restore/part.ts';
@@ -25,14 +26,14 @@ export function decide(
   if (bucket === null) {
     return refuse(
       'precondition-unmet',
-      `the inventory names no bucket for the Velero of ${fromCluster} (buckets.velero)`,
+      `the inventory has no Velero bucket for ${fromCluster} (buckets.velero)`,
       `Set \`buckets.velero\` of ${fromCluster} in the inventory to the bucket of its Velero backups.`,
     );
   }
   const name = locationName(fromCluster);
   const from = target?.backupFrom ?? null;
   if (from !== null && from !== name) {
-    const message = `${toCluster} has a Backup ${found?.backup?.name} of its own, from location ${from}: Velero would restore that one`;
+    const message = `${toCluster} already has a Backup named ${found?.backup?.name}, from location ${from}; Velero would restore that one instead`;
     return refuse('backup-name-taken', message);
   }
   if (sharing?.obstacles.length) {
@@ -89,7 +90,7 @@ function draftPlan(
   const movedWorkloads = survey?.movedWorkloads ?? [];
   return {
     ...base,
-    summary: `${base.summary}; the backup is of ${fromCluster}, whose bucket ${source.bucket} is only read`,
+    summary: `${base.summary}. The backup is from ${fromCluster}, and its bucket ${source.bucket} is used read-only`,
     preconditions: [
       ...base.preconditions,
       checkWorkloadZones(survey?.unplacedWorkloads ?? []),
@@ -108,15 +109,19 @@ function draftPlan(
       ...(count === 0
         ? []
         : [
-            `${count} objects are neutralised until they are promoted: ${named.join('; ')}${count > named.length ? '; ...' : ''}`,
+            `${plural(count, 'object')} will be neutralised (suspended or disconnected from traffic) until promoted: ${named.join('; ')}${count > named.length ? '; ...' : ''}`,
           ]),
       ...(moves.length === 0
         ? []
         : [
-            `Volumes that are made in another zone, and kept when their claim goes (Retain): ${moves.map(describeMove).join('; ')}`,
+            `EBS volumes created in another zone, with the reclaim policy Retain: ${moves.map(describeMove).join('; ')}`,
           ]),
-      ...(movedWorkloads.length === 0 ? [] : [`Sent to another zone: ${movedWorkloads.join(', ')}`]),
-      ...(neutralise ? [] : [`Nothing is neutralised: what acts in ${fromCluster} acts in ${toCluster} as well.`]),
+      ...(movedWorkloads.length === 0 ? [] : [`Workloads moved to another zone: ${movedWorkloads.join(', ')}`]),
+      ...(neutralise
+        ? []
+        : [
+            `Nothing is neutralised: the CronJobs, load balancers, Ingresses and custom resources of ${fromCluster} become active in ${toCluster} too.`,
+          ]),
     ],
   };
 }
@@ -132,9 +137,9 @@ function listSharingWarnings(sharing: CrossFacts['sharing']): string[] {
 function checkVersions(source: string | null, target: string | null): Precondition {
   const [from, to] = [parseMinorVersion(source), parseMinorVersion(target)];
   const met = from !== null && to !== null && to >= from;
-  const detail = `the source is ${source ?? 'of unknown version'}, the target ${target ?? 'of unknown version'}`;
+  const detail = `source version ${source ?? 'unknown'}, target version ${target ?? 'unknown'}`;
   return {
-    name: 'the target is no older than the source',
+    name: 'the target Kubernetes version is not older than the source',
     blocking: false,
     fix: 'Upgrade the target cluster, or check that it serves every API version in the backup.',
     met,
@@ -148,27 +153,27 @@ function parseMinorVersion(version: string | null): number | null {
 }
 
 function checkVolumesNotShared(claims: readonly string[]): Precondition {
-  const detail = `the backup has no data of ${claims.join(', ')}, and Velero would bind the volume that the source uses: leave it out`;
+  const detail = `the backup has no data for ${claims.join(', ')}, so Velero would bind the volume that the source cluster uses`;
   return {
-    name: 'no volume of the source is bound a second time',
+    name: 'no volume of the source cluster is bound twice',
     blocking: true,
     fix: 'Exclude these PVCs with `selector` or `resources`, or choose a backup that contains their data.',
     met: claims.length === 0,
-    detail: claims.length === 0 ? 'each kept volume has its data in the backup' : detail,
+    detail: claims.length === 0 ? 'the backup has data for every retained volume' : detail,
   };
 }
 
 /** Not blocking: the pods stay Pending until nodes are added. */
 function checkWorkloadZones(unplaced: readonly string[]): Precondition {
   return {
-    name: 'nodes are in the zones that workloads ask for',
+    name: 'nodes exist in the zones that workloads require',
     blocking: false,
     fix: 'Add nodes in these zones, or map them with `zoneMapping`.',
     met: unplaced.length === 0,
     detail:
       unplaced.length === 0
-        ? 'no workload asks for another'
-        : `${unplaced.join('; ')}, where no node is: name the zone in zoneMapping`,
+        ? 'no workload requires a zone without nodes'
+        : `${unplaced.join('; ')}, which has no nodes`,
   };
 }
 
@@ -186,7 +191,7 @@ function listIgnoredByPromotion(input: CrossClusterRestoreInput): string[] {
       (name === 'namespaceMapping' && input.namespaces === undefined),
   );
   const scope = `all neutralised objects ${input.namespaces === undefined ? 'in the cluster' : 'in the named namespaces'}`;
-  return ignored.length === 0 ? [] : [`\`promote\` ignores ${ignored.join(', ')}: it acts on ${scope}`];
+  return ignored.length === 0 ? [] : [`\`promote\` ignores ${ignored.join(', ')}: it applies to ${scope}`];
 }
 
 function decidePromotion(
@@ -204,21 +209,25 @@ function decidePromotion(
     };
   }
   if (objects.length === 0) {
-    return { kind: 'nothing-to-do', code: 'nothing-to-promote', message: `${cluster} has no neutralised object there` };
+    return {
+      kind: 'nothing-to-do',
+      code: 'nothing-to-promote',
+      message: `${cluster} has no neutralised objects in the selected namespaces`,
+    };
   }
   const shown = objects.slice(0, 20).map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`);
   return {
     kind: 'proceed',
-    reason: `${objects.length} objects are neutralised`,
+    reason: `found ${plural(objects.length, 'neutralised object')}`,
     work: { kind: 'promote', cluster, objects, ...(pending.length > 0 && { pending }) },
     draft: {
-      summary: `${objects.length} objects of ${cluster} act from now on`,
-      recoveryPoint: { seconds: 0, basis: 'nothing is restored' },
+      summary: `Re-enable ${plural(objects.length, 'neutralised object')} in ${cluster}`,
+      recoveryPoint: { seconds: 0, basis: 'no data is restored or deleted' },
       preconditions: [],
       warnings: [
-        `Acting from now on: ${shown.join(', ')}${objects.length > shown.length ? ', ...' : ''}`,
+        `These objects become active: ${shown.join(', ')}${objects.length > shown.length ? ', ...' : ''}`,
         ...listIgnoredByPromotion(input),
-        'See to it first that the source does not act any more: both would write, send and answer.',
+        'Stop the source cluster’s workloads first. Otherwise both clusters run jobs, serve traffic and write to external systems.',
         ...pending.map((one) => `${describePending(one)}. ${adviseRestoring(cluster, one)}`),
       ],
     },

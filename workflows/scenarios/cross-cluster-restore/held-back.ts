@@ -1,6 +1,8 @@
 /** The restore that brings back held-back custom resources once the source has stopped. */
+
 import type { PendingRestore } from '../../../activities/restore/cross-cluster/contract.ts';
 import { quote } from '../../../lib/shell-quote.ts';
+import { plural } from '../../../lib/text.ts';
 import type { RestorePlanData } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 
@@ -30,7 +32,7 @@ export function buildRestoreInput(
 }
 
 export function describePending({ count, samples }: PendingRestore): string {
-  return `${count} held-back custom resources are not restored: ${samples.join(', ')}${count > samples.length ? ', ...' : ''}`;
+  return `${plural(count, 'held-back custom resource is', 'held-back custom resources are')} not restored: ${samples.join(', ')}${count > samples.length ? ', ...' : ''}`;
 }
 
 export function adviseRestoring(cluster: string, { input, record }: PendingRestore): string {
@@ -38,6 +40,6 @@ export function adviseRestoring(cluster: string, { input, record }: PendingResto
   return (
     `Once the source has stopped, repeat the command that started the promotion with these arguments: cross-cluster-restore --cluster ${quote(cluster)} --input ${quote(JSON.stringify(input))}\n` +
     'First remove from "resources" the kinds that a controller recreates, such as the TargetGroupBindings of an Ingress. ' +
-    `To do without the remaining objects, run in ${cluster}: kubectl -n ${quote(namespace)} delete configmap ${quote(name)}`
+    `To discard the remaining objects instead, run in ${cluster}: kubectl -n ${quote(namespace)} delete configmap ${quote(name)}`
   );
 }

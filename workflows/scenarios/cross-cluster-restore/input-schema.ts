@@ -3,38 +3,44 @@ import { label, subdomain, zone } from '../../../contracts/name-schemas.ts';
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../../shared/velero/input-schema.ts';
 
-const clusterName = label('the name of a cluster of the inventory');
-const className = subdomain('the name of a storage class');
+const clusterName = label('the name of a cluster in the inventory');
+const className = subdomain('the name of a StorageClass');
 
 export const inputSchema = z
   .strictObject({
     ...checkpointedInputFields,
-    fromCluster: clusterName.describe('The cluster that was backed up; it need not live.'),
-    toCluster: clusterName.describe('The cluster that is restored into; the same as `cluster`.'),
+    fromCluster: clusterName.describe('The cluster that was backed up. It may be unreachable.'),
+    toCluster: clusterName.describe('The cluster to restore into. Must equal `cluster`.'),
     backup: backupField,
     ...restoreSelectionFields,
     neutralise: z
       .boolean()
       .optional()
       .describe(
-        'Default true: CronJobs suspended, no load balancer, no ingress controller, no DNS record, custom resources held back.',
+        'Suspend CronJobs, disable load balancers, Ingresses and DNS records, and hold back custom resources. Default: true.',
       ),
-    replicas: z.enum(['keep', 'zero']).optional().describe('`zero`: workloads come back with no replica.'),
+    replicas: z
+      .enum(['keep', 'zero'])
+      .optional()
+      .describe('`zero` restores Deployments and StatefulSets with no replicas. Default: `keep`.'),
     storageClassMapping: z
       .record(className, className)
       .optional()
-      .describe('From the storage class in the backup to that of the target.'),
+      .describe('Maps StorageClasses in the backup to those of the target. Default: unchanged.'),
     zoneMapping: z
       .record(zone, zone)
       .optional()
-      .describe('From the zone in the backup to that of the target: volumes are made there, workloads sent there.'),
-    promote: z.boolean().optional().describe('Restore nothing, but make what was neutralised act here.'),
+      .describe('Maps zones in the backup to those of the target, for volumes and workloads. Default: unchanged.'),
+    promote: z
+      .boolean()
+      .optional()
+      .describe('Restore nothing, and re-enable the objects that earlier runs neutralised. Default: false.'),
   })
   .refine(({ cluster, toCluster }) => cluster === toCluster, {
     path: ['toCluster'],
-    message: 'the same cluster as `cluster`, which is the one that is acted on',
+    message: 'must equal `cluster`, the target of the restore',
   })
   .refine(({ fromCluster, toCluster }) => fromCluster !== toCluster, {
     path: ['fromCluster'],
-    message: 'another cluster than `toCluster`; namespace-restore restores into the same',
+    message: 'must differ from `toCluster`; use namespace-restore within one cluster',
   });

@@ -57,7 +57,7 @@ export function movePreconditions({ moved, count, snapshots, remapped }: MoveFac
   const ofClaim = ({ claim }: SnapshotVolume) => `${claim.metadata.namespace}/${claim.metadata.name}`;
   return [
     {
-      name: 'volumes can be made in the zones of the mapping',
+      name: 'EBS volumes can be created in the mapped zones',
       blocking: true,
       fix: snapshotsFix,
       ...checkSnapshots({ volumes: moved, count, snapshots }, ofClaim),
@@ -65,15 +65,15 @@ export function movePreconditions({ moved, count, snapshots, remapped }: MoveFac
     {
       name: 'moved volumes keep their namespace',
       blocking: true,
-      fix: 'Start again without `namespaceMapping`, or without `zoneMapping`.',
+      fix: 'Re-run without `namespaceMapping`, or without `zoneMapping`.',
       met: !remapped,
       detail: remapped
-        ? 'of a PersistentVolume that is there Velero makes a second volume for a mapped namespace, in the old zone: leave out namespaceMapping'
+        ? 'with namespaceMapping, Velero would create a second volume in the old zone for each moved PV'
         : 'no namespace is mapped',
     },
   ];
 }
 
 export function describeMove({ volume, claim }: VolumeMove): string {
-  return `claim ${claim.metadata.namespace}/${claim.metadata.name} in ${volume.zone}, from ${volume.snapshotId}`;
+  return `PVC ${claim.metadata.namespace}/${claim.metadata.name} in ${volume.zone}, from ${volume.snapshotId}`;
 }

@@ -4,6 +4,7 @@ import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.
 import type { SharingClusters, SharingPlan } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
 import type { StoredSurvey } from '../../../activities/restore/cross-cluster/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { CrossPlanData } from './model.ts';
 import { readSnapshotSharing, shareSnapshots, unshareSnapshots } from './proxies.ts';
@@ -56,8 +57,8 @@ export function sharingSteps(
       },
       run: async () => {
         const { alreadyShared } = await shareSnapshots({ cluster, fromCluster, recoveryId, snapshotIds });
-        const kept = alreadyShared === 0 ? '' : `; ${alreadyShared} were already shared and stay so`;
-        return `${snapshotIds.length - alreadyShared} snapshots shared${kept}`;
+        const kept = alreadyShared === 0 ? '' : `; ${alreadyShared} already shared and left unchanged`;
+        return `${plural(snapshotIds.length - alreadyShared, 'snapshot')} shared${kept}`;
       },
     },
   ];
@@ -68,5 +69,5 @@ export async function releaseSnapshots(work: CrossPlanData & { kind: 'restore' }
   if (work.sharing === undefined) return 'no snapshot was shared';
   const { fromCluster } = work.sharing;
   const { released } = await unshareSnapshots({ cluster: work.restore.cluster, fromCluster, recoveryId });
-  return `${released} snapshots are no longer shared for this recovery`;
+  return `${plural(released, 'snapshot')} no longer shared for this recovery`;
 }

@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/text.ts';
 import { withMeasuredDuration } from '../../engine/eta.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
@@ -50,7 +51,7 @@ function neutralisationSteps(
       ...common,
       id: 'ingress-class',
       title: 'Create the placeholder IngressClass for neutralised Ingresses',
-      target: `IngressClass rekindle-neutralised of ${cluster}`,
+      target: `IngressClass rekindle-neutralised in ${cluster}`,
       run: () => ensureIngressClass(holder),
     });
   }
@@ -77,17 +78,21 @@ export function locationSteps(
   return [
     {
       id: 'location',
-      title: 'Make the source’s bucket known, to be read only',
-      target: `BackupStorageLocation ${veleroNamespace}/${name} of s3://${store.bucket}`,
+      title: 'Add the source’s bucket as a read-only backup storage location',
+      target: `BackupStorageLocation ${veleroNamespace}/${name} for s3://${store.bucket}`,
       effect: 'create',
       expectedSeconds: 1,
       skippable: false,
-      undo: { kind: 'revert', title: 'Forget the location', run: () => removeReadOnlyLocation(input) },
+      undo: {
+        kind: 'revert',
+        title: 'Delete the BackupStorageLocation (the bucket is not changed)',
+        run: () => removeReadOnlyLocation(input),
+      },
       run: () => ensureReadOnlyLocation(input),
     },
     {
       id: 'sync',
-      title: 'Wait until Velero knows the backup',
+      title: 'Wait until Velero has synced the backup',
       target: `Backup ${veleroNamespace}/${backup}`,
       effect: 'read',
       expectedSeconds: 60,
@@ -95,7 +100,7 @@ export function locationSteps(
       undo: null,
       run: async () => {
         await waitBackupSynced({ cluster, veleroNamespace, name, backup, limitSeconds: limits.sync });
-        return `${backup} is known from ${name}`;
+        return `${backup} synced from ${name}`;
       },
     },
   ];
@@ -108,8 +113,8 @@ function promoteStep(
 ): Step {
   return {
     id: 'promote',
-    title: 'Let what was neutralised act',
-    target: `${objects.length} objects of ${cluster}`,
+    title: 'Re-enable the neutralised CronJobs, load balancers, Ingresses, DNS records and replicas',
+    target: `${plural(objects.length, 'object')} in ${cluster}`,
     effect: 'change',
     expectedSeconds: 5,
     skippable: false,
@@ -117,7 +122,7 @@ function promoteStep(
     run: async () => {
       const { promoted, gone } = await promoteNeutralised({ cluster, objects, recoveryId, workflowId });
       memory.gone = gone;
-      return `${promoted} act${gone.length === 0 ? '' : `; gone meanwhile: ${gone.slice(0, 10).join(', ')}`}`;
+      return `${promoted} re-enabled${gone.length === 0 ? '' : `; no longer present: ${gone.slice(0, 10).join(', ')}`}`;
     },
   };
 }
@@ -147,7 +152,7 @@ function volumeStep(
     // Restored objects that remain still use the volume.
     const { restores, applied } = memory;
     if (restores.length > 0 || (applied !== undefined && applied.left !== 0))
-      return { left: `PersistentVolume ${pvName} and its volume in ${zone}, bound to ${namespace}/${name}` };
+      return { left: `PV ${pvName} and its EBS volume in ${zone}, bound to ${namespace}/${name}` };
     const claim = await restoreClaim({ ...identity, namespace, name, original: null });
     await restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
     const { deleted } = await deleteRecoveryVolume({ region, recoveryId, workflowId, pvName, volumeId: null });
@@ -156,13 +161,13 @@ function volumeStep(
   };
   return {
     id: `volume-${index + 1}`,
-    title: 'Make the volume in the zone of the target, and bind it to its claim',
+    title: 'Create the EBS volume in the target zone, with its PV and PVC',
     target: describeMove(move),
     effect: 'create',
     expectedSeconds: 30,
     // Velero would create the volume in the old zone.
     skippable: false,
-    undo: { kind: 'revert', title: 'Take claim, PersistentVolume and volume away', run: rollBack },
+    undo: { kind: 'revert', title: 'Delete the PVC, PV and EBS volume', run: rollBack },
     run: async () => {
       const attempts = { attempt: memory.volumeAttempts[index] ?? 1 };
       try {
@@ -181,7 +186,7 @@ function volumeStep(
           desired: volumeObject(move.object, { volumeId, zone, claimUid: uid }),
           formerPolicy: move.formerPolicy,
         });
-        return `${summary}; ${pvName} stands for it`;
+        return `${summary}; created PV ${pvName}`;
       } finally {
         memory.volumeAttempts[index] = attempts.attempt;
       }

@@ -1,5 +1,6 @@
 import type { NeutralisedObject } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { checks as restoreChecks } from '../namespace-restore/part.ts';
 import { adviseRestoring, describePending } from './held-back.ts';
@@ -50,8 +51,8 @@ export function evaluatePromotion(
   if (left.length > 0) return { outcome: 'disproved', detail: `still neutralised: ${named.join(', ')}` };
   if (count === 0) return { outcome: 'unknown', detail: 'there was nothing to promote' };
   if (gone.length > 0) {
-    const detail = `${gone.length} of ${count} were gone before they could act: ${gone.slice(0, 20).join(', ')}`;
+    const detail = `${gone.length} of ${count} were deleted before they could be promoted: ${gone.slice(0, 20).join(', ')}`;
     return { outcome: 'unknown', detail };
   }
-  return { outcome: 'proved', detail: `none of ${count} is neutralised any more` };
+  return { outcome: 'proved', detail: `${plural(count, 'object')} re-enabled; none is still neutralised` };
 }

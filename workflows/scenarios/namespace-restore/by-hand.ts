@@ -2,16 +2,16 @@ import type { ByHand, NamedCluster, Procedure, Start } from '../../shared/by-han
 
 export const procedure: Procedure = {
   repairs: true,
-  symptom: () => 'A namespace, or some of its objects, were deleted or changed, and the cluster itself is well.',
+  symptom: () => 'A namespace or some of its objects were deleted or changed, and the cluster itself is healthy.',
   starts: ({ name, priorities }) => [
     {
-      when: 'Put the name of the namespace in place of the word in capitals',
+      when: 'Replace NAMESPACE with the name of the namespace',
       cluster: name,
       input: { backup: 'latest', namespaces: ['NAMESPACE'] },
     },
     ...priorities.map(
       ({ priority, namespaces }): Start => ({
-        when: `Critical namespaces of priority ${priority}`,
+        when: `Critical namespaces with priority ${priority}`,
         cluster: name,
         input: { backup: 'latest', namespaces },
       }),
@@ -25,25 +25,25 @@ function fromVelero({ velero, kubectl, priorities }: NamedCluster): ByHand {
     ({ priority, namespaces }) => `\n# priority ${priority}\n# NAMESPACES=${namespaces.join(',')}`,
   );
   return {
-    title: 'a namespace from a Velero backup',
+    title: 'restore a namespace from a Velero backup',
     steps: [
       {
-        what: 'See whether Velero works, and which backups there are.',
+        what: 'Check that Velero works, and list the backups.',
         commands: `
 ${velero} backup-location get
 ${velero} backup get`,
-        note: 'The location must be `Available`, validated within the last minutes.',
+        note: 'The location must be `Available`, and validated within the last few minutes.',
       },
       {
-        what: 'Choose the newest backup with the status `Completed` from before the damage, and the namespaces, separated by commas.',
+        what: 'Choose the newest `Completed` backup from before the damage, and list the namespaces, separated by commas.',
         commands: `
 BACKUP=
 NAMESPACES=${inOrder.join('')}
 ${velero} backup describe "\${BACKUP:?}" --details`,
         note:
           inOrder.length === 0
-            ? 'The namespaces must be among its resources.'
-            : 'The namespaces must be among its resources. Critical ones come back in the order above, each priority verified before the next.',
+            ? 'The backup must contain the namespaces.'
+            : 'The backup must contain the namespaces. Restore the critical ones in the order above, and verify each priority before the next.',
       },
       {
         what: 'Restore.',
@@ -52,11 +52,11 @@ RESTORE=by-hand-$(date -u +%Y%m%d%H%M%S)
 ${velero} restore create "$RESTORE" --from-backup "\${BACKUP:?}" --include-namespaces "\${NAMESPACES:?}" --wait
 ${velero} restore describe "$RESTORE" --details`,
         note:
-          'Objects that exist stay as they are; `--existing-resource-policy update` changes them to what was saved. A claim that exists keeps its data: to go back in ' +
-          'time, delete the workload and the claim first, and only once a snapshot of its volume is `completed`.',
+          'Existing objects are not changed unless you add `--existing-resource-policy update`. An existing PVC keeps its data. To restore older data, ' +
+          'wait until a snapshot of its volume is `completed`, then delete the workload and the PVC before the restore.',
       },
       {
-        what: 'Judge it by the objects: `Completed` only says that Velero has finished.',
+        what: 'Check the restored objects: `Completed` only means that Velero has finished.',
         commands: `
 ${velero} restore logs "$RESTORE" | grep -E 'level=(warning|error)'
 for NAMESPACE in \${NAMESPACES//,/ }; do ${kubectl} -n "$NAMESPACE" get deployments,statefulsets,daemonsets,pvc,pods; done`,

@@ -1,6 +1,7 @@
 import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { plural } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { checkStagingPermissions } from '../../shared/volumes/stage-copy.ts';
 import type { RestoringInput } from './assess.ts';
@@ -28,17 +29,17 @@ export function decide(
   const refusal = findRefusal(input, facts);
   if (refusal !== null) return refusal;
   const { velero, survey } = facts;
-  if (survey === null) return refuse('backup-not-usable', 'the backup could not be looked at');
+  if (survey === null) return refuse('backup-not-usable', 'the backup could not be read');
   if (survey.fileObstacles !== undefined) return refuse('files-not-restorable', survey.fileObstacles.join('; '));
   if (facts.missingRights?.length)
     return refuse(
       'precondition-unmet',
       `verifyFiles: ${checkStagingPermissions(facts.missingRights).detail}`,
-      'Apply deploy/rbac/claim-staging.yaml to the cluster, or start again without `verifyFiles`.',
+      'Apply deploy/rbac/claim-staging.yaml to the cluster, or re-run without `verifyFiles`.',
     );
   const claimPlan = planClaimData(input.cluster, survey, facts);
   if (claimPlan.obstacles.length > 0) {
-    const next = 'Nothing was changed. Follow the advice for each PVC, then start the restore again.';
+    const next = 'Nothing was changed. Follow the advice for each PVC, then re-run the restore.';
     return refuse('precondition-unmet', claimPlan.obstacles.join('; '), next);
   }
   const mismatchedClaims = listMismatchProblems(restart, survey.claimData, () => survey.backup.name);
@@ -52,24 +53,27 @@ export function decide(
   // Objects that cannot be restored must not be reported as "nothing to restore".
   const beyond = counts.conflict + counts.unserved;
   if (beyond > 0 && (changes === 0 || withoutKinds)) {
-    const message = `${beyond} objects of backup ${survey.backup.name} are lost or differ, and cannot be restored: ${listSamples(survey)}`;
+    const message = `cannot restore ${plural(beyond, 'missing or changed object')} from backup ${survey.backup.name}: ${listSamples(survey)}`;
     return refuse('nothing-restorable', message);
   }
   if (all === counts.leave || withoutKinds) {
     return refuse(
       'nothing-selected',
-      `backup ${survey.backup.name} holds no object of that selection that is restored${held}`,
+      `backup ${survey.backup.name} contains no restorable object that matches the selection${held}`,
     );
   }
   if (changes === 0 && claimPlan.work === undefined) {
     if (mismatchedClaims.length > 0) return refuseMismatch(mismatchedClaims);
     if (survey.missingPods !== undefined) {
       const { missing, next } = survey.missingPods;
-      const message = `no object of backup ${survey.backup.name} is missing, but the application is not running: ${missing.join('; ')}`;
+      const message = `no object in backup ${survey.backup.name} is missing, but the application is not running: ${missing.join('; ')}`;
       return { ...refuse('nothing-restorable', message), next };
     }
-    const differing = counts.keep === 0 ? '' : `; ${counts.keep} are not as they were saved: ${listSamples(survey)}`;
-    const message = `${counts.same} objects are as in backup ${survey.backup.name}${differing}${held}`;
+    const differing =
+      counts.keep === 0
+        ? ''
+        : `; ${plural(counts.keep, 'object differs', 'objects differ')} from it: ${listSamples(survey)}`;
+    const message = `${plural(counts.same, 'object matches', 'objects match')} backup ${survey.backup.name}${differing}${held}`;
     const notes = [...(survey.claimData?.warnings ?? []), ...listIgnoredOptions(input, survey)];
     return { kind: 'nothing-to-do', code: 'nothing-to-restore', message: [message, ...notes].join('. ') };
   }
@@ -131,7 +135,7 @@ export function decide(
   };
   return {
     kind: 'proceed',
-    reason: `${changes} of ${all} objects are not as in backup ${survey.backup.name}`,
+    reason: `objects that are missing or differ from backup ${survey.backup.name}: ${changes} of ${all}`,
     work,
     draft: extendDraft(draftPlan(work, survey, facts, now), claimPlan.approvalReasons, [
       ...mismatchedClaims.map(describeMismatch),
@@ -154,7 +158,8 @@ function findRefusal({ cluster, backup, namespaces }: RestoringInput, { health, 
       backup === 'latest'
         ? `completed backup${namespaces === undefined ? '' : ` with ${namespaces.join(', ')}`}`
         : `backup ${backup}`;
-    const others = found.others.length === 0 ? 'there is none at all' : `there is: ${found.others.join('; ')}`;
+    const others =
+      found.others.length === 0 ? 'no other backups were found' : `other backups: ${found.others.join('; ')}`;
     return refuse('no-backup', `${cluster} has no ${wanted}; ${others}`);
   }
   if (
@@ -176,7 +181,7 @@ export function refuseIfTerminating(namespaces: RestoreSurvey['namespaces']) {
   if (ending !== undefined) {
     return refuse(
       'namespace-terminating',
-      `namespace ${ending.name} does not end: ${ending.held.join('; ') || 'the API does not say why'}`,
+      `namespace ${ending.name} is stuck in Terminating: ${ending.held.join('; ') || 'the API server reports no reason'}`,
     );
   }
   return null;
@@ -185,7 +190,7 @@ export function refuseIfTerminating(namespaces: RestoreSurvey['namespaces']) {
 function explainVeleroNeed(survey: RestoreSurvey | null): string {
   const { whole = null, kinds = [] } = survey?.engines ?? {};
   const why = whole ?? kinds.map((kind) => `${kind.resource}: ${kind.why}`).join('; ');
-  return why === '' ? '' : `; it is needed here (${why})`;
+  return why === '' ? '' : `; this restore needs Velero (${why})`;
 }
 
 /**

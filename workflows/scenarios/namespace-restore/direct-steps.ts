@@ -2,6 +2,7 @@
 
 import { CancellationScope, CancelledFailure, condition } from '@temporalio/workflow';
 import type { DirectInput } from '../../../activities/restore/core/contract.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import { applyObjects, linkOwners, takeBackCreated } from '../../shared/velero/proxies.ts';
 import type {
@@ -46,8 +47,11 @@ export function applyStep(
 ): Step {
   return {
     id: 'apply-objects',
-    title: 'Create what is missing, and change what differs',
-    target: `${direct.objects} objects of ${work.cluster}`,
+    title:
+      work.existing === 'keep'
+        ? 'Create the missing objects'
+        : 'Create the missing objects, and overwrite those that differ',
+    target: `${plural(direct.objects, 'object')} in ${work.cluster}`,
     effect: 'create',
     expectedSeconds: 2 + Math.ceil(direct.objects / objectsPerSecond),
     // Skipping would leave the objects that were deleted for recreation missing.
@@ -87,12 +91,13 @@ async function applyAll(
     applied.created += part.created;
     applied.changed += part.changed;
     applied.failed += part.failed;
-    if (part.done < count) throw new CancelledFailure(`cancelled after ${applied.position + part.done} objects`);
+    if (part.done < count)
+      throw new CancelledFailure(`cancelled after ${plural(applied.position + part.done, 'object')}`);
     applied.position += count;
     context.report(describeProgress(applied, direct.objects, began, Date.now()));
   }
   const { created, changed, failed } = applied;
-  return `${created} created, ${changed} changed${failed === 0 ? '' : `, ${failed} refused: the judgement names them`}`;
+  return `${created} created, ${changed} updated${failed === 0 ? '' : `, ${failed} rejected (listed by the verification)`}`;
 }
 
 /** Estimates the remaining time from the rate so far. Pure. */
@@ -104,8 +109,8 @@ export function describeProgress(
 ): string {
   const rate = (position - began.position) / Math.max(1, now - began.at);
   const seconds = Math.ceil((objects - position) / rate / 1000);
-  const refused = failed === 0 ? '' : `, ${failed} refused`;
-  return `${position} of ${objects} objects${refused}${position < objects ? `, about ${seconds} s left` : ''}`;
+  const refused = failed === 0 ? '' : `, ${failed} rejected`;
+  return `${position} of ${objects} objects${refused}${position < objects ? `, about ${duration(seconds)} left` : ''}`;
 }
 
 function createApplyUndo(
@@ -116,7 +121,10 @@ function createApplyUndo(
 ): StepUndo {
   return {
     kind: 'revert',
-    title: way === 'take-back' ? 'Delete what was created and nobody has changed' : 'List what was created',
+    title:
+      way === 'take-back'
+        ? 'Delete the created objects that have not been modified since'
+        : 'List the created objects and leave them in place',
     run: async () => {
       const { applied } = memory;
       if (applied === undefined) return 'nothing was created';
@@ -125,12 +133,12 @@ function createApplyUndo(
       const { removed, left, samples, silences, list } = result;
       applied.left = left;
       applied.keptVolumes = result.volumes;
-      const changed = applied.changed === 0 ? '' : `; ${applied.changed} that were changed stay changed`;
-      const unchecked = silences.length === 0 ? '' : `; not looked for: ${silences.join('; ')}`;
+      const changed = applied.changed === 0 ? '' : `; ${plural(applied.changed, 'updated object')} not reverted`;
+      const unchecked = silences.length === 0 ? '' : `; not checked: ${silences.join('; ')}`;
       const gone = `${removed} deleted`;
       if (left === 0 && changed === '' && unchecked === '') return gone;
-      const where = list === null ? '' : `; all of them: ${locateList(list)}`;
-      const there = left === 0 ? '' : `, ${left} objects are there: ${samples.join(', ')}${where}`;
+      const where = list === null ? '' : `; full list: ${locateList(list)}`;
+      const there = left === 0 ? '' : `, ${plural(left, 'object')} left in place: ${samples.join(', ')}${where}`;
       return { left: `${gone}${there}${changed}${unchecked}` };
     },
   };
@@ -139,8 +147,8 @@ function createApplyUndo(
 export function ownersStep(work: RestorePlanData, direct: DirectPlanData, context: ScenarioContext): Step {
   return {
     id: 'link-owners',
-    title: 'Give objects back to their owners',
-    target: `${direct.owned} objects of ${work.cluster}`,
+    title: 'Restore ownerReferences',
+    target: `${plural(direct.owned, 'object')} in ${work.cluster}`,
     effect: 'change',
     expectedSeconds: 1 + Math.ceil(direct.owned / objectsPerSecond),
     skippable: true,

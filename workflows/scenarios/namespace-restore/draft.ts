@@ -5,6 +5,7 @@ import type {
   SideEffects,
 } from '../../../activities/restore/core/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 import { listVersionWarnings } from '../../shared/velero/health.ts';
 import {
   checkSnapshots,
@@ -19,14 +20,14 @@ import type { RestoreFacts, RestorePlanData } from './model.ts';
 import { locateList } from './model.ts';
 
 const actionLabels: Readonly<Record<PlannedAction, string>> = {
-  create: 'to be created',
-  update: 'to be changed',
-  recreate: 'to be deleted and created, because a field cannot be changed',
-  same: 'there as saved',
-  keep: 'differing and kept',
-  conflict: 'differing, and impossible to change',
-  unserved: 'of kinds that the cluster does not serve',
-  leave: 'left out',
+  create: 'to create',
+  update: 'to overwrite with the backup’s version',
+  recreate: 'to delete and recreate, because an immutable field differs',
+  same: 'unchanged since the backup',
+  keep: 'kept despite differing from the backup',
+  conflict: 'not restorable, because the API server rejects the update',
+  unserved: 'not restorable, because the cluster does not serve the kind',
+  leave: 'skipped',
 };
 const listedActions: readonly PlannedAction[] = [
   'create',
@@ -44,13 +45,13 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
   const { backup, counts } = survey;
   const takenAt = backup.startedAt;
   return {
-    summary: `${counts.create} objects created, ${counts.update} changed, ${counts.recreate} recreated in ${work.cluster} from backup ${backup.name}${summarizeClaimData(work.claimData)}`,
+    summary: `Restore backup ${backup.name} into ${work.cluster}: create ${plural(counts.create, 'object')}, overwrite ${counts.update}, delete and recreate ${counts.recreate}${summarizeClaimData(work.claimData)}`,
     recoveryPoint: {
       seconds: takenAt === null ? null : Math.max(0, Math.round((now - Date.parse(takenAt)) / 1000)),
       basis:
         takenAt === null
-          ? 'the backup does not say when it was taken'
-          : `backup ${backup.name} was taken at ${takenAt}`,
+          ? 'the backup has no start time'
+          : `backup ${backup.name} was taken at ${formatTime(takenAt)} and contains no later changes`,
     },
     preconditions: [
       ...listClaimPreconditions(survey),
@@ -64,21 +65,21 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
       ...listSideEffectWarnings(survey),
       ...(work.waves.length > 1
         ? [
-            `In this order: ${work.waves.map(({ namespaces }) => namespaces?.join(' + ') ?? 'everything else').join(', then ')}`,
+            `Restore order: ${work.waves.map(({ namespaces }) => namespaces?.join(' + ') ?? 'everything else').join(', then ')}`,
           ]
         : []),
       ...(backup.phase === 'Completed' && survey.backupErrors.length === 0
         ? []
         : [`The backup itself is ${backup.phase}: ${survey.backupErrors.slice(0, 5).join('; ')}`]),
-      ...(found.lacks ? [`Backup ${backup.name} does not cover all that is wanted: ${found.lacks}`] : []),
-      ...survey.silences.map((silence) => `Passed over: ${silence}`),
-      ...survey.nodePorts.taken.map((taken) => `Another node port than in the backup: ${taken}`),
-      ...(found.others.length > 0 ? [`Newer backups that were passed over: ${found.others.join('; ')}`] : []),
+      ...(found.lacks ? [`Backup ${backup.name} does not cover the whole selection: ${found.lacks}`] : []),
+      ...survey.silences.map((silence) => `Skipped: ${silence}`),
+      ...survey.nodePorts.taken.map((taken) => `Node port differs from the backup: ${taken}`),
+      ...(found.others.length > 0 ? [`Newer backups that were skipped: ${found.others.join('; ')}`] : []),
       ...survey.webhooks.map(
         ({ configuration, webhook, why, blocksControllers }) =>
-          `Webhook ${webhook} of ${configuration} cannot answer (${why}): until the end nothing waits for it${blocksControllers ? '. Pods that start meanwhile bypass it: restart any pod that it should have mutated.' : ''}`,
+          `Admission control is bypassed: webhook ${webhook} in ${configuration} is unreachable (${why}), so it is set to failurePolicy: Ignore until the restore ends. Requests from any client skip it while it is unreachable${blocksControllers ? '. Pods that start meanwhile bypass it: restart any pod that it should have mutated.' : ''}`,
       ),
-      ...survey.claims.filter(({ code }) => code === 'no-data').map(({ claim, detail }) => `Claim ${claim}: ${detail}`),
+      ...survey.claims.filter(({ code }) => code === 'no-data').map(({ claim, detail }) => `PVC ${claim}: ${detail}`),
       ...describeEngines(work, survey),
     ],
     ...findApprovalReason(work, found),
@@ -100,13 +101,14 @@ export function describeObjectActions(
     .filter((action) => counts[action] > 0)
     .map(
       (action) =>
-        `${counts[action]} ${words[action] ?? actionLabels[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
+        `${plural(counts[action], 'object')} ${words[action] ?? actionLabels[action]}: ${samples[action].join(', ')}${counts[action] > samples[action].length ? ', ...' : ''}`,
     );
-  return [...actionLines, `Every object with what is done with it: ${locateList(list)}`];
+  return [...actionLines, `Full list of objects and actions: ${locateList(list)}`];
 }
 
 /** A drill leaves this warning out, because it deletes everything that it restored. */
-export const noCancelWarning = 'Velero knows no cancel: what it has created by then stays.';
+export const noCancelWarning =
+  'A Velero Restore cannot be cancelled: the objects that it has created are left in place.';
 
 /** Describes which engine restores which objects, and the effect of a cancel. */
 function describeEngines({ direct, waves }: RestorePlanData, { engines }: RestoreSurvey): readonly string[] {
@@ -119,14 +121,14 @@ function describeEngines({ direct, waves }: RestorePlanData, { engines }: Restor
   }
   const back =
     direct.onCancel === 'take-back'
-      ? 'a cancel deletes those that nobody has changed since'
-      : 'a cancel leaves and lists them';
+      ? 'a cancel deletes the created objects that have not been modified since'
+      : 'a cancel lists the created objects and leaves them in place';
   return [
-    `${direct.objects} objects are restored directly, many at once; ${back}`,
+    `Rekindle restores ${plural(direct.objects, 'object')} directly; ${back}`,
     ...(velero === 0
       ? []
       : [
-          `${velero} are restored by Velero: ${kinds.map(({ resource, why }) => `${resource} (${why})`).join('; ')}`,
+          `Velero restores ${plural(velero, 'object')}: ${kinds.map(({ resource, why }) => `${resource} (${why})`).join('; ')}`,
           noCancelWarning,
         ]),
   ];
@@ -138,15 +140,17 @@ function findApprovalReason(
   found: RestoreFacts['found'],
 ): Pick<PlanDraft, 'approvalBecause'> {
   if (found.olderHoldsMore === undefined) return {};
-  const name = `${backup} is the latest backup to choose from`;
-  if (found.olderHoldsMore) return { approvalBecause: `${name}, and an older one covers more: ${found.lacks}` };
+  const name = `${backup} is the latest usable backup`;
+  if (found.olderHoldsMore) return { approvalBecause: `${name}, but an older one covers more: ${found.lacks}` };
   if (emptyClaims.length === 0) return {};
-  return { approvalBecause: `${name}, and has no data of ${emptyClaims.slice(0, 5).join(', ')}: an older one may` };
+  return {
+    approvalBecause: `${name}, but has no data for ${emptyClaims.slice(0, 5).join(', ')}; an older backup may have it`,
+  };
 }
 
 function listClaimPreconditions({ claims, claimsWithData }: RestoreSurvey): Precondition[] {
   const empty = claims.filter(({ code }) => code === 'no-data').length;
-  const prefix = `none of ${claimsWithData + empty} new claims`;
+  const prefix = `${plural(claimsWithData + empty, 'new PVC')} checked,`;
   const make = (name: string, code: string, blocking: boolean, fine: string, fix: string): Precondition => {
     const unmet = claims.filter((one) => one.code === code).map(({ claim, detail }) => `${claim}: ${detail}`);
     const met = unmet.length === 0;
@@ -154,24 +158,24 @@ function listClaimPreconditions({ claims, claimsWithData }: RestoreSurvey): Prec
   };
   return [
     make(
-      'no released volume is in the way',
+      'no Released PV blocks a new PVC',
       'volume-released',
       true,
-      'has one in its way',
+      'none blocked',
       'To keep its data, set the reclaim policy of the PV to Retain. To restore from the backup, delete the PV.',
     ),
     make(
-      'storage classes of new claims are there',
+      'the StorageClasses of new PVCs exist',
       'no-storage-class',
       false,
-      'lacks its class',
+      'no class missing',
       'Create the StorageClass, or change `storageClassName` with `modifiers`.',
     ),
     make(
-      'nodes are in the zones of restored volumes',
+      'nodes exist in the zones of restored volumes',
       'zone-without-nodes',
       false,
-      'is of a zone without nodes',
+      'none in a zone without nodes',
       'Add a node in the Availability Zone of each listed volume.',
     ),
   ];
@@ -181,19 +185,19 @@ function listClaimPreconditions({ claims, claimsWithData }: RestoreSurvey): Prec
 function dryRunPreconditions({ dryRuns }: RestoreSurvey): Precondition[] {
   if (dryRuns === undefined) return [];
   const { accepted, refused, refusals, untried } = dryRuns;
-  const advice = 'Change them with `modifiers`, or start without `validate` to restore the others.';
+  const advice = 'Change them with `modifiers`, or re-run without `validate` to restore the others.';
   const tried: Precondition = {
     ...{ name: 'the API server accepts the new objects', blocking: true, fix: advice, met: refused === 0 },
-    detail: `${accepted} accepted in a dry run${refused === 0 ? '' : `, ${refused} refused: ${refusals.join('; ')}. ${advice}`}`,
+    detail: `${accepted} accepted in a dry run${refused === 0 ? '' : `, ${refused} rejected: ${refusals.join('; ')}. ${advice}`}`,
   };
   const notTried: Precondition = {
     ...{
-      name: 'every new object can be tried',
+      name: 'every new object can be validated in a dry run',
       blocking: false,
       fix: 'Create the namespaces and CRDs that these objects need first, or accept that they are validated only during the restore.',
       met: untried.length === 0,
     },
-    detail: untried.length === 0 ? `${accepted + refused} were tried` : `not tried: ${untried.join('; ')}`,
+    detail: untried.length === 0 ? `${accepted + refused} validated` : `not validated: ${untried.join('; ')}`,
   };
   return accepted + refused === 0 ? [notTried] : [tried, notTried];
 }
@@ -202,16 +206,16 @@ type Describe = (objects: string, named: NamedObjects) => string;
 
 const warnings: Readonly<Record<keyof SideEffects, Describe>> = {
   finished: (objects, { count, resources }) =>
-    `${count} finished Jobs or one-time objects are not restored, because they would run again: ${objects}. ` +
+    `Skipping ${plural(count, 'finished Job or one-time object', 'finished Jobs or one-time objects')} that would run again: ${objects}. ` +
     `To restore and rerun them, start with "includeFinished": ${JSON.stringify(resources)}. Jobs that succeeded are never restored.`,
   runAgain: (objects, { count }) =>
-    `${count} Jobs or one-time objects will run again from the start: ${objects}. To avoid that, leave them out with "resources" or "selector".`,
+    `${plural(count, 'Job or one-time object', 'Jobs or one-time objects')} will run again from the start: ${objects}. To avoid that, exclude them with "resources" or "selector".`,
   mayRunAgain: (objects, { count }) =>
-    `${count} custom resources have a final status in the backup, and their controllers may repeat the work: ${objects}. To avoid that, leave them out with "resources" or "selector".`,
+    `Controllers may repeat the work of ${plural(count, 'custom resource')} with a final status in the backup: ${objects}. To avoid that, exclude them with "resources" or "selector".`,
   newTokens: (objects, { count }) =>
-    `${count} service account token Secrets get a new token: ${objects}. Update every client outside the cluster that uses the old token.`,
+    `${plural(count, 'service account token Secret')} will get a new token: ${objects}. Update every client outside the cluster that uses the old token.`,
   copiedCustomResources: (objects, { count }) =>
-    `${count} custom resources are copied while the original namespace exists: ${objects}. If their controllers act on something that the original uses, such as a backup bucket, start with "holdBackCustomResources": true.`,
+    `${plural(count, 'custom resource')} will be copied while the original namespace exists: ${objects}. If their controllers act on something that the original uses, such as a backup bucket, start with "holdBackCustomResources": true.`,
 };
 
 export function listSideEffectWarnings({ sideEffects = {}, veleroExclusions }: RestoreSurvey): string[] {
@@ -248,5 +252,5 @@ function volumePreconditions(
 ): readonly Precondition[] {
   if (volumeCount === 0) return [];
   const check = checkSnapshots({ volumes, count: volumeCount, snapshots }, ({ volume }) => volume.metadata.name);
-  return [{ name: 'volumes can be made from their snapshots', blocking: true, fix: snapshotsFix, ...check }];
+  return [{ name: 'EBS volumes can be created from their snapshots', blocking: true, fix: snapshotsFix, ...check }];
 }

@@ -5,6 +5,7 @@
 
 import type { Readiness, VerificationResult } from '../../../activities/restore/core/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import { locateList } from './model.ts';
 
 export type CheckResult = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
@@ -16,18 +17,18 @@ const inconclusive = (detail: string, next?: string): CheckResult => ({
 });
 
 export function evaluateObjects(judgement: VerificationResult | null, planned: number): CheckResult {
-  if (judgement === null) return inconclusive('the judgement was skipped');
+  if (judgement === null) return inconclusive('the comparison with the backup was skipped');
   const { restored, asSaved, left, failed, otherMessages, notCompared = [], list } = judgement;
-  const where = list === null ? '' : `, all of them in ${locateList(list)}`;
-  const veleroMessages = otherMessages.length === 0 ? '' : `; Velero also said: ${otherMessages.join('; ')}`;
+  const where = list === null ? '' : `, listed in ${locateList(list)}`;
+  const veleroMessages = otherMessages.length === 0 ? '' : `; Velero also reported: ${otherMessages.join('; ')}`;
   const uncompared = notCompared.length === 0 ? '' : `; not compared with the backup: ${notCompared.join(', ')}`;
-  const detail = `${restored} restored, ${asSaved} were as saved, ${left} left out, ${failed} failed${where}${uncompared}${veleroMessages}`;
-  const next = 'Each failed object is a problem of its own, with what to do next.';
+  const detail = `${restored} restored, ${asSaved} unchanged, ${left} skipped, ${failed} failed${where}${uncompared}${veleroMessages}`;
+  const next = 'Each failed object is listed as a separate problem, with its fix.';
   if (failed > 0 || otherMessages.length > 0) return { outcome: 'disproved', detail, next };
   const checkedCount = restored + asSaved + left;
   if (checkedCount < planned)
-    return inconclusive(`${detail}; ${planned - checkedCount} of ${planned} objects were not looked at`);
-  return restored + asSaved === 0 ? inconclusive(`${detail}: nothing was looked at`) : { outcome: 'proved', detail };
+    return inconclusive(`${detail}; ${planned - checkedCount} of ${planned} objects were not checked`);
+  return restored + asSaved === 0 ? inconclusive(`${detail}: no object was checked`) : { outcome: 'proved', detail };
 }
 
 export function evaluateBound({ bound, missing }: Readiness['claims'], expected: number): CheckResult {
@@ -43,12 +44,16 @@ export function evaluateReady(
   { others = { ready: 0, missing: [] }, next }: Pick<Readiness, 'others' | 'next'> = {},
 ): CheckResult {
   const resting =
-    idle.length === 0 ? [] : [`as saved these run nothing, so that they could is not shown: ${idle.join('; ')}`];
+    idle.length === 0 ? [] : [`not verified, because they run no pods in the backup either: ${idle.join('; ')}`];
   const detail = [
     ...(expected > 0 || others.ready + others.missing.length === 0 ? [`${ready} of ${expected} ready`] : []),
     ...missing,
     ...others.missing,
-    ...(others.ready === 0 ? [] : [`${others.ready} custom controllers and Services have their pods and addresses`]),
+    ...(others.ready === 0
+      ? []
+      : [
+          `${plural(others.ready, 'custom controller or Service', 'custom controllers or Services')} with the expected pods and addresses`,
+        ]),
     ...resting,
   ].join('; ');
   if (missing.length + others.missing.length > 0) return { outcome: 'disproved', detail, ...(next && { next }) };

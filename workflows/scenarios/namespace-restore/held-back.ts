@@ -1,5 +1,7 @@
 /** How plans and checks report custom resources that are held back. */
+
 import type { HeldBack } from '../../../activities/restore/core/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check } from '../../engine/scenario.ts';
 import type { RestorePlanData } from './model.ts';
 
@@ -8,7 +10,7 @@ export function listWithRest(samples: readonly string[], count: number): string 
 }
 
 export function describeHeldBack({ count, samples }: HeldBack): string {
-  return `${count} custom resources are held back because their controllers may act outside the cluster: ${listWithRest(samples, count)}`;
+  return `${plural(count, 'custom resource is', 'custom resources are')} held back (not restored), because a controller may act on such objects outside the cluster: ${listWithRest(samples, count)}`;
 }
 
 export function adviseAllowing(cluster: string, { resources, isCopy }: HeldBack): string {
@@ -18,7 +20,7 @@ export function adviseAllowing(cluster: string, { resources, isCopy }: HeldBack)
 }
 
 function describeDependents({ dependents, dependentCount }: HeldBack): string {
-  return `${dependentCount} workloads depend on a held-back custom resource: ${listWithRest(dependents, dependentCount)}`;
+  return `${plural(dependentCount, 'workload depends', 'workloads depend')} on a held-back custom resource: ${listWithRest(dependents, dependentCount)}`;
 }
 
 export function listHeldBackWarnings({ cluster, heldBack }: RestorePlanData): string[] {

@@ -7,24 +7,29 @@ import { backupField, restoreSelectionFields } from '../../shared/velero/input-s
 export const inputSchema = z.strictObject({
   ...checkpointedInputFields,
   backup: backupField.describe(
-    '`latest`: the newest usable Velero backup or K10 restore point that holds the namespaces; or a name.',
+    'A name, or `latest` for the newest usable Velero backup or K10 restore point that contains the namespaces.',
   ),
   ...restoreSelectionFields,
-  tool: z.enum(['velero', 'kasten-k10']).optional().describe('Only this backup tool is asked; default both.'),
+  tool: z
+    .enum(['velero', 'kasten-k10'])
+    .optional()
+    .describe('The only backup tool to consider. Kasten K10 is experimental. Default: both.'),
   verifyFiles: z
     .boolean()
     .optional()
     .describe(
-      'Velero only: read file-system backups in full first, and refuse damaged ones. Doubles the time that files take.',
+      'Velero only: read file-system backups in full first and refuse damaged ones, which doubles their time. Default: false.',
     ),
   holdBackCustomResources: z
     .boolean()
     .optional()
     .describe(
-      'Velero only: do not restore custom resources that may act outside the cluster, as in a drill. If omitted, a namespace copy holds back the kinds that are known to, such as TargetGroupBindings.',
+      'Velero only: skip custom resources that may act outside the cluster. Default: a namespace copy skips known kinds, such as TargetGroupBindings.',
     ),
   profile: kastenProfile
     .optional()
-    .describe('K10 only: the location profile that an export is read from; default the one it was exported to.'),
-  transforms: kastenTransforms.optional().describe('K10 only: changes on the way, as a RestoreAction takes them.'),
+    .describe('K10 only: the location profile to read an export from. Default: the profile it was exported to.'),
+  transforms: kastenTransforms
+    .optional()
+    .describe('K10 only: transforms to apply, in RestoreAction format. Default: none.'),
 });

@@ -2,6 +2,7 @@ import { ApplicationFailure } from '@temporalio/workflow';
 import type { RestoreProgress } from '../../../activities/restore/core/contract.ts';
 import { failureDetails } from '../../../errors/advice.ts';
 import type { Code } from '../../../errors/codes.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createRestore, limits, watchRestore } from '../../shared/velero/proxies.ts';
 import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
@@ -37,7 +38,7 @@ export async function runRestore(
     await createRestore({ cluster, veleroNamespace, name, spec, ...getApprovedContent(work), recoveryId, workflowId });
     const ended = await waitForRestore(work, context, name, wave);
     if (ended.phase === 'Completed' || ended.phase === 'PartiallyFailed') {
-      return `${name}: ${ended.phase}, ${ended.itemsRestored} items, ${ended.errors} errors, ${ended.warnings} warnings`;
+      return `${name}: ${ended.phase}, ${plural(ended.itemsRestored, 'item')}, ${plural(ended.errors, 'error')}, ${plural(ended.warnings, 'warning')}`;
     }
     // A failed Restore cannot be resumed, so a retry creates a new one.
     memory.attempts[index] = attempt + 1;
@@ -45,11 +46,11 @@ export async function runRestore(
     if (!ended.abandoned || failures >= maxAttempts) {
       throw failure(
         'restore-failed',
-        `${name} is ${ended.phase}: ${ended.failureReason ?? 'Velero gives no reason'}`,
+        `${name} is ${ended.phase}: ${ended.failureReason ?? 'Velero reports no reason'}`,
         `Fix the cause that Velero reports (\`velero restore describe ${name} -n ${veleroNamespace}\`), then decide \`retry\` to create a new Restore.`,
       );
     }
-    context.report(`Velero was restarted and gave ${name} up: attempt ${attempt + 1}`);
+    context.report(`Velero restarted and failed ${name}; starting attempt ${attempt + 1}`);
   }
 }
 
@@ -81,10 +82,15 @@ async function waitForRestore(
     lastCount = itemsRestored;
     phase = progress.phase;
     const still = Math.round((Date.now() - progressAt) / 1000);
-    const idle = still < limits.watch ? '' : `, nothing new for ${still} s`;
-    context.report(`${name}: ${phase || 'not begun'}, ${itemsRestored} items restored, ${changes} planned${idle}`);
+    const idle = still < limits.watch ? '' : `, no progress for ${duration(still)}`;
+    context.report(
+      `${name}: ${phase || 'not started'}, ${plural(itemsRestored, 'item')} restored, ${changes} planned${idle}`,
+    );
     if (still >= limits.stall) {
-      throw failure('restore-stalled', `${name} is ${phase || 'not begun'} and has made no progress for ${still} s`);
+      throw failure(
+        'restore-stalled',
+        `${name} is ${phase || 'not started'} and has made no progress for ${duration(still)}`,
+      );
     }
   }
 }
@@ -102,10 +108,10 @@ export function failure(type: Code, message: string, advice?: string): Applicati
 export function verifyFileSteps({ cluster, files = [] }: RestorePlanData, context: ScenarioContext): readonly Step[] {
   const place = { cluster, recoveryId: context.recoveryId, workflowId: context.workflowId };
   return files.map(({ claim, from }, index) => {
-    const target = `files of claim ${from.namespace}/${claim}`;
+    const target = `files of PVC ${from.namespace}/${claim}`;
     return {
       id: `verify-files-${index + 1}`,
-      title: 'Read the files into a scratch namespace',
+      title: 'Verify the file-system backup by reading it in a scratch namespace',
       ...{ target, effect: 'create', expectedSeconds: stagingSeconds(from.sizeBytes), skippable: false },
       undo: stagingUndo(place),
       run: async () => {
@@ -155,17 +161,17 @@ export function volumesStep(
       else deleted.push(...(await deleteRecoveryVolume({ ...holder, pvName, volumeId: null })).deleted);
     }
     const gone = `deleted ${deleted.join(', ') || 'no volume'}`;
-    return left.length === 0 ? gone : { left: `${gone}; ${left.join(', ')} stay with their PersistentVolumes` };
+    return left.length === 0 ? gone : { left: `${gone}; kept because the PV still exists: ${left.join(', ')}` };
   };
   return {
     id: 'make-volumes',
-    title: 'Make the volumes from their snapshots',
-    target: `${volumes.length} volumes of ${cluster}`,
+    title: 'Create the EBS volumes from their snapshots',
+    target: `${plural(volumes.length, 'volume')} for ${cluster}`,
     effect: 'create',
     expectedSeconds: 15,
     // A PVC without its volume would stay Pending.
     skippable: false,
-    undo: { kind: 'revert', title: 'Delete the volumes', run: rollBack },
+    undo: { kind: 'revert', title: 'Delete the new EBS volumes', run: rollBack },
     run: async () => {
       const settled = await Promise.allSettled(volumes.map(makeOne));
       // Throw only after all have settled, so that a rollback cannot race with a creation.

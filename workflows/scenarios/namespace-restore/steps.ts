@@ -1,4 +1,5 @@
 import type { StoredList } from '../../../activities/restore/core/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import { describeHistory } from '../../engine/bucket-outage.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import {
@@ -58,12 +59,12 @@ function bypassWebhooksStep({ cluster, webhooks }: RestorePlanData, { recoveryId
   const input = { cluster, webhooks, recoveryId, workflowId };
   return {
     id: 'hold-webhooks',
-    title: 'Stop waiting for webhooks whose backend is unreachable',
+    title: `Bypass admission control: temporarily set failurePolicy: Ignore on ${plural(webhooks.length, 'unreachable webhook')}`,
     target: [...new Set(webhooks.map(({ configuration }) => configuration))].join(', '),
     effect: 'change',
     expectedSeconds: 1,
     skippable: true,
-    undo: { kind: 'put-back', title: 'Put the webhooks back', run: () => releaseWebhooks(input) },
+    undo: { kind: 'put-back', title: 'Restore the failurePolicy of the webhooks', run: () => releaseWebhooks(input) },
     run: () => holdWebhooks(input),
   };
 }
@@ -73,7 +74,7 @@ function waitForPodsStep({ cluster, region, artefactBucket: bucket, list, expect
   return {
     id: 'wait-for-pods',
     title: 'Wait for the pods to start before the admission webhooks are re-enabled',
-    target: `workloads of ${cluster}`,
+    target: `workloads in ${cluster}`,
     effect: 'read',
     expectedSeconds: 30,
     skippable: true,
@@ -93,22 +94,26 @@ function modifiersStep(work: RestorePlanData, { recoveryId, workflowId }: Scenar
   const input = { cluster, veleroNamespace, name, rules: listVeleroModifiers(work), recoveryId, workflowId };
   return {
     id: 'put-modifiers',
-    title: 'Configure the changes that Velero makes on the way',
+    title: 'Create the Velero resource modifiers',
     target: `ConfigMap ${veleroNamespace}/${name}`,
     effect: 'create',
     expectedSeconds: 1,
     skippable: false,
-    undo: { kind: 'put-back', title: 'Take the modifiers away', run: () => removeResourceModifiers(input) },
+    undo: {
+      kind: 'put-back',
+      title: 'Delete the resource modifier ConfigMap',
+      run: () => removeResourceModifiers(input),
+    },
     run: () => putResourceModifiers(input),
   };
 }
 
 function replaceSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
-  const target = `${work.recreated} objects of ${work.cluster}`;
+  const target = `${plural(work.recreated, 'object')} in ${work.cluster}`;
   return [
     {
       id: 'save-replaced',
-      title: 'Save the definitions of what is recreated',
+      title: 'Save the current definitions of the objects to recreate',
       target,
       effect: 'create',
       expectedSeconds: 2,
@@ -116,29 +121,29 @@ function replaceSteps(work: RestorePlanData, memory: RestoreStepState, context: 
       undo: null,
       run: async () => {
         memory.saved = await saveDefinitions(work, context);
-        return `${memory.saved.objects} objects, sealed, in ${locateList(memory.saved)}`;
+        return `${plural(memory.saved.objects, 'object')} saved, encrypted, in ${locateList(memory.saved)}`;
       },
     },
     {
       id: 'remove-replaced',
-      title: 'Delete what cannot be changed and is recreated',
+      title: 'Delete the objects whose immutable fields differ, to recreate them',
       target,
       effect: 'delete',
       expectedSeconds: 5,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: 'Make the deleted objects again',
+        title: 'Recreate the deleted objects from their saved definitions',
         run: async () => {
           const { detail, left } = await putBackReplaced({ ...buildListInput(work, context), saved: memory.saved });
           if (left.length === 0) return detail;
           const where = memory.saved === null ? '' : `; their definitions: ${locateList(memory.saved)}`;
-          return { left: `${detail}; not made again: ${left.slice(0, 10).join(', ')}${where}` };
+          return { left: `${detail}; not recreated: ${left.slice(0, 10).join(', ')}${where}` };
         },
       },
       run: async () => {
         const { saved } = memory;
-        if (saved === null) return 'nothing was saved, nothing is deleted';
+        if (saved === null) return 'no definitions were saved, so nothing was deleted';
         return removeReplaced({ ...buildListInput(work, context), saved });
       },
     },
@@ -162,8 +167,8 @@ async function saveDefinitions(work: RestorePlanData, context: ScenarioContext):
 }
 
 const partNames = {
-  definitions: 'definitions of custom kinds of ',
-  volumes: 'claims of ',
+  definitions: 'CRDs in ',
+  volumes: 'PVCs in ',
   'cluster-scoped': '',
   rest: '',
 } as const;
@@ -177,8 +182,8 @@ function restoreStep(
 ): Step {
   return {
     id: `restore-${index + 1}`,
-    title: 'Restore with Velero, and wait for its end',
-    target: `${wave.resources === undefined ? partNames[wave.part ?? 'rest'] : `${wave.resources.join(', ')} of `}${wave.namespaces === null ? `backup ${work.backup}` : `namespaces ${wave.namespaces.join(', ')}`}`,
+    title: 'Run a Velero Restore and wait for it to finish',
+    target: `${wave.resources === undefined ? partNames[wave.part ?? 'rest'] : `${wave.resources.join(', ')} in `}${wave.namespaces === null ? `backup ${work.backup}` : `namespaces ${wave.namespaces.join(', ')}`}`,
     effect: 'create',
     // Measured: 47 objects per second on two cores.
     expectedSeconds: 10 + Math.ceil(wave.changes / 40),
@@ -199,11 +204,11 @@ function createRestoreUndo(
   const { cluster, veleroNamespace } = work;
   return {
     kind: 'revert',
-    title: 'Withdraw the restore, or name what it created',
+    title: 'Delete the Restore if it has not started, or list the objects it created',
     run: async () => {
       const { lists, recoveryId, workflowId } = buildListInput(work, context);
       const names = memory.restores.filter((name) => name.startsWith(`rekindle-${recoveryId}-${index + 1}-`));
-      if (names.length === 0) return 'no restore was made';
+      if (names.length === 0) return 'no Restore was created';
       const limitSeconds = limits.settle;
       const result = await settleRestores({
         cluster,
@@ -215,10 +220,15 @@ function createRestoreUndo(
         workflowId,
       });
       if (result.created === 0 && result.running.length === 0) return `${names.join(', ')}: nothing was created`;
-      const where = result.list === null ? '' : `; all of them: ${locateList(result.list)}`;
-      const on = result.running.length === 0 ? '' : `${result.running.join(', ')} goes on, Velero knows no cancel; `;
-      const unchecked = result.silences?.length ? `; not looked for: ${result.silences.join('; ')}` : '';
-      return { left: `${on}${result.created} objects are there: ${result.samples.join(', ')}${where}${unchecked}` };
+      const where = result.list === null ? '' : `; full list: ${locateList(result.list)}`;
+      const on =
+        result.running.length === 0
+          ? ''
+          : `${result.running.join(', ')} is still running, because Velero cannot cancel a Restore; `;
+      const unchecked = result.silences?.length ? `; not checked: ${result.silences.join('; ')}` : '';
+      return {
+        left: `${on}${plural(result.created, 'object')} left in place: ${result.samples.join(', ')}${where}${unchecked}`,
+      };
     },
   };
 }
@@ -227,8 +237,8 @@ function compareObjectsStep(work: RestorePlanData, memory: RestoreStepState, con
   const { veleroNamespace, backup, store, content, modifiers, compareNodePorts: nodePorts = false } = work;
   return {
     id: 'judge-objects',
-    title: 'Look for every object in the cluster itself',
-    target: `${work.list.objects} objects of ${work.cluster}`,
+    title: 'Compare every object in the cluster with the backup',
+    target: `${plural(work.list.objects, 'object')} in ${work.cluster}`,
     effect: 'read',
     expectedSeconds: 5,
     skippable: true,
@@ -247,7 +257,7 @@ function compareObjectsStep(work: RestorePlanData, memory: RestoreStepState, con
         ...(memory.applied !== undefined && { applied: memory.applied.lists }),
       });
       const { restored, asSaved, failed } = memory.judgement;
-      return `${restored} restored, ${asSaved} were as saved, ${failed} failed`;
+      return `${restored} restored, ${asSaved} unchanged, ${failed} failed`;
     },
   };
 }

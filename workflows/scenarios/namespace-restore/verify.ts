@@ -110,24 +110,24 @@ function listBackupGapChecks({ emptyClaims, backupErrors, backup }: RestorePlanD
     ...emptyClaims.map((claim) =>
       disproved(
         'consistent',
-        `claim ${claim}`,
-        'the backup has no data of its volume: it is empty',
-        'Bring its data back with volume-rebind from a snapshot, or from another backup.',
+        `PVC ${claim}`,
+        'the backup has no data for this PVC, so it is empty',
+        'Restore its data from a snapshot with volume-rebind, or from another backup.',
       ),
     ),
     ...backupErrors.map((text) =>
       disproved(
         'restored',
         `backup ${backup}`,
-        `what the backup itself lacks: ${text}`,
-        'Look for it in an older backup.',
+        `the backup itself is incomplete: ${text}`,
+        'Restore the missing item from an older backup.',
       ),
     ),
   ];
 }
 
 function createBoundCheck(work: CommonRestorePlanData, state: State): Check {
-  const about = { claim: 'bound', target: `claims of ${work.cluster}`, source: 'GET persistentvolumeclaims' } as const;
+  const about = { claim: 'bound', target: `PVCs of ${work.cluster}`, source: 'GET persistentvolumeclaims' } as const;
   return {
     ...about,
     run: async () => {

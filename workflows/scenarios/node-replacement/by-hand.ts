@@ -7,7 +7,7 @@ const outOfService = 'node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
 export const procedure: Procedure = {
   repairs: true,
   symptom: () =>
-    'Nodes are `NotReady`, their pods hang in `Terminating` or `Pending`, volumes stay attached to instances that are gone.',
+    'Nodes are `NotReady`, their pods are stuck in `Terminating` or `Pending`, and volumes stay attached to dead instances.',
   starts: ({ name }) => [
     {
       when: 'Replaces dead worker nodes, and moves pods off stopped nodes that cannot be replaced',
@@ -25,61 +25,61 @@ function describeDeadNodeRepair({ kubectl, aws, facts }: NamedCluster): ByHand {
     before:
       `Auto Scaling groups of this cluster: ${formatNames(groups, 'none in the inventory')}. ` +
       (facts.kind === 'self-managed'
-        ? 'For a control-plane host see the next procedure and “etcd-restore”. '
+        ? 'For a control-plane host, see the next procedure and “etcd-restore”. '
         : 'Managed node groups work the same way, unless `aws eks describe-nodegroup` shows UPDATING; EKS drains their nodes for up to 15 minutes. ') +
-      'One node after another.',
+      'Replace one node at a time.',
     steps: [
       {
-        what: 'See which nodes are not ready.',
+        what: 'List the nodes that are not Ready.',
         commands: `
 ${kubectl} get nodes -o custom-columns='NAME:.metadata.name,READY:.status.conditions[?(@.type=="Ready")].status,INSTANCE:.spec.providerID'
 NODE=`,
-        note: '**If no node is ready, stop**: what they share is broken (the network, the API server, your own view), and replacing them makes it worse.',
+        note: '**If no node is Ready, stop.** The cause is shared (the network, the API server or your own connection), and replacing nodes makes it worse.',
       },
       {
-        what: 'Ask EC2 about its instance.',
+        what: 'Check the state of its EC2 instance.',
         commands: `
 INSTANCE=$(${kubectl} get node "\${NODE:?}" -o jsonpath='{.spec.providerID}'); INSTANCE=\${INSTANCE##*/}
 ${aws} ec2 describe-instance-status --include-all-instances --instance-ids "\${INSTANCE:?}" \\
   --query 'InstanceStatuses[].[InstanceState.Name,SystemStatus.Status,InstanceStatus.Status]' --output text`,
         note:
-          '`running ok ok`: the instance is well, and only the kubelet or the network is not. Repair that; its pods may still be writing. `impaired`, `stopped`, ' +
-          '`terminated`, or an instance that EC2 does not know: go on.',
+          '`running ok ok`: the instance is healthy and its pods may still be writing, so repair the kubelet or the network instead. Continue only for `impaired`, `stopped`, ' +
+          '`terminated`, or an instance that EC2 does not find.',
       },
       {
-        what: 'Look at its group: nothing may be suspended, and there must be room for a new instance.',
+        what: 'Check its Auto Scaling group: no process may be suspended, and there must be room for a new instance.',
         commands: `
 GROUP=$(${aws} autoscaling describe-auto-scaling-instances --instance-ids "\${INSTANCE:?}" --query 'AutoScalingInstances[0].AutoScalingGroupName' --output text)
 ${aws} autoscaling describe-auto-scaling-groups${groups.length === 0 ? '' : ` --auto-scaling-group-names ${quoteAll(groups)}`} \\
   --query 'AutoScalingGroups[].[AutoScalingGroupName,MinSize,DesiredCapacity,MaxSize,length(Instances),SuspendedProcesses[].ProcessName]' --output json`,
         note:
-          'With `Launch` suspended the instance would be ended and not replaced: `aws autoscaling resume-processes --auto-scaling-group-name GROUP ' +
-          '--scaling-processes Launch`. `GROUP` is `None` once the group has let go of the instance: it replaces it by itself.',
+          'If `Launch` is suspended, the instance would be terminated but not replaced. Run `aws autoscaling resume-processes --auto-scaling-group-name GROUP ' +
+          '--scaling-processes Launch`. If `GROUP` is `None`, the instance has left its group, which replaces it automatically.',
       },
       {
-        what: 'End the instance; its group starts another one.',
+        what: 'Terminate the instance. Its group launches a replacement.',
         commands: `
 ${aws} autoscaling terminate-instance-in-auto-scaling-group --instance-id "\${INSTANCE:?}" --no-should-decrement-desired-capacity
 ${aws} ec2 wait instance-terminated --instance-ids "\${INSTANCE:?}" && echo "$INSTANCE is terminated"`,
-        note: 'Data on its own disks is lost. An instance of no group: `aws ec2 terminate-instances --instance-ids ID`, and start another one yourself. **Go on only when EC2 says `terminated`, or does not know it in the right account and region**: until then its pods may still write to their volumes.',
+        note: 'Data on its local disks is lost. If it is in no group, run `aws ec2 terminate-instances --instance-ids ID` and launch a replacement yourself. **Continue only when EC2 reports `terminated`, or does not find it in the correct account and region.** Until then its pods may still write to their volumes.',
       },
       {
-        what: 'Free its pods and volumes, then remove the node.',
+        what: 'Apply the out-of-service taint to force-delete its pods and detach its volumes, then delete the Node.',
         commands: `
 ${kubectl} taint nodes "\${NODE:?}" ${outOfService}
 until FOUND=$(${kubectl} get pods --all-namespaces --field-selector "spec.nodeName=\${NODE:?}" -o json) &&
   jq -e 'all(.items[]; any(.metadata.ownerReferences[]?; .kind == "DaemonSet" or .kind == "Node"))' <<< "$FOUND" > /dev/null; do sleep 5; done
 ${kubectl} delete node "\${NODE:?}"`,
-        note: '`NotFound`: the cloud controller has removed the node already, and its pods with it.',
+        note: '`NotFound` means that the cloud controller manager has already deleted the Node and its pods.',
       },
       {
-        what: 'Watch the new node arrive, and the pods start.',
+        what: 'Wait for the new node to join and the pods to start.',
         commands: `
 ${aws} autoscaling describe-scaling-activities --auto-scaling-group-name "\${GROUP:?}" --max-items 5 --query 'Activities[].[StartTime,StatusCode,StatusMessage]' --output text
 ${kubectl} get nodes
 ${kubectl} get pods --all-namespaces --field-selector status.phase=Pending`,
         note:
-          '`InsufficientInstanceCapacity`: the zone has no such instances now; use a group in another zone. A pod that stays `Pending` says why in ' +
+          '`InsufficientInstanceCapacity` means that the zone has no capacity for this instance type; use a group in another zone. For a `Pending` pod, run ' +
           '`kubectl describe pod`.',
       },
     ],
@@ -123,7 +123,7 @@ ${kubectl} get pods --all-namespaces -o wide`,
         what: 'Remove the taint.',
         commands: `
 ${kubectl} taint nodes "\${NODE:?}" ${outOfService}-`,
-        note: 'The node is still down. Start it with `aws ec2 start-instances --instance-ids ID`. If a control-plane host is lost for good, see “etcd-restore”.',
+        note: 'The node is still down. Start it with `aws ec2 start-instances --instance-ids ID`. If a control-plane host is permanently lost, see “etcd-restore”.',
       },
     ],
   };

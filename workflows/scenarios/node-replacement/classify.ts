@@ -1,5 +1,6 @@
 import type { Machine } from '../../../activities/aws/autoscaling/contract.ts';
 import type { NodeView } from '../../../activities/kubernetes/nodes/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import type { NodeFacts } from './model.ts';
 
 /**
@@ -138,13 +139,13 @@ export function classifyExtent(classified: readonly ClassifiedNode[]): FailureEx
     const well = classified.filter(({ state }) => state === 'partitioned' || state === 'ill').length;
     return {
       kind: 'observer',
-      reason: `none of ${ours.length} nodes is Ready, and EC2 finds ${well} of their instances well`,
+      reason: `none of the ${ours.length} nodes is Ready, and EC2 reports ${well} of their instances as healthy`,
     };
   }
   if (dead.length === 0 && partitioned.length > 0) {
     return {
       kind: 'partition',
-      reason: `NotReady, but EC2 finds the instances well: ${describeNodes(partitioned)}`,
+      reason: `NotReady, but EC2 reports the instances as healthy: ${describeNodes(partitioned)}`,
     };
   }
   const settling = of('settling').filter(({ machine }) => machine?.checks !== 'initializing');
@@ -156,8 +157,9 @@ export function classifyExtent(classified: readonly ClassifiedNode[]): FailureEx
     const there = ours.filter(({ node }) => node.zone === zone);
     return there.length > 1 && there.every(({ state }) => state === 'dead');
   });
-  const count = `${dead.length} of ${ours.length} nodes are dead by Kubernetes and by EC2`;
-  if (zones.length > 0) return { kind: 'zone-outage', reason: `${count}; none lives in ${zones.sort().join(', ')}` };
+  const count = `${dead.length} of ${plural(ours.length, 'node')} dead according to both Kubernetes and EC2`;
+  if (zones.length > 0)
+    return { kind: 'zone-outage', reason: `${count}; no node is alive in ${zones.sort().join(', ')}` };
   return { kind: 'isolated', reason: count };
 }
 
@@ -184,5 +186,5 @@ function describeInstance(machine: ClassifiedNode['machine']): readonly string[]
 
 /** Uses a timestamp, not an age, so that the plan text stays the same while it waits for approval. */
 function describeNotReadySince({ ready, since }: NodeSignals): readonly string[] {
-  return ready === 'True' || !since ? [] : [`not Ready since ${since.slice(0, 16).replace('T', ' ')} UTC`];
+  return ready === 'True' || !since ? [] : [`NotReady since ${since.slice(0, 16).replace('T', ' ')} UTC`];
 }

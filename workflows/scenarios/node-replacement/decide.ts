@@ -68,7 +68,7 @@ function planReplacement(
   const outsideGroups = [...fenced, ...(karpenter?.waves.flat() ?? [])];
   const lacksGroups = cloud.groups.length === 0 && outsideGroups.length === 0;
   // An inventory group that no longer exists does not block the repair of the others.
-  const unknown = `Auto Scaling knows no group ${cloud.unknown.join(', ')} in ${settings.region}`;
+  const unknown = `Auto Scaling group ${cloud.unknown.join(', ')} was not found in ${settings.region}`;
   if (cloud.unknown.length > 0 && (input.autoScalingGroups !== undefined || lacksGroups)) {
     return refuse('group-unknown', unknown);
   }
@@ -77,7 +77,7 @@ function planReplacement(
     return refuse('group-unknown', [message, ...describeSkippedNodes(classified, new Set(), 'cluster')].join('; '));
   }
   const held = cloud.groups.find(({ heldBy }) => heldBy !== null);
-  if (held !== undefined) return refuse('scope-held', `group ${held.name} is held by recovery ${held.heldBy}`);
+  if (held !== undefined) return refuse('scope-held', `group ${held.name} is locked by recovery ${held.heldBy}`);
   const extent = classifyExtent(classified);
   if (extent.kind === 'observer') return refuse('observer-suspected', extent.reason);
   const refused = findDrainRefusal(facts, classified, input.drainNodes ?? []);
@@ -91,7 +91,7 @@ function planReplacement(
   if (shrunk !== undefined) {
     return refuse(
       'capacity-below-present',
-      `group ${shrunk.name} has desired capacity ${shrunk.desired}, asked for ${shrunk.grownTo}`,
+      `group ${shrunk.name} has desired capacity ${shrunk.desired}, which is more than the requested ${shrunk.grownTo}`,
     );
   }
   const growing = groups.some(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
@@ -117,7 +117,7 @@ function planReplacement(
   );
   if (stopped.length > 0) {
     const processes = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
-    return refuse('launch-suspended', `processes are suspended that a replacement needs: ${processes}`);
+    return refuse('launch-suspended', `Auto Scaling processes needed for a replacement are suspended: ${processes}`);
   }
   const unreplaceable = findUnreplaceable(classified, scope);
   const work: ReplacementPlanData = {
@@ -160,7 +160,7 @@ function decideWithoutWork(
   if (open.length === 0)
     return { kind: 'nothing-to-do', code: 'nodes-healthy', message: `no node is dead; ${overview}` };
   const code = kind === 'partition' ? 'nodes-partitioned' : kind === 'settling' ? 'nodes-settling' : 'nodes-unhealthy';
-  return refuse(code, `nothing can be replaced; ${open.join('; ')}; ${overview}`);
+  return refuse(code, `no node can be replaced; ${open.join('; ')}; ${overview}`);
 }
 
 function planGroups(
@@ -217,10 +217,10 @@ function findDrainRefusal(
   );
   if (unfit.length === 0) return null;
   const why = unfit.map(({ state, group, node, lifecycle }) => {
-    if (node.controlPlane) return 'of the control plane';
+    if (node.controlPlane) return 'a control-plane node';
     if (node.computeType === 'karpenter')
       return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it';
-    return group === null ? 'of no named group' : (lifecycle ?? state);
+    return group === null ? 'not in a selected Auto Scaling group' : (lifecycle ?? state);
   });
   return { code: 'node-not-drainable', message: `${describeNodes(unfit)}: ${[...new Set(why)].join(', ')}` };
 }

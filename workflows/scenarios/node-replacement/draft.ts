@@ -1,5 +1,6 @@
 import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ClassifiedNode } from './classify.ts';
 import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
 import { listKarpenterWarnings, summarizeKarpenter } from './karpenter-plan.ts';
@@ -37,7 +38,7 @@ export function draftPlan(parts: DraftParts): PlanDraft {
     ].join('. '),
     recoveryPoint: {
       seconds: 0,
-      basis: 'volumes stay; what pods of dead nodes held in memory or on local disks is lost',
+      basis: 'persistent volumes are kept; data in memory or on the local disks of the affected nodes is lost',
     },
     preconditions: listPreconditions(parts),
     warnings: [
@@ -47,28 +48,30 @@ export function draftPlan(parts: DraftParts): PlanDraft {
         (zone) =>
           `A zonal shift is active for ${zone}. Its cordons and taints are kept, so pods with an EBS volume in that zone stay Pending, and Karpenter may not terminate instances there until it ends`,
       ),
-      ...parts.leftAlone.map((line) => `left alone: ${line}`),
+      ...parts.leftAlone.map((line) => `not replaced: ${line}`),
       ...ours
         .filter(({ node: { statefulPods = 0, attachments = 0 } }) => statefulPods + attachments > 0)
         .slice(0, maxListedNodes)
         .map(
           ({ node }) =>
-            `${node.name}: ${node.statefulPods} StatefulSet pods, ${node.attachments} attached volumes; moved only after EC2 proved the instance dead`,
+            `${node.name} has ${plural(node.statefulPods ?? 0, 'StatefulSet pod')} and ${plural(node.attachments ?? 0, 'attached volume')}; pods are force-deleted and volumes detached only after EC2 confirms that the instance is down`,
         ),
       ...(drained.length === 0
         ? []
-        : [`living nodes are drained within their budgets and ended: ${drained.map(({ node }) => node).join(', ')}`]),
+        : [
+            `these live nodes are drained within their PodDisruptionBudgets, and their instances terminated: ${drained.map(({ node }) => node).join(', ')}`,
+          ]),
       ...(members > 0 && ready * 2 <= members
-        ? [`${ready} of ${members} control-plane nodes are Ready: see etcd-restore before anything else`]
+        ? [`only ${ready} of ${members} control-plane nodes are Ready: see etcd-restore first`]
         : []),
       ...repairers
         .filter((name) => !paused.includes(name))
-        .map((name) => `${name} replaces nodes too: pause it while this runs`),
+        .map((name) => `${name} also replaces nodes: pause it during this recovery`),
       ...parts.facts.cloud.groups.flatMap(({ name, launchHooks, warmPool, lastFailure }) => [
         ...(launchHooks.length === 0
           ? []
           : [`group ${name}: launches wait for lifecycle hook ${launchHooks.join(', ')}`]),
-        ...(lastFailure === null ? [] : [`group ${name}: a launch failed lately: ${lastFailure}`]),
+        ...(lastFailure === null ? [] : [`group ${name}: a launch failed recently: ${lastFailure}`]),
         ...(warmPool ? [`group ${name} has a warm pool: launches may come from it`] : []),
       ]),
     ],
@@ -78,8 +81,8 @@ export function draftPlan(parts: DraftParts): PlanDraft {
 function summarizeWaves({ waves, groups }: ReplacementPlanData, dead: number, drained: number): readonly string[] {
   const grown = groups.filter(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
   const growth = grown.map(({ name, desired, grownTo }) => `${name} from ${desired} to ${grownTo}`).join(', ');
-  const which = [...(dead > 0 ? [`${dead} dead`] : []), ...(drained > 0 ? [`${drained} living`] : [])].join(' and ');
-  const replace = `Replace ${which} nodes in ${waves.length} ${waves.length === 1 ? 'wave' : 'waves'}`;
+  const which = [...(dead > 0 ? [`${dead} dead`] : []), ...(drained > 0 ? [`${drained} live`] : [])].join(' and ');
+  const replace = `Terminate and replace ${which} ${dead + drained === 1 ? 'node' : 'nodes'} in ${plural(waves.length, 'wave')}`;
   if (dead + drained === 0) return growth === '' ? [] : [`Add nodes: ${growth}`];
   return [growth === '' ? replace : `${replace}, then add nodes: ${growth}`];
 }
@@ -94,23 +97,23 @@ function listPreconditions({ work, facts, classified, maxUnhealthyPercent, appro
   const beyond = share > maxUnhealthyPercent;
   return [
     {
-      name: 'approval where many nodes are dead',
+      name: 'a mass failure needs approval',
       blocking: true,
-      fix: 'Start again with `--approval required`, or raise `maxUnhealthyPercent`.',
+      fix: 'Re-run with `--approval required`, or raise `maxUnhealthyPercent`.',
       met: !beyond || approval === 'required',
-      detail: `${share} % of the nodes are dead, up to ${maxUnhealthyPercent} % need no approval${beyond ? '; start with approval: required' : ''}`,
+      detail: `${share}% of the nodes are dead; approval is required above ${maxUnhealthyPercent}%`,
     },
     {
-      name: 'no instance refresh is under way',
+      name: 'no instance refresh is in progress',
       blocking: true,
-      fix: 'Wait for the instance refresh, or cancel it with `aws autoscaling cancel-instance-refresh`, then start again.',
+      fix: 'Wait for the instance refresh, or cancel it with `aws autoscaling cancel-instance-refresh`, then re-run.',
       met: refreshed.length === 0,
       detail: refreshed.length === 0 ? 'none' : refreshed.map(({ name, refresh }) => `${name}: ${refresh}`).join(', '),
     },
     ...updated.map(({ name, status }) => ({
       name: `EKS is not changing managed node group ${name}`,
       blocking: true,
-      fix: `Wait until \`aws eks describe-nodegroup\` shows ACTIVE or DEGRADED for ${name}, then start again.`,
+      fix: `Wait until \`aws eks describe-nodegroup\` shows ACTIVE or DEGRADED for ${name}, then re-run.`,
       met: false,
       detail: `its status is ${status}`,
     })),
@@ -135,13 +138,13 @@ function vcpuPrecondition(work: ReplacementPlanData, { quota, cloud }: NodeFacts
     return {
       name,
       blocking: false,
-      fix: 'Grant `servicequotas:GetServiceQuota` to the role of the worker.',
+      fix: 'Grant `servicequotas:GetServiceQuota` to the worker’s IAM role.',
       met: false,
-      detail: `not read: ${quota.unread}`,
+      detail: `the quota could not be read: ${quota.unread}`,
     };
   const unknown = work.groups.map((group) => group.name).filter((group) => getVcpusPerInstance(quota, group) === null);
   const unknownNote =
-    unknown.length === 0 ? '' : `; not known of ${unknown.join(', ')}, which has no instance to judge by`;
+    unknown.length === 0 ? '' : `; no estimate for ${unknown.join(', ')}, which has no instance to take the size from`;
   const running = new Set(
     cloud.machines.filter(({ state }) => state === 'running').map(({ instanceId }) => instanceId),
   );
@@ -157,7 +160,7 @@ function vcpuPrecondition(work: ReplacementPlanData, { quota, cloud }: NodeFacts
     work.groups.reduce((sum, group) => sum + countAddedNodes(group) * (getVcpusPerInstance(quota, group.name) ?? 0), 0);
   if (needed > quota.limit)
     return quotaExceeded(quota, needed, 'the added nodes', work.waves.length === 0, unknownNote);
-  return { name, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs run${unknownNote}` };
+  return { name, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs in use${unknownNote}` };
 }
 
 function quotaExceeded(
@@ -168,7 +171,7 @@ function quotaExceeded(
   unknownNote: string,
 ): Precondition {
   const lower = blocking ? ', or lower maxParallel or desiredCapacity' : '';
-  const detail = `${used} of ${limit} vCPUs run, ${what} would need ${needed}: raise ${code} to that${lower}${unknownNote}`;
+  const detail = `${used} of ${limit} vCPUs in use, and ${what} would need ${needed}${unknownNote}`;
   return {
     name,
     blocking,

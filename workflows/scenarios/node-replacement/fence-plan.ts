@@ -1,5 +1,6 @@
 /** Plans the fencing of dead nodes that this scenario does not replace. Pure. */
 
+import { plural } from '../../../lib/text.ts';
 import { type ClassifiedNode, isKarpenterNode } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import type { FencedNode, NodeFacts } from './model.ts';
@@ -57,7 +58,7 @@ export function planFencing(
 export function summarizeFencing(nodes: readonly FencedNode[]): string {
   const count = countMovablePods(nodes);
   const names = formatNames(nodes.map(({ node }) => node));
-  const action = `Fence ${names} and reschedule ${count} ${count === 1 ? 'pod' : 'pods'}`;
+  const action = `Fence ${names}: force-delete and reschedule ${plural(count, 'pod')}`;
   const [first] = nodes;
   if (first !== undefined && nodes.length === 1) return `${action}. Node ${names} stays down. ${describeRepair(first)}`;
   return `${action}. These ${nodes.length} nodes stay down: start or replace their instances.`;
@@ -86,7 +87,7 @@ export function describeRepair({ instanceId, instanceState, controlPlane }: Fenc
     return `Instance ${instanceId} is terminated: replace the host${etcd}.`;
   }
   const lost = controlPlane ? 'see etcd-restore' : 'replace it and delete the Node';
-  return `Start its instance (aws ec2 start-instances --instance-ids ${instanceId}). If the host is lost for good, ${lost}.`;
+  return `Start its instance (aws ec2 start-instances --instance-ids ${instanceId}). If the host is permanently lost, ${lost}.`;
 }
 
 export function formatNames(names: readonly string[]): string {

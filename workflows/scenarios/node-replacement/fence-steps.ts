@@ -1,6 +1,8 @@
 /** Steps and checks for dead nodes that are fenced but not replaced. Nothing here terminates an instance or deletes a Node. */
+
 import type { RescheduledNode, WorkloadStatus } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeRepair, formatNames } from './fence-plan.ts';
 import type { FencedNode, ReplacementPlanData } from './model.ts';
@@ -17,7 +19,7 @@ export function createFenceSteps(work: ReplacementPlanData, context: ScenarioCon
   return [
     {
       id: 'fence-unreplaced',
-      title: 'Apply the out-of-service taint and wait until pods are deleted and volumes detached',
+      title: 'Apply the out-of-service taint to force-delete pods and detach volumes',
       target: formatNames(nodes.map(({ node }) => node)),
       effect: 'delete',
       expectedSeconds: 30,
@@ -98,7 +100,7 @@ export function describeWorkloads(workloads: readonly WorkloadStatus[]): string 
   const available = workloads.filter(({ state }) => state === 'available');
   const ordered = [...workloads.filter(({ state }) => state !== 'available'), ...available];
   const listed = ordered.slice(0, maxWorkloads).map(({ detail }) => detail);
-  const more = ordered.length > maxWorkloads ? `; and ${ordered.length - maxWorkloads} more workloads` : '';
+  const more = ordered.length > maxWorkloads ? `; and ${plural(ordered.length - maxWorkloads, 'more workload')}` : '';
   return `${listed.join('; ')}${more}`;
 }
 

@@ -14,50 +14,58 @@ export const inputSchema = z
       .min(1, 'at least one group')
       .max(1_000, 'at most 1000 groups')
       .optional()
-      .describe('Default: all of the cluster in the inventory.'),
+      .describe(
+        'Auto Scaling groups to repair. Default: all groups of the cluster in the inventory, and Karpenter nodes.',
+      ),
     desiredCapacity: z
       .number()
       .int('a whole number')
       .min(1, 'at least 1')
       .optional()
-      .describe('Desired capacity of each named group at the end. Needs autoScalingGroups.'),
+      .describe('Final desired capacity of each named group. Requires `autoScalingGroups`. Default: unchanged.'),
     maxParallel: z
       .number()
       .int('a whole number')
       .min(1, '1 to 100')
       .max(100, '1 to 100')
       .optional()
-      .describe('Most nodes that are replaced at once; default 10.'),
+      .describe('Maximum number of nodes per wave. Default: 10.'),
     drainNodes: z
       .array(subdomain('the name of a node'))
       .min(1, 'at least one node')
       .max(1_000, 'at most 1000 nodes')
       .optional()
-      .describe('Living nodes that are drained within their budgets and replaced too.'),
-    drainTimeoutSeconds: seconds(5).optional().describe('How long a budget may refuse an eviction; default 600.'),
+      .describe('Live nodes to drain, within their PodDisruptionBudgets, and replace. Default: none.'),
+    drainTimeoutSeconds: seconds(5)
+      .optional()
+      .describe('How long evictions may be blocked before the step waits for an operator. Default: 600.'),
     maxPodsPerWave: z
       .number()
       .int('a whole number')
       .min(1, '1 to 10000')
       .max(10_000, '1 to 10000')
       .optional()
-      .describe("Most pods that a wave sets free, a single node's excepted; default 300."),
+      .describe('Maximum number of pods that a wave of several nodes displaces. Default: 300.'),
     stuckPodSeconds: seconds(5)
       .optional()
-      .describe('How long Kubernetes is given to free a dead node before pods are deleted by force; default 90.'),
+      .describe('How long to wait for Kubernetes to clear a dead node before force-deleting its pods. Default: 90.'),
     maxUnhealthyPercent: z
       .number()
       .min(0, '0 to 100')
       .max(100, '0 to 100')
       .optional()
-      .describe('Share of dead nodes beyond which the plan needs an approval; default 20.'),
-    joinTimeoutSeconds: seconds(20).optional().describe('From a launch to its Ready node; default 600.'),
-    launchPatienceSeconds: seconds(5).optional().describe('How long launches may fail; default 120.'),
+      .describe('Percentage of dead nodes above which approval is required. Default: 20.'),
+    joinTimeoutSeconds: seconds(20)
+      .optional()
+      .describe('Maximum time from a launch until the node is Ready. Default: 600.'),
+    launchPatienceSeconds: seconds(5)
+      .optional()
+      .describe('How long launches may fail before the step waits for an operator. Default: 120.'),
   })
   .refine(
     ({ desiredCapacity, autoScalingGroups }) => desiredCapacity === undefined || autoScalingGroups !== undefined,
     {
       path: ['autoScalingGroups'],
-      message: 'missing; desiredCapacity is that of each named group',
+      message: 'is required with desiredCapacity, which applies to each named group',
     },
   );

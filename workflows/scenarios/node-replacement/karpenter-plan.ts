@@ -1,6 +1,8 @@
 /** Plans the replacement of dead nodes that Karpenter or EKS Auto Mode launched. Pure. */
+
 import type { DisplacedWorkload, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import { type ClassifiedNode, isKarpenterNode } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { formatNames } from './fence-plan.ts';
@@ -70,8 +72,8 @@ function mergeWorkloads(displaced: readonly NodeWorkloads[]): readonly Displaced
 
 export function summarizeKarpenter({ waves }: KarpenterPlanData): string {
   const count = waves.flat().length;
-  const nodes = `${count} dead Karpenter ${count === 1 ? 'node' : 'nodes'}`;
-  return `Replace ${nodes} in ${waves.length} ${waves.length === 1 ? 'wave' : 'waves'}`;
+  const nodes = plural(count, 'dead Karpenter node');
+  return `Terminate and replace ${nodes} in ${plural(waves.length, 'wave')}`;
 }
 
 export function listKarpenterWarnings({ workloads, unmanagedPods }: KarpenterPlanData): readonly string[] {

@@ -1,6 +1,8 @@
 /** Steps and checks for dead nodes of Karpenter and EKS Auto Mode. Karpenter itself terminates the instances and launches new ones. */
+
 import type { NodeClaimRef } from '../../../activities/kubernetes/karpenter/contract.ts';
 import type { NodeRef, WorkloadStatus } from '../../../activities/kubernetes/nodes/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { formatNames } from './fence-plan.ts';
@@ -75,7 +77,7 @@ function createWaveSteps(
   return [
     {
       id: `fence-karpenter-${number}`,
-      title: `${wave}: apply the out-of-service taint and wait until pods are deleted and volumes detached`,
+      title: `${wave}: apply the out-of-service taint to force-delete pods and detach volumes`,
       target: formatNames(nodes.map(({ node }) => node)),
       effect: 'delete',
       expectedSeconds: 30,
@@ -128,10 +130,10 @@ async function saveNodeClaims(
   const saved = await saveToBucket(bucketOutage, 'keep the definitions in the workflow history', (isOutageKnown) =>
     saveDefinitions(input, isOutageKnown),
   );
-  if (saved !== null) return `${saved.objects} NodeClaims in ${saved.uri}`;
+  if (saved !== null) return `${plural(saved.objects, 'NodeClaim')} in ${saved.uri}`;
   const location = `${describeHistory()}, as the result of the readNodeClaims activity`;
   bucketOutage.record(`The definitions of the deleted NodeClaims are in ${location}.`);
-  return `${objects.length} NodeClaims in ${location}`;
+  return `${plural(objects.length, 'NodeClaim')} in ${location}`;
 }
 
 /** A NodeClaim that outlasts the wait does not block the run: the pods may be running already. The verification reports it. */
@@ -150,7 +152,7 @@ function createRemovalStep(work: ReplacementPlanData, nodes: readonly NodeClaimR
       const remaining = nodes.filter(({ nodeClaim }) => names.includes(nodeClaim));
       const removed = nodes.filter((node) => !remaining.includes(node));
       if (removed.length > 0) await clear(work, removed, 'all', context);
-      if (remaining.length === 0) return `${removed.length} NodeClaims removed`;
+      if (remaining.length === 0) return `${plural(removed.length, 'NodeClaim')} removed`;
       await clear(work, remaining, 'unreplaced', context);
       return `${removed.length} of ${nodes.length} NodeClaims removed; ${detail}`;
     },

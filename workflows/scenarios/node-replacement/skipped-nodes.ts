@@ -1,4 +1,5 @@
 import { instanceStates, memberState } from '../../../contracts/aws-states.ts';
+import { plural } from '../../../lib/text.ts';
 import { type ClassifiedNode, describeNodes, isKarpenterNode } from './classify.ts';
 import type { NodeFacts, UnreplaceableNode } from './model.ts';
 
@@ -75,35 +76,38 @@ export function findSkippedNodes(
 
 function remarkOn(one: ClassifiedNode): Remark | null {
   const { node, machine, lifecycle, group, state } = one;
-  const troubles = node.troubles?.join(', ') || 'without a reason';
+  const troubles = node.troubles?.join(', ') || 'no reason given';
   const replace = isKarpenterNode(one) ? '`kubectl delete node`' : '`drainNodes`';
   switch (state) {
     case 'changing':
       return null;
     case 'alive':
       if ((node.troubles ?? []).length === 0) return null;
-      return { what: `Ready, but reports ${troubles}`, next: `look at these nodes; ${replace} replaces them` };
+      return { what: `Ready, but reports ${troubles}`, next: `inspect these nodes, or replace them with ${replace}` };
     case 'dead':
-      if (node.controlPlane) return { what: 'dead, but of the control plane', next: 'see etcd-restore' };
+      if (node.controlPlane) return { what: 'dead control-plane node', next: 'see etcd-restore' };
       if (group === null && node.computeType !== undefined) return unreplaceableRemarks[node.computeType];
       if (group === null) return remarkOnUnlisted(machine?.group ?? null);
       return {
         what: 'dead, in a group that is being updated or refreshed or whose Launch or Terminate is suspended',
-        next: 'start again when the update or refresh is over or the process resumed',
+        next: 're-run after the update or refresh has finished, or the process is resumed',
       };
     case 'partitioned':
       if (machine?.state === 'missing') {
-        return { what: 'NotReady, and EC2 knows no instance here', next: 'check the account and region of the worker' };
+        return {
+          what: 'NotReady, and EC2 does not find the instance',
+          next: 'check the account and region of the worker',
+        };
       }
       return machine?.checks === 'ok'
-        ? { what: 'NotReady while EC2 finds the instance well', next: instanceStates.running.next }
-        : { what: 'NotReady, and EC2 has no status checks of the instance', next: instanceStates.running.next };
+        ? { what: 'NotReady, but EC2 reports the instance as healthy', next: instanceStates.running.next }
+        : { what: 'NotReady, and EC2 has no status checks for the instance', next: instanceStates.running.next };
     case 'settling':
       return remarkOnSettling(one);
     case 'ill':
       return {
-        what: `NotReady although its kubelet reports (${troubles})`,
-        next: `repair what it reports, or have these nodes replaced with ${replace}`,
+        what: `NotReady with a running kubelet (${troubles})`,
+        next: `fix the reported condition, or replace these nodes with ${replace}`,
       };
     case 'aside':
       return { what: `NotReady, and ${lifecycle} in its group`, next: memberState(lifecycle ?? '').next ?? '' };
@@ -113,7 +117,7 @@ function remarkOn(one: ClassifiedNode): Remark | null {
         return unreplaceableRemarks[node.computeType];
       return {
         what: 'NotReady, and spec.providerID names no EC2 instance',
-        next: 'the cloud controller manager sets it; until then it is unknown which instance to look at',
+        next: 'the cloud controller manager sets it; until then the instance is unknown',
       };
   }
 }
@@ -121,13 +125,13 @@ function remarkOn(one: ClassifiedNode): Remark | null {
 function remarkOnUnlisted(group: string | null): Remark {
   if (group === null) {
     return {
-      what: 'dead, but of no named group',
+      what: 'dead, but in no Auto Scaling group',
       next: 'EC2 reports no Auto Scaling group for the instance: start or replace it yourself',
     };
   }
   return {
     what: `dead, but its Auto Scaling group ${group} is not in the inventory`,
-    next: `add the group to the inventory, or start again with \`autoScalingGroups: ["${group}"]\``,
+    next: `add the group to the inventory, or re-run with \`autoScalingGroups: ["${group}"]\``,
   };
 }
 
@@ -137,13 +141,13 @@ function remarkOnSettling({ machine }: ClassifiedNode): Remark {
   if (state === 'unknown') {
     return {
       what: 'NotReady, and EC2 does not report the state of the instance, so its pods may still be running',
-      next: 'check AWS Health for a zone outage, and start again when `aws ec2 describe-instances --instance-ids` returns the instance',
+      next: 'check AWS Health for a zone outage, and re-run when `aws ec2 describe-instances --instance-ids` returns the instance',
     };
   }
   if (state === 'missing' || instanceStates[state].provesDeath) {
     return {
-      what: 'the kubelet still reports although EC2 says that the instance is gone',
-      next: 'start again in a minute; if it stays so, check that spec.providerID names the right instance',
+      what: 'Kubernetes still shows a live kubelet, but EC2 reports the instance as down',
+      next: 're-run in a minute; if this persists, check that spec.providerID names the correct instance',
     };
   }
   return { what: `NotReady while its instance is ${state}`, next: instanceStates[state].next };
@@ -164,7 +168,7 @@ export function describeMissingNodes({ cloud }: NodeFacts, classified: readonly 
     return [
       ...(alone.length === 0
         ? []
-        : [`group ${name}: no node has joined from ${most}; look at their console output, or end them`]),
+        : [`group ${name}: no node has joined from ${most}; check their console output, or terminate them`]),
       ...(memberIds.length >= desired
         ? []
         : [
@@ -190,12 +194,12 @@ export function listKubeletMessages(classified: readonly ClassifiedNode[]): read
 const stateLabels: Readonly<Record<ClassifiedNode['state'], string>> = {
   alive: 'Ready',
   dead: 'dead',
-  partitioned: 'cut off',
-  settling: 'undecided',
-  ill: 'not Ready by their own report',
-  aside: 'set aside in their group',
+  partitioned: 'unreachable with a healthy instance',
+  settling: 'in an unclear state',
+  ill: 'NotReady with a running kubelet',
+  aside: 'out of service in Auto Scaling',
   changing: 'being launched or terminated by Karpenter',
-  foreign: 'of no EC2 instance',
+  foreign: 'without an EC2 instance',
 };
 
 /** The number of nodes in each state. Pure. */
@@ -205,5 +209,5 @@ export function summarizeStates(classified: readonly ClassifiedNode[]): string {
     const count = classified.filter((one) => one.state === state).length;
     return count === 0 ? [] : [`${count} ${stateLabels[state]}`];
   });
-  return `${classified.length} nodes seen${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
+  return `${plural(classified.length, 'node')} checked${counts.length === 0 ? '' : `: ${counts.join(', ')}`}`;
 }

@@ -36,14 +36,14 @@ function suspendGroupsStep(work: ReplacementPlanData, memory: ReplacementStepSta
   const target = work.groups.map(({ name }) => name).join(', ');
   return {
     id: 'hold-groups',
-    title: 'Suspend what would replace instances by itself',
+    title: 'Suspend the Auto Scaling processes that replace or rescale instances',
     target,
     effect: 'change',
     expectedSeconds: 3,
     skippable: false,
     undo: {
       kind: 'put-back',
-      title: `Put size and processes of ${target} back`,
+      title: `Restore the size and resume the processes of ${target}`,
       run: () =>
         releaseGroups({
           ...identity,

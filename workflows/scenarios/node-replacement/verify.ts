@@ -1,5 +1,6 @@
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check } from '../../engine/scenario.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { formatNames } from './fence-plan.ts';
@@ -94,13 +95,13 @@ function createCapacityCheck(
     run: async (): Promise<Evidence> => {
       const { groups, nodes } = await readState();
       const group = groups.find((one) => one.name === name);
-      if (group === undefined) return { ...about, outcome: 'disproved', detail: 'the group is gone' };
+      if (group === undefined) return { ...about, outcome: 'disproved', detail: 'the group no longer exists' };
       const ready = new Set(readyIds(nodes));
       const joined = group.memberIds.filter((id) => ready.has(id)).length;
       const desired = memory.grown ? (planned.grownTo ?? planned.desired) : planned.desired;
       // Other controllers may resize the group. A scale-down lowers the target; nodes of a scale-up are not waited for.
       const right = group.heldBy === null && joined >= Math.min(desired, group.desired) - planned.leftAlone.length;
-      const detail = `min ${group.min}, max ${group.max}, desired ${group.desired}, ${joined} Ready nodes, suspended: ${group.suspended.join(', ') || 'none'}`;
+      const detail = `min ${group.min}, max ${group.max}, desired ${group.desired}, ${plural(joined, 'Ready node')}, suspended: ${group.suspended.join(', ') || 'none'}`;
       return { ...about, outcome: right ? 'proved' : 'disproved', detail };
     },
   };
@@ -117,7 +118,7 @@ function createOtherMembersChecks(
   if (others.length === 0) return [];
   const about = {
     claim: 'ready',
-    target: `machines of group ${name} that were not replaced`,
+    target: `instances in group ${name} that were not replaced`,
     source: 'Auto Scaling DescribeAutoScalingGroups, GET nodes',
   } as const;
   const run = async (): Promise<Evidence> => {
@@ -125,10 +126,15 @@ function createOtherMembersChecks(
     const memberIds = new Set(groups.find((one) => one.name === name)?.memberIds);
     const ready = new Set(readyIds(nodes));
     const lost = others.filter((id) => !memberIds.has(id) || !ready.has(id));
-    if (lost.length === 0) return { ...about, outcome: 'proved', detail: `${others.length} are there and Ready` };
+    if (lost.length === 0)
+      return {
+        ...about,
+        outcome: 'proved',
+        detail: `${plural(others.length, 'instance')} still in the group and Ready`,
+      };
     const scaledDown = desired - (groups.find((one) => one.name === name)?.desired ?? desired);
     if (lost.length <= scaledDown && lost.every((id) => !memberIds.has(id))) {
-      const detail = `${others.length - lost.length} are Ready; another controller scaled the group down by ${scaledDown}`;
+      const detail = `${others.length - lost.length} Ready; another controller scaled the group down by ${scaledDown}`;
       return { ...about, outcome: 'proved', detail };
     }
     const named = lost.slice(0, 10).map((id) => `${id} (${memberIds.has(id) ? 'no longer Ready' : 'left the group'})`);
@@ -158,7 +164,9 @@ function createDeadNodesEmptyCheck(work: ReplacementPlanData, readState: () => P
       const busy = nodes.filter(({ uid, pods, attachments }) => dead.has(uid) && pods + attachments > 0);
       const waiting = pending.map(({ cause, count, examples }) => `${count} for ${cause} (${examples.join(', ')})`);
       const rest =
-        busy.length === 0 ? 'nothing is left on dead nodes' : `${busy.length} dead nodes still hold pods or volumes`;
+        busy.length === 0
+          ? 'no pods or volumes remain on dead nodes'
+          : `pods or volumes remain on ${plural(busy.length, 'dead node')}`;
       const detail = `${rest}; pending pods: ${waiting.join('; ') || 'none'}`;
       return { ...about, outcome: busy.length === 0 ? 'proved' : 'disproved', detail };
     },

@@ -66,14 +66,14 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
 function fenceStep({ work, wave, context, number, title, target }: WaveContext): Step {
   return {
     id: `fence-${number}`,
-    title: `${title}: taint nodes whose instance EC2 proves dead, and wait until their pods and volumes have moved`,
+    title: `${title}: apply the out-of-service taint to confirmed dead nodes, to force-delete pods and detach volumes`,
     target,
     effect: 'delete',
     expectedSeconds: 30,
     skippable: true,
     undo: {
       kind: 'put-back',
-      title: `Take the taint off the nodes of wave ${number}`,
+      title: `Remove the out-of-service taint from the nodes of wave ${number}`,
       run: () => unfenceNodes({ cluster: work.cluster, recoveryId: context.recoveryId }),
     },
     run: async () => {
@@ -88,14 +88,14 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
 function drainStep({ work, wave, context, number, title, target }: WaveContext): Step {
   return {
     id: `drain-${number}`,
-    title: `${title}: cordon living nodes and evict their pods within the budgets`,
+    title: `${title}: cordon the live nodes and evict their pods within their PodDisruptionBudgets`,
     target,
     effect: 'change',
     expectedSeconds: 60,
     skippable: false,
     undo: {
       kind: 'put-back',
-      title: `Take the cordon off the nodes of wave ${number}`,
+      title: `Uncordon the nodes of wave ${number}`,
       run: () => uncordonNodes({ cluster: work.cluster, recoveryId: context.recoveryId }),
     },
     run: () => {
@@ -109,13 +109,13 @@ function terminateStep({ work, wave, context, number, title, target }: WaveConte
   const { kind, nodes } = wave;
   return {
     id: `retire-${number}`,
-    title: `${title}: end the ${kind} instances through their groups`,
+    title: `${title}: terminate the ${kind} instances through Auto Scaling`,
     target,
     effect: 'delete',
     expectedSeconds: 60,
     skippable: false,
     undo: null,
-    pointOfNoReturn: 'old instances were ended; their replacements carry the pods',
+    pointOfNoReturn: 'terminated instances and the data on their local disks cannot be restored',
     run: async () => {
       const identity = identityOf(work, context);
       const ended = await retireMachines({ ...identity, nodes, as: kind, limitSeconds: limits.terminated });
@@ -129,7 +129,7 @@ function terminateStep({ work, wave, context, number, title, target }: WaveConte
 function emptyStep({ work, wave, context, number, title, target }: WaveContext): Step {
   return {
     id: `empty-${number}`,
-    title: `${title}: wait until nothing is left on the dead nodes and its pods have started`,
+    title: `${title}: force-delete any pods left on the dead nodes, and wait for their replacements to start`,
     target,
     effect: 'delete',
     expectedSeconds: 40,

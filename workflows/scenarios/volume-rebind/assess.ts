@@ -126,7 +126,7 @@ async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindF
   });
   const askShared = async () => (await findMoreSnapshots({ region, sharedBy: accounts })).shared ?? [];
   const shared =
-    accounts.length === 0 ? [] : await readOptional('snapshots that other accounts share', askShared, [], unread);
+    accounts.length === 0 ? [] : await readOptional('snapshots shared by other accounts', askShared, [], unread);
   const ec2Snapshots = { ...found, shared };
   const copies: SnapshotSearchResult[] = [];
   for (const other of regions.filter((one) => one !== region)) {

@@ -5,11 +5,11 @@ import { createClaimStep, createVolumeStep } from '../../shared/volumes/by-hand.
 export const procedure: Procedure = {
   repairs: true,
   symptom: () =>
-    'Pods hang in `ContainerCreating` with `FailedAttachVolume` or `InvalidVolume.NotFound`, a claim is `Lost`, or a claim is gone ' +
+    'Pods are stuck in `ContainerCreating` with `FailedAttachVolume` or `InvalidVolume.NotFound`, a PVC is `Lost`, or a PVC was deleted ' +
     '(`persistentvolumeclaim "..." not found`).',
   starts: (cluster) => [
     {
-      when: 'Put the names of the claim and of its namespace in place of the words in capitals',
+      when: 'Replace NAMESPACE and CLAIM with the namespace and name of the PVC',
       cluster: cluster.name,
       input: { namespace: 'NAMESPACE', pvc: 'CLAIM' },
     },
@@ -21,12 +21,12 @@ function survivingClaim(cluster: NamedCluster): ByHand {
   const { aws, kubectl, facts } = cluster;
   const inNamespace = `${kubectl} -n "\${NAMESPACE:?}"`;
   return {
-    title: 'the claim still exists, its EBS volume is lost',
+    title: 'the PVC still exists, and its EBS volume is lost',
     before:
-      'EBS snapshot → new volume → PersistentVolume of the same name → the same claim. The claim is never deleted, so it keeps its identity.',
+      'Create a volume from an EBS snapshot, and recreate the PV under the same name. The PVC is never deleted, so it keeps its uid.',
     steps: [
       {
-        what: 'Say which claim it is, and keep its definitions before anything is changed.',
+        what: 'Name the PVC, and save the PVC and PV definitions before changing anything.',
         commands: `
 NAMESPACE=
 CLAIM=
@@ -37,20 +37,20 @@ ${kubectl} get pv "\${PV:?}" -o json > volume.json
 VOLUME=$(jq -r '.spec.csi.volumeHandle // .spec.awsElasticBlockStore.volumeID // empty | sub("^aws://[^/]*/"; "")' volume.json)
 echo "PersistentVolume $PV, EBS volume $VOLUME"`,
         note:
-          `Critical namespaces here: ${formatNames(listCriticalNamespaces(cluster), 'none in the inventory')}. If \`VOLUME\` does not begin with \`vol-\`, the volume is ` +
+          `Critical namespaces: ${formatNames(listCriticalNamespaces(cluster), 'none in the inventory')}. If \`VOLUME\` does not start with \`vol-\`, the volume is ` +
           'not EBS: restore it from a VolumeSnapshot of its own driver instead.',
       },
       {
-        what: 'Make sure that it is lost.',
+        what: 'Confirm that the volume is lost.',
         commands: `
 ${aws} sts get-caller-identity --query Account --output text
 ${aws} ec2 describe-volumes --volume-ids "\${VOLUME:?}" --query 'Volumes[].[State,AvailabilityZone,VolumeType,Iops,Throughput,Size]' --output text`,
         note:
-          '`InvalidVolume.NotFound` in the account of this cluster, or the state `error` or `deleting`: it is lost. `available` or `in-use`: it is alive, ' +
+          'It is lost if this cluster’s account returns `InvalidVolume.NotFound`, or if its state is `error` or `deleting`. If it is `available` or `in-use`, ' +
           '**stop here** and find out why it does not attach.',
       },
       {
-        what: 'Choose a snapshot: the newest one, at the end of the list.',
+        what: 'Choose a snapshot. The newest is last in the list.',
         commands: `
 for FILTER in "volume-id,Values=\${VOLUME:?}" "tag:kubernetes.io/created-for/pv/name,Values=\${PV:?}" "tag:velero.io/pv,Values=\${PV:?}"; do
   ${aws} ec2 describe-snapshots --owner-ids self --filters "Name=$FILTER" Name=status,Values=completed \\
@@ -58,7 +58,7 @@ for FILTER in "volume-id,Values=\${VOLUME:?}" "tag:kubernetes.io/created-for/pv/
 done | sort -u
 
 SNAPSHOT=`,
-        note: 'Everything written after its start is lost. If another cluster of this account has a PersistentVolume of the same name, compare the tags.',
+        note: 'Everything written after the snapshot started is lost. If another cluster in this account has a PV of the same name, compare the tags.',
       },
       {
         what: 'Find the workload.',
@@ -70,11 +70,11 @@ ${inNamespace} get hpa
 
 WORKLOAD=`,
         note:
-          'Such as `statefulset/db` or `deployment/web` (the Deployment of a ReplicaSet has its name without the last part). Pause whatever would scale it ' +
-          'up again: an autoscaler, KEDA, Argo CD, Flux, an operator. Unlike Rekindle, this procedure also stops the healthy members of a StatefulSet.',
+          'For example, `statefulset/db` or `deployment/web` (the name of the ReplicaSet without its suffix). Pause any controller that would scale it ' +
+          'up again: an autoscaler, KEDA, Argo CD, Flux or an operator. Unlike Rekindle, this procedure also stops the healthy members of a StatefulSet.',
       },
       {
-        what: 'Stop it, and wait until nothing holds the volume.',
+        what: 'Scale the workload to 0, and wait until the volume is unused and detached.',
         commands: `
 ${inNamespace} get "\${WORKLOAD:?}" -o json > workload.json
 if [ "$(jq -r .kind workload.json)" = StatefulSet ]; then
@@ -84,23 +84,23 @@ until FOUND=$(${inNamespace} get pods -o json) && jq -e --arg claim "\${CLAIM:?}
 until FOUND=$(${kubectl} get volumeattachments -o json) && jq -e --arg pv "\${PV:?}" 'all(.items[]; .spec.source.persistentVolumeName != $pv)' <<< "$FOUND" > /dev/null; do sleep 5; done &&
 echo "nothing holds $PV"`,
         note:
-          'The patch keeps a StatefulSet from deleting its claims when it is scaled down. If this waits for more than six minutes, the node is dead: see ' +
+          'The patch stops a StatefulSet from deleting its PVCs on scale-down. If the wait exceeds six minutes, the node is dead: see ' +
           'node-replacement. Never delete a VolumeAttachment by hand.',
       },
       {
-        what: 'Choose zone and size.',
+        what: 'Choose the zone and size.',
         commands: `
 ZONE=$(jq -r '[.spec.nodeAffinity.required.nodeSelectorTerms[]?.matchExpressions[]? | select(.key | endswith("zone")) | .values[]] | .[0] // empty' volume.json)
 SIZE=$(jq -r '.spec.capacity.storage | capture("^(?<n>[0-9]+)Gi$").n' volume.json)
 echo "zone $ZONE, $SIZE GiB"
 ${kubectl} get nodes -L topology.kubernetes.io/zone`,
         note:
-          `A zone of ${facts.region} in which the pod can run: if the old one has no ready node, set \`ZONE\` to another. \`SIZE\` is in GiB, and never less than ` +
-          'that of the snapshot.',
+          `Use a zone in ${facts.region} where the pod can run. If the old zone has no Ready node, set \`ZONE\` to another. \`SIZE\` is in GiB, and at least ` +
+          'the size of the snapshot.',
       },
       createVolumeStep(cluster),
       {
-        what: 'Write the new definition of the PersistentVolume, and read it.',
+        what: 'Generate the new PV definition, and review it.',
         commands: `
 jq --arg volume "\${NEW:?}" --arg zone "\${ZONE:?}" --arg uid "$(jq -r .metadata.uid claim.json)" '{
     apiVersion, kind, spec,
@@ -115,10 +115,10 @@ jq --arg volume "\${NEW:?}" --arg zone "\${ZONE:?}" --arg uid "$(jq -r .metadata
   | .spec.nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: "topology.kubernetes.io/zone", operator: "In", values: [$zone] }] }] } }
   | if .spec.csi then .spec.csi.volumeHandle = $volume else .spec.awsElasticBlockStore.volumeID = $volume end' volume.json > new-volume.json
 jq .spec new-volume.json`,
-        note: 'It must name the new volume, and in `claimRef` the claim with its `uid`.',
+        note: 'It must name the new volume, and its `claimRef` must have the `uid` of the PVC.',
       },
       {
-        what: 'Exchange the PersistentVolume. The claim is `Lost` for a moment, then `Bound`.',
+        what: 'Delete and recreate the PV. The PVC is briefly `Lost`, then `Bound`.',
         commands: `
 test -s new-volume.json &&
   ${kubectl} patch pv "\${PV:?}" --type merge -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' &&
@@ -126,7 +126,7 @@ test -s new-volume.json &&
   ${kubectl} patch pv "\${PV:?}" --type merge -p '{"metadata":{"finalizers":null}}'
 ${kubectl} create -f new-volume.json
 ${inNamespace} wait "pvc/\${CLAIM:?}" --for=jsonpath='{.status.phase}'=Bound --timeout=120s`,
-        note: 'If `create` says `AlreadyExists`, the old object is still going: repeat the last two lines.',
+        note: 'If `create` returns `AlreadyExists`, the old PV is still terminating. Repeat the last two lines.',
       },
       {
         what: 'Start the workload again.',
@@ -136,7 +136,7 @@ ${inNamespace} rollout status "\${WORKLOAD:?}" --timeout=10m
 if [ "$(jq -r .kind workload.json)" = StatefulSet ]; then
   ${inNamespace} patch "\${WORKLOAD:?}" --type merge -p "$(jq -c '{spec: {persistentVolumeClaimRetentionPolicy: .spec.persistentVolumeClaimRetentionPolicy}}' workload.json)"
 fi`,
-        note: 'Put back what you paused. Then check the data: see “Verification”.',
+        note: 'Resume the controllers that you paused. Then check the data: see “Verification”.',
       },
     ],
   };
@@ -145,11 +145,11 @@ fi`,
 function missingClaim(cluster: NamedCluster): ByHand {
   const { aws } = cluster;
   return {
-    title: 'the claim is gone as well',
+    title: 'the PVC was deleted too',
     before: 'Scale the workload to 0 first, as above.',
     steps: [
       {
-        what: 'Say what it was called, and choose a snapshot: the newest one, at the end of the list.',
+        what: 'Name the PVC, and choose a snapshot. The newest is last in the list.',
         commands: `
 NAMESPACE=
 CLAIM=
@@ -161,8 +161,8 @@ SNAPSHOT=
 ZONE=
 SIZE=`,
         note:
-          'Snapshots without these tags name the PersistentVolume or the old volume; a Velero backup that holds the claim names them: ' +
-          '`velero backup describe NAME --details`. `ZONE` is one in which the pod can run, `SIZE` is in GiB, not less than the snapshot’s.',
+          'Snapshots without these tags refer to the PV or the old volume. If a Velero backup contains the PVC, list them with ' +
+          '`velero backup describe NAME --details`. `ZONE` is a zone where the pod can run. `SIZE` is in GiB, and at least the size of the snapshot.',
       },
       createVolumeStep(cluster),
       createClaimStep(cluster),

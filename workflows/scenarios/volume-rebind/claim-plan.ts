@@ -30,7 +30,7 @@ export function findClaimDefinition(
   saved: readonly KubernetesDefinition[],
   snapshotSizeGiB: number | null,
 ): FoundDefinition | null {
-  if (facts.claim !== null) return { definition: asClaim(facts.claim.definition), basis: 'the claim itself' };
+  if (facts.claim !== null) return { definition: asClaim(facts.claim.definition), basis: 'its current definition' };
   const kept = saved.find(({ kind }) => kind === 'PersistentVolumeClaim');
   if (kept !== undefined) return { definition: asClaim(kept), basis: 'the definition that an earlier recovery saved' };
   for (const { claimTemplate, kind, name: owner } of facts.consumers) {
@@ -39,7 +39,7 @@ export function findClaimDefinition(
   }
   if (facts.volume !== null) {
     const volume = facts.volume.definition as unknown as PersistentVolume;
-    return { definition: claimFromVolume(volume, namespace, name), basis: `PersistentVolume ${facts.volume.name}` };
+    return { definition: claimFromVolume(volume, namespace, name), basis: `PV ${facts.volume.name}` };
   }
   if (snapshotSizeGiB === null) return null;
   const definition = buildMinimalClaim(namespace, name, {
@@ -47,7 +47,7 @@ export function findClaimDefinition(
     storage: `${snapshotSizeGiB}Gi`,
     ...(facts.storageClass && { storageClassName: facts.storageClass.name }),
   });
-  return { definition, basis: 'the size of the snapshot, ReadWriteOnce and the default storage class' };
+  return { definition, basis: 'the size of the snapshot, ReadWriteOnce and the default StorageClass' };
 }
 
 /**
@@ -58,7 +58,7 @@ export function warnOfDroppedOwners({ metadata }: PersistentVolumeClaim): string
   const lasting = (metadata.ownerReferences ?? []).filter(({ kind }) => kind !== 'StatefulSet');
   const owners = lasting.map(({ kind, name }) => `${kind} ${name}`);
   if (owners.length === 0) return null;
-  return `the claim comes back without its owner ${owners.join(', ')}: if that finds its claims by ownership, set it by hand`;
+  return `the PVC is recreated without its ownerReference to ${owners.join(', ')}: restore it manually if the owner depends on it`;
 }
 
 function asClaim(definition: unknown): PersistentVolumeClaim {

@@ -26,24 +26,24 @@ export function decide(
   const { namespace, pvc, cluster, force = false } = admitted.input;
   const { cluster: observed } = facts;
   if (!observed.namespaceFound)
-    return refuse('namespace-unknown', `namespace ${namespace} is not in cluster ${cluster}`);
+    return refuse('namespace-unknown', `namespace ${namespace} does not exist in cluster ${cluster}`);
   const lifecycle = getClaimLifecycle(observed.claim);
   if (lifecycle === 'gone' && hasNoRecord(facts)) {
     return refuse(
       'claim-unknown',
-      `claim ${namespace}/${pvc} is not in cluster ${cluster}, and there is no record that it ever existed`,
+      `PVC ${namespace}/${pvc} does not exist in cluster ${cluster}, and there is no record that it ever existed`,
     );
   }
   if (lifecycle === 'never-bound' && !force && admitted.input.volumeId === undefined) {
     const where = suggestOtherVolumes(facts, null);
     return refuse(
       'claim-never-bound',
-      `claim ${namespace}/${pvc} is ${observed.claim?.phase} and names no volume${where}`,
+      `PVC ${namespace}/${pvc} is ${observed.claim?.phase} and was never bound to a volume${where}`,
     );
   }
   const owner = findOtherOwner(observed, namespace, pvc);
   if (owner !== null) {
-    const message = `claim ${namespace}/${pvc} names PersistentVolume ${observed.volume?.name}, which belongs to claim ${owner}`;
+    const message = `PVC ${namespace}/${pvc} names PV ${observed.volume?.name}, which belongs to PVC ${owner}`;
     return refuse('claim-names-foreign-volume', message);
   }
   // A run that replays facts read by release 0.1.0 must decide as that release did.
@@ -79,13 +79,13 @@ function decideBySnapshot(
     case 'unsupported':
       return refuse(
         'driver-unsupported',
-        `claim ${namespace}/${pvc} lies on ${route.what}, which has no snapshots to come back from`,
+        `PVC ${namespace}/${pvc} uses ${route.what}, which does not support snapshots`,
       );
     case 'csi':
       if (admitted.input.volumeId !== undefined) {
         return refuse(
           'invalid-input',
-          `volumeId names an EBS volume, but claim ${namespace}/${pvc} lies on ${route.driver}`,
+          `volumeId names an EBS volume, but PVC ${namespace}/${pvc} uses ${route.driver}`,
         );
       }
       return decideCsi(admitted, facts, route, now);
@@ -157,7 +157,7 @@ export function requireApprovalIfUnsigned(
   if (verdict.kind !== 'proceed' || savedByAnybody === undefined) return verdict;
   const reasons = [
     ...(verdict.draft.approvalBecause === undefined ? [] : [verdict.draft.approvalBecause]),
-    `nothing proves that a recovery saved the definitions in ${savedByAnybody}`,
+    `the saved definitions in ${savedByAnybody} are unsigned, so they may not have been written by a recovery`,
   ];
   return { ...verdict, draft: { ...verdict.draft, approvalBecause: reasons.join('; ') } };
 }

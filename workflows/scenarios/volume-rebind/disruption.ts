@@ -1,5 +1,7 @@
 /** The risks of stopping the workloads, beyond the downtime of the pods that use the PVC. Pure. */
+
 import type { Consumer } from '../../../activities/kubernetes/workloads/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import { describeExternalManager } from '../../shared/volumes/paused-workloads.ts';
 import type { HeldWorkloadPlan } from './model.ts';
 
@@ -51,7 +53,7 @@ function findScaleDownRisks(consumer: Consumer, force: boolean): Disruption[] {
     message:
       `${owner} owns Argo CD Application ${application} and re-enables its automated sync, so ` +
       `${selfHeal ? 'self-heal' : 'a new commit'} can scale ${target} up again during the recovery. The worker cannot pause ${owner}. ` +
-      'For an ApplicationSet, apply deploy/rbac/volume-rebind.yaml and start again; otherwise add a deny sync window to the AppProject',
+      'For an ApplicationSet, apply deploy/rbac/volume-rebind.yaml and re-run; otherwise add a deny sync window to the AppProject',
     needsApproval: selfHeal,
   }));
   for (const manager of externalManagers)
@@ -59,7 +61,7 @@ function findScaleDownRisks(consumer: Consumer, force: boolean): Disruption[] {
   if (member?.refusal !== undefined && member.readyPeers > 0) {
     found.push({
       key: `peers/${target}`,
-      message: `${member.readyPeers} healthy pods of ${target} are stopped too, regardless of any PodDisruptionBudget, because pod ${member.pod} cannot be restarted alone (${member.refusal})`,
+      message: `${plural(member.readyPeers, 'healthy pod')} of ${target} will be stopped too, regardless of any PodDisruptionBudget, because pod ${member.pod} cannot be restarted alone (${member.refusal})`,
       needsApproval: true,
     });
   }

@@ -8,13 +8,14 @@ import {
 } from '../../../contracts/finalizers.ts';
 import type { PlanDraft, Precondition, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
 import { type Code, entryOf } from '../../../errors/codes.ts';
+import { duration, formatTime, plural } from '../../../lib/text.ts';
 import type { HeldWorkloadPlan, RebindFacts } from './model.ts';
 
 /** The time of the failure is unknown, so the data loss is at most the age of the snapshot. */
 export function computeRecoveryPoint(snapshot: string, startedAt: string | null, now: number): RecoveryPoint {
-  if (startedAt === null) return { seconds: null, basis: `it is not known when ${snapshot} was taken` };
+  if (startedAt === null) return { seconds: null, basis: `the time of the data in ${snapshot} is unknown` };
   const seconds = Math.max(0, Math.round((now - Date.parse(startedAt)) / 1000));
-  return { seconds, basis: `${snapshot} was begun at ${startedAt}; what was written after that is lost` };
+  return { seconds, basis: `${snapshot} was started at ${formatTime(startedAt)}; all later writes are lost` };
 }
 
 export interface DraftParts {
@@ -50,11 +51,11 @@ export function draftPlan(parts: DraftParts): PlanDraft {
     warnings: [
       ...workloads.map(stopWarning),
       ...consumers.filter(hasIdleAutoscaler).map(({ kind, name, idleAutoscalers }) => {
-        return `autoscaler ${idleAutoscalers.join(', ')} of ${kind} ${name} rests while replicas are 0, and goes on afterwards`;
+        return `autoscaler ${idleAutoscalers.join(', ')} of ${kind} ${name} is inactive at 0 replicas, and resumes afterwards`;
       }),
       formerPolicy === null || formerPolicy === 'Retain'
         ? null
-        : `the new PersistentVolume is Retain; the old one was ${formerPolicy}: put that back once the data is judged good`,
+        : `the new PV has the reclaim policy Retain; set it back to ${formerPolicy} after you have checked the data`,
       warnOfUncheckedData(workloads, consumers),
       ...parts.warnings,
     ].filter((warning) => warning !== null),
@@ -65,13 +66,14 @@ export function draftPlan(parts: DraftParts): PlanDraft {
 /** Warns about checks that verification cannot make. */
 function warnOfUncheckedData(workloads: readonly HeldWorkloadPlan[], consumers: readonly Consumer[]): string | null {
   if (workloads.every(({ minimumReady }) => minimumReady === 0)) {
-    return 'no pod will run on the claim: neither its mount nor the data on it is checked, so the recovery ends as partial';
+    return 'no pod will use the PVC, so neither its mount nor its data is verified, and the result will be partial';
   }
   const databases = consumers.flatMap(({ kind, name, database }) => (database === null ? [] : [`${kind} ${name}`]));
-  if (databases.length === 0) return 'no database was recognised in the pods: the data on the volume is not checked';
+  if (databases.length === 0)
+    return 'no database was recognised in the pods, so the data on the volume is not verified';
   return databases.length === 1
     ? null
-    : `only the database of ${databases[0]} is checked, not of ${databases.slice(1).join(', ')}`;
+    : `only the database in ${databases[0]} is verified, not in ${databases.slice(1).join(', ')}`;
 }
 
 function hasIdleAutoscaler({ idleAutoscalers, means, member }: Consumer): boolean {
@@ -82,7 +84,7 @@ function stopWarning({ workload, reconcilers, replicas, pod }: HeldWorkloadPlan)
   const target = `${workload.kind} ${workload.namespace}/${workload.name}`;
   if (pod !== undefined) return `only pod ${pod.name} of ${target} is restarted; the other pods keep running`;
   const paused = reconcilers.map(({ kind, name }) => `${kind} ${name}`).join(', ');
-  const also = paused === '' ? '' : `; ${paused} paused meanwhile`;
+  const also = paused === '' ? '' : `; ${paused} paused during the recovery`;
   return replicas === null
     ? `${target} is suspended${also}`
     : `${target} is scaled to 0 and back to ${replicas}${also}`;
@@ -96,15 +98,15 @@ function listPreconditions(parts: DraftParts): Precondition[] {
   });
   return [
     {
-      name: 'recovery point within the target',
+      name: 'data loss is within the RPO target',
       blocking: false,
       fix: 'Choose a newer snapshot with `snapshotId` if there is one, and take snapshots more often.',
       // Where the age of the data is unknown, nothing says that it is young enough.
       met: targetSeconds === null || (recoveryPoint.seconds !== null && recoveryPoint.seconds <= targetSeconds),
       detail:
         targetSeconds === null
-          ? 'the inventory names no target'
-          : `${recoveryPoint.seconds ?? '?'} s of ${targetSeconds} s`,
+          ? 'the inventory sets no RPO target'
+          : `${recoveryPoint.seconds === null ? 'unknown' : duration(recoveryPoint.seconds)} (target: ${duration(targetSeconds)})`,
     },
     ...conditions,
     ...(driver === null
@@ -115,31 +117,36 @@ function listPreconditions(parts: DraftParts): Precondition[] {
             blocking: false,
             fix: `Install the CSI driver ${driver.name} in the cluster.`,
             met: driver.installed,
-            detail: driver.installed ? 'its CSIDriver object is there' : 'without it pods cannot mount the new volume',
+            detail: driver.installed
+              ? 'its CSIDriver object exists'
+              : 'no CSIDriver object was found, so pods cannot mount the new volume',
           },
         ]),
     ...(rehearsal === undefined
       ? []
       : [
           {
-            name: parts.fetches ? 'EC2 would fetch the snapshot' : 'EC2 would make the volume',
+            name: parts.fetches ? 'EC2 allows copying or unarchiving the snapshot' : 'EC2 allows creating the volume',
             blocking: true,
-            fix: 'Correct the IAM permission, quota or parameter that EC2 reports, then start again.',
+            fix: 'Correct the IAM permission, quota or parameter that EC2 reports, then re-run.',
             met: rehearsal.outcome === 'accepted',
             detail:
               rehearsal.outcome === 'accepted'
-                ? 'it accepts a dry run'
+                ? 'the dry run succeeded'
                 : `${rehearsal.code}: ${rehearsal.message}. ${getAdvice(rehearsal.code)}`,
           },
         ]),
     checkFinalizers(deleted),
     ...dryRunConditions(dryRun),
     {
-      name: 'no other recovery holds the workload',
+      name: 'no other recovery has stopped the workload',
       blocking: false,
       fix: 'Wait for the other recovery, or cancel it.',
       met: held.length === 0,
-      detail: held.length === 0 ? 'not held' : `held by ${held.join('; ')}: it starts when the last one lets go`,
+      detail:
+        held.length === 0
+          ? 'none found'
+          : `also stopped for ${held.join('; ')}; it starts when the last recovery releases it`,
     },
   ];
 }
@@ -148,18 +155,18 @@ function listPreconditions(parts: DraftParts): Precondition[] {
 function checkFinalizers({ volume, claim }: DraftParts['deleted']): Precondition {
   const guards = [
     ...listBlockingPvFinalizers(volume?.finalizers ?? []).map((finalizer) => ({
-      target: 'the old PersistentVolume',
+      target: 'the old PV',
       finalizer,
     })),
-    ...listBlockingPvcFinalizers(claim?.finalizers ?? []).map((finalizer) => ({ target: 'the old claim', finalizer })),
+    ...listBlockingPvcFinalizers(claim?.finalizers ?? []).map((finalizer) => ({ target: 'the old PVC', finalizer })),
   ];
   const lines = guards.map(
-    ({ target, finalizer }) => `${target} carries ${finalizer} (${getFinalizerAdvice(finalizer)})`,
+    ({ target, finalizer }) => `${target} has finalizer ${finalizer} (${getFinalizerAdvice(finalizer)})`,
   );
   return {
-    name: 'no unknown finalizer on what is deleted',
+    name: 'no unknown finalizer blocks a deletion',
     blocking: true,
-    fix: 'Have the controller that owns the finalizer remove it, or remove it with `kubectl patch`, then start again.',
+    fix: 'Have the controller that owns the finalizer remove it, or remove it with `kubectl patch`, then re-run.',
     met: guards.length === 0,
     detail: guards.length === 0 ? 'known finalizers only' : lines.join('; '),
   };
@@ -167,7 +174,7 @@ function checkFinalizers({ volume, claim }: DraftParts['deleted']): Precondition
 
 /** Warns about sources that could not be read. */
 export function unreadWarnings({ unread = [] }: Pick<RebindFacts, 'unread'>): readonly string[] {
-  return unread.map((member) => `left out, because it cannot be read: ${member}`);
+  return unread.map((member) => `skipped because it could not be read: ${member}`);
 }
 
 /** Maximum number of distinct rejections listed. */
@@ -183,13 +190,13 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
     const changes = refused.filter(({ code, message }) => reason === `${message}. ${getAdvice(code)}`);
     return `${changes.map(({ change }) => change).join('; ')}: ${reason}`;
   });
-  if (reasons.length > maxListedReasons) lines.push(`and ${reasons.length - maxListedReasons} more reasons`);
-  const accepted = `it accepts ${asked} changes as a dry run, those of the undo included; that the workload starts again is not tried`;
+  if (reasons.length > maxListedReasons) lines.push(`and ${plural(reasons.length - maxListedReasons, 'more reason')}`);
+  const accepted = `${plural(asked, 'change')} passed a server-side dry run, including the rollback; restarting the workload is not tested`;
   return [
     {
       name: 'the cluster accepts every change',
       blocking: true,
-      fix: 'Adjust the admission policy, ResourceQuota or RBAC rule that rejects the change, then start again.',
+      fix: 'Adjust the admission policy, ResourceQuota or RBAC rule that rejects the change, then re-run.',
       met: refused.length === 0,
       detail: refused.length === 0 ? accepted : lines.join('; '),
     },
@@ -197,11 +204,11 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
       ? []
       : [
           {
-            name: 'every change could be tried',
+            name: 'every change could be tested in a dry run',
             blocking: false,
             fix: 'Check the API server and its admission webhooks, then repeat the dry run.',
             met: false,
-            detail: `${unanswered.join('; ')}. Whether it is accepted shows only when it is made`,
+            detail: `${unanswered.join('; ')}. It may still be rejected during the recovery`,
           },
         ]),
   ];

@@ -11,7 +11,7 @@ import { formatCommand } from './options.ts';
 /** The result of a check, which passes only on positive evidence. */
 type CheckResult = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
 
-const notCompared = 'what is on it was not compared';
+const notCompared = 'contents not compared';
 
 /** Checks that the volume exists, comes from the chosen snapshot, and matches the plan and the PVC's request. Pure. */
 export function evaluateEbsRestore(
@@ -24,11 +24,11 @@ export function evaluateEbsRestore(
   const there = state === 'available' || state === 'in-use';
   const observed = `${state}, ${shape?.type ?? '?'}, ${shape?.sizeGiB ?? '?'} GiB in ${zone}`;
   if (health?.status === 'impaired') {
-    const next = 'Start volume-rebind for this PVC again: it lists the commands for an impaired volume.';
+    const next = 'Re-run volume-rebind for this PVC: it lists the commands for an impaired volume.';
     return { outcome: 'disproved', detail: `${observed}; ${describeHealth(volume)}`, next };
   }
   if (from.kind === 'ebs-volume') {
-    return { outcome: there ? 'proved' : 'disproved', detail: `${observed}: the volume itself, never replaced` };
+    return { outcome: there ? 'proved' : 'disproved', detail: `${observed}: the original volume, not a restored copy` };
   }
   const origin = `from ${sourceSnapshotId}; blocks ${initialization.state}; ${notCompared}`;
   const differs = there ? listDifferences(from.volume, volume) : [];
@@ -75,10 +75,10 @@ export function evaluateCsiRestore(
     snapshotName !== null &&
     binding.snapshotName === snapshotName;
   if (filled) {
-    const detail = `driver ${driver} filled ${volumeId} from ${snapshotHandle} (VolumeSnapshot ${snapshotName}); ${notCompared}`;
+    const detail = `driver ${driver} restored ${volumeId} from ${snapshotHandle} (VolumeSnapshot ${snapshotName}); ${notCompared}`;
     return { outcome: 'proved', detail };
   }
-  const detail = `nothing shows that ${binding?.handle ?? 'the volume'} was filled from ${snapshotHandle}`;
+  const detail = `cannot confirm that ${binding?.handle ?? 'the volume'} was restored from ${snapshotHandle}`;
   return { outcome: 'unknown', detail };
 }
 
@@ -89,8 +89,8 @@ export function evaluateToolRestore(
   binding: ClaimBinding | null,
 ): CheckResult {
   if (staged?.outcome === 'filled' && binding?.phase === 'Bound' && binding.volumeName === staged.volumeName)
-    return { outcome: 'proved', detail: `${staged.volumeName} was filled from ${label}: ${staged.detail}` };
-  return { outcome: 'disproved', detail: `the claim is not bound to a volume that was filled from ${label}` };
+    return { outcome: 'proved', detail: `${staged.volumeName} was restored from ${label}: ${staged.detail}` };
+  return { outcome: 'disproved', detail: `the PVC is not bound to a volume restored from ${label}` };
 }
 
 /** Another lost PVC of the pod has a new volume, from the expected snapshot if the plan had one. Pure. */
@@ -110,7 +110,7 @@ export function evaluateSibling(
   if (snapshot === null) return { outcome: 'proved', detail: `bound to the new volume ${binding.handle}` };
   const source = parseLineage(binding.lineage, `PVC ${claim}`).lineage?.restoredFrom?.id;
   if (source === snapshot)
-    return { outcome: 'proved', detail: `restored from ${snapshot}, of the same round of snapshots` };
+    return { outcome: 'proved', detail: `restored from ${snapshot}, in the same round of snapshots` };
   return {
     outcome: source === undefined ? 'unknown' : 'disproved',
     detail: `restored from ${source ?? 'an unknown source'}; the snapshot of the same round is ${snapshot}`,
@@ -124,11 +124,13 @@ export function evaluateBinding(
   volumeId: string | null,
   recreated: boolean,
 ): CheckResult {
-  if (binding === null) return { outcome: 'disproved', detail: 'the claim is gone' };
+  if (binding === null) return { outcome: 'disproved', detail: 'the PVC no longer exists' };
   const { phase, volumeName, volumePhase, handle, claimUid } = binding;
   const right = phase === 'Bound' && volumePhase === 'Bound' && sameVolume(handle ?? volumeName, volumeId);
-  const observed = `claim ${claimUid} is ${phase} to ${volumeName} (${volumePhase}), volume ${handle ?? 'without a handle'}`;
-  const detail = recreated ? `${observed}; created again, and what refers to its old uid was not looked for` : observed;
+  const observed = `PVC ${claimUid} is ${phase} to ${volumeName} (${volumePhase}), volume ${handle ?? 'without a handle'}`;
+  const detail = recreated
+    ? `${observed}; the PVC was recreated, and references to its old uid were not checked`
+    : observed;
   return { outcome: right ? 'proved' : 'disproved', detail };
 }
 
@@ -149,10 +151,10 @@ export function evaluateReadiness(
     return { outcome: 'disproved', detail: `${detail}, but ${unreadyReplicas}`, next };
   }
   if (pods.length > 0) return { outcome: 'proved', detail };
-  const why = workloads === 0 ? 'no workload uses the claim' : 'the workload wants no pod now';
+  const why = workloads === 0 ? 'no workload uses the PVC' : 'the workload has no desired pods';
   return {
     outcome: 'unknown',
-    detail: `not checked: ${why}, so nothing has mounted the volume`,
-    next: 'Start a pod with the claim, and see that it becomes ready and finds its data.',
+    detail: `not checked: ${why}, so the volume was not mounted`,
+    next: 'Start a pod that uses the PVC, and check that it becomes Ready and has its data.',
   };
 }

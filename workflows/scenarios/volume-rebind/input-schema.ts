@@ -5,26 +5,37 @@ import { checkpointedInputFields } from '../../../contracts/recovery/input-schem
 /** Strict, so that a misspelt option does not silently get its default. */
 export const inputSchema = z.strictObject({
   ...checkpointedInputFields,
-  namespace: label('the name of a namespace'),
-  pvc: subdomain('the name of a PersistentVolumeClaim'),
+  namespace: label('the name of a namespace').describe('Namespace of the PVC.'),
+  pvc: subdomain('the name of a PersistentVolumeClaim').describe('Name of the PVC to recover.'),
   snapshotId: subdomain('a snapshot id such as snap-0123456789abcdef0, or the name of a VolumeSnapshot')
     .optional()
-    .describe('Snapshot to use instead of the newest completed one.'),
-  volumeId: volumeId.optional().describe('Existing EBS volume to bind the claim to, instead of restoring a snapshot.'),
+    .describe('EBS snapshot id or VolumeSnapshot name to restore. Default: the newest usable snapshot.'),
+  volumeId: volumeId
+    .optional()
+    .describe(
+      'Existing EBS volume to bind instead of restoring a snapshot. Default: the PVC’s own volume, if it exists.',
+    ),
   backup: subdomain('the name of a Velero backup or of a K10 restore point')
     .optional()
-    .describe('Restore the copy that it holds of the claim: files, moved snapshot data, or a volume of K10.'),
+    .describe('Velero backup or K10 restore point whose copy of the PVC to restore. Default: chosen by `prefer`.'),
   prefer: z
     .enum(['newest', 'fastest'])
     .optional()
-    .describe('Among several sources; default: the newest that is usable within the recovery time target.'),
-  zone: zone.optional().describe('Default: the zone of the lost volume where the pods can run there.'),
+    .describe('How to choose among several sources. Default: the newest that is ready within the RTO target.'),
+  zone: zone
+    .optional()
+    .describe('Availability Zone of the new volume. Default: the old zone, if the pods can run there.'),
   initializationRateMiBps: z
     .number()
     .int('a whole number')
     .min(100, '100 to 300 MiB/s')
     .max(300, '100 to 300 MiB/s')
     .optional()
-    .describe('Paid initialization rate of EBS; default: none.'),
-  force: z.boolean().optional().describe('Your word that the data on the volume is lost, where EC2 does not say so.'),
+    .describe('Paid EBS initialization rate, 100 to 300 MiB/s. Default: that of the StorageClass, or none.'),
+  force: z
+    .boolean()
+    .optional()
+    .describe(
+      'Treat the current data as lost, even if the volume exists or its loss cannot be confirmed. Default: false.',
+    ),
 });

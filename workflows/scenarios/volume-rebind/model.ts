@@ -192,7 +192,7 @@ export function identityOf({ cluster }: RebindPlanData, { recoveryId, workflowId
 }
 
 export function claimTarget({ namespace, claim }: RebindPlanData): string {
-  return `claim ${namespace}/${claim}`;
+  return `PVC ${namespace}/${claim}`;
 }
 
 /** Matches `pvc-<uid>`, the unique name that provisioners give a PV. */

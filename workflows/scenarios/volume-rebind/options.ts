@@ -68,9 +68,7 @@ function refuseIgnored(
 function findUnusedReason(name: Option, input: VolumeRebindInput, { source }: RebindPlanData): string | null {
   if (source.kind === 'ebs-volume') {
     const fix =
-      input.volumeId === undefined
-        ? 'add force to restore a snapshot instead'
-        : 'leave out volumeId to restore a snapshot';
+      input.volumeId === undefined ? 'add force to restore a snapshot instead' : 'omit volumeId to restore a snapshot';
     return name === 'volumeId' ? null : `the existing volume ${source.volumeId} is bound; ${fix}`;
   }
   if (name === 'prefer') return (input.snapshotId ?? input.backup) === undefined ? null : 'the source is named';

@@ -15,13 +15,13 @@ export function quiesce(consumers: readonly Consumer[], accessModes: readonly st
     const { kind, namespace, name, uid, means, reconcilers, replicas, pods, member, blockingBudgets = [] } = consumer;
     const target = `${kind} ${namespace}/${name}`;
     if (means.kind === 'impossible') {
-      return { kind: 'impossible', message: `${target} uses the claim and cannot be stopped: ${means.why}` };
+      return { kind: 'impossible', message: `${target} uses the PVC and cannot be stopped: ${means.why}` };
     }
     if (means.kind === 'none') {
       if (claimMustGo && pods.length > 0) {
         return {
           kind: 'impossible',
-          message: `${target} has completed, but its pod keeps the claim from going; delete it`,
+          message: `${target} has completed, but its pod blocks the deletion of the PVC; delete the pod`,
         };
       }
       continue;

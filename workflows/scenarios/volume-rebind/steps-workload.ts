@@ -25,14 +25,14 @@ export function holdSteps(work: RebindPlanData, memory: RebindStepState, context
     const title = replicas === null ? 'Suspend the workload' : 'Scale the workload to 0';
     return {
       id: `hold-${idOf(held)}`,
-      title: pod === undefined ? title : 'Stop the pod and delay its replacement',
+      title: pod === undefined ? title : 'Evict or delete the pod, and delay its replacement',
       target: nameOf(held),
       effect: 'change' as const,
       expectedSeconds: 2,
       skippable: false,
       undo: {
         kind: 'put-back' as const,
-        title: pod === undefined ? `Put ${nameOf(held)} back` : `Let the StatefulSet recreate ${nameOf(held)}`,
+        title: pod === undefined ? `Restart ${nameOf(held)}` : `Let the StatefulSet recreate ${nameOf(held)}`,
         run: async () => (await putWorkloadBack(omitShared(input, work.workloads.slice(0, index)))).summary,
       },
       run: async () => {
@@ -43,11 +43,11 @@ export function holdSteps(work: RebindPlanData, memory: RebindStepState, context
         }
         const ended = await releaseEnded(work, held, otherHolders);
         const alive = alsoHeldBy.filter((other) => !ended.includes(other));
-        const stopped = recorded === null ? 'suspended' : `0 replicas (were ${recorded})`;
+        const stopped = recorded === null ? 'suspended' : `scaled to 0 from ${recorded}`;
         const parts = [pod === undefined ? stopped : 'terminating; the other pods keep running'];
         if (paused.length > 0) parts.push(`paused ${paused.join(', ')}`);
-        if (alive.length > 0) parts.push(`held together with ${alive.join(', ')}`);
-        if (ended.length > 0) parts.push(`taken over from ${ended.join(', ')}, which ended without letting go`);
+        if (alive.length > 0) parts.push(`also stopped by ${alive.join(', ')}`);
+        if (ended.length > 0) parts.push(`taken over from ${ended.join(', ')}, which ended without releasing it`);
         return parts.join('; ');
       },
     };
@@ -57,7 +57,7 @@ export function holdSteps(work: RebindPlanData, memory: RebindStepState, context
 export function waitQuiet(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): Step {
   return {
     id: 'wait-quiet',
-    title: 'Wait until nothing uses the claim',
+    title: 'Wait until no pod uses the PVC',
     target: claimTarget(work),
     effect: 'read',
     expectedSeconds: 10,
@@ -121,13 +121,13 @@ export function startWorkloads(
   return [
     {
       id: 'start-workload',
-      title: 'Start the workload on the new volume',
+      title: 'Start the workload on the recovered volume',
       target: work.workloads.map(nameOf).join(', '),
       effect: 'change',
       expectedSeconds: 2,
       skippable: false,
       undo: null,
-      pointOfNoReturn: 'the workload writes to the new volume, and those writes exist nowhere else',
+      pointOfNoReturn: 'the workload writes to the recovered volume, and a rollback would lose those writes',
       run: async () => {
         const released: string[] = [];
         for (const [index, held] of [...work.workloads.entries()].toReversed()) {
@@ -138,7 +138,8 @@ export function startWorkloads(
           const { summary, otherHolders } = await startWorkload(input, memory);
           released.push(summary);
           const ended = await releaseEnded(work, held, otherHolders);
-          if (ended.length > 0) released.push(`also let go for ${ended.join(', ')}, which ended without doing so`);
+          if (ended.length > 0)
+            released.push(`also released for ${ended.join(', ')}, which ended without releasing it`);
         }
         return released.join('; ');
       },
@@ -151,7 +152,7 @@ export function waitReady(work: RebindPlanData, { recoveryId }: ScenarioContext)
   return [
     {
       id: 'wait-ready',
-      title: 'Wait until the pods of the claim are ready',
+      title: 'Wait until the pods that use the PVC are Ready',
       target: work.workloads.map(nameOf).join(', '),
       effect: 'read',
       expectedSeconds: 30,

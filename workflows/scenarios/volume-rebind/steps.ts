@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import {
@@ -67,7 +68,7 @@ function saveObjects(work: RebindPlanData, memory: RebindStepState, context: Sce
   return [
     {
       id: 'save-definitions',
-      title: 'Save the definitions',
+      title: 'Save the PVC and PV definitions',
       target: claimTarget(work),
       effect: 'create',
       expectedSeconds: 1,
@@ -91,10 +92,10 @@ function saveObjects(work: RebindPlanData, memory: RebindStepState, context: Sce
           // Temporal stored the input when the activity was scheduled.
           const location = `${describeHistory()}, as the input of the saveDefinitions activity`;
           context.bucketOutage.record(`The previous definitions of ${namespace}/${claim} are in ${location}.`);
-          return `${save.length} objects in ${location}`;
+          return `${plural(save.length, 'object')} in ${location}`;
         }
         memory.definitionsUri = saved.uri;
-        return `${saved.objects} objects in ${saved.uri}`;
+        return `${plural(saved.objects, 'object')} in ${saved.uri}`;
       },
     },
   ];
@@ -109,14 +110,14 @@ function retainOldVolume(work: RebindPlanData, context: ScenarioContext): readon
   return [
     {
       id: 'retain-old-volume',
-      title: 'Keep the old volume, whatever happens to its objects',
-      target: `PersistentVolume ${name}`,
+      title: 'Set the reclaim policy of the PV to Retain',
+      target: `PV ${name}`,
       effect: 'change',
       expectedSeconds: 1,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: `Put the reclaim policy ${reclaimPolicy} of ${name} back`,
+        title: `Set the reclaim policy of ${name} back to ${reclaimPolicy}`,
         run: () => restoreReclaimPolicy({ cluster, recoveryId: context.recoveryId, name }),
       },
       run: async () => {
@@ -131,7 +132,7 @@ function waitBound(work: RebindPlanData, memory: RebindStepState): Step {
   const { cluster, namespace, claim, volumeObject } = work;
   return {
     id: 'wait-bound',
-    title: 'Wait until the claim is bound',
+    title: 'Wait until the PVC is Bound',
     target: claimTarget(work),
     effect: 'read',
     expectedSeconds: 3,

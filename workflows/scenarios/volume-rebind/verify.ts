@@ -33,7 +33,7 @@ export function checks(work: RebindPlanData, memory: RebindStepState, context: S
 function checkSiblings(work: RebindPlanData, { recoveryId }: ScenarioContext): Check[] {
   const { cluster, namespace, lostSiblings = [] } = work;
   return lostSiblings.map((sibling) => {
-    const about = { claim: 'restored', target: `claim ${namespace}/${sibling.claim}`, source: objects } as const;
+    const about = { claim: 'restored', target: `PVC ${namespace}/${sibling.claim}`, source: objects } as const;
     const run = async () => {
       const { binding } = await readClaimUse({ cluster, namespace, claim: sibling.claim, recoveryId, workloads: [] });
       return { ...about, ...evaluateSibling(work, sibling, binding) };

@@ -5,6 +5,7 @@ import type {
   ScopeClaim,
 } from '../../../activities/velero/backup/contract.ts';
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 
 /** The backup coverage of one namespace. */
 export interface NamespaceCoverage {
@@ -31,8 +32,8 @@ export interface CoverageSources {
 
 /** Why a backup covers no namespace, or null. Pure. */
 export function backupObstacle({ phase, narrowedTo }: Pick<ListedBackup, 'phase' | 'narrowedTo'>): string | null {
-  if (phase !== 'Completed') return `Velero calls it ${phase || 'not begun'}`;
-  return narrowedTo === null ? null : `it lacks a part of each namespace: ${narrowedTo}`;
+  if (phase !== 'Completed') return `its Velero phase is ${phase || 'New'}`;
+  return narrowedTo === null ? null : `it covers only part of each namespace: ${narrowedTo}`;
 }
 
 /** The newest completed, unfiltered backup of each namespace. Pure. */
@@ -77,9 +78,9 @@ export function computeCoverage(sources: CoverageSources, now: number): Namespac
 }
 
 function explainUnprotected(claim: ScopeClaim, backup: string | null, sources: CoverageSources): string | null {
-  if (backup === null) return 'no completed backup holds its namespace';
+  if (backup === null) return 'no completed backup contains its namespace';
   const volumes = sources.saved[backup];
-  if (volumes === undefined || volumes === null) return `how ${backup} saved its volumes could not be read`;
+  if (volumes === undefined || volumes === null) return `the volume information of ${backup} could not be read`;
   const saved = volumes.find(({ namespace, claim: name }) => namespace === claim.namespace && name === claim.name);
   return explainUnsaved(saved, backup, sources.completedSnapshots);
 }
@@ -90,11 +91,11 @@ export function explainUnsaved(
   backup: string,
   completedSnapshots: readonly string[],
 ): string | null {
-  if (saved === undefined) return `${backup} does not hold its volume`;
-  if (!saved.succeeded) return `no snapshot in ${backup}: ${saved.reason ?? 'no reason is given'}`;
+  if (saved === undefined) return `${backup} does not contain its volume`;
+  if (!saved.succeeded) return `no snapshot in ${backup}: ${saved.reason ?? 'no reason given'}`;
   const { handle } = saved;
   if (handle?.startsWith('snap-') === true && !completedSnapshots.includes(handle)) {
-    return `${backup} names snapshot ${handle}, which EC2 does not have as completed`;
+    return `${backup} refers to snapshot ${handle}, which is missing or incomplete in EC2`;
   }
   return null;
 }
@@ -114,11 +115,11 @@ export function describeCoverage(coverage: NamespaceCoverage): string {
   const { backup, ageSeconds, schedules, overdueSince, claims, unprotected } = coverage;
   const saved =
     backup === null
-      ? 'no completed backup: everything in it would be lost'
+      ? 'no completed backup, so the whole namespace would be lost'
       : `backup ${backup}, ${ageSeconds === null ? 'of unknown age' : `${formatAge(ageSeconds)} old`}`;
-  const due = overdueSince === null ? 'in time' : `overdue since ${overdueSince}`;
+  const due = overdueSince === null ? 'on time' : `overdue since ${formatTime(overdueSince)}`;
   const schedule = schedules.length === 0 ? 'no schedule' : `schedule ${schedules.join(', ')}, ${due}`;
   const named = unprotected.map(({ claim, why }) => `${claim} (${why})`).join('; ');
-  const data = claims === 0 ? 'no claims' : `${claims} claims, ${unprotected.length} unprotected`;
+  const data = claims === 0 ? 'no PVCs' : `${plural(claims, 'PVC')}, ${unprotected.length} unprotected`;
   return `${saved}; ${schedule}; ${data}${named === '' ? '' : `: ${named}`}`;
 }

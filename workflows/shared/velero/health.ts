@@ -1,6 +1,7 @@
 import type { StorageLocationSummary, VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
+import { duration } from '../../../lib/text.ts';
 
 export type HealthVerdict =
   /** `versionWarning` is set only for a version that is not supported. */
@@ -23,26 +24,26 @@ export function evaluateVeleroHealth(
   { server, locations, absent = null }: VeleroHealth,
   { cluster, location: name, access }: VeleroRequirement,
 ): HealthVerdict {
-  if (absent !== null) return unhealthy('velero-not-installed', `${cluster} has no Velero: ${absent}`);
+  if (absent !== null) return unhealthy('velero-not-installed', `Velero is not installed in ${cluster}: ${absent}`);
   if (server === null) {
-    return unhealthy('velero-down', `the Velero of ${cluster} did not answer: its server does not run, or hangs`);
+    return unhealthy('velero-down', `Velero in ${cluster} did not respond: its server is not running or is stuck`);
   }
   const location = locations.find((one) => (name === null ? one.isDefault : one.name === name));
   if (location === undefined) {
     const there = locations.map((one) => one.name).join(', ') || 'none';
     const wanted = name === null ? 'no default storage location' : `no storage location ${name}`;
-    return unhealthy('backup-location-unusable', `the Velero of ${cluster} has ${wanted}; there is: ${there}`);
+    return unhealthy('backup-location-unusable', `Velero in ${cluster} has ${wanted}; existing locations: ${there}`);
   }
   const plugin = `ObjectStore ${pluginOf(location.provider)}`;
   if (!server.plugins.includes(plugin)) {
     return unhealthy(
       'velero-plugin-missing',
-      `the Velero of ${cluster} has no plugin ${plugin}, which ${location.name} needs`,
+      `Velero in ${cluster} lacks the plugin ${plugin}, which ${location.name} needs`,
     );
   }
   if (!location.usable) return unhealthy('backup-location-unusable', describeUnusableLocation(cluster, location));
   if (access === 'write' && location.accessMode !== 'ReadWrite') {
-    const message = `storage location ${location.name} of ${cluster} is ${location.accessMode}: no backup can be written to it`;
+    const message = `storage location ${location.name} in ${cluster} is ${location.accessMode}, so no backup can be written to it`;
     return unhealthy('backup-location-unusable', message);
   }
   const version = checkVeleroVersion(server.version);
@@ -63,9 +64,10 @@ function describeUnusableLocation(
   cluster: string,
   { name, phase, validatedSecondsAgo, message }: StorageLocationSummary,
 ): string {
-  const validation = validatedSecondsAgo === null ? 'never looked at' : `last looked at ${validatedSecondsAgo} s ago`;
+  const validation =
+    validatedSecondsAgo === null ? 'never validated' : `last validated ${duration(validatedSecondsAgo)} ago`;
   const why = message === null || message === '' ? '' : `: ${message.replaceAll(/\s+/g, ' ').slice(0, 300)}`;
-  return `storage location ${name} of ${cluster} is ${phase || 'without a phase'}, ${validation}${why}`;
+  return `storage location ${name} in ${cluster} is ${phase || 'in an unknown phase'}, ${validation}${why}`;
 }
 
 function unhealthy(code: RefusalCode, message: string): HealthVerdict {

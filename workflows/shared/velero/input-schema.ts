@@ -17,34 +17,34 @@ export const restoreSelectionFields = {
     .max(1_000, 'at most 1000 namespaces')
     .min(1, 'at least one namespace')
     .optional()
-    .describe('Namespaces as the backup has them; default: all of the backup.'),
+    .describe('Namespaces to restore, by their names in the backup. Default: the whole backup.'),
   resources: z
     .array(kind)
     .max(1_000, 'at most 1000 kinds')
     .min(1, 'at least one kind')
     .optional()
-    .describe('Kinds; default: all but what controllers make again.'),
+    .describe('Kinds to restore, such as `statefulsets.apps`. Default: all, except those that controllers recreate.'),
   selector: z
     .string()
     .min(1, 'a label selector such as tier=frontend')
     .max(1_000, 'at most 1000 characters')
     .optional()
-    .describe('Label selector as kubectl takes it; volumes of chosen claims come along.'),
+    .describe('Label selector in kubectl syntax. The PVs of selected PVCs are included. Default: all objects.'),
   namespaceMapping: z
     .record(namespace, namespace)
     .optional()
-    .describe('From the namespace in the backup to that in the cluster.'),
+    .describe('Maps namespaces in the backup to namespaces in the cluster. Default: unchanged.'),
   existing: z
     .enum(['keep', 'update', 'recreate'])
     .optional()
     .describe(
-      'What is there and differs: keep it (default), change it, or delete and create it where it cannot be changed.',
+      'For objects that differ: `keep` them, `update` them, or also delete and `recreate` those with immutable changes. Default: `keep`.',
     ),
   volumeSource: z
     .enum(['newest', 'backup'])
     .optional()
     .describe(
-      '`newest` (default): a restore in place binds a retained PV again, because it is newer than the backup. `backup`: use the data of the backup, and keep the retained PV unused.',
+      '`newest` rebinds a retained PV in an in-place restore; `backup` uses the backup’s data instead. Default: `newest`.',
     ),
   replaceVolumes: z
     .array(
@@ -57,47 +57,47 @@ export const restoreSelectionFields = {
     .min(1, 'at least one PVC')
     .optional()
     .describe(
-      'Existing PVCs, as namespace/name in the cluster, that get the saved data. Their workloads are stopped meanwhile, and their current PVs are kept. Always needs an approval.',
+      'Existing PVCs (namespace/name) to restore data into. Stops their workloads, keeps their PVs and needs approval. Default: none.',
     ),
   modifiers: z
     .array(rule)
     .max(100, 'at most 100 rules')
     .optional()
-    .describe('Rules of a Velero resource modifier, version v1.'),
+    .describe('Velero resource modifier rules (version v1) to apply. Default: none.'),
   restoreStatus: z
     .array(z.union([z.literal('*'), kind]))
     .max(1_000, 'at most 1000 kinds')
     .min(1, 'at least one kind')
     .optional()
     .describe(
-      'Kinds whose new objects get the status back that they had, `*` for all; default none. An annotation `velero.io/restore-status` of an object wins.',
+      'Kinds whose status is restored, or `*`. The annotation `velero.io/restore-status` takes precedence. Default: none.',
     ),
   includeFinished: z
     .array(kind)
     .max(1_000, 'at most 1000 kinds')
     .min(1, 'at least one kind')
     .optional()
-    .describe('Kinds whose failed Jobs and finished one-time objects are restored, and so run again; default none.'),
+    .describe('Kinds whose failed Jobs and finished one-time objects are restored, and so run again. Default: none.'),
   engine: z
     .enum(['auto', 'direct', 'velero'])
     .optional()
     .describe(
-      'Who restores: `direct` this recovery itself, many objects at once; `velero` its server; `auto` directly wherever the result is the same. Default `auto`.',
+      '`direct` restores with Rekindle, `velero` with Velero, and `auto` directly where the result is the same. Default: `auto`.',
     ),
   validate: z
     .literal('server')
     .optional()
     .describe(
-      '`server`: each creation is tried as a dry run while the plan is made, and the restore is refused if one is. Default: only changes of existing objects are tried.',
+      '`server` dry-runs every creation during planning, and refuses if one is rejected. Default: only updates are dry-run.',
     ),
   onCancel: z
     .enum(['take-back', 'leave'])
     .optional()
     .describe(
-      'What a cancel does with objects that were created directly: delete those that nobody has changed (default), or leave and list them.',
+      'On cancel, `take-back` deletes unmodified objects that were created directly, and `leave` lists them. Default: `take-back`.',
     ),
 };
 
 export const backupField = subdomain('`latest` or the name of a Velero backup').describe(
-  '`latest`: the newest completed one that holds the namespaces; or a name.',
+  'A backup name, or `latest` for the newest completed backup that contains the namespaces.',
 );

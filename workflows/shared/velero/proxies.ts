@@ -71,7 +71,7 @@ export async function surveyUntilSettled<Survey extends object & Settling>(
     const survey = await runSurvey();
     const leaving = listTerminating(survey, waited);
     if (leaving.length === 0) return survey;
-    context.report(`waiting for the end of ${leaving.join(', ')}`);
+    context.report(`waiting for the deletion of ${leaving.join(', ')}`);
     pause = waited < limits.terminating ? firstPauseSeconds : longestPauseSeconds;
     await sleep(pause * 1000);
   }

@@ -6,15 +6,15 @@ export function createVolumeStep({ aws, name, facts }: Pick<NamedCluster, 'aws' 
   const tags = getRequiredTags(clusterTags((facts.kind === 'eks' && facts.eks?.name) || name));
   const ofCluster = Object.entries(tags).map(([key, value]) => `{Key=${key},Value=${value}}`);
   return {
-    what: 'Make the new volume. Once: each run of these lines makes another one.',
+    what: 'Create the new volume. Run this only once: each run creates another volume.',
     commands: `
 NEW=$(${aws} ec2 create-volume --availability-zone "\${ZONE:?}" --snapshot-id "\${SNAPSHOT:?}" --size "\${SIZE:?}" --volume-type gp3 \\
   --tag-specifications "ResourceType=volume,Tags=[{Key=ebs.csi.aws.com/cluster,Value=true},${ofCluster.join(',')},{Key=kubernetes.io/created-for/pvc/namespace,Value=\${NAMESPACE:?}},{Key=kubernetes.io/created-for/pvc/name,Value=\${CLAIM:?}}]" \\
   --query VolumeId --output text)
 ${aws} ec2 wait volume-available --volume-ids "\${NEW:?}" && echo "$NEW is available"`,
     note:
-      'The `ebs.csi.aws.com` tags let the EBS driver attach it. EKS Auto Mode also needs `eks:eks-cluster-name`; in a cluster of kOps it is `KubernetesCluster`, with the name that kOps ' +
-      'has for the cluster. A volume that ends in `error` could not use the KMS key of its ' +
+      'The `ebs.csi.aws.com` tags let the EBS CSI driver attach it. EKS Auto Mode also needs `eks:eks-cluster-name`, and kOps needs `KubernetesCluster` with the kOps ' +
+      'cluster name. If the volume enters the state `error`, EC2 could not use the KMS key of its ' +
       'snapshot. If the lost volume had more than 3000 IOPS or 125 MiB/s, raise them with `aws ec2 modify-volume`.',
   };
 }
@@ -22,7 +22,7 @@ ${aws} ec2 wait volume-available --volume-ids "\${NEW:?}" && echo "$NEW is avail
 /** Creates a PV and a PVC for a volume that no object in the cluster refers to. */
 export function createClaimStep({ kubectl }: Pick<NamedCluster, 'kubectl'>): Step {
   return {
-    what: 'Create a PersistentVolume for it, and the claim, bound to each other.',
+    what: 'Create a PV for the volume, and a PVC bound to it.',
     commands: `
 ${kubectl} get storageclass
 
@@ -57,8 +57,8 @@ spec:
 END
 ${kubectl} -n "\${NAMESPACE:?}" wait "pvc/\${CLAIM:?}" --for=jsonpath='{.status.phase}'=Bound --timeout=120s`,
     note:
-      '`CLASS` is the storage class that the workload’s own claim or template names. Change `fsType` if the file system is not ext4. The ' +
-      'claim of a StatefulSet is called `<template>-<StatefulSet>-<ordinal>`; keep the StatefulSet at 0 replicas until the claim exists, or its ' +
-      'controller makes an empty one.',
+      '`CLASS` is the StorageClass in the workload’s PVC or template. Change `fsType` if the file system is not ext4. The ' +
+      'PVC of a StatefulSet is named `<template>-<StatefulSet>-<ordinal>`. Keep the StatefulSet at 0 replicas until the PVC exists, or its ' +
+      'controller creates an empty one.',
   };
 }

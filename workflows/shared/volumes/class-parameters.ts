@@ -105,11 +105,12 @@ export function classWarnings(storageClass: StorageClassState | null, made: Crea
   return [
     ...Object.keys(storageClass.parameters).flatMap((key) => {
       const treatment = treatmentOf(key.toLowerCase());
-      if (treatment === null) return [`${of}: parameter ${key} is not known here and has no effect on the new volume`];
+      if (treatment === null)
+        return [`${of}: Rekindle does not support parameter ${key}, so it has no effect on the new volume`];
       return treatment.as === 'warning' && isOn(storageClass, key) ? [`${of}, ${key}: ${treatment.warning}`] : [];
     }),
     ...dropped.map(
-      (key) => `${of}: the template of tag ${key} is not understood; add the tag to the new volume by hand`,
+      (key) => `${of}: the template of tag ${key} is not supported; add the tag to the new volume manually`,
     ),
   ];
 }

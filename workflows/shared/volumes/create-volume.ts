@@ -28,19 +28,20 @@ export async function createAvailableVolume(
     const volumeId = await tryCreateVolume({ ...volume, attempt });
     if (volumeId === null) {
       memory.attempt = attempt + 1;
-      if (attempt >= last) throw creationFailed(`the last of ${attemptsPerRun} attempts failed before it answered`);
+      if (attempt >= last)
+        throw creationFailed(`the last of ${attemptsPerRun} attempts failed before EC2 returned a volume id`);
       continue;
     }
     const settled = await waitVolumeAvailable({ region, volumeId, limitSeconds: limits.volume });
     if (settled.outcome === 'available') {
       return { volumeId, summary: `${volumeId} is available${attempt > 1 ? `, attempt ${attempt}` : ''}` };
     }
-    report(`${volumeId} ended in state ${settled.state}; it is deleted and another one is made`);
+    report(`${volumeId} entered state ${settled.state}; deleting it and creating another`);
     await deleteFailedVolume({ region, recoveryId, workflowId, pvName, volumeId, attempt });
     // The next attempt needs a new client token.
     memory.attempt = attempt + 1;
     if (attempt >= last) {
-      throw creationFailed(`${volumeId}, the last of ${attemptsPerRun} attempts, ended in state ${settled.state}`);
+      throw creationFailed(`${volumeId}, the last of ${attemptsPerRun} attempts, entered state ${settled.state}`);
     }
   }
 }

@@ -11,6 +11,7 @@ import { autoModeClusterTag, autoModeDriver } from '../../../contracts/ebs-drive
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
+import { plural } from '../../../lib/text.ts';
 import { planVolumeShape } from './volume-shape.ts';
 
 /** A volume to create from a backup, without the identity of the recovery. */
@@ -43,9 +44,10 @@ export function checkSnapshots(
 ): Pick<Precondition, 'met' | 'detail'> {
   const lost = volumes.filter((one, index) => usableSnapshot(one, snapshots[index]) === null);
   const names = lost.map((one) => `${one.snapshotId} of ${nameOf(one)}`);
-  if (lost.length > 0) return { met: false, detail: `EC2 has no completed snapshot ${names.join(', ')} here` };
-  if (count <= volumes.length) return { met: true, detail: `EC2 has all ${count} snapshots, completed` };
-  const detail = `${count} volumes are too many for one run, which takes ${volumes.length}: name fewer namespaces`;
+  if (lost.length > 0)
+    return { met: false, detail: `EC2 has no completed snapshot ${names.join(', ')} in this account and region` };
+  if (count <= volumes.length) return { met: true, detail: `${plural(count, 'snapshot')} found and completed` };
+  const detail = `${count} volumes exceed the limit of ${volumes.length} per run: select fewer namespaces`;
   return { met: false, detail };
 }
 
@@ -115,23 +117,26 @@ export function snapshotObstacle(
   if (ownerAccountId !== accountId) {
     return {
       code: 'snapshot-foreign-account',
-      message: `${snapshotId} belongs to account ${ownerAccountId}, the cluster to ${accountId}`,
+      message: `${snapshotId} belongs to account ${ownerAccountId}, but the cluster is in ${accountId}`,
       next: copyAdvice(snapshot, region, region),
     };
   }
   if (state !== 'completed') {
-    const progress = progressPercent === null ? '' : `, ${progressPercent} % done`;
+    const progress = progressPercent === null ? '' : `, ${progressPercent}% done`;
     return {
       code: 'snapshot-not-completed',
       message: `${snapshotId} is ${state}${progress}`,
-      next: state === 'pending' ? 'Wait until EC2 has completed it.' : 'Take another: this one stays as it is.',
+      next:
+        state === 'pending'
+          ? 'Wait until the snapshot is completed.'
+          : 'Choose another snapshot: this one will not complete.',
     };
   }
   if (storageTier !== 'archive') return null;
   return {
     code: 'snapshot-archived',
-    message: `${snapshotId} lies in the archive tier`,
-    next: `Bring it back, which takes up to 72 hours: aws ec2 restore-snapshot-tier --region ${region} --snapshot-id ${snapshotId} --permanent-restore`,
+    message: `${snapshotId} is in the archive tier`,
+    next: `Restore it from the archive, which takes up to 72 hours: aws ec2 restore-snapshot-tier --region ${region} --snapshot-id ${snapshotId} --permanent-restore`,
   };
 }
 
@@ -151,7 +156,7 @@ export function copyAdvice(
   to: string,
 ) {
   return (
-    `Copy it, then name the copy as snapshotId: aws ec2 copy-snapshot --region ${to} --source-region ${from} --source-snapshot-id ${snapshotId}. ` +
-    `That may take hours; --completion-duration-minutes ${copySeconds(sizeGiB) / 60} is the shortest time that EC2 promises, for a fee.`
+    `Copy it, then pass the copy as snapshotId: aws ec2 copy-snapshot --region ${to} --source-region ${from} --source-snapshot-id ${snapshotId}. ` +
+    `That may take hours; --completion-duration-minutes ${copySeconds(sizeGiB) / 60} is the shortest time that EC2 guarantees, for a fee.`
   );
 }

@@ -1,7 +1,9 @@
 /** Restores a backup tool's copy of one PVC into an isolated scratch namespace. */
+
 import { ApplicationFailure } from '@temporalio/workflow';
 import type { StagingInput, StagingState, StagingTarget } from '../../../activities/volume-staging/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import { duration } from '../../../lib/text.ts';
 import { EndedByStep } from '../../engine/failure.ts';
 import type { ScenarioContext, StepUndo } from '../../engine/scenario.ts';
 import { limits, removeStaging, startStaging, watchStaging } from './proxies.ts';
@@ -28,7 +30,10 @@ export async function stageCopy(
     if (state.detail !== shown) [shown, changedAt] = [state.detail, Date.now()];
     report(shown);
     if (Date.now() - changedAt >= limits.stagingStall * 1000)
-      throw ApplicationFailure.nonRetryable(`no progress for ${limits.stagingStall} s: ${shown}`, 'staging-stalled');
+      throw ApplicationFailure.nonRetryable(
+        `no progress for ${duration(limits.stagingStall)}: ${shown}`,
+        'staging-stalled',
+      );
   }
 }
 
@@ -50,9 +55,9 @@ export function stagingUndo(place: StagingTarget): StepUndo {
     run: async () => {
       const kept = await removeStaging(place);
       return kept.length === 0
-        ? 'it is gone'
+        ? 'deleted'
         : {
-            left: `PersistentVolume ${kept.join(', ')} is Released and holds restored data: wipe it before it is used again`,
+            left: `PV ${kept.join(', ')} is Released and holds restored data: wipe it before it is reused`,
           };
     },
   };
@@ -62,11 +67,11 @@ export function checkStagingPermissions(missing: readonly string[]): Preconditio
   return {
     name: 'the worker may restore into a scratch namespace',
     blocking: true,
-    fix: 'Apply deploy/rbac/claim-staging.yaml to the cluster, then start again.',
+    fix: 'Apply deploy/rbac/claim-staging.yaml to the cluster, then re-run.',
     met: missing.length === 0,
     detail:
       missing.length === 0
-        ? 'it has the rights'
-        : `it may not ${missing.join(', ')}: see deploy/rbac/claim-staging.yaml`,
+        ? 'the worker has the required permissions'
+        : `the worker lacks permission to ${missing.join(', ')}: see deploy/rbac/claim-staging.yaml`,
   };
 }

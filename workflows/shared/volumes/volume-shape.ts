@@ -56,7 +56,8 @@ export function planVolumeShape(facts: ShapeFacts): PlannedShape {
   const shared = multiAttach(facts, type);
   const iops = chooseIops(facts, type, sizeGiB);
   const throughput = chooseThroughput(facts, type, baseType, iops.value);
-  const classBasis = storageClass === null ? 'gp3, no storage class found' : `storage class ${storageClass.name}`;
+  const classBasis =
+    storageClass === null ? 'the gp3 default, as no StorageClass was found' : `StorageClass ${storageClass.name}`;
   const basis = attributes?.sources.at(-1) ?? (old === null ? classBasis : 'the old volume');
   const performance = { type, iops: iops.value, throughputMiBps: throughput.value };
   const unknown = (attributes?.problems ?? []).map(
@@ -89,16 +90,16 @@ function chooseIops({ old, storageClass, attributes }: ShapeFacts, type: string,
     const least = acceptedIops(type, sizeGiB, 0);
     return {
       value: least,
-      warnings: [`nothing says how many IOPS the ${type} volume had: it gets the least, ${least}`],
+      warnings: [`the IOPS of the old ${type} volume are unknown, so the new one gets the minimum, ${least}`],
     };
   }
   const value = acceptedIops(type, sizeGiB, wanted);
   if (value === wanted) return { value, warnings: [] };
   const [source, size] = [
-    requested === null && old === null ? 'storage class' : 'PVC',
+    requested === null && old === null ? 'StorageClass' : 'PVC',
     `${type} volumes of ${sizeGiB} GiB`,
   ];
-  return { value, warnings: [`the ${source} asks for ${wanted} IOPS; the nearest that ${size} take is ${value}`] };
+  return { value, warnings: [`the ${source} requests ${wanted} IOPS; the nearest that ${size} support is ${value}`] };
 }
 
 function chooseThroughput(facts: ShapeFacts, type: string, baseType: string, iops: number | null): ChosenValue {
@@ -120,7 +121,7 @@ function multiAttach({ old, claim }: ShapeFacts, type: string): { enabled: boole
   if (!asked || type === 'io2' || type === 'io2a') return { enabled: asked, warnings: [] };
   return {
     enabled: false,
-    warnings: [`the claim is for several nodes at once, which a ${type} volume does not allow`],
+    warnings: [`the PVC requests multi-node access, which a ${type} volume does not support`],
   };
 }
 

@@ -16,6 +16,7 @@ import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RestoreSelection } from '../../../../contracts/restore-selection.ts';
 import { formatStartCommand } from '../../../../contracts/runbook.ts';
+import { plural } from '../../../../lib/text.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { planVolumeFromSnapshot, usableSnapshot } from '../../../shared/volumes/snapshot-volume.ts';
 import { planVolumeObject } from '../../../shared/volumes/volume-object.ts';
@@ -45,7 +46,7 @@ export function planClaimData(
     const snapshot = usableSnapshot(one, newVolumeSnapshots[index]);
     if (snapshot !== null) return planNewVolume(cluster, one, snapshot);
     const { namespace, name } = one.claim.metadata;
-    obstacles.push(`PVC ${namespace}/${name}: EC2 has no completed snapshot ${one.snapshotId}. Name another backup`);
+    obstacles.push(`PVC ${namespace}/${name}: EC2 has no completed snapshot ${one.snapshotId}. Choose another backup`);
     return [];
   });
   const workloads = new Map<string, ClaimVolumesPlanData['workloads'][number]>();
@@ -68,7 +69,9 @@ export function planClaimData(
     }),
     obstacles,
     approvalReasons: [
-      ...(replaced === '' ? [] : [`the application stops using the current data of PVC ${replaced}`]),
+      ...(replaced === ''
+        ? []
+        : [`the current data of PVC ${replaced} is replaced with the saved data (the current PV is kept)`]),
       ...claimData.doubts.slice(0, 5),
     ],
     warnings: [
@@ -83,8 +86,8 @@ export function planClaimData(
 /** Continues the plan's summary. */
 export function summarizeClaimData(work: ClaimVolumesPlanData | undefined): string {
   const { retainedCount = 0, replacements = [] } = work ?? {};
-  const retained = retainedCount === 0 ? '' : `; ${retainedCount} PVCs bound to their retained PVs`;
-  return `${retained}${replacements.length === 0 ? '' : `; volumes of ${replacements.length} PVCs replaced`}`;
+  const retained = retainedCount === 0 ? '' : `; rebind ${plural(retainedCount, 'retained PV')}`;
+  return `${retained}${replacements.length === 0 ? '' : `; replace the data of ${plural(replacements.length, 'existing PVC')}`}`;
 }
 
 function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: SnapshotCandidate): NewVolume {
@@ -108,7 +111,7 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
 /** Keeps the live definition, so that GitOps finds its PVC. Returns the reason if the PVC cannot be replaced. */
 function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined): Replacement | string {
   const { namespace, name, uid, volumeName, storageClassName, capacity } = wanted;
-  if (facts?.claim?.uid !== uid) return 'it was deleted or recreated while the plan was made';
+  if (facts?.claim?.uid !== uid) return 'it was deleted or recreated during planning';
   const { claim, volume, consumers } = facts;
   const stop = quiesce(consumers, claim.accessModes, true);
   if (stop.kind === 'impossible') return stop.message;
@@ -157,7 +160,7 @@ export function listMismatchProblems(
     const backup = backupOf(namespace);
     const { slug, input } = restart;
     const start = (scenario: string, fields: object) => formatStartCommand(scenario, input.cluster, fields);
-    const intro = 'To put the saved data in and keep the current PV, run';
+    const intro = 'To restore the saved data and keep the current PV, run';
     const selection = Object.fromEntries(Object.entries(input).filter(([name]) => !runFields.has(name)));
     if (remedy === 'replace') return `${intro}: ${start(slug, { ...selection, backup, replaceVolumes })}`;
     const isInPlace = slug === 'namespace-restore' && !Object.values(input.namespaceMapping ?? {}).includes(namespace);
@@ -165,12 +168,12 @@ export function listMismatchProblems(
       return `${intro}: ${start('volume-rebind', { namespace, pvc, backup, force: true })}`;
     const recreate = `set the reclaim policy of the current PV to Retain, delete the PVC and its workload, and restore`;
     return remedy === 'rebind'
-      ? `To put the saved data in, ${recreate} again.`
-      : `The backup has no data of this PVC. If another backup has, ${recreate} that one.`;
+      ? `To restore the saved data, ${recreate} again.`
+      : `The backup has no data for this PVC. If another backup does, ${recreate} that one.`;
   };
   const problems = mismatched.map((one) => ({ target: `PVC ${one.claim}`, detail: one.detail, next: advise(one) }));
   const rest = mismatchedCount - mismatched.length;
-  const next = 'Start the restore again once the named PVCs have their data.';
+  const next = 'Re-run the restore once the listed PVCs have their data.';
   return rest === 0 ? problems : [...problems, { target: `${rest} more PVCs`, detail: 'lack the saved data', next }];
 }
 

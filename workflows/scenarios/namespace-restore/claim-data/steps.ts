@@ -2,7 +2,9 @@
  * Gives PVCs their volumes before either engine starts, with the activities of volume-rebind. No volume is ever deleted, except a new
  * one that no PVC can have used.
  */
+
 import { patched } from '@temporalio/workflow';
+import { plural } from '../../../../lib/text.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { reserveVolumes } from '../../../shared/velero/proxies.ts';
@@ -88,7 +90,7 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
         // Without a uid the claimRef reserves the PV for the next PVC of that name.
         const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
         await swapPersistentVolume({ ...identity, oldUid: null, claim: null, desired, formerPolicy });
-        return `PV ${pvName} has volume ${volumeId}`;
+        return `created PV ${pvName} for EBS volume ${volumeId}`;
       } finally {
         memory.volumeTries[pvName] = tries.attempt;
       }
@@ -157,7 +159,7 @@ function waitUnusedStep(
           memory.isStopReverted = true;
         throw error;
       }
-      return `${replacements.length} PVCs are unused`;
+      return `${plural(replacements.length, 'PVC')} unused`;
     },
   };
 }
@@ -166,7 +168,7 @@ function reserveStep({ work, memory, context }: Run, { reserved }: ClaimVolumesP
   return {
     id: 'reserve-volumes',
     title: 'Reserve the PVs for their PVCs, and create the missing PVCs',
-    target: `${reserved.count} PVs of ${work.cluster}`,
+    target: `${plural(reserved.count, 'PV')} in ${work.cluster}`,
     effect: 'change',
     expectedSeconds: 2 + Math.ceil(reserved.count / 5),
     // An engine would give the PVCs other volumes.
@@ -174,7 +176,7 @@ function reserveStep({ work, memory, context }: Run, { reserved }: ClaimVolumesP
     undo: {
       kind: 'revert',
       title: 'Keep the PVCs and PVs, because they hold data',
-      run: async () => ({ left: 'the PVs that the plan names may be reserved or bound; a new restore uses them' }),
+      run: async () => ({ left: 'the PVs in the plan may be reserved or bound; a new restore uses them' }),
     },
     run: () => {
       memory.hasReserved = true;
@@ -199,7 +201,7 @@ function replaceClaimStep({ identity }: Run, replacement: Replacement, index: nu
   });
   return {
     id: `replace-pvc-${index + 1}`,
-    title: 'Set the current PV to Retain, and recreate the PVC for the PV with the saved data',
+    title: 'Set the current PV to Retain, delete the PVC, and recreate it on the PV with the saved data',
     target: `PVC ${namespace}/${name}`,
     effect: 'delete',
     expectedSeconds: 5,

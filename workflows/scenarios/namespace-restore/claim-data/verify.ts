@@ -10,10 +10,10 @@ export function evaluateClaimData(bound: Judgement, data: ClaimDataCheck | undef
   if (data === undefined) return bound;
   const { verified, wrong, inconclusive, performance = [] } = data;
   const findings = [...wrong, ...inconclusive, ...performance.map((one) => one.detail)];
-  const detail = [bound.detail, `${verified} have the planned volume`, ...findings].join('; ');
+  const detail = [bound.detail, `${verified} with the planned volume`, ...findings].join('; ');
   if (wrong.length > 0) {
     const next =
-      'Run `kubectl describe pvc` for each named PVC, then start the restore again: it reports where the data is.';
+      'Run `kubectl describe pvc` for each listed PVC, then re-run the restore: it reports where the data is.';
     return { outcome: 'disproved', detail, next };
   }
   if (performance.length > 0 && bound.outcome === 'proved') {

@@ -2,6 +2,7 @@ import type { ChosenPoint, KastenPlan, KastenSurvey } from '../../../../activiti
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { isNarrowed } from '../../../../contracts/restore-point-key.ts';
+import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import { describeMismatch, listMismatchProblems, refuseMismatch } from '../claim-data/plan.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
@@ -24,7 +25,7 @@ export function decideKasten(
   if (counts.create === 0 && counts.unserved > 0) {
     return refuse(
       'nothing-restorable',
-      `${counts.unserved} objects of ${source} are of kinds that are not served: ${samples.unserved.join(', ')}`,
+      `the cluster does not serve the kind of ${plural(counts.unserved, 'object')} in ${source}: ${samples.unserved.join(', ')}`,
     );
   }
   const { mismatched = [] } = survey;
@@ -35,7 +36,7 @@ export function decideKasten(
   );
   if (counts.create === 0 && mismatchedClaims.length > 0) return refuseMismatch(mismatchedClaims);
   if (counts.create === 0) {
-    const message = `all ${counts.keep} objects of ${source} exist; their content was not compared`;
+    const message = `no object in ${source} is missing (${counts.keep} found); contents were not compared`;
     return { kind: 'nothing-to-do', code: 'nothing-to-restore', message };
   }
   const points = survey.points.filter((point) =>
@@ -53,7 +54,7 @@ export function decideKasten(
   };
   return {
     kind: 'proceed',
-    reason: `${counts.create} objects of ${source} are missing`,
+    reason: `${plural(counts.create, 'object')} in ${source} missing from the cluster`,
     work,
     draft: extendDraft(
       draftPlan(work, survey, now),
@@ -82,14 +83,14 @@ function draftPlan(
   now: number,
 ): PlanDraft {
   return {
-    summary: `${survey.counts.create} objects created in ${cluster} from ${describePoints(points)}`,
+    summary: `Restore ${describePoints(points)} into ${cluster}: create ${plural(survey.counts.create, 'object')}`,
     recoveryPoint: {
       seconds: Math.max(0, Math.round((now - Date.parse(dataFrom)) / 1000)),
-      basis: `${describePoints(points)} was taken at ${dataFrom}`,
+      basis: `${describePoints(points)} was taken at ${formatTime(dataFrom)} and contains no later changes`,
     },
     preconditions: [],
     warnings: [
-      ...describeObjectActions(survey, { keep: 'existing and kept, not compared' }),
+      ...describeObjectActions(survey, { keep: 'already present, kept and not compared' }),
       ...points.map(({ name, profile }) =>
         profile === null
           ? `${name} is a snapshot in the cluster's own storage: the restore fails if that was lost too`
@@ -104,7 +105,7 @@ function draftPlan(
       ...transforms.map(
         ({ name, json }) => `Transform ${name}: ${json.map(({ op, path }) => `${op} ${path}`).join(', ')}`,
       ),
-      'A cancel asks K10 to stop; what it has created by then stays.',
+      'A cancel asks K10 to stop. The objects that it has created are left in place.',
     ],
   };
 }

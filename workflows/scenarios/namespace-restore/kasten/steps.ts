@@ -1,4 +1,5 @@
 import type { ActionInput, ActionState, ChosenPoint, Presence } from '../../../../activities/kasten/contract.ts';
+import { duration, plural } from '../../../../lib/text.ts';
 import type { Check, ScenarioContext, Step, StepUndo } from '../../../engine/scenario.ts';
 import { buildListInput } from '../direct-steps.ts';
 import type { CheckResult } from '../evaluate-evidence.ts';
@@ -15,7 +16,7 @@ export function kastenSteps(work: KastenPlanData, memory: RestoreStepState, cont
     const name = () => actionName(memory, context, index);
     return {
       id: `kasten-restore-${index + 1}`,
-      title: 'Restore with Kasten K10, and wait for its end',
+      title: 'Restore the missing objects with Kasten K10',
       target: `namespace ${point.target} from ${point.name}`,
       effect: 'create',
       // An assumption: K10 does not report the volume sizes of an export.
@@ -23,7 +24,7 @@ export function kastenSteps(work: KastenPlanData, memory: RestoreStepState, cont
       skippable: true,
       undo: {
         kind: 'revert',
-        title: 'Ask K10 to cancel, and name what it created',
+        title: 'Cancel the RestoreAction, and list the objects it created',
         run: () => cancel(work, point, name(), context),
       },
       run: async () => {
@@ -71,7 +72,8 @@ async function waitForAction(
     shown = line;
     context.report(line);
     const still = Math.round((Date.now() - changedAt) / 1000);
-    if (still >= limits.stall) throw failure('kasten-restore-stalled', `${line}, and has been for ${still} s`);
+    if (still >= limits.stall)
+      throw failure('kasten-restore-stalled', `${line}, with no progress for ${duration(still)}`);
   }
 }
 
@@ -91,14 +93,16 @@ async function cancel(
     workflowId,
   });
   const { present } = await findKastenRestored({ ...buildListInput(work, context), namespace });
-  const action = `${describeAction(name, current)}${current.ended ? '' : ' and goes on despite the cancel'}`;
+  const action = `${describeAction(name, current)}${current.ended ? '' : ' and is still running despite the cancel'}`;
   if (current.ended && present.count === 0)
     return `${action}; nothing was restored, and namespace ${namespace} is not deleted`;
   const partial =
     work.claimsWithData > 0 && current.state !== 'Complete'
-      ? '; new claims may lack data: delete them before restoring again'
+      ? '; new PVCs may lack data: delete them before restoring again'
       : '';
-  return { left: `${action}; ${present.count} objects exist: ${present.samples.join(', ') || 'none yet'}${partial}` };
+  return {
+    left: `${action}; ${plural(present.count, 'object')} present: ${present.samples.join(', ') || 'none yet'}${partial}`,
+  };
 }
 
 /** Checks the action and the objects of each namespace, then runs the checks common to all restores. */
@@ -117,10 +121,10 @@ export function kastenChecks(
       );
     }),
   );
-  const unserved = createRestoredCheck(`${work.unserved} objects of kinds that are not served`, async () => ({
+  const unserved = createRestoredCheck(`${plural(work.unserved, 'object')} whose kind is not served`, async () => ({
     outcome: 'disproved',
-    detail: `they were left out; ${locateList(work.list)} names them`,
-    next: 'Install what defines these kinds, then start again.',
+    detail: `skipped; listed in ${locateList(work.list)}`,
+    next: 'Install the CRDs or API services for these kinds, then re-run.',
   }));
   return [...namespaces, ...(work.unserved > 0 ? [unserved] : []), ...runningChecks(work, memory, context)];
 }
@@ -139,16 +143,16 @@ export function evaluateAction(
   { present, missing }: Presence,
 ): CheckResult {
   const detail = [
-    action === undefined ? `the end of RestoreAction ${name} was not seen` : describeAction(name, action),
-    `${present.count} objects exist, not compared with the restore point`,
-    ...(missing.count > 0 ? [`${missing.count} are missing: ${missing.samples.join(', ')}`] : []),
+    action === undefined ? `the result of RestoreAction ${name} is unknown` : describeAction(name, action),
+    `${plural(present.count, 'object')} present, not compared with the restore point`,
+    ...(missing.count > 0 ? [`${missing.count} missing: ${missing.samples.join(', ')}`] : []),
   ].join('; ');
   const failed = action !== undefined && (action.state !== 'Complete' || action.problems.length > 0);
   if (failed || missing.count > 0) {
     return {
       outcome: 'disproved',
       detail,
-      next: 'Read the action in K10’s dashboard, then start again for what is missing.',
+      next: 'Check the action in the K10 dashboard, then re-run to restore the missing objects.',
     };
   }
   return { outcome: action === undefined || present.count === 0 ? 'unknown' : 'proved', detail };

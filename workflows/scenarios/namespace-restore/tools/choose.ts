@@ -2,10 +2,12 @@
  * Resolves `latest` to the newest usable backup of either tool. The plan names every newer one that was skipped, and
  * needs approval if that one might be repaired or if a tool could not be queried. Pure.
  */
+
 import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { ownValue } from '../../../../lib/objects.ts';
+import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { decide } from '../decide.ts';
@@ -89,9 +91,9 @@ function getPointTime(kasten: KastenSurvey): number {
 /** Why even an older K10 restore point is preferable to Velero's backup, or null. */
 function findVeleroFlaw(verdict: Verdict<RestorePlanData>, { found, survey }: RestoreFacts): string | null {
   if (verdict.kind === 'refuse') return verdict.message;
-  if (survey?.emptyNamespaces.length) return `it holds nothing of ${survey.emptyNamespaces.join(', ')}`;
+  if (survey?.emptyNamespaces.length) return `it contains nothing from ${survey.emptyNamespaces.join(', ')}`;
   const empty = verdict.kind === 'proceed' ? verdict.work.emptyClaims : [];
-  return empty.length > 0 ? `it has no data of ${empty.slice(0, 5).join(', ')}` : (found.lacks ?? null);
+  return empty.length > 0 ? `it has no data for ${empty.slice(0, 5).join(', ')}` : (found.lacks ?? null);
 }
 
 /** Uses the code of the tool that has a backup, and the messages of both. */
@@ -113,7 +115,7 @@ function noteKastenUnreachable(kasten: KastenSurvey): Note[] {
 function noteSkippedPoints({ passedOver }: KastenSurvey, chosenAt: number): Note[] {
   return passedOver.flatMap((point) => {
     const at = point.takenAt === null ? Number.POSITIVE_INFINITY : Date.parse(point.takenAt);
-    const line = `Passed over: ${describePoints([point])} (${point.takenAt ?? 'age unknown'}): ${point.why}`;
+    const line = `Skipped ${describePoints([point])} (${formatTime(point.takenAt ?? 'age unknown')}): ${point.why}`;
     return at < chosenAt ? [] : { line, asks: at > chosenAt && point.code !== 'nothing-selected' };
   });
 }
@@ -122,10 +124,13 @@ function noteUnusedPoints(kasten: KastenSurvey, verdict: ToolVerdict, chosenAt: 
   const why =
     verdict.kind === 'refuse'
       ? verdict.message
-      : 'that of another namespace is older: restore this one by itself to use it';
+      : 'the restore point of another namespace is older; restore this namespace separately to use it';
   return (kasten.kind === 'planned' ? kasten.points : [])
     .filter(({ takenAt }) => Date.parse(takenAt) > chosenAt)
-    .map((point) => ({ line: `Passed over: ${describePoints([point])} (${point.takenAt}): ${why}`, asks: true }));
+    .map((point) => ({
+      line: `Skipped ${describePoints([point])} (${formatTime(point.takenAt)}): ${why}`,
+      asks: true,
+    }));
 }
 
 /** `flaw` is null if Velero's backup is known to be older. */
@@ -134,23 +139,24 @@ function noteVeleroBackup(
   verdict: ToolVerdict,
   flaw: string | null,
 ): Note[] {
-  const unfit =
-    others.length === 0 ? [] : [{ line: `Velero backups that were passed over: ${others.join('; ')}`, asks: false }];
+  const unfit = others.length === 0 ? [] : [{ line: `Skipped Velero backups: ${others.join('; ')}`, asks: false }];
   const code = verdict.kind === 'refuse' ? verdict.code : '';
   if (backup === null)
     return noBackupCodes.includes(code)
       ? unfit
       : [...unfit, { line: `Velero may have a newer backup: ${flaw}`, asks: true }];
-  const name = `Velero backup ${backup.name} (${backup.startedAt ?? 'age unknown'})`;
-  if (flaw === null) return [...unfit, { line: `${name} is no newer`, asks: false }];
-  return [...unfit, { line: `Passed over: ${name}: ${flaw}`, asks: code !== 'nothing-selected' }];
+  const name = `Velero backup ${backup.name} (${formatTime(backup.startedAt ?? 'age unknown')})`;
+  if (flaw === null) return [...unfit, { line: `${name} is not newer`, asks: false }];
+  return [...unfit, { line: `Skipped ${name}: ${flaw}`, asks: code !== 'nothing-selected' }];
 }
 
 /** A K10 policy may exclude PVCs without recording that in the restore point. */
 function noteFewerClaims(chosen: ToolVerdict, other: ToolVerdict): Note[] {
   if (chosen.kind !== 'proceed' || other.kind !== 'proceed') return [];
   const [kasten, velero] = [chosen.work.claimsWithData, other.work.claimsWithData];
-  return kasten < velero ? [{ line: `Velero would bring back ${velero} claims, K10 only ${kasten}`, asks: true }] : [];
+  return kasten < velero
+    ? [{ line: `Velero would restore ${plural(velero, 'PVC')}, K10 only ${kasten}`, asks: true }]
+    : [];
 }
 
 function addNotes(verdict: ToolVerdict, notes: readonly Note[]): ToolVerdict {
@@ -160,7 +166,7 @@ function addNotes(verdict: ToolVerdict, notes: readonly Note[]): ToolVerdict {
     if (doubts.length === 0) return verdict;
     // "Nothing to restore" cannot be reported while a newer backup is unchecked.
     const message = [verdict.message, ...doubts].join('; ');
-    const next = 'Repair what is named, or choose with `tool` or the name of a backup; nothing was changed.';
+    const next = 'Nothing was changed. Fix the listed problem, or choose a source with `tool` or a backup name.';
     return verdict.kind === 'refuse' ? { ...verdict, message } : { ...refuse('backup-not-usable', message), next };
   }
   const { draft } = verdict;

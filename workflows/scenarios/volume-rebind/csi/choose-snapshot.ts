@@ -1,5 +1,6 @@
 import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
+import { formatTime } from '../../../../lib/text.ts';
 
 export type ClusterSnapshotChoice =
   /** `doubt`: why it may belong to an earlier PVC of the same name. */
@@ -33,7 +34,7 @@ export function chooseClusterSnapshot(
     (snapshot) => `${nameOf(snapshot)} ${findUnusableReason(snapshot, driver) ?? 'is not ready yet'}`,
   );
   const found = reasons.length === 0 ? '' : `: ${reasons.slice(0, 5).join('; ')}`;
-  return { kind: 'refused', code: 'no-snapshot', message: `no usable snapshot of driver ${driver}${found}` };
+  return { kind: 'refused', code: 'no-snapshot', message: `no usable snapshot for driver ${driver}${found}` };
 }
 
 function chooseNamed(
@@ -48,7 +49,8 @@ function chooseNamed(
   const others = snapshots
     .filter((one) => findUnusableReason(one, driver) === null && one.content.readyToUse)
     .map(nameOf);
-  const known = others.length === 0 ? 'and no other of the claim' : `but ${others.slice(0, 5).join(', ')}`;
+  const known =
+    others.length === 0 ? 'and the PVC has no other snapshot' : `but it has ${others.slice(0, 5).join(', ')}`;
   const [broken] = found;
   const why =
     broken === undefined
@@ -58,7 +60,7 @@ function chooseNamed(
 }
 
 function findUnusableReason({ content }: ClusterSnapshot, driver: string): string | null {
-  if (content.driver !== driver) return `is of driver ${content.driver}, not of ${driver}`;
+  if (content.driver !== driver) return `belongs to driver ${content.driver}, not ${driver}`;
   if (content.error !== null) return `failed: ${content.error.slice(0, 200)}`;
   return content.snapshotHandle === null ? 'has no handle yet' : null;
 }
@@ -73,11 +75,11 @@ function explainEarlierClaim(
   const taken = createdAt(snapshot);
   if (claimCreatedAt !== null) {
     return taken !== '' && Date.parse(taken) < Date.parse(claimCreatedAt)
-      ? `${nameOf(snapshot)} was taken at ${taken}, before the claim was created (${claimCreatedAt}): it is of an earlier claim of this name`
+      ? `${nameOf(snapshot)} was taken at ${formatTime(taken)}, before the PVC was created (${formatTime(claimCreatedAt)}), so it belongs to an earlier PVC of this name`
       : null;
   }
   return volumeHandle !== null && content.volumeHandle !== null && content.volumeHandle !== volumeHandle
-    ? `${nameOf(snapshot)} is of volume ${content.volumeHandle}, but the claim had ${volumeHandle}`
+    ? `${nameOf(snapshot)} is a snapshot of volume ${content.volumeHandle}, but the PVC had ${volumeHandle}`
     : null;
 }
 

@@ -30,14 +30,14 @@ export function decideCsi(
   const { namespace, pvc, force = false } = input;
   const { cluster: observed, saved, clusterSnapshots } = facts;
   const { claim, volume, consumers, storageClass } = observed;
-  const target = `claim ${namespace}/${pvc}`;
+  const target = `PVC ${namespace}/${pvc}`;
   const lifecycle = getClaimLifecycle(claim);
   if (volume !== null && !force) {
-    const message = `${target}: nothing shows whether the volume of driver ${driver} is lost`;
+    const message = `${target}: Rekindle cannot check whether a volume of driver ${driver} is lost`;
     return { kind: 'refuse', code: 'volume-state-unknown', message };
   }
   if (!clusterSnapshots.supported) {
-    const message = `${target} lies on driver ${driver}, and the cluster has no VolumeSnapshots to come back from`;
+    const message = `${target} uses driver ${driver}, and the cluster does not support VolumeSnapshots`;
     return { kind: 'refuse', code: 'driver-unsupported', message };
   }
   const choice = chooseClusterSnapshot(clusterSnapshots.snapshots, {
@@ -55,7 +55,7 @@ export function decideCsi(
   const restoreGiB = restoreBytes === null ? null : gibibytes(restoreBytes);
   const found = findClaimDefinition(namespace, pvc, observed, saved, restoreGiB);
   if (found === null) {
-    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
+    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of the PVC was found` };
   }
   // Provisioners reject a PVC that is even one byte smaller than its snapshot.
   const requestBytes = claim?.requestBytes ?? quantityBytes(found.definition.spec.resources?.requests?.storage) ?? 0;
@@ -93,7 +93,7 @@ export function decideCsi(
     dataFrom: content.createdAt ?? object?.createdAt ?? 'unknown',
   };
   const draft = draftPlan({
-    summary: `Bind ${target} to a new volume that driver ${driver} fills from ${handle}`,
+    summary: `Restore ${target} from snapshot ${handle} to a new ${driver} volume`,
     recoveryPoint: computeRecoveryPoint(handle, content.createdAt ?? object?.createdAt ?? null, now),
     targetSeconds: settings.targets.recoveryPointSeconds,
     workloads: stop.workloads,
@@ -108,13 +108,15 @@ export function decideCsi(
     warnings: [
       ...unreadWarnings(facts),
       input.snapshotId === undefined ? null : doubt,
-      volume === null && !force ? `driver ${driver} cannot be asked whether the old volume still exists` : null,
-      `the claim is recreated from ${found.basis}; its uid changes, because a claim's source cannot be changed`,
+      volume === null && !force
+        ? `Rekindle cannot check whether the old volume of driver ${driver} still exists`
+        : null,
+      `the PVC is ${claim === null ? '' : 'deleted and '}recreated from ${found.basis}; its uid changes, because a PVC's data source is immutable`,
       warnOfDroppedOwners(found.definition),
       volume === null
         ? null
-        : `the old PersistentVolume ${volume.name} stays, Retain and released, for a person to judge`,
-      volume === null ? null : `the operator declared the data on ${volume.name} lost`,
+        : `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`,
+      volume === null ? null : `force is set, so the data on ${volume.name} is treated as lost`,
     ],
   });
   const why = snapshot.matches.join(', ');

@@ -24,17 +24,17 @@ export function importSnapshot(work: CsiPlanData, memory: RebindStepState, conte
   return [
     {
       id: 'import-snapshot',
-      title: 'Make the snapshot known in the namespace',
+      title: 'Create a temporary VolumeSnapshot in the namespace',
       target,
       effect: 'create',
       expectedSeconds: 1,
       skippable: false,
       undo: {
         kind: 'put-back',
-        title: 'Take the snapshot objects away (the snapshot stays)',
+        title: 'Delete the temporary VolumeSnapshot and its content object (the snapshot is kept)',
         run: async () => {
           const { removed } = await removeImportedSnapshot({ ...identity, namespace, claim });
-          return removed.length > 0 ? `removed ${removed.join(', ')}` : 'none was left';
+          return removed.length > 0 ? `removed ${removed.join(', ')}` : 'already deleted';
         },
       },
       run: async () => {
@@ -72,27 +72,28 @@ export function replaceClaim(work: CsiPlanData, memory: RebindStepState, context
   const { replaceUid } = work.newClaim;
   return {
     id: 'replace-claim',
-    title: replaceUid === null ? 'Create the claim from the snapshot' : 'Replace the claim by one from the snapshot',
+    title:
+      replaceUid === null ? 'Create the PVC from the snapshot' : 'Delete the PVC and recreate it from the snapshot',
     target: claimTarget(work),
     effect: replaceUid === null ? 'create' : 'delete',
     expectedSeconds: 5,
     skippable: false,
     undo: {
       kind: 'revert',
-      title: undoClaim === null ? 'Take the new claim away' : 'Create the old claim again, on its old PersistentVolume',
+      title: undoClaim === null ? 'Delete the new PVC' : 'Recreate the old PVC on its old PV',
       run: () => restoreClaim(restoreClaimInput(work, context)),
     },
     run: async () => {
       const input = recreateClaimInput(work, context, snapshotNameOf(memory));
-      if (input === null) throw ApplicationFailure.nonRetryable('the plan has no claim to create', 'internal');
+      if (input === null) throw ApplicationFailure.nonRetryable('the plan has no PVC to create', 'internal');
       const { uid } = await recreateClaim(input);
       memory.claimUid = uid;
-      return `claim with uid ${uid}`;
+      return `created PVC with uid ${uid}`;
     },
   };
 }
 
 function snapshotNameOf({ snapshotName }: RebindStepState): string {
   if (snapshotName !== null) return snapshotName;
-  throw ApplicationFailure.nonRetryable('an earlier step left no snapshot', 'internal');
+  throw ApplicationFailure.nonRetryable('an earlier step recorded no snapshot', 'internal');
 }

@@ -174,7 +174,7 @@ export function planNewVolume(facts: NewVolumeFacts): NewVolume {
       ...classWarnings(storageClass, made),
       ...attachable.warnings,
       ...(rate === null && !facts.fastRestore
-        ? ['first reads of the new volume are slow until its blocks are fetched from the snapshot']
+        ? ['first reads from the new volume are slow until its blocks are fetched from the snapshot']
         : []),
     ],
   };
@@ -190,7 +190,7 @@ function getAutoModeTag({ driver, cluster, clusterNames, awsClusterName, old, sn
   if (known !== undefined && clusterNames.includes(known))
     return { tags: { [autoModeClusterTag]: known }, warnings: [] };
   const warning =
-    `EKS Auto Mode attaches only volumes whose tag ${autoModeClusterTag} names its cluster. Neither the old volume nor a ` +
-    `snapshot of it has one, so it becomes ${cluster}: set \`eks.name\` in the inventory if EKS has another name for the cluster`;
+    `EKS Auto Mode attaches only volumes whose tag ${autoModeClusterTag} names its cluster. Neither the old volume nor its ` +
+    `snapshot has that tag, so it is set to ${cluster}. Set \`eks.name\` in the inventory if the EKS cluster has another name`;
   return { tags: { [autoModeClusterTag]: cluster }, warnings: [warning] };
 }

@@ -5,6 +5,7 @@ import type {
 } from '../../../../activities/aws/ec2/contract.ts';
 import { dataTime, snapshotMaker, snapshotMakers, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
+import { formatTime, plural } from '../../../../lib/text.ts';
 import { snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
 import { isGeneratedName } from '../model.ts';
 import { isForeign, isOfVolume } from './other-volumes.ts';
@@ -47,14 +48,14 @@ export function chooseSnapshot(
     if (named === undefined || named.state === 'missing' || missing.includes(snapshotId)) {
       return refuseChoice(
         'snapshot-unknown',
-        `EC2 does not know ${snapshotId} in account ${vantage.accountId}, ${vantage.region}`,
+        `snapshot ${snapshotId} was not found in account ${vantage.accountId}, ${vantage.region}`,
       );
     }
     const refusal = usability(named);
     if (refusal !== null) return refusal;
     const alone = named.matches.every((match) => match === 'named');
     const warning = alone
-      ? `only the operator says that ${snapshotId} is of this claim`
+      ? `no tag or record confirms that ${snapshotId} belongs to this PVC`
       : explainEarlierClaim(named, context.life);
     const doubt = isForeign(named, context.clusterNames) ? describeClusterTag(named) : null;
     return { kind: 'chosen', snapshot: named, reason: 'named by the operator', warning, doubt };
@@ -62,7 +63,7 @@ export function chooseSnapshot(
   if (candidates.length === 0) {
     return refuseChoice(
       'no-snapshot',
-      `no snapshot of claim ${claim} was found in account ${vantage.accountId}, ${vantage.region}`,
+      `no snapshot of PVC ${claim} was found in account ${vantage.accountId}, ${vantage.region}`,
     );
   }
   const usable = candidates.filter((candidate) => usability(candidate) === null);
@@ -88,10 +89,11 @@ function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
   const equals = usable.filter((candidate) => rankMatch(candidate) === best);
   const clusters = new Set(equals.map((candidate) => candidate.clusters.join('+')));
   if (clusters.size > 1) {
-    const listed = equals.map(
-      ({ snapshotId, clusters: of }) => `${snapshotId} (${of.join(', ') || 'no cluster named'})`,
+    const listed = equals.map(({ snapshotId, clusters: of }) => `${snapshotId} (${of.join(', ') || 'no cluster tag'})`);
+    return refuseChoice(
+      'snapshot-ambiguous',
+      `snapshots from different clusters match equally well: ${listed.join(', ')}`,
     );
-    return refuseChoice('snapshot-ambiguous', `equally good snapshots of different clusters: ${listed.join(', ')}`);
   }
   const snapshot = pickNewest(equals);
   const of = snapshot.clusters.join(', ');
@@ -100,14 +102,14 @@ function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
   if (best < 2) {
     return refuseChoice(
       'snapshot-foreign-cluster',
-      `${snapshot.snapshotId} is of a claim of this name, but of cluster ${of}`,
+      `${snapshot.snapshotId} belongs to a PVC of the same name in cluster ${of}`,
     );
   }
   return { ...chosen, warning: describeClusterTag(snapshot) };
 }
 
 function describeClusterTag({ snapshotId, clusters }: SnapshotCandidate): string {
-  return `${snapshotId} carries the name of cluster ${clusters.join(' or ')}`;
+  return `${snapshotId} is tagged for cluster ${clusters.join(' or ')}`;
 }
 
 /** 3: the same volume. 2: a PV with a unique name. 1: a PVC of the same name, in any cluster. */
@@ -137,17 +139,17 @@ function pickNewest(candidates: readonly SnapshotCandidate[]): SnapshotCandidate
 const matchLabels: Readonly<Record<SnapshotMatch, string>> = {
   named: 'named by the operator',
   'volume-id': 'taken of the lost volume',
-  'backed-up-volume': 'which AWS Backup took of the lost volume',
-  'csi-snapshot-handle': 'known to the cluster as a VolumeSnapshot of the claim',
-  'created-for-claim': 'tagged with the claim',
-  'created-for-pv': 'tagged with the PersistentVolume',
-  'velero-pv': 'tagged by Velero with the PersistentVolume',
+  'backed-up-volume': 'taken of the lost volume by AWS Backup',
+  'csi-snapshot-handle': 'referenced by a VolumeSnapshot of the PVC',
+  'created-for-claim': 'tagged with the PVC',
+  'created-for-pv': 'tagged with the PV',
+  'velero-pv': 'tagged by Velero with the PV',
 };
 
 function explainChoice({ matches, tags }: SnapshotCandidate, of: number): string {
   const how = matches.map((match) => matchLabels[match]).join(', ');
   const maker = snapshotMaker(tags);
-  return `newest completed of ${of}; ${how}${maker === 'unknown' ? '' : `; made by ${snapshotMakers[maker]}`}`;
+  return `newest of ${plural(of, 'completed snapshot')}; ${how}${maker === 'unknown' ? '' : `; created by ${snapshotMakers[maker]}`}`;
 }
 
 function refuseChoice(code: RefusalCode, message: string): SnapshotChoice {
@@ -180,17 +182,17 @@ export function explainEarlierClaim(
   if (life.claimCreatedAt !== null) {
     const older = startedAt !== null && Date.parse(startedAt) < Date.parse(life.claimCreatedAt);
     return older
-      ? `${snapshotId} was begun at ${startedAt}, before the claim was created (${life.claimCreatedAt}): it is of an earlier claim of this name`
+      ? `${snapshotId} was started at ${formatTime(startedAt)}, before the PVC was created (${formatTime(life.claimCreatedAt)}), so it belongs to an earlier PVC of this name`
       : null;
   }
   const pvName = tags['kubernetes.io/created-for/pv/name'] ?? tags['velero.io/pv'];
   if (pvName !== undefined && life.pvName !== null) {
     return pvName === life.pvName
       ? null
-      : `${snapshotId} is of PersistentVolume ${pvName}, but the claim had ${life.pvName}`;
+      : `${snapshotId} is a snapshot of PV ${pvName}, but the PVC had ${life.pvName}`;
   }
   const known = volumeId !== null && volumeId !== unrelatedVolume && life.volumeId !== null;
   return known && volumeId !== life.volumeId
-    ? `${snapshotId} is of volume ${volumeId}, but the claim had ${life.volumeId}`
+    ? `${snapshotId} is a snapshot of volume ${volumeId}, but the PVC had ${life.volumeId}`
     : null;
 }

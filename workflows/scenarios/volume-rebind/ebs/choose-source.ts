@@ -44,7 +44,7 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
   // Runs that started before the search for all volumes use only the known volume.
   if (volume !== null || facts.volumes === undefined) {
     return current.kind === 'alive' && !force && facts.ec2Volume !== null
-      ? rebindVolume(facts.ec2Volume, 'its PersistentVolume names it', [], facts, admitted)
+      ? rebindVolume(facts.ec2Volume, 'the PV refers to it', [], facts, admitted)
       : chooseSnapshotSource(admitted, facts, facts.ec2Volume);
   }
   const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
@@ -57,13 +57,13 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
 function chooseNamedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<VolumeRebindInput>): SourceChoice {
   const volume = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId);
   if (volume === undefined)
-    return stopWithRefusal('volume-unknown', `EC2 does not know ${volumeId}${describeSearchScope(facts)}`);
+    return stopWithRefusal('volume-unknown', `volume ${volumeId} was not found${describeSearchScope(facts)}`);
   const { kind, basis } = classifyLoss(volume, null);
   if (kind !== 'alive') return stopWithRefusal('volume-unknown', basis);
   const choice = rebindVolume(volume, 'named by the operator', [], facts, admitted);
   if (choice.kind !== 'volume') return choice;
   const alone = volume.matches.every((match) => match === 'named');
-  const word = `only the operator says that ${volumeId} is of this claim`;
+  const word = `no tag or record confirms that ${volumeId} belongs to this PVC`;
   return { ...choice, warnings: alone ? [...choice.warnings, word] : choice.warnings };
 }
 
@@ -81,7 +81,7 @@ function rebindVolume(
   if (impaired) return impaired;
   const use = checkExclusivity(own, facts.volumeUsers, facts.cluster.volume?.name ?? null);
   if (use.kind === 'taken')
-    return stopWithRefusal('volume-shared', `${volumeId} has its data, but it is used by ${use.by}`);
+    return stopWithRefusal('volume-shared', `${volumeId} has the PVC's data, but is used by ${use.by}`);
   const { clusters = [] } = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId) ?? {};
   const foreign = clusters.length > 0 && !listOwnNames(cluster, settings).some((name) => clusters.includes(name));
   const loss = classifyLoss(own, null);
@@ -94,19 +94,17 @@ function rebindVolume(
     doubts: [
       ...doubts,
       ...use.doubts,
-      ...(foreign ? [`${volumeId} carries the name of cluster ${clusters.join(' or ')}, which may use it too`] : []),
+      ...(foreign ? [`${volumeId} is tagged for cluster ${clusters.join(' or ')}, which may also use it`] : []),
     ],
     warnings: [
       ...(tags[marks.recovery] !== undefined && sourceSnapshotId !== null
         ? [
-            `an earlier recovery created ${volumeId} from ${sourceSnapshotId}: what was written between that and the loss is not on it`,
+            `an earlier recovery created ${volumeId} from ${sourceSnapshotId}, so it lacks the writes between that snapshot and the earlier loss`,
           ]
         : []),
       ...(snapshotId === undefined
         ? []
-        : [
-            `${snapshotId} is not used, because ${volumeId} exists; to restore it all the same, start again with force`,
-          ]),
+        : [`${snapshotId} is not used, because ${volumeId} exists; to restore it regardless, re-run with force`]),
     ],
   };
 }
@@ -135,7 +133,7 @@ export function checkExclusivity(
   const other = users.objects.find((user) => user.volumeId === volumeId && user.name !== ownObject);
   if (other !== undefined) return { kind: 'taken', by: describeVolumeUser(other) };
   const doubts = (users.skipped ?? []).map(
-    (member) => `a PersistentVolume could not be read, and may stand for ${volumeId}: ${member}`,
+    (member) => `a PV could not be read, and may refer to ${volumeId}: ${member}`,
   );
   for (const { instanceId, state } of attachments) {
     if (state === 'detached' || users.nodes.some((node) => node.instanceId === instanceId)) continue;
@@ -143,20 +141,20 @@ export function checkExclusivity(
     if (users.nodesWithoutInstance.length === 0) return { kind: 'taken', by: where };
     const unclear = users.nodesWithoutInstance.slice(0, 3).join(', ');
     doubts.push(
-      `${volumeId} is attached to ${instanceId}; whether that is a node is unknown (no provider id: ${unclear})`,
+      `${volumeId} is attached to ${instanceId}, which may not be a node of this cluster (nodes without a providerID: ${unclear})`,
     );
   }
   return { kind: 'free', doubts };
 }
 
 function describeVolumeUser({ name, phase, claim, reclaimPolicy }: VolumeUser): string {
-  const object = `PersistentVolume ${name}`;
-  if (phase === 'Bound' && claim !== null) return `claim ${claim.namespace}/${claim.name}, through ${object}`;
+  const object = `PV ${name}`;
+  if (phase === 'Bound' && claim !== null) return `PVC ${claim.namespace}/${claim.name}, through ${object}`;
   const retain =
     reclaimPolicy === 'Retain'
       ? ''
       : `kubectl patch pv ${name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}' && `;
-  return `${object}, which is ${phase}; if nobody needs that object: ${retain}kubectl delete pv ${name}`;
+  return `${object}, which is ${phase}; if that PV is no longer needed, run: ${retain}kubectl delete pv ${name}`;
 }
 
 /**
@@ -171,8 +169,8 @@ export function describeHeldWorkloads(consumers: readonly Consumer[]): string {
       const patch = JSON.stringify({ metadata: { annotations: { [marks.hold]: null } }, spec });
       const resume = reconcilers.length === 0 ? '' : `, then resume ${reconcilers.map(nameOf).join(', ')}`;
       return (
-        `. But ${nameOf({ kind, namespace, name })} is still held by ${heldBy.join(', ')}: if that recovery has ended, ` +
-        `put the workload back with kubectl -n ${namespace} patch ${kind.toLowerCase()} ${name} --type merge -p '${patch}'${resume}`
+        `. However, ${nameOf({ kind, namespace, name })} is still stopped by ${heldBy.join(', ')}. If that recovery has ended, ` +
+        `restart the workload with kubectl -n ${namespace} patch ${kind.toLowerCase()} ${name} --type merge -p '${patch}'${resume}`
       );
     });
   return [...workloads, ...consumers.flatMap(describeHeldPod)].join('');
@@ -182,7 +180,7 @@ function describeHeldPod({ namespace, member }: Consumer): string[] {
   if (member === undefined || member.heldBy.length === 0) return [];
   const metadata = { annotations: { [marks.hold]: null }, '$deleteFromPrimitiveList/finalizers': [marks.hold] };
   return [
-    `. But pod ${namespace}/${member.pod} is still held by ${member.heldBy.join(', ')}: if that recovery has ended, ` +
+    `. However, pod ${namespace}/${member.pod} is still stopped by ${member.heldBy.join(', ')}. If that recovery has ended, ` +
       `release the pod with kubectl -n ${namespace} patch pod ${member.pod} -p '${JSON.stringify({ metadata })}'`,
   ];
 }

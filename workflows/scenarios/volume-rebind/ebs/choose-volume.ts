@@ -1,6 +1,7 @@
 import type { VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import { marks } from '../../../../contracts/marks.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import type { RebindFacts } from '../model.ts';
 import { isGeneratedName } from '../model.ts';
 import { knownVolumeId } from '../storage.ts';
@@ -31,23 +32,23 @@ export function chooseVolume(facts: RebindFacts, clusterNames: readonly string[]
   if (pvName !== null) {
     const own = living.filter((volume) => listTaggedPvNames(volume).includes(pvName));
     const unique = isGeneratedName(pvName);
-    const doubts = () => (unique ? [] : [`an earlier PersistentVolume may have been called ${pvName} as well`]);
-    if (own.length > 0) return pickVolume(own, facts, `it was made for PersistentVolume ${pvName}`, doubts);
+    const doubts = () => (unique ? [] : [`an earlier PV may also have been named ${pvName}`]);
+    if (own.length > 0) return pickVolume(own, facts, `it was created for PV ${pvName}`, doubts);
   }
   const likely = living
     // The PVC names its PV, so a volume created for another PV belonged to an earlier PVC.
     .filter((volume) => pvName === null || listTaggedPvNames(volume).length === 0)
     .filter(({ clusters }) => clusters.length === 0 || clusters.some((name) => clusterNames.includes(name)));
   if (likely.length === 0) return { kind: 'none' };
-  return pickVolume(likely, facts, 'it is the only one that belongs to a claim of this name', listOwnershipDoubts);
+  return pickVolume(likely, facts, 'it is the only volume that belongs to a PVC of this name', listOwnershipDoubts);
 }
 
 function listOwnershipDoubts({ volumeId, clusters, matches }: VolumeCandidate): readonly string[] {
   return [
-    ...(clusters.length > 0 ? [] : [`no tag of ${volumeId} names a cluster, and others may have a claim of this name`]),
+    ...(clusters.length > 0 ? [] : [`${volumeId} has no cluster tag, and another cluster may have a PVC of this name`]),
     ...(matches.includes('created-for-claim')
       ? []
-      : [`${volumeId} does not carry the name of the claim; only a saved definition or a snapshot names it`]),
+      : [`${volumeId} is not tagged with the PVC's name; only a saved definition or a snapshot refers to it`]),
   ];
 }
 
@@ -66,7 +67,7 @@ function pickVolume(
   return {
     kind: 'refused',
     code: 'volume-ambiguous',
-    message: `${volumes.length} existing volumes may be its own: ${volumes.map(describeVolume).join('; ')}`,
+    message: `${volumes.length} existing volumes may belong to it: ${volumes.map(describeVolume).join('; ')}`,
   };
 }
 
@@ -97,6 +98,6 @@ export function listTaggedPvNames({ tags }: Pick<VolumeCandidate, 'tags'>): read
 
 export function describeVolume({ volumeId, createdAt, shape, zone, clusters }: VolumeCandidate): string {
   const size = shape === null ? '' : `, ${shape.sizeGiB} GiB`;
-  const cluster = clusters.length === 0 ? '' : `, of cluster ${clusters.join(' or ')}`;
-  return `${volumeId} (created ${createdAt ?? 'at an unknown time'}${size} in ${zone}${cluster})`;
+  const cluster = clusters.length === 0 ? '' : `, tagged for cluster ${clusters.join(' or ')}`;
+  return `${volumeId} (created ${formatTime(createdAt ?? 'at an unknown time')}${size} in ${zone}${cluster})`;
 }

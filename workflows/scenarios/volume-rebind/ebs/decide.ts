@@ -3,6 +3,7 @@ import { dataTime } from '../../../../contracts/backup-tools.ts';
 import { subdomain } from '../../../../contracts/names.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import { plural } from '../../../../lib/text.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import {
   definitionsToSave,
@@ -36,7 +37,7 @@ export function decideEbs(
   const { namespace, pvc, force = false } = input;
   const { cluster: observed, saved } = facts;
   const { claim, volume, zones, consumers } = observed;
-  const target = `claim ${namespace}/${pvc}`;
+  const target = `PVC ${namespace}/${pvc}`;
   const lifecycle = getClaimLifecycle(claim);
   const chosen = chooseSource(admitted, facts);
   if (chosen.kind === 'stop') return { ...chosen.verdict, message: `${target}: ${chosen.verdict.message}` };
@@ -47,7 +48,7 @@ export function decideEbs(
 
   const found = findClaimDefinition(namespace, pvc, observed, saved, snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null);
   if (found === null) {
-    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of it is left anywhere` };
+    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of the PVC was found` };
   }
   const originalZone = volume?.zone ?? own?.zone ?? null;
   const placed =
@@ -107,7 +108,7 @@ export function decideEbs(
     summary: summarizePlan(target, source, assembled.basis, placed),
     recoveryPoint:
       snapshot === null
-        ? { seconds: 0, basis: `the volume itself is there: ${loss.basis}` }
+        ? { seconds: 0, basis: `the volume still exists: ${loss.basis}` }
         : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
     doubts: chosen.doubts,
     conditions: chosen.kind === 'snapshot' ? [newestCondition(chosen.passedOver)] : [],
@@ -124,12 +125,12 @@ export function decideEbs(
       ...chosen.warnings,
       placed.warning,
       placed.moved ? `the volume moves from zone ${originalZone} to ${zone}: ${placed.reason}` : null,
-      keeps ? null : `the claim is recreated from ${found.basis}; its uid changes`,
+      keeps ? null : `the PVC is recreated from ${found.basis}; its uid changes`,
       keeps ? null : warnOfDroppedOwners(found.definition),
       loss.kind === 'lost'
         ? null
         : force
-          ? `the operator declared the data lost; ${loss.basis}, and is left as it is`
+          ? `force is set, so the current data is treated as lost; ${loss.basis}; that volume is not changed or deleted`
           : null,
       own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
       ...assembled.warnings,
@@ -157,9 +158,9 @@ function summarizePlan(
   basis: string | null,
   { zone, reason }: { readonly zone: string; readonly reason: string },
 ): string {
-  if (source.kind === 'ebs-volume') return `Bind ${target} to its own volume ${source.volumeId} again`;
+  if (source.kind === 'ebs-volume') return `Rebind ${target} to its existing EBS volume ${source.volumeId}`;
   const { snapshotId, type, sizeGiB } = source.volume;
-  return `Bind ${target} to a new ${type} volume of ${sizeGiB} GiB (as ${basis}) from ${snapshotId} in ${zone} (${reason})`;
+  return `Restore ${target} from ${snapshotId} to a new ${sizeGiB} GiB ${type} EBS volume in ${zone} (${reason}; volume type from ${basis})`;
 }
 
 export type ZoneChoice =
@@ -180,7 +181,13 @@ export type ZoneChoice =
 export function chooseZone(fits: readonly ZoneFit[], original: string | null, requested: string | null): ZoneChoice {
   if (requested !== null) {
     const moved = original !== null && original !== requested;
-    return { kind: 'chosen', zone: requested, reason: 'asked for', moved, warning: warnIfNoNodes(fits, requested) };
+    return {
+      kind: 'chosen',
+      zone: requested,
+      reason: 'the requested zone',
+      moved,
+      warning: warnIfNoNodes(fits, requested),
+    };
   }
   const there = fits.find(({ zone }) => zone === original);
   if (there !== undefined && there.fittingNodes > 0) {
@@ -190,10 +197,10 @@ export function chooseZone(fits: readonly ZoneFit[], original: string | null, re
     .filter(({ fittingNodes }) => fittingNodes > 0)
     .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone))[0];
   if (best === undefined)
-    return { kind: 'refused', message: `no zone has a node that takes the pods; ${describeZones(fits)}` };
-  const count = `${best.fittingNodes} nodes there take the pods`;
+    return { kind: 'refused', message: `no zone has a node that can run the pods; ${describeZones(fits)}` };
+  const count = `${plural(best.fittingNodes, 'node')} there can run the pods`;
   if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning: null };
-  const why = there === undefined ? 'it has no node' : there.reasons.join(', ');
+  const why = there === undefined ? 'it has no nodes' : there.reasons.join(', ');
   return {
     kind: 'chosen',
     zone: best.zone,
@@ -210,20 +217,24 @@ export function keepVolumeZone(
   requested: string | null,
 ): ZoneChoice & { kind: 'chosen' } {
   const elsewhere =
-    requested !== null && requested !== zone ? `the volume stays in ${zone}: it cannot move to ${requested}` : null;
+    requested !== null && requested !== zone
+      ? `the existing volume stays in ${zone} and cannot move to ${requested}`
+      : null;
   const warning = elsewhere ?? warnIfNoNodes(fits, zone);
-  return { kind: 'chosen', zone, reason: 'the volume lies there', moved: false, warning };
+  return { kind: 'chosen', zone, reason: 'the zone of the existing volume', moved: false, warning };
 }
 
 function warnIfNoNodes(fits: readonly ZoneFit[], wanted: string): string | null {
   const fit = fits.find(({ zone }) => zone === wanted);
   if (fit !== undefined && fit.fittingAlone > 0) return null;
-  const why = fit === undefined ? 'it has none' : fit.reasons.join(', ');
-  return `no node in ${wanted} takes the pods now (${why}): they wait until one is there`;
+  const why = fit === undefined ? 'it has no nodes' : fit.reasons.join(', ');
+  return `no node in ${wanted} can run the pods now (${why}); they stay Pending until one can`;
 }
 
 /** Describes why no zone can run the pods. */
 function describeZones(fits: readonly ZoneFit[]): string {
-  if (fits.length === 0) return 'the cluster has no node with a zone';
-  return fits.map(({ zone, nodes, reasons }) => `${zone}: none of ${nodes} nodes (${reasons.join(', ')})`).join('; ');
+  if (fits.length === 0) return 'the cluster has no node with a zone label';
+  return fits
+    .map(({ zone, nodes, reasons }) => `${zone}: 0 of ${plural(nodes, 'node')} (${reasons.join(', ')})`)
+    .join('; ');
 }

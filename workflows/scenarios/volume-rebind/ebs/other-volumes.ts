@@ -1,6 +1,7 @@
 import type { SnapshotCandidate, SnapshotMatch, VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import { clustersOf, inferClusterName, listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
 import { describeVolume, listExistingVolumes } from './choose-volume.ts';
@@ -16,8 +17,8 @@ export function listOtherVolumes(facts: RebindFacts, ownId: string | null): read
 export function suggestOtherVolumes(facts: RebindFacts, ownId: string | null): string {
   const others = listOtherVolumes(facts, ownId);
   if (others.length === 0) return '';
-  const verb = others.length === 1 ? 'exists and carries' : 'exist and carry';
-  return `. But ${others.map(describeVolume).join(', ')} ${verb} the name of the claim: to bind it to one, start again with volumeId`;
+  const verb = others.length === 1 ? 'exists and is' : 'exist and are';
+  return `. However, ${others.map(describeVolume).join(', ')} ${verb} linked to a PVC of this name. To bind one, re-run with volumeId`;
 }
 
 /**
@@ -30,17 +31,17 @@ export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly strin
   // A volume created from a snapshot is not empty.
   if (created === null || typeof ec2Volume?.sourceSnapshotId === 'string') return '';
   const before = (time: string | null) => time !== null && Date.parse(time) < Date.parse(created);
-  const again = 'if it was deleted and came back empty, start again with force and';
+  const again = 'if the PVC was deleted and recreated empty, re-run with force and';
   const volume = listOtherVolumes(facts, ec2Volume?.volumeId ?? null).find(({ createdAt }) => before(createdAt));
   if (volume !== undefined) {
-    return `. The claim (${created}) is younger than ${describeVolume(volume)}, which carries its name: ${again} volumeId ${volume.volumeId}`;
+    return `. The PVC (created ${formatTime(created)}) is newer than ${describeVolume(volume)}, which is linked to a PVC of this name: ${again} volumeId ${volume.volumeId}`;
   }
   const older = ec2Snapshots?.candidates.find(
     (one) => before(one.startedAt) && one.volumeId !== ec2Volume?.volumeId && !isForeign(one, ours),
   );
   if (older === undefined) return '';
   return (
-    `. The claim is younger (${created}) than snapshot ${older.snapshotId} of another volume (${older.startedAt}): ` +
+    `. The PVC (created ${formatTime(created)}) is newer than snapshot ${older.snapshotId} of another volume (${formatTime(older.startedAt ?? 'age unknown')}): ` +
     `${again} snapshotId ${older.snapshotId}`
   );
 }

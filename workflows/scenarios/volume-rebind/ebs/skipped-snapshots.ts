@@ -1,6 +1,7 @@
 import type { AwsCallerContext, SnapshotCandidate, SnapshotFacts } from '../../../../activities/aws/ec2/contract.ts';
 import { dataTime } from '../../../../contracts/backup-tools.ts';
 import type { Precondition } from '../../../../contracts/recovery/plan.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import { copyAdvice, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
 import type { RebindFacts } from '../model.ts';
 import { isForeign } from './other-volumes.ts';
@@ -67,20 +68,20 @@ function explainSkipped(
     ...own(candidates).map((one) => explainLocalSnapshot(one, vantage, since)),
     ...copied.map((one) => ({
       snapshotId: one.snapshotId,
-      why: `${one.snapshotId} lies in ${one.region}, copied ${timeOf(one)}`,
+      why: `${one.snapshotId} is in ${one.region}, copied ${timeOf(one)}`,
       next: copyAdvice(one, one.region, region),
       loses: false,
     })),
     ...shared.filter(concerns).map((one) => ({
       snapshotId: one.snapshotId,
-      why: `account ${one.ownerAccountId} shares ${one.snapshotId} of ${timeOf(one)}, and there is no record of whose volume it is`,
-      next: `If it is of this claim: ${copyAdvice(one, region, region)}`,
+      why: `account ${one.ownerAccountId} shares ${one.snapshotId}, taken ${timeOf(one)}, but its source volume is unknown`,
+      next: `If it belongs to this PVC: ${copyAdvice(one, region, region)}`,
       loses: false,
     })),
   ];
 }
 
-const nameItAdvice = 'name it as snapshotId.';
+const nameItAdvice = 'pass it as snapshotId.';
 
 function explainLocalSnapshot(candidate: SnapshotFacts, vantage: AwsCallerContext, since: string): SkippedSnapshot {
   const { snapshotId, state } = candidate;
@@ -92,24 +93,24 @@ function explainLocalSnapshot(candidate: SnapshotFacts, vantage: AwsCallerContex
     return { snapshotId, why: obstacle.message, next: obstacle.next, loses: isNewer && state !== 'pending' };
   }
   if (time === null) {
-    const why = `${snapshotId} is a copy, made ${timeOf(candidate)}: its data is older than that, and may still be newer`;
+    const why = `${snapshotId} is a copy, created ${timeOf(candidate)}; its data is older than that, but may be newer than the chosen snapshot`;
     return { snapshotId, why, next: `If it is, ${nameItAdvice}`, loses: false };
   }
-  const why = `nothing proves whose ${snapshotId} is`;
-  return { snapshotId, why, next: `If it is of this claim, ${nameItAdvice}`, loses: isNewer };
+  const why = `nothing confirms that ${snapshotId} belongs to this PVC`;
+  return { snapshotId, why, next: `If it does, ${nameItAdvice}`, loses: isNewer };
 }
 
-const timeOf = ({ startedAt }: SnapshotFacts) => startedAt ?? 'at an unknown time';
+const timeOf = ({ startedAt }: SnapshotFacts) => formatTime(startedAt ?? 'at an unknown time');
 
 /** A precondition, not a warning, because snapshot progress changes over time. Pure. */
 export function newestCondition(passed: readonly SkippedSnapshot[]): Precondition {
   const named = passed.slice(0, maxListed).map(({ why, next }) => `${why}. ${next}`);
   const more = passed.length - named.length;
   return {
-    name: 'no newer snapshot was passed over',
+    name: 'no newer snapshot was skipped',
     blocking: false,
     fix: 'To use a newer snapshot, resolve the listed cause and pass its ID as `snapshotId`.',
     met: !passed.some(({ loses }) => loses),
-    detail: passed.length === 0 ? 'there is none' : [...named, ...(more > 0 ? [`and ${more} more`] : [])].join(' '),
+    detail: passed.length === 0 ? 'none found' : [...named, ...(more > 0 ? [`and ${more} more`] : [])].join(' '),
   };
 }

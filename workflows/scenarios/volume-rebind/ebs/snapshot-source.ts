@@ -2,6 +2,7 @@ import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import { dataTime, quiesceFailed, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
 import { chooseSnapshot, type SnapshotChoice, type SnapshotContext } from './choose-snapshot.ts';
@@ -49,20 +50,20 @@ export function chooseSnapshotSource(
     reason: `${loss.basis}${describeVolumeIdSource(facts, own)}; ${snapshot.snapshotId}: ${choice.reason}`,
     doubts: [
       ...(doubt === null ? [] : [doubt]),
-      ...(asked ? [] : newer.map((other) => `${describeVolume(other)} exists and may have newer data of the claim`)),
+      ...(asked ? [] : newer.map((other) => `${describeVolume(other)} exists and may have newer data for the PVC`)),
     ],
     passedOver: listSkippedSnapshots(snapshot, facts, ours),
     warnings: [
       ...(warning === null ? [] : [warning]),
       ...(snapshot.volumeId === unrelatedVolume
         ? [
-            `${snapshot.snapshotId} is a copy, made ${snapshot.startedAt}: its data is older, and nobody says by how much`,
+            `${snapshot.snapshotId} is a copy, created ${formatTime(snapshot.startedAt ?? 'at an unknown time')}; its data is older by an unknown amount`,
           ]
         : []),
       ...(quiesceFailed(snapshot.tags)
-        ? [`the commands before ${snapshot.snapshotId} failed: its data is as after a power cut`]
+        ? [`the pre-snapshot commands for ${snapshot.snapshotId} failed, so its data is only crash-consistent`]
         : []),
-      ...others.map((other) => `${describeVolume(other)} also carries the name of the claim, and is left as it is`),
+      ...others.map((other) => `${describeVolume(other)} is also linked to a PVC of this name, and is not changed`),
     ],
   };
 }
@@ -70,7 +71,7 @@ export function chooseSnapshotSource(
 function choose(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotChoice {
   const { ec2Snapshots } = facts;
   if (ec2Snapshots === null) {
-    return { kind: 'refused', code: 'no-snapshot', message: 'EC2 was not asked for snapshots' };
+    return { kind: 'refused', code: 'no-snapshot', message: 'EC2 was not queried for snapshots' };
   }
   return chooseSnapshot(facts.fetched ?? ec2Snapshots, buildSnapshotContext(admitted, facts));
 }
@@ -95,6 +96,6 @@ export function buildSnapshotContext(admitted: Admitted<VolumeRebindInput>, fact
 function describeVolumeIdSource({ volumeIdBasis, savedAt }: RebindFacts, own: VolumeFacts | null): string {
   if (own === null || volumeIdBasis === null || volumeIdBasis === 'PersistentVolume') return '';
   return volumeIdBasis === 'snapshot'
-    ? ', which a snapshot of the claim names'
-    : `, which the definition saved ${savedAt ?? 'earlier'} names`;
+    ? ', identified by a snapshot of the PVC'
+    : `, identified by the definition saved ${formatTime(savedAt ?? 'earlier')}`;
 }

@@ -43,7 +43,7 @@ export type Loss =
  * whatever the state of its PVC. `zone` is the volume's zone according to the cluster.
  */
 export function classifyLoss(volume: VolumeFacts | null, zone: string | null): Loss {
-  if (volume === null) return { kind: 'unknown', basis: 'there is no record of which volume it was' };
+  if (volume === null) return { kind: 'unknown', basis: 'the id of the old volume is unknown' };
   const { volumeId, state, vantage } = volume;
   const where = `account ${vantage.accountId}, ${vantage.region}`;
   switch (state) {
@@ -51,19 +51,19 @@ export function classifyLoss(volume: VolumeFacts | null, zone: string | null): L
       if (zone !== null && !zone.startsWith(vantage.region)) {
         return {
           kind: 'unknown',
-          basis: `EC2 does not know ${volumeId} in ${vantage.region}, but the volume lay in ${zone}`,
+          basis: `${volumeId} was not found in ${vantage.region}, but the volume was in ${zone}`,
         };
       }
-      return { kind: 'lost', basis: `EC2 does not know ${volumeId} (${where})` };
+      return { kind: 'lost', basis: `${volumeId} was not found in EC2 (${where})` };
     case 'deleted':
     case 'deleting':
     case 'error':
-      return { kind: 'lost', basis: `EC2 says that ${volumeId} is ${state} (${where})` };
+      return { kind: 'lost', basis: `EC2 reports ${volumeId} as ${state} (${where})` };
     case 'available':
     case 'in-use':
-      return { kind: 'alive', basis: `EC2 says that ${volumeId} is ${state} (${where})` };
+      return { kind: 'alive', basis: `EC2 reports ${volumeId} as ${state} (${where})` };
     case 'creating':
     case 'unknown':
-      return { kind: 'unknown', basis: `EC2 says that ${volumeId} is ${state} (${where})` };
+      return { kind: 'unknown', basis: `EC2 reports ${volumeId} as ${state} (${where})` };
   }
 }

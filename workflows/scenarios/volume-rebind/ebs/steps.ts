@@ -25,19 +25,19 @@ export function createVolume(
   const lineage = work.lineage && { lineageTags: toLineageTags(work.lineage.abandoned) };
   return {
     id: 'create-volume',
-    title: 'Create the volume from the snapshot',
+    title: 'Create an EBS volume from the snapshot',
     target: `volume from ${volume.snapshotId} in ${volume.zone}`,
     effect: 'create',
     expectedSeconds: 30,
     skippable: false,
     undo: {
       kind: 'revert',
-      title: 'Delete the new volume',
+      title: 'Delete the new EBS volume',
       run: async () => {
         const { deleted, alreadyGone } = await deleteRecoveryVolume({ ...ours, volumeId: null });
         memory.volumeId = null;
         if (deleted.length > 0) return `deleted ${deleted.join(', ')}`;
-        return alreadyGone.length > 0 ? `${alreadyGone.join(', ')} gone already` : 'none was made';
+        return alreadyGone.length > 0 ? `${alreadyGone.join(', ')} already deleted` : 'no volume was created';
       },
     },
     run: async () => {
@@ -59,20 +59,20 @@ export function claimSteps(work: EbsPlanData, memory: RebindStepState, context: 
   return [
     {
       id: 'recreate-claim',
-      title: 'Create the claim again',
+      title: input.replaceUid === null ? 'Recreate the PVC' : 'Finish deleting the terminating PVC, and recreate it',
       target: claimTarget(work),
       effect: 'create',
       expectedSeconds: 2,
       skippable: false,
       undo: {
         kind: 'revert',
-        title: 'Take the new claim away',
+        title: 'Delete the new PVC',
         run: () => restoreClaim(restoreClaimInput(work, context)),
       },
       run: async () => {
         const { uid, alreadyThere } = await recreateClaim(input);
         memory.claimUid = uid;
-        return `claim with uid ${uid}${alreadyThere ? ', made by this recovery before' : ''}`;
+        return `created PVC with uid ${uid}${alreadyThere ? ' in an earlier attempt' : ''}`;
       },
     },
   ];
@@ -84,25 +84,28 @@ export function swapVolumeObject(work: EbsPlanData, memory: RebindStepState, con
   const undo = restoreVolumeInput(work, context);
   return {
     id: 'swap-volume-object',
-    title: oldVolume === null ? 'Create the PersistentVolume' : 'Replace the PersistentVolume',
-    target: `PersistentVolume ${undo.name}`,
+    title:
+      oldVolume === null
+        ? 'Create the PV'
+        : 'Delete the PV object and recreate it for the recovered volume (no EBS volume is deleted)',
+    target: `PV ${undo.name}`,
     effect: oldVolume === null ? 'create' : 'delete',
     expectedSeconds: 3,
     skippable: false,
     undo: {
       kind: 'revert',
-      title: oldVolume === null ? 'Take the new PersistentVolume away' : 'Put the old PersistentVolume back',
+      title: oldVolume === null ? 'Delete the new PV' : 'Restore the old PV',
       run: () => restorePersistentVolume(undo),
     },
     run: async () => {
       const volumeId = source.kind === 'ebs-volume' ? source.volumeId : memory.volumeId;
       const claimUid = memory.claimUid;
       if (volumeId === null || claimUid === null) {
-        throw ApplicationFailure.nonRetryable('an earlier step left no volume or no claim', 'internal');
+        throw ApplicationFailure.nonRetryable('an earlier step recorded no volume or no PVC', 'internal');
       }
       memory.volumeId = volumeId;
       const swapped = await swapPersistentVolume(swapInput(work, context, { volumeId, claimUid }));
-      return `${swapped.name} stands for ${volumeId}${swapped.alreadyThere ? ', put in place before' : ''}`;
+      return `created PV ${swapped.name} for ${volumeId}${swapped.alreadyThere ? ' in an earlier attempt' : ''}`;
     },
   };
 }

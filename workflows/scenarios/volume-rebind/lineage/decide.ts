@@ -41,7 +41,7 @@ export function decideWithLineage(
   if (verdict.kind !== 'proceed') {
     const hidden = points.filter((point) => isAbandoned(point, known.abandoned));
     if (verdict.code !== 'no-snapshot' || hidden.length === 0) return verdict;
-    const hint = `an earlier rollback abandoned the data in ${listIds(hidden)}; to restore it regardless, name one as snapshotId or backup`;
+    const hint = `an earlier rollback abandoned the data in ${listIds(hidden)}; to restore it regardless, pass one as snapshotId or backup`;
     return { ...verdict, message: `${verdict.message}; ${hint}` };
   }
 

@@ -1,5 +1,7 @@
 /** The other PVCs of the pod, and the round of snapshots that they have in common with this one. Pure. */
+
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import { formatAge } from '../../../shared/velero/coverage.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { chooseSource } from '../ebs/choose-source.ts';
@@ -119,7 +121,7 @@ export interface Gap {
 
 export function findGaps(chosen: RestorePoint, siblings: readonly Sibling[], rounds: readonly Round[]): Gap[] {
   const round = rounds.find(({ own }) => own.id === chosen.id);
-  const describe = ({ id, time }: RestorePoint) => `${id} (${time})`;
+  const describe = ({ id, time }: RestorePoint) => `${id} (${formatTime(time)})`;
   const gaps = siblings
     .filter(({ mayBeNewer }) => mayBeNewer)
     .map(({ claim, state }) => {
@@ -148,7 +150,7 @@ export function findGaps(chosen: RestorePoint, siblings: readonly Sibling[], rou
     gaps.push({ key: 'skew', message });
   }
   if (round !== rounds[0]) {
-    const message = `${chosen.id} is not part of the newest round of snapshots: restore the other PVCs of the pod after this one, or name ${members} as their snapshotId`;
+    const message = `${chosen.id} is not part of the newest round of snapshots: restore the other PVCs of the pod after this one, or pass ${members} as their snapshotId`;
     gaps.push({ key: 'older-round', message });
   }
   return gaps;

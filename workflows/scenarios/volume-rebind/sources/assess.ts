@@ -24,7 +24,7 @@ export async function withOtherSources(
   const { cluster, namespace, pvc: claim, backup = null } = input;
   const unread = [...(facts.unread ?? [])];
   const find = () => findClaimCopies({ cluster, namespace, claim, backup });
-  const tools = await readOptional('copies of backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
+  const tools = await readOptional('copies in backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
   if (findRbdPool(facts.cluster) === null) return { ...facts, tools, unread };
   const mirrors = await readOptional('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);
   return { ...facts, tools, mirrors, unread };

@@ -49,13 +49,13 @@ export function chooseAmongSources(
     return {
       kind: 'refuse',
       code: 'invalid-input',
-      message: `backup: cannot be combined with ${option}; leave one of them out`,
+      message: `backup: cannot be combined with ${option}; omit one of them`,
     };
   if (direct.kind !== 'proceed') {
     const settled = backup !== undefined && direct.code === 'snapshot-ambiguous';
     if (!settled && !noSnapshotCodes.includes(direct.code)) return direct;
   } else if (direct.work.source.kind === 'ebs-volume') {
-    const unused = `${backup} is not used, because the volume exists; to restore it all the same, start again with force`;
+    const unused = `${backup} is not used, because the volume exists; to restore it regardless, re-run with force`;
     return amendPlan(direct, { doubts: backup === undefined ? [] : [unused] });
   }
   const atHand =
@@ -81,7 +81,7 @@ export function chooseAmongSources(
       : ({
           kind: 'refuse',
           code: 'no-backup',
-          message: `backup: ${backup} holds no usable files, moved data or K10 copy of claim ${namespace}/${pvc}; name a snapshot as snapshotId`,
+          message: `backup: ${backup} has no usable file-system backup, moved snapshot or K10 copy of PVC ${namespace}/${pvc}; pass a snapshot as snapshotId`,
         } as const);
   const ruledOut = copies.slice(0, 1).map((one) => `without ${option}: ${describeSourcePlan(one)}`);
   return { ...refusal, message: [refusal.message, ...ruledOut, ...listUnavailableSources(facts)].join('; ') };
@@ -113,7 +113,7 @@ function listSourceConditions(chosen: SourcePlan, all: readonly SourcePlan[], fa
   const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
   return [
     {
-      name: 'no source that was found has newer data',
+      name: 'no other source has newer data',
       blocking: false,
       fix: 'To restore the newer data, repair that source or select it with `prefer`, `snapshotId` or `backup`.',
       met: !newer && listNewerUnusableCopies(chosen, facts).length === 0,
@@ -122,7 +122,7 @@ function listSourceConditions(chosen: SourcePlan, all: readonly SourcePlan[], fa
     ...(source.kind === 'ebs-snapshot'
       ? [
           {
-            name: 'time until the volume has all its blocks',
+            name: 'time until the volume is fully initialized',
             blocking: false,
             met: true,
             detail: describeInitialization(source, facts.fastZones),
@@ -135,13 +135,13 @@ function listSourceConditions(chosen: SourcePlan, all: readonly SourcePlan[], fa
 /** A newer unusable copy might be repaired, so skipping it requires approval. */
 function listNewerUnusableCopies(chosen: SourcePlan, { tools }: RebindFacts): string[] {
   const newer = (tools?.unusable ?? []).filter(({ takenAt }) => Date.parse(takenAt ?? '') > timeOf(chosen));
-  return newer.slice(0, 1).map(({ name, why }) => `${name} is newer, and cannot be used now: ${why}`);
+  return newer.slice(0, 1).map(({ name, why }) => `${name} is newer, but currently unusable: ${why}`);
 }
 
 function listUnavailableSources({ tools }: RebindFacts): string[] {
   return [
     ...(tools?.unusable ?? []).map(({ name, why }) => `${name} cannot be used: ${why}`),
-    ...(tools?.unread ?? []).map((tool) => `not read: ${tool}`),
+    ...(tools?.unread ?? []).map((tool) => `could not be read: ${tool}`),
   ];
 }
 
@@ -188,8 +188,8 @@ function planFetchedSnapshots(admitted: Admitted<VolumeRebindInput>, facts: Rebi
         : { kind: 'copy', snapshotId, fromRegion, encrypted, kmsKeyId };
     const doubt =
       fetch.kind === 'copy'
-        ? `${snapshotId} is first copied from account ${ownerAccountId} in ${fromRegion}, which may take hours; the copy stays, and is charged for`
-        : `${snapshotId} is first restored from the archive tier for ${unarchivedDays} days, which takes up to 72 hours and is charged for`;
+        ? `${snapshotId} is first copied from account ${ownerAccountId} in ${fromRegion}, which may take hours; the copy is kept and incurs charges`
+        : `${snapshotId} is first restored from the archive tier for ${unarchivedDays} days, which takes up to 72 hours and incurs charges`;
     return {
       verdict: amendPlan({ ...verdict, work: { ...work, source: { ...work.source, fetch } } }, { doubts: [doubt] }),
       certain: verdict.draft.approvalBecause === undefined,

@@ -1,4 +1,5 @@
 /** Plans a restore from a copy of the PVC in Velero or Kasten K10. Pure. */
+
 import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
 import { getAttributesClassName, getClassParameters } from '../../../../contracts/ebs-volume-types.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
@@ -6,6 +7,7 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
 import { fieldsOf } from '../../../../lib/objects.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { checkStagingPermissions, stagingSeconds } from '../../../shared/volumes/stage-copy.ts';
 import {
@@ -35,9 +37,9 @@ const labels = {
 
 /** Risks that require approval unless the backup was named. */
 const weaknesses = {
-  files: 'files were copied one by one, and may not fit together if the application was writing',
+  files: 'files were copied one by one, and may be inconsistent if the application was writing',
   moved: null,
-  kasten: 'K10 does not say whether the restore point holds the data of the claim or only its definition',
+  kasten: 'K10 does not report whether the restore point contains the PVC’s data or only its definition',
 } as const;
 
 export function planToolCopy(
@@ -51,7 +53,7 @@ export function planToolCopy(
   const { claim, volume, consumers } = observed;
   const { from, takenAt } = copy;
   const label = `${labels[from.kind]} ${copy.name}`;
-  const target = `claim ${namespace}/${pvc}`;
+  const target = `PVC ${namespace}/${pvc}`;
   const refuse = (code: RefusalCode, why: string): Refusal => ({
     kind: 'refuse',
     code,
@@ -59,19 +61,20 @@ export function planToolCopy(
   });
   const lost = classifyLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
   if (!force && (volume !== null || ec2Volume !== null) && !lost)
-    return refuse('volume-state-unknown', 'nothing shows that its volume is lost');
+    return refuse('volume-state-unknown', 'the loss of its volume cannot be confirmed');
   const stop = quiesce(consumers, claim?.accessModes ?? [], claim !== null);
   if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
   const found = findClaimDefinition(namespace, pvc, observed, facts.saved, null);
   const { accessModes = [], storageClassName, volumeMode, resources, selector } = found?.definition.spec ?? {};
   const storage = resources?.requests?.storage;
-  if (found === null || storage === undefined) return refuse('definition-unknown', 'no definition of it is left');
+  if (found === null || storage === undefined)
+    return refuse('definition-unknown', 'no definition of the PVC was found');
   if (volumeMode === 'Block') return refuse('driver-unsupported', 'a raw block volume needs namespace-restore');
   // A scratch PVC would bind any available PV instead, and overwrite its data.
   if (!storageClassName || selectsVolume(selector))
-    return refuse('driver-unsupported', 'it picks its volume by name or selector: use namespace-restore');
+    return refuse('driver-unsupported', 'it selects its PV by name or label: use namespace-restore');
   const zones = observed.zones.filter(({ fittingNodes }) => fittingNodes > 0).map(({ zone }) => zone);
-  if (zones.length === 0 && observed.zones.length > 0) return refuse('no-schedulable-zone', 'no node takes its pods');
+  if (zones.length === 0 && observed.zones.length > 0) return refuse('no-schedulable-zone', 'no node can run its pods');
 
   const { workloads } = stop;
   const className = getAttributesClassName(found.definition);
@@ -112,7 +115,7 @@ export function planToolCopy(
   const doubts = listOwnershipDoubts(copy, facts, force);
   const notes = [...doubts, weaknesses[from.kind] ?? []].flat();
   const draft = draftPlan({
-    summary: `Bind ${target} to a new volume that is filled from ${label}`,
+    summary: `Restore ${target} from ${label} to a new volume`,
     recoveryPoint: computeRecoveryPoint(label, takenAt, now),
     targetSeconds: settings.targets.recoveryPointSeconds,
     conditions: facts.missingRights === undefined ? [] : [checkStagingPermissions(facts.missingRights)],
@@ -127,9 +130,9 @@ export function planToolCopy(
     doubts: input.backup === undefined ? notes : [],
     warnings: [
       ...notes,
-      `the claim is recreated from ${found.basis}; its uid changes, and its new PersistentVolume is Retain`,
+      `the PVC is ${claim === null ? '' : 'deleted and '}recreated from ${found.basis}; its uid changes, and its new PV has the reclaim policy Retain`,
       from.kind === 'files'
-        ? `if class ${storageClassName} has a free PersistentVolume, the files are written onto that: it must be empty`
+        ? `if StorageClass ${storageClassName} has an available PV, the files are written to it, so it must be empty`
         : null,
       isClassMissing
         ? `VolumeAttributesClass ${className} does not exist: the new volume gets the performance of its StorageClass`
@@ -137,12 +140,15 @@ export function planToolCopy(
       warnOfDroppedOwners(found.definition),
       volume === null
         ? null
-        : `the old PersistentVolume ${volume.name} stays, Retain and released, for a person to judge`,
-      force ? 'the operator declared the data lost' : null,
+        : `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`,
+      force ? 'force is set, so the current data is treated as lost' : null,
       ...unreadWarnings(facts),
     ],
   });
-  return { verdict: { kind: 'proceed', reason: `${label} of ${takenAt}`, work, draft }, certain: doubts.length === 0 };
+  return {
+    verdict: { kind: 'proceed', reason: `${label}, taken at ${formatTime(takenAt)}`, work, draft },
+    certain: doubts.length === 0,
+  };
 }
 
 /** Ignores the selector that Velero leaves on PVCs restored from moved data. */
@@ -172,7 +178,7 @@ function listOwnershipDoubts(
       : claimUid !== null && claimUid === (claim?.uid ?? volume?.claimUid);
   const living = force ? [] : listOtherVolumes(facts, facts.ec2Volume?.volumeId ?? null);
   return [
-    ...(own ? [] : [`${name} may hold an earlier claim of this name, or that of another cluster`]),
-    ...living.map((other) => `${describeVolume(other)} exists and may have newer data of the claim`),
+    ...(own ? [] : [`${name} may contain an earlier PVC of this name, or one from another cluster`]),
+    ...living.map((other) => `${describeVolume(other)} exists and may have newer data for the PVC`),
   ];
 }

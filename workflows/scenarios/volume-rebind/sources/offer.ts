@@ -40,8 +40,8 @@ export function timeOf({ verdict }: SourcePlan): number {
 export function describeSourcePlan(offer: SourcePlan): string {
   const { work, draft } = offer.verdict;
   const { seconds } = draft.recoveryPoint;
-  const loss = seconds === null ? 'an unknown span' : `up to ${formatAge(seconds)}`;
-  return `${labelOf(work.source)} loses ${loss} of writes, ready in about ${formatAge(estimateSeconds(offer))}${offer.certain ? '' : ', in doubt'}`;
+  const loss = seconds === null ? 'an unknown amount' : `up to ${formatAge(seconds)}`;
+  return `${labelOf(work.source)} loses ${loss} of writes, ready in about ${formatAge(estimateSeconds(offer))}${offer.certain ? '' : ', may belong to another PVC'}`;
 }
 
 function labelOf(source: DataSource): string {
@@ -64,10 +64,10 @@ export function describeInitialization({ volume }: EbsSource, fastZones: readonl
   // Given both, EC2 uses the rate.
   if (rate) return `at most ${at(rate)} after it is available, at ${rate} MiB/s`;
   if (fastZones?.includes(zone))
-    return `at once: Fast Snapshot Restore is enabled in ${zone}, as long as its credits last`;
+    return `immediately: Fast Snapshot Restore is enabled in ${zone}, as long as its credits last`;
   const fast =
     fastZones === undefined ? '' : `; Fast Snapshot Restore is enabled in ${fastZones.join(', ') || 'no zone'}`;
-  return `EC2 promises no time; \`initializationRateMiBps: 300\` would take at most ${at(300)}${fast}`;
+  return `EC2 guarantees no time; \`initializationRateMiBps: 300\` would take at most ${at(300)}${fast}`;
 }
 
 interface Amendment {

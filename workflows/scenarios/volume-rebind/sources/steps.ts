@@ -30,7 +30,7 @@ export function fetchSnapshot(
   const deleteCopy: StepUndo = {
     kind: 'revert',
     title: 'Delete the copy of the snapshot',
-    run: async () => `deleted: ${(await deleteSnapshotCopies(ours)).join(', ') || 'none was left'}`,
+    run: async () => `deleted: ${(await deleteSnapshotCopies(ours)).join(', ') || 'no copy found'}`,
   };
   const copies = fetch.kind === 'copy';
   return [
@@ -48,7 +48,7 @@ export function fetchSnapshot(
         const snapshotId = await startSnapshotFetch({ ...ours, fetch });
         await waitSnapshotFetched({ region, snapshotId, limitSeconds: limits.fetch });
         memory.fetchedId = snapshotId;
-        return `${snapshotId} can be used`;
+        return `${snapshotId} is ready to use`;
       },
     },
   ];
@@ -59,7 +59,7 @@ export function stageStep(work: CopyPlanData, memory: RebindStepState, context: 
   const place = identityOf(work, context);
   return {
     id: 'stage-copy',
-    title: 'Restore the copy into a scratch namespace',
+    title: 'Restore the backup into a scratch namespace',
     target: label,
     effect: 'create',
     expectedSeconds: seconds,
@@ -83,24 +83,27 @@ export function takeOverVolume(work: CopyPlanData, memory: RebindStepState, cont
     {
       ...common,
       id: 'replace-claim',
-      title: 'Recreate the claim for the restored volume',
+      title:
+        newClaim.replaceUid === null
+          ? 'Create the PVC for the restored volume'
+          : 'Delete the PVC and recreate it for the restored volume',
       effect: newClaim.replaceUid === null ? 'create' : 'delete',
       undo: {
         kind: 'revert',
-        title: undoClaim === null ? 'Delete the new claim' : 'Recreate the old claim',
+        title: undoClaim === null ? 'Delete the new PVC' : 'Recreate the old PVC',
         run: () => restoreClaim(restoreClaimInput(work, context)),
       },
       run: async () => {
         const desired = claimToCreate(withLineage(newClaim.desired, work.lineage), {
           volumeName: stagedVolume(memory),
         });
-        return `claim with uid ${(await recreateClaim({ ...place, ...findHeldPod(work), ...newClaim, desired })).uid}`;
+        return `created PVC with uid ${(await recreateClaim({ ...place, ...findHeldPod(work), ...newClaim, desired })).uid}`;
       },
     },
     {
       ...common,
       id: 'move-volume',
-      title: 'Give the restored volume to the claim',
+      title: 'Bind the restored PV to the PVC',
       effect: 'change',
       undo: { kind: 'revert', title: 'Return the volume to the scratch namespace', run: () => move('staging') },
       run: () => move('claim'),
@@ -110,5 +113,5 @@ export function takeOverVolume(work: CopyPlanData, memory: RebindStepState, cont
 
 function stagedVolume({ staged }: RebindStepState): string {
   if (staged?.volumeName) return staged.volumeName;
-  throw ApplicationFailure.nonRetryable('an earlier step left no volume', 'internal');
+  throw ApplicationFailure.nonRetryable('an earlier step recorded no volume', 'internal');
 }
