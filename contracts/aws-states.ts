@@ -24,27 +24,27 @@ const ending = { counted: false, handling: 'ending' } as const;
 const standby = {
   counted: false,
   handling: 'leave-alone',
-  next: 'somebody took it out of service: return it with `aws autoscaling exit-standby`, or end it yourself',
+  next: 'it was put on standby: return it to service with `aws autoscaling exit-standby`, or terminate it manually',
 } as const;
 const retained = {
   counted: false,
   handling: 'leave-alone',
-  next: 'its group keeps it because its termination hook was abandoned: save what is on it, then end it yourself',
+  next: 'its group retains it because its termination hook was abandoned: save its data, then terminate it manually',
 } as const;
 const warmed = {
   counted: false,
   handling: 'leave-alone',
-  next: 'it waits in the warm pool of its group',
+  next: 'it is in the warm pool of its group',
 } as const;
 const rootVolume = {
   counted: true,
   handling: 'leave-alone',
-  next: 'an instance refresh is replacing its root volume: wait until the refresh is over',
+  next: 'an instance refresh is replacing its root volume: wait for the refresh to finish',
 } as const;
 const unexplained = {
   counted: true,
   handling: 'leave-alone',
-  next: 'it is unknown what Auto Scaling does with it: look at the activity history of the group',
+  next: 'its lifecycle state is not supported: check the activity history of the group',
 } as const;
 
 /** `LifecycleState` of Auto Scaling. */
@@ -95,15 +95,18 @@ export interface InstanceState {
 
 /** `InstanceStateName` of EC2. */
 export const instanceStates = {
-  pending: { provesDeath: false, next: 'wait until it has started; if it never does, end it' },
-  running: { provesDeath: false, next: 'repair its network or its kubelet; its pods may still run' },
+  pending: { provesDeath: false, next: 'wait for it to start, or terminate it if it never does' },
+  running: { provesDeath: false, next: 'fix its network or its kubelet; its pods may still be running' },
   stopping: {
     provesDeath: false,
-    next: 'force the stop with `aws ec2 stop-instances --force --instance-ids`, then start again',
+    next: 'force the stop with `aws ec2 stop-instances --force --instance-ids`, then re-run',
   },
-  stopped: { provesDeath: true, next: 'start it again, or let it be replaced' },
-  'shutting-down': { provesDeath: false, next: 'AWS is ending it; if that takes longer than an hour, ask AWS Support' },
-  terminated: { provesDeath: true, next: 'delete its node object' },
+  stopped: { provesDeath: true, next: 'start the instance, or replace it' },
+  'shutting-down': {
+    provesDeath: false,
+    next: 'it is being terminated; contact AWS Support if that takes more than an hour',
+  },
+  terminated: { provesDeath: true, next: 'delete its Node object' },
 } as const satisfies Record<string, InstanceState>;
 
 /** `VolumeState` of EC2: whether the volume can back a PVC now, later or never. */
@@ -119,10 +122,10 @@ export const volumeStates = {
 /** `SnapshotState` of EC2. Only `completed` can be restored; the other states map to advice. */
 export const snapshotStates = {
   completed: null,
-  pending: 'wait until it is completed',
-  error: 'it failed and never completes: choose another one',
-  recoverable: 'it lies in the Recycle Bin: `aws ec2 restore-snapshot-from-recycle-bin` brings it back',
-  recovering: 'it is coming back from the Recycle Bin: wait until it is completed',
+  pending: 'wait for it to complete',
+  error: 'it failed and will never complete: choose another snapshot',
+  recoverable: 'it is in the Recycle Bin: restore it with `aws ec2 restore-snapshot-from-recycle-bin`',
+  recovering: 'it is being restored from the Recycle Bin: wait for it to complete',
 } as const satisfies Record<string, string | null>;
 
 /** `VolumeAttachmentState` of EC2: whether the volume is still attached to its instance. */

@@ -96,7 +96,7 @@ export function describeMissingContent(
   const lacking = [
     ...(narrowed ? [`only the kinds ${kinds.join(', ')}`] : []),
     ...(left.length === 0 ? [] : [`without the kinds ${left.join(', ')}`]),
-    ...(labels === null ? [] : [`only what has the label ${labels}`]),
+    ...(labels === null ? [] : [`only objects with the label ${labels}`]),
   ];
   return lacking.join(', ') || null;
 }

@@ -14,7 +14,7 @@ export const snapshotMakers = {
   'data-lifecycle-manager': 'Data Lifecycle Manager',
   velero: 'Velero',
   'csi-driver': 'EBS CSI driver',
-  unknown: 'unknown maker',
+  unknown: 'unknown tool',
 } as const;
 
 export type SnapshotMaker = keyof typeof snapshotMakers;

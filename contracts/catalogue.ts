@@ -6,17 +6,17 @@
  * schema by file name, and `worker/workflow-index.ts` lists the workflows.
  */
 export const catalogue = {
-  'cluster-recovery': 'Bring a whole cluster back from the ground up, each layer proved before the next',
-  'volume-rebind': 'Bring a lost volume back from its best snapshot, under the same claim',
-  'etcd-backup': 'Save etcd: a snapshot of a healthy member, tried by a restore, on S3',
-  'etcd-restore': 'Bring etcd back from a snapshot on every control-plane host',
-  'node-replacement': 'Replace dead nodes in waves, capacity first, or add nodes',
-  'cluster-backup': 'Back the cluster up with Velero by a policy, and say what is not protected',
-  'config-backup': 'Save RBAC, network policies and kube-system, encrypted; or bring them back',
-  'namespace-restore': 'Bring objects back from a backup of Velero or K10, judged one by one',
-  'cross-cluster-restore': 'Restore a backup of one cluster into another, held back until promoted',
-  'recovery-drill': 'Rehearse the loss of a cluster in another one, measure it, and take everything away again',
-  'consistency-check': 'Ask databases, pages and commands whether the data is whole, against a baseline if you like',
+  'cluster-recovery': 'Recover a whole cluster layer by layer, verifying each layer before the next',
+  'volume-rebind': 'Restore a lost volume from a snapshot and bind it to the same PVC',
+  'etcd-backup': 'Snapshot a healthy etcd member, test-restore the snapshot and upload it to S3',
+  'etcd-restore': 'Repair etcd, or restore it from a snapshot on every control-plane host',
+  'node-replacement': 'Replace dead nodes in waves, adding capacity first, or scale up',
+  'cluster-backup': 'Back up the cluster with Velero or Kasten K10, and report unprotected PVCs',
+  'config-backup': 'Back up or restore RBAC, NetworkPolicies and kube-system, encrypted',
+  'namespace-restore': 'Restore namespaces from a Velero or Kasten K10 backup, and verify each object',
+  'cross-cluster-restore': 'Restore a backup into another cluster, with side effects disabled until promotion',
+  'recovery-drill': 'Simulate the loss of a cluster in another one, measure RTO and RPO, and clean up',
+  'consistency-check': 'Check the integrity of databases and services, optionally against a baseline',
 } as const satisfies Readonly<Record<string, string>>;
 
 export type Slug = keyof typeof catalogue;

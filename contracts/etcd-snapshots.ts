@@ -1,4 +1,5 @@
 /** The key prefix of a cluster's etcd objects. Clusters may share a bucket. */
+import { plural } from '../lib/text.ts';
 export function etcdFolder(cluster: string): string {
   return `etcd/${cluster}/`;
 }
@@ -40,7 +41,9 @@ export function findNewerFormatAfter(
 /** Plan warnings for the five newest unreadable backups. */
 export function warnOfUnreadable(unreadable: readonly UnreadableBackup[] = []): string[] {
   const warnings = unreadable.slice(0, 5).map(({ message }) => `Backup skipped: ${message}.`);
-  return unreadable.length > 5 ? [...warnings, `${unreadable.length - 5} more backups cannot be read.`] : warnings;
+  return unreadable.length > 5
+    ? [...warnings, `${plural(unreadable.length - 5, 'more backup')} cannot be read.`]
+    : warnings;
 }
 
 /** The result of a retention step. `unsupported` has one message for each expired backup in a newer format. */

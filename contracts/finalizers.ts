@@ -28,16 +28,16 @@ export function listBlockingPvcFinalizers(finalizers: readonly string[]): readon
 const releases: Readonly<Record<string, string>> = {
   // Also stays when a snapshot failed: kubernetes-csi/external-snapshotter#1305.
   'snapshot.storage.kubernetes.io/pvc-as-source-protection':
-    'a snapshot of the claim is not ready: wait for it, or delete the VolumeSnapshots of the claim that will never be',
+    'a snapshot of the PVC is not ready: wait for it, or delete its failed VolumeSnapshots',
   'provisioner.storage.kubernetes.io/cloning-protection':
-    'the claim is being cloned: wait for the clone, or delete the claim that is made from it',
+    'the PVC is being cloned: wait for the clone, or delete the clone PVC',
 };
 
 /** Advice on how to get the finalizer removed. */
 export function getFinalizerAdvice(finalizer: string): string {
   return Object.hasOwn(releases, finalizer)
     ? (releases[finalizer] ?? '')
-    : 'find out who set it, and take it off by hand';
+    : 'find the controller that set it, then remove it manually';
 }
 
 /**

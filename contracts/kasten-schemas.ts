@@ -7,7 +7,7 @@ const optional = z.exactOptional(short);
 /** A renamed object could replace one that the plan keeps. */
 const pointer = short.regex(
   /^\/(?!(?:apiVersion|kind|metadata(?:\/name|\/namespace|\/\*+)?)$|\*)/,
-  'a JSON pointer such as /spec/storageClassName that leaves kind, name and namespace alone',
+  'a JSON pointer such as /spec/storageClassName that does not change the kind, name or namespace',
 );
 
 const operation = z.strictObject({

@@ -42,7 +42,7 @@ export const uuid = toSchema(names.uuid);
 export const sha256 = toSchema(names.sha256);
 
 /** One line of text: trimmed, not empty, without invisible characters. */
-export function line(longest: number, what = 'a text') {
+export function line(longest: number, what = 'a string') {
   return z
     .string()
     .max(longest, `${what} of at most ${longest} characters`)
@@ -52,7 +52,7 @@ export function line(longest: number, what = 'a text') {
 }
 
 /** Multi-line text. */
-export function paragraphs(longest: number, what = 'a text') {
+export function paragraphs(longest: number, what = 'a string') {
   return z
     .string()
     .max(longest, `${what} of at most ${longest} characters`)

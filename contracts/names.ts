@@ -47,7 +47,7 @@ export const subdomain = rule(
 /** Follows "General purpose bucket naming rules" in the S3 user guide. */
 export const bucket = rule(
   {
-    expected: 'the name of an S3 bucket, without s3://: 3 to 63 lower-case letters, digits, dots and dashes',
+    expected: 'an S3 bucket name without s3://: 3 to 63 lower-case letters, digits, dots and dashes',
     example: 'rekindle-artefacts',
     longest: 63,
   },
@@ -58,7 +58,7 @@ export const bucket = rule(
 /** A key that is also safe as a file path or a command argument. */
 export const objectKey = rule(
   {
-    expected: 'the key of an S3 object: no empty part, no part . or .., no control characters, at most 1024 bytes',
+    expected: 'an S3 object key of at most 1024 bytes, without control characters or empty, "." or ".." segments',
     example: 'etcd/prod/snapshot.db',
     longest: 1024,
   },
@@ -93,10 +93,10 @@ function awsId(prefix: string, what: string): NameRule {
   );
 }
 
-export const instanceId = awsId('i', 'the id of an EC2 instance');
-export const volumeId = awsId('vol', 'the id of an EBS volume');
+export const instanceId = awsId('i', 'an EC2 instance id');
+export const volumeId = awsId('vol', 'an EBS volume id');
 export const accountId = rule(
-  { expected: 'the 12 digits of an AWS account', example: '123456789012', longest: 12 },
+  { expected: 'a 12-digit AWS account id', example: '123456789012', longest: 12 },
   /^\d{12}$/,
 );
 
@@ -148,33 +148,33 @@ export const anyBucket = rule(
 
 /** A volume, snapshot or instance id read from a cluster or AWS. EC2 validates it further. */
 export const anyAwsId = rule(
-  { expected: 'the id of a resource of AWS', example: 'vol-0123456789abcdef0', longest: 128 },
+  { expected: 'an AWS resource id', example: 'vol-0123456789abcdef0', longest: 128 },
   /^[A-Za-z0-9][\w-]*$/,
 );
 
 /** Any Kubernetes object name, including RBAC names with colons. It must be safe in a URL path. */
 export const objectName = rule(
-  { expected: 'the name of an object of Kubernetes', example: 'system:node', longest: 253 },
+  { expected: 'a Kubernetes object name', example: 'system:node', longest: 253 },
   /^[^\s/%?#\p{C}]+$/u,
   (value) => value !== '.' && value !== '..',
 );
 
 /** kubeadm names an etcd member after its node. */
 export const memberName = rule(
-  { expected: 'the name of a member: letters, digits, dots, dashes and underscores', example: 'prod-1', longest: 253 },
+  { expected: 'an etcd member name: letters, digits, dots, dashes and underscores', example: 'prod-1', longest: 253 },
   /^[A-Za-z0-9](?:[A-Za-z0-9._-]*[A-Za-z0-9])?$/,
 );
 /** A control-plane host, named like its node and its etcd member. The name is one segment of a task queue name and of S3 keys. */
 export const hostName = rule(
   {
-    expected: 'the name of a host: letters, digits, dots, dashes and underscores',
+    expected: 'a host name: letters, digits, dots, dashes and underscores',
     example: 'ip-10-0-0-4.ec2.internal',
     longest: memberName.longest,
   },
   memberName.pattern,
 );
 export const memberId = rule(
-  { expected: 'the decimal id of a member', example: '10501334649042878790', longest: 20 },
+  { expected: 'a decimal etcd member id', example: '10501334649042878790', longest: 20 },
   /^\d+$/,
 );
 

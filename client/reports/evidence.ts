@@ -1,5 +1,6 @@
 import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
+import { plural } from '../../lib/text.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
 
 /** A recovery in the period, with its report file if that could be read. */
@@ -92,7 +93,7 @@ export function buildEvidence(
     complete: problems.length === 0 && without === 0,
     limits: [
       ...problems,
-      ...(without === 0 ? [] : [`${without} runs are here without their report.`]),
+      ...(without === 0 ? [] : [`The report is missing for ${plural(without, 'run')}.`]),
       ...(hasCodecKeys ? [] : ['No codec keys are configured, so the origin of the reports was not verified.']),
       'A run that was terminated, or refused for its input, stores no report. It is listed only until Temporal deletes it.',
     ],

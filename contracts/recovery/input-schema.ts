@@ -3,23 +3,23 @@ import { label, line, paragraphs } from '../name-schemas.ts';
 
 /** The input fields of every scenario. Only clients and admission use the schemas: workflow code never imports zod. */
 export const recoveryInputFields = {
-  cluster: label('the name of a cluster of the inventory'),
-  dryRun: z.boolean().optional().describe('End after the plan, with nothing changed.'),
+  cluster: label('the name of a cluster in the inventory').describe(
+    'Cluster to act on, by its name in the inventory. Required.',
+  ),
+  dryRun: z.boolean().optional().describe('Print the plan and change nothing. Default: false.'),
   approval: z
     .enum(['automatic', 'required'])
     .optional()
-    .describe(
-      'Who agrees to the plan. `required` asks a person where the inventory would not; `automatic` changes nothing: only the inventory can waive an approval.',
-    ),
+    .describe("`required` forces an approval; only the inventory can waive one. Default: the inventory's policy."),
   planHash: z
     .string()
-    .regex(/^[0-9a-f]{64}$/, 'must be the hash of a plan: 64 hexadecimal digits, as a dry run prints it')
+    .regex(/^[0-9a-f]{64}$/, 'must be a plan hash: 64 hexadecimal digits, as printed by a dry run')
     .optional()
-    .describe('The plan that you saw in a dry run: where the facts now give another one, a person is asked.'),
-  reason: paragraphs(2_000).optional().describe('Why the recovery is started.'),
-  incident: line(200).optional().describe('The incident in your own tooling.'),
-  requestedBy: line(200).optional().describe('Who asked; filled in by the command line.'),
-  requestProof: line(300).optional().describe('That `rekindle server` knows who asked; filled in by it.'),
+    .describe('Plan hash from a dry run. If the new plan differs, it needs approval. Default: none.'),
+  reason: paragraphs(2_000).optional().describe('Why the recovery is started, for the report. Default: none.'),
+  incident: line(200).optional().describe('Id of the incident in your own tooling. Default: none.'),
+  requestedBy: line(200).optional().describe('Name of the requester. Default: set by the CLI or the server.'),
+  requestProof: line(300).optional().describe('Signature that authenticates the requester. Set by `rekindle server`.'),
   requesterAccount: z
     .strictObject({ issuer: line(500), subject: line(255) })
     .optional()
@@ -31,12 +31,9 @@ export const checkpointedInputFields = {
   ...recoveryInputFields,
   discardCheckpoint: z
     .string()
-    .regex(
-      /^[0-9a-f]{12}$/,
-      'must be the id of a checkpoint: 12 hexadecimal digits, as the plan or the refusal names it',
-    )
+    .regex(/^[0-9a-f]{12}$/, 'must be a checkpoint id: 12 hexadecimal digits, as shown in the plan or the refusal')
     .optional()
     .describe(
-      'Do not take over the run that was lost with Temporal: discard this checkpoint of it, and plan from the present state.',
+      "Id of a lost run's checkpoint to discard, to plan from the current state. Default: take over the lost run.",
     ),
 };

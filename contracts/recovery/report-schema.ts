@@ -7,15 +7,15 @@ import type { Report } from './report.ts';
 
 const text = z.string();
 const texts = z.array(text);
-const seconds = z.number().nullable().describe('Seconds; null where it never came to that.');
+const seconds = z.number().nullable().describe('Seconds; null if not measured or not set.');
 const when = z.iso.datetime().describe('ISO 8601, UTC.');
 const at = z.number().describe('Milliseconds since the epoch.');
 
 const problem = z.object({
-  code: text.describe('Never changes its meaning.'),
+  code: text.describe('A stable error code.'),
   target: text,
   message: text,
-  next: text.describe('What a person does about it.'),
+  next: text.describe('Advice for the operator.'),
 });
 
 const result = z.discriminatedUnion('status', [
@@ -28,7 +28,7 @@ const result = z.discriminatedUnion('status', [
 ]);
 
 const plan = z.object({
-  hash: text.describe('SHA-256 of everything that decides what is done.'),
+  hash: text.describe('SHA-256 of the data that determines what the plan does.'),
   summary: text,
   recoveryPoint: z.object({
     seconds,
@@ -53,7 +53,7 @@ const plan = z.object({
       pointOfNoReturn: text.nullable(),
     }),
   ),
-  recoveryTimeSeconds: z.number().describe('What the plan expected.'),
+  recoveryTimeSeconds: z.number().describe('Estimated duration of the plan.'),
 });
 
 const step = z.object({
@@ -70,19 +70,19 @@ const outcome = z.enum(['proved', 'disproved', 'unknown']);
 const evidence = z.object({
   claim: z.enum(['restored', 'bound', 'ready', 'consistent', 'isolated', 'in-time', 'cleaned-up']),
   target: text,
-  outcome: outcome.describe('`unknown` is no success.'),
+  outcome: outcome.describe('`unknown` means inconclusive, and is not a success.'),
   detail: text,
-  source: text.describe('The call that showed it.'),
+  source: text.describe('The call that produced the result.'),
   next: z.exactOptional(text),
 });
 
 const actorProof = z
   .enum(['server', 'claimed'])
-  .describe('`server`: rekindle server has authenticated them. `claimed`: whoever sent it says so.');
+  .describe('`server`: authenticated by rekindle server. `claimed`: stated by the sender, unverified.');
 const entry = z.object({
   at,
   what: text,
-  actor: text.nullable().describe('Set where a person decided.'),
+  actor: text.nullable().describe('Set for an action of an operator.'),
   actorProof: z.exactOptional(actorProof),
 });
 
@@ -98,10 +98,10 @@ const findings = z.array(z.object({ question: text, outcome, detail: text }));
 const phases = z.array(z.object({ id: text, title: text, seconds: z.number() }));
 
 const drill = z.object({
-  source: text.describe('The cluster whose loss was rehearsed.'),
-  cluster: text.describe('Where it was rehearsed.'),
+  source: text.describe('The cluster whose loss was simulated.'),
+  cluster: text.describe('The cluster that the drill ran in.'),
   backup: text.nullable(),
-  declaredAt: when.nullable().describe('Moment of the assumed disaster.'),
+  declaredAt: when.nullable().describe('Time of the simulated disaster.'),
   recoveryTimeSeconds: seconds,
   recoveryPointSeconds: seconds,
   recoveryPointBasis: text.nullable(),
@@ -121,7 +121,7 @@ const drill = z.object({
   ),
   problems: z.array(
     problem.extend({
-      id: text.describe('The same for the same problem in every drill of these two clusters.'),
+      id: text.describe('Stable across drills of the same two clusters.'),
       severity: z.enum(['high', 'medium', 'low']),
       owner: text.nullable(),
       openSince: when,
@@ -130,7 +130,7 @@ const drill = z.object({
 });
 
 export const reportSchema = z.object({
-  version: z.literal(1).describe('Grows with incompatible changes; fields may be added without.'),
+  version: z.literal(1).describe('Increases with incompatible changes. Fields may be added within a version.'),
   slug: text.describe('The scenario.'),
   cluster: text,
   workflowId: text,
@@ -162,12 +162,12 @@ export const reportSchema = z.object({
   problems: z.array(problem),
   undone: texts,
   left: texts,
-  layers: z.exactOptional(z.array(layer)).describe('Of a recovery of several layers.'),
+  layers: z.exactOptional(z.array(layer)).describe('Only for cluster-recovery.'),
   recoveryPoints: z.exactOptional(
     z.array(z.object({ of: z.enum(['control plane', 'claim', 'namespace']), name: text, seconds, basis: text })),
   ),
   restoredFrom: z.exactOptional(texts).describe('Keys of the restore points that were restored and verified.'),
-  drill: z.exactOptional(drill).describe('Of drills alone.'),
+  drill: z.exactOptional(drill).describe('Only for recovery-drill.'),
 }) satisfies z.ZodType<Report>;
 
 /** Fails to compile if the schema lacks a field of `Report`. */

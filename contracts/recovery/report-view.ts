@@ -30,15 +30,14 @@ export function compareWithTargets(report: TimedReport, format = duration): read
   const { recoveryTimePredictedSeconds: predicted } = times;
   const ifLostNow = report.drill === undefined && plan?.recoveryPoint.ifLostNow === true;
   const measured = (seconds: number | null) => (seconds === null ? 'unknown' : format(seconds));
-  const target = (seconds: number | null) =>
-    seconds === null ? 'none in the inventory' : `at most ${format(seconds)}`;
+  const target = (seconds: number | null) => (seconds === null ? 'not set' : `at most ${format(seconds)}`);
   return [
     {
       name: 'Recovery time (RTO)',
       measured: measured(times.recoveryTimeSeconds),
       target: target(times.recoveryTimeTargetSeconds),
       verdict: rate(times.recoveryTimeSeconds, times.recoveryTimeTargetSeconds, recovered),
-      basis: `${report.drill === undefined ? 'from the start to the end of the verification' : 'from the assumed disaster to the last answer about the data'}${predicted === null ? '' : `; the plan expected ${format(predicted)}`}`,
+      basis: `${report.drill === undefined ? 'from the start to the end of the verification' : 'from the simulated disaster to the end of the data checks'}${predicted === null ? '' : `; the plan estimated ${format(predicted)}`}`,
     },
     {
       name: ifLostNow ? 'Data loss if the cluster were lost now (RPO)' : 'Data loss (RPO)',
@@ -48,7 +47,7 @@ export function compareWithTargets(report: TimedReport, format = duration): read
       basis:
         times.recoveryPointBasis === null
           ? 'there was no plan'
-          : `${report.drill === undefined ? 'by the plan: ' : ''}${times.recoveryPointBasis}`,
+          : `${report.drill === undefined ? 'from the plan: ' : ''}${times.recoveryPointBasis}`,
     },
   ];
 }
@@ -59,7 +58,12 @@ function rate(measured: number | null, wanted: number | null, recovered: boolean
   if (measured > wanted) return { mark: '✗', word: 'target missed', tone: 'bad' };
   return recovered
     ? { mark: '✓', word: 'within the target', tone: 'good' }
-    : { mark: '?', word: 'not recovered in full', tone: 'warn' };
+    : { mark: '?', word: 'not verified', tone: 'warn' };
+}
+
+/** A step's state for display. An unknown state is returned unchanged. */
+export function describeStepState(state: string): string {
+  return state === 'undone' ? 'rolled back' : state === 'left' ? 'not rolled back' : state;
 }
 
 export function getReportTitle({ slug, target, cluster }: Pick<Report, 'slug' | 'target' | 'cluster'>): string {
@@ -98,19 +102,19 @@ export function listPostMortemFacts(report: Report, format = duration): readonly
   // Stored reports contain this phrase too, so `Gate.park` must keep it.
   const wasBlocked = timeline.some(({ what }) => what.includes(' needs an operator: '));
   return [
-    fact('What broke', `${report.target || `the cluster ${report.cluster}`}: ${reason ?? ''}`, reason === null),
+    fact('What failed', `${report.target || `cluster ${report.cluster}`}: ${reason ?? ''}`, reason === null),
     fact('Incident', report.incident),
     fact('Detected', null),
     fact('Recovery started', formatTime(report.startedAt)),
     fact('Recovery ended', endedAt === null ? null : formatTime(endedAt)),
     fact('Recovery time', measured(times.recoveryTimeSeconds)),
     fact('Data loss', measured(times.recoveryPointSeconds)),
-    fact('Who took part', [...people].join(', ')),
+    fact('Participants', [...people].join(', ')),
     fact('Impact on users', null),
     fact('Root cause', null),
     fact('What went well', null),
-    fact('What did not', wasBlocked ? 'steps waited for an operator; ' : null, true),
-    fact('To inform', report.contacts.join(', ') || 'no contacts in the inventory'),
+    fact('What went wrong', wasBlocked ? 'steps waited for an operator; ' : null, true),
+    fact('Contacts to inform', report.contacts.join(', ') || 'none in the inventory'),
   ];
 }
 

@@ -113,3 +113,6 @@ export interface Evidence {
 
 /** The outcome of a check, without its kind and target. */
 export type Judgement = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
+
+/** The display label of a check's outcome. */
+export const outcomeLabels = { proved: 'passed', disproved: 'failed', unknown: 'inconclusive' } as const;

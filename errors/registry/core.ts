@@ -3,54 +3,60 @@ import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../c
 /** Codes that every scenario shares. */
 export const coreCodes = {
   // Input and admission
-  'invalid-input': refusal('Correct the named field and start again.'),
-  'unknown-cluster': refusal('Name a cluster of the inventory; `rekindle config check` lists them.'),
-  'cluster-healthy': nothingToDo('Every layer was looked at and nothing is lost; nothing was changed.'),
+  'invalid-input': refusal('Correct the named field and re-run.'),
+  'unknown-cluster': refusal('Use a cluster from the inventory. `rekindle config check` lists them.'),
+  'cluster-healthy': nothingToDo('Every layer is healthy. Nothing was changed.'),
   'lease-unreadable': permanent('Run `rekindle doctor` for the cause. Fix it or terminate the lease, then retry.'),
-  'scope-held': refusal('Wait for the named recovery to end, or cancel it, then start again.'),
+  'scope-held': refusal(
+    'Another recovery is changing the same resources. Wait for it to finish or cancel it, then re-run.',
+  ),
   'checkpoint-unusable': refusal(
-    'Start again on a worker with the codec keys and the release of the lost run. Otherwise put back by hand what it left (`rekindle runbook`), and discard the checkpoint.',
+    "Re-run on a worker with the lost run's codec keys and release. Otherwise revert its changes manually (`rekindle runbook`) and discard the checkpoint.",
   ),
   'format-unsupported': refusal(
     'Run the release that wrote the data, or a later one, on all workers, agents, servers and CLIs (docs/formats.md).',
   ),
-  'precondition-unmet': refusal('Correct the setting or resource that the message names, then run the command again.'),
+  'precondition-unmet': refusal('Correct the setting or resource that the message names, then re-run.'),
   'nothing-to-check': refusal(
-    'Name checks under `consistencyChecks` of the cluster in the inventory, or say by the annotation `rekindle.io/database` what a pod runs.',
+    "Add checks under the cluster's `consistencyChecks` in the inventory, or annotate the database pod with `rekindle.io/database`.",
   ),
   // Approval
-  'approval-rejected': refusal('Talk to the person who rejected the plan; start again with a corrected input.'),
-  'approval-timed-out': refusal('Start again and approve within the time that the plan names.'),
+  'approval-rejected': refusal('Ask the approver why the plan was rejected, then re-run with corrected input.'),
+  'approval-timed-out': refusal('Re-run, and approve the plan before the approval timeout.'),
   'bucket-missing': refusal(
-    'Create the named bucket, or correct it under `buckets` of the cluster in the inventory; `rekindle doctor` looks at each of them.',
+    "Create the named bucket, or correct the cluster's `buckets` in the inventory. `rekindle doctor` checks each bucket.",
   ),
   'notification-refused': permanent(
-    'Correct the channel below `notifications` of the inventory, and restart the worker; tell people yourself until then.',
+    'Correct the channel under `notifications` in the inventory and restart the worker. Until then, notify people manually.',
   ),
   // Failures of external systems
-  'not-found': permanent('The object is gone; look at the report for its last known state.'),
+  'not-found': permanent('The object does not exist. The report shows its last known state.'),
   'object-too-large': permanent(
-    'Somebody else wrote the named object, or it was damaged: look at it in the bucket, then name another.',
+    'The S3 object exceeds its size limit, so it is damaged or was not written by Rekindle. Inspect it in the bucket, or choose another.',
   ),
   'answer-too-large': permanent(
-    'The cluster has more of it than one answer can hold: look with the tool that made it.',
+    'The result is too large for one response. List the resources with the tool that created them.',
   ),
-  conflict: transient('Another writer changed the object at the same time; the step is repeated.'),
-  'already-exists': permanent('An object of that name, made by somebody else, is there; look at it, then decide.'),
+  conflict: transient('Another client changed the object at the same time. The step is retried.'),
+  'already-exists': permanent(
+    'An object with this name exists and was not created by this recovery. Inspect it, then decide `retry` or `abort`.',
+  ),
   'kubeconfig-unusable': permanent(
     'Correct the kubeconfig, then retry. Restart the worker only if you changed the inventory or KUBECONFIG.',
   ),
-  throttled: transient('The service asked us to slow down; the step is repeated with a longer pause.'),
-  unavailable: transient('The service did not answer; the step is repeated until it does.'),
+  throttled: transient('The service is throttling requests. The step is retried with a longer delay.'),
+  unavailable: transient(
+    'The service did not respond. The step is retried. If it keeps failing, restore access to the service, then decide `retry`.',
+  ),
   'attempt-unconfirmed': transient(
     'The step is retried. If it keeps failing, check the connection from the worker or agent to Temporal: a round trip must take less than 1 s.',
   ),
-  'reply-lost': transient('The reply was lost after the call; the step looks for its own effect before it acts again.'),
+  'reply-lost': transient('The response was lost. The step checks whether its change was applied before it retries.'),
   forbidden: permanent('Grant the permission that the message names, then decide `retry`.'),
   'admission-refused': permanent(
-    'A policy, webhook or limit of the cluster refuses the object: satisfy it or make an exception, then decide `retry`.',
+    'An admission policy, webhook or limit rejected the object. Satisfy it or add an exception, then decide `retry`.',
   ),
-  unauthenticated: permanent('Renew the credentials of the worker, then decide `retry`.'),
+  unauthenticated: permanent("Renew the worker's credentials, then decide `retry`."),
   'aws-role-unknown': permanent(
     'Run this release, with the same inventory, on all workers, then decide `retry`. No AWS call was made.',
   ),
@@ -58,25 +64,23 @@ export const coreCodes = {
     'Set `roleArn` of the cluster to a role in its AWS account, or give the worker credentials for that account. Restart the worker, then decide `retry`.',
   ),
   'rejected-by-api': permanent(
-    'The service refused the request as invalid; read the cause, then decide `retry` or `abort`.',
+    'The service rejected the request as invalid. Fix the cause in the message, then decide `retry` or `abort`.',
   ),
-  'quota-exceeded': permanent(
-    'Raise the quota that the message names, or free what counts against it, then decide `retry`.',
-  ),
-  'no-capacity': transient('AWS has no capacity of this kind in the zone now; the step is repeated.'),
-  'key-unusable': permanent(
-    'Enable the KMS key that the message names and grant the worker its use, then decide `retry`.',
-  ),
-  'not-yet': transient('The awaited state was not reached in time; the wait is repeated.'),
-  drifted: permanent('What the plan was made from changed before the step; decide `abort` and start again.'),
+  'quota-exceeded': permanent('Raise the quota that the message names, or free up resources, then decide `retry`.'),
+  'no-capacity': transient('AWS has insufficient capacity in this zone. The step is retried.'),
+  'key-unusable': permanent('Enable the named KMS key and allow the worker to use it, then decide `retry`.'),
+  'not-yet': transient('The resource did not reach the expected state in time. The step keeps waiting.'),
+  drifted: permanent('The resource changed after the plan was created. Decide `abort` and re-run.'),
   'run-superseded': permanent(
-    'Follow the recovery on the other Temporal, and stop the workers of this one. Nothing was undone here.',
+    'A run on another Temporal has taken over. Follow it there, and stop the workers of this Temporal. Nothing was rolled back here.',
   ),
   // Raised for etcd hosts and for Velero. Each failure carries the advice for its cause; this is the fallback.
   'restore-failed': permanent(
     'Fix the cause in the message (the agent log has details for an etcd host, the Velero log for a Velero restore), then decide `retry`.',
   ),
-  'step-skipped': permanent('Do the step by hand, or start the recovery again.'),
-  'claim-unproved': permanent('Check the named claim by hand; the evidence says what was seen.'),
-  internal: permanent('A defect of Rekindle: keep the workflow id and report it.'),
+  'step-skipped': permanent('Perform the step manually, or re-run the recovery.'),
+  'claim-unproved': permanent(
+    'A verification check failed or was inconclusive. Read its evidence in the report, and verify the resource manually.',
+  ),
+  internal: permanent('This is a bug in Rekindle. Report it with the workflow id.'),
 } as const satisfies Record<string, CodeEntry>;

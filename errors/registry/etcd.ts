@@ -4,68 +4,70 @@ import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../c
 export const etcdCodes = {
   // Assessment
   'etcd-out-of-reach': refusal(
-    'EKS keeps etcd to itself: start again with `fallback: velero`, which restores the critical namespaces from a Velero backup.',
+    'EKS does not expose etcd. Re-run with `fallback: velero` to restore the critical namespaces from a Velero backup.',
   ),
   'no-critical-namespaces': refusal(
-    'Name what comes back first under `criticalNamespaces` of the cluster in the inventory.',
+    "List the namespaces to restore first under the cluster's `criticalNamespaces` in the inventory.",
   ),
   'bucket-without-kms': permanent(
-    'A snapshot of etcd holds every Secret. Have the bucket encrypt with a KMS key (`aws s3api put-bucket-encryption`), or accept it as it is by ' +
-      '`buckets.etcdEncryption: store` in the inventory of the host; then decide `retry`.',
+    'An etcd snapshot contains every Secret. Enable KMS encryption on the bucket (`aws s3api put-bucket-encryption`), or accept its current encryption with ' +
+      "`buckets.etcdEncryption: store` in the host's inventory, then decide `retry`.",
   ),
-  'child-not-recovered': permanent('Read the report of the named recovery, fix what it names, then decide `retry`.'),
+  'child-not-recovered': permanent(
+    'A child recovery did not succeed. Fix the problems in its report, then decide `retry`.',
+  ),
   'etcd-healthy': nothingToDo(
-    'Nothing was changed. To go back to an earlier state all the same, start again with `force` and `snapshot`.',
+    'etcd is healthy, so nothing was changed. To restore an earlier state anyway, re-run with `force` and `snapshot`.',
   ),
   'etcd-unclear': refusal(
-    'Nothing was changed. Find out why the members do not answer every question (`etcdctl member list`, `etcdctl alarm list`), then start again.',
+    'Nothing was changed. Some etcd queries failed: find the cause with `etcdctl member list` and `etcdctl alarm list`, then re-run.',
   ),
   'etcd-disk-slow': refusal(
-    'Nothing was changed: a restore would not make a disk faster, and the data is intact. Move the leader off the named hosts (`etcdctl ' +
-      'move-leader`), find out what else writes to their disk, give it more IOPS or another volume, or replace the host. `force` restores all the same.',
+    'Nothing was changed: the data is intact, and a restore does not fix a slow disk. Move the leader off the named hosts (`etcdctl ' +
+      'move-leader`), check what else writes to their disks, add IOPS or a separate volume, or replace the host. `force` restores anyway.',
   ),
   'etcd-leaderless': refusal(
-    'Nothing was changed: the data is there, and a snapshot is older. Find out why the members elect nobody: whether they reach each other on ' +
-      'their peer ports (security groups), their peer certificates, their clocks, their load. `force` restores all the same.',
+    'Nothing was changed: the data is intact and newer than any snapshot. Find out why no leader is elected: check connectivity on ' +
+      'the peer ports (security groups), the peer certificates, the clocks and the load. `force` restores anyway.',
   ),
   'etcd-alarm': refusal(
-    'Nothing was changed: a restore does not take the cause away. NOSPACE: compact, defragment each member (`etcdctl defrag`), then `etcdctl ' +
-      'alarm disarm`. CORRUPT of no member: the data agrees now, so find out why etcd raised it, then disarm it. `force` restores all the same.',
+    'Nothing was changed: a restore does not fix the cause. For NOSPACE, compact, run `etcdctl defrag` on each member, then `etcdctl ' +
+      'alarm disarm`. For CORRUPT with no member named, the data is consistent now: find the cause, then disarm it. `force` restores anyway.',
   ),
   'certificates-invalid': refusal(
-    'Nothing was changed: with these certificates nobody reaches a member, whatever its data, which may be whole. Renew them on the named hosts ' +
-      '(`kubeadm certs renew all`), restart etcd and the API server there, then start again.',
+    'Nothing was changed: the data may be intact, but no client can connect with these certificates. Renew them on the named hosts ' +
+      '(`kubeadm certs renew all`), restart etcd and the API server there, then re-run.',
   ),
   'etcd-two-clusters': refusal(
-    'Stop etcd on the hosts whose cluster is the old one (park its manifest), then start again: their data is moved aside and they rejoin.',
+    'Stop etcd on the hosts of the old etcd cluster (move its static pod manifest away), then re-run. Their data is moved aside and they rejoin.',
   ),
   'host-unreachable': refusal(
-    'Bring the agent of the named host back, or prove that the host is off and take it out of the inventory; nothing was changed.',
+    'Nothing was changed. Restart the agent on the named host, or confirm that the host is off and remove it from the inventory.',
   ),
   'hosts-missing': refusal(
-    'Name every control-plane host in the inventory, each with its agent, then start again. Remove a member that is no more (`etcdctl member ' +
-      'remove`), and where no member answers take it out of `--initial-cluster` in the manifests.',
+    'List every control-plane host in the inventory, run an agent on each, then re-run. Remove a member that no longer exists with `etcdctl member ' +
+      'remove`, or, if no member responds, from `--initial-cluster` in the manifests.',
   ),
-  'host-not-ready': refusal('Fix what the message names on the host, then start again; nothing was changed.'),
+  'host-not-ready': refusal('Nothing was changed. Fix the named problem on the host, then re-run.'),
   // Snapshots
-  'no-etcd-snapshot': refusal('Name a snapshot with `snapshot`; `etcd-backup` makes them.'),
+  'no-etcd-snapshot': refusal('Specify a snapshot with `snapshot`. The `etcd-backup` scenario creates them.'),
   'snapshot-elsewhere': refusal(
-    'Copy the snapshot and its record (`<key>.json`) into the etcd bucket of the cluster, under the `key` that the record names, then name it there.',
+    "Copy the snapshot and its record (`<key>.json`) into the cluster's etcd bucket, under the `key` in the record, then specify the copy.",
   ),
   'snapshot-tampered': refusal(
-    'The bytes are not those that were backed up. Take the earlier version of the object, or name another with `snapshot`.',
+    'The snapshot was modified after the backup. Restore an earlier version of the S3 object, or choose another with `snapshot`.',
   ),
-  'snapshot-broken': refusal('The snapshot cannot be restored. Name another with `snapshot`.'),
+  'snapshot-broken': refusal('The snapshot cannot be restored. Choose another with `snapshot`.'),
   'snapshot-version-skew': refusal(
-    'Put the named version on the hosts (the image in the manifest), or name another snapshot.',
+    'Run the named etcd version on the hosts (the image in the manifest), or choose another snapshot.',
   ),
   'encryption-key-missing': refusal(
-    'Put the named key back into the EncryptionConfiguration of every host; without it no Secret can be read.',
+    'Add the named key to the EncryptionConfiguration on every host. Without it, the restored Secrets cannot be decrypted.',
   ),
   'snapshot-would-be-worse': refusal(
-    'The cluster is behind its newest snapshot: look at why before another backup; `force` takes it all the same.',
+    "The cluster's revision is lower than that of its newest snapshot. Find out why before the next backup. `force` takes the snapshot anyway.",
   ),
-  'no-healthy-member': refusal('No member is fit for a snapshot: look at etcd, or run etcd-restore.'),
+  'no-healthy-member': refusal('No etcd member is healthy enough for a snapshot. Check etcd, or run etcd-restore.'),
   // Steps on the hosts
   'static-pod-running': transient(
     'Check the kubelet on the named host (`journalctl -u kubelet`), or stop the container with `crictl stop`. Then decide `retry`.',
@@ -73,29 +75,33 @@ export const etcdCodes = {
   'static-pod-not-started': transient(
     'On the named host, read `crictl logs` of the container and `journalctl -u kubelet`, and fix the cause. Then decide `retry`, which also clears the crash back-off.',
   ),
-  'not-proved-stopped': permanent('Data was left alone because etcd may still run; find out why, then decide `retry`.'),
+  'not-proved-stopped': permanent(
+    'etcd may still be running, so its data was not changed. Find out why it did not stop, then decide `retry`.',
+  ),
   'etcd-not-healthy': transient(
     'Check the named member (`etcdctl endpoint status`, `crictl logs`), then decide `retry`.',
   ),
   // Retryable, because one check may coincide with an election or a busy member. An operator is asked only if it
   // persists.
   'quorum-at-risk': transient(
-    'Nothing was removed; the step is repeated for its time. If it stays so, bring another member back first, then decide `retry`.',
+    'Removing the member would risk quorum, so nothing was removed. The step is retried. If it keeps failing, recover another member first, then decide `retry`.',
   ),
   'learner-not-in-sync': transient(
     'The new member has not caught up with the leader. Check its log and its peer port, then decide `retry` to wait again.',
   ),
-  'other-etcd-alarm': permanent('Solve the named alarm and clear it by `etcdctl alarm disarm`, then decide `retry`.'),
+  'other-etcd-alarm': permanent(
+    'Resolve the named alarm and clear it with `etcdctl alarm disarm`, then decide `retry`.',
+  ),
   'fenced-host-runs': permanent(
-    'An instance runs again that was off when the plan was made, and nobody was asked whether it may be stopped. Decide `abort`, then start ' +
-      'again for a plan of what is so now.',
+    'An instance that was off at planning time is running again, and the plan does not cover stopping it. Decide `abort`, then ' +
+      're-run to plan from the current state.',
   ),
   'etcd-changed': permanent(
-    'etcd is no longer as the plan found it, and nothing was stopped. Decide `abort`, which puts back what was prepared, then start again ' +
-      'for a plan of what is so now; `retry` looks once more.',
+    'etcd changed after the plan was created, and nothing was stopped. Decide `abort` to roll back the preparation, then re-run ' +
+      'to plan from the current state. `retry` checks again.',
   ),
   'not-fenced': transient(
     'EC2 does not report the instance as stopped. Check it in EC2, then decide `retry` to wait again.',
   ),
-  'host-files-unreadable': permanent('Look at the named file on the host, then decide `retry`.'),
+  'host-files-unreadable': permanent('Check that the named file on the host is readable, then decide `retry`.'),
 } as const satisfies Record<string, CodeEntry>;

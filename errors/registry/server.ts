@@ -3,31 +3,29 @@ import { type CodeEntry, refusal } from '../code-entry.ts';
 /** Codes with which the HTTP API rejects a request. */
 export const serverCodes = {
   'caller-unknown': refusal(
-    'Send a token that the server knows, as `authorization: Bearer ...`; whoever runs the server hands them out.',
+    "Send a valid token as `authorization: Bearer ...`. The server's administrator issues tokens.",
   ),
-  'role-too-low': refusal('Ask somebody who has the named role, or have yours changed.'),
+  'role-too-low': refusal('Ask a user who has the named role, or ask an administrator to grant it to you.'),
   'route-unknown': refusal(
-    '`/openapi.json` lists the routes; a workflow id is one part of the path, so its slashes are written %2F.',
+    '`/openapi.json` lists the routes. A workflow id is one path segment, so encode its slashes as %2F.',
   ),
-  'form-foreign': refusal('Open the page again and repeat it there; log in first if you are asked to.'),
-  'request-unreadable': refusal('Send what `/openapi.json` describes for this route.'),
+  'form-foreign': refusal('Reload the page, log in if prompted, and submit the form again.'),
+  'request-unreadable': refusal('Send the request as `/openapi.json` describes it for this route.'),
   'request-key-missing': refusal(
-    'Send `Idempotency-Key` with a value of your own, such as a UUID, and the same one when you repeat the call.',
+    'Send a unique `Idempotency-Key`, such as a UUID, and reuse it when you retry the request.',
   ),
-  'request-key-reused': refusal('Use a new `Idempotency-Key` for another request.'),
-  'format-unavailable': refusal('Ask for one of the named formats in `accept`.'),
+  'request-key-reused': refusal('Use a new `Idempotency-Key` for each distinct request.'),
+  'format-unavailable': refusal('Request one of the listed formats in the `accept` header.'),
   'plan-missing': refusal(
-    'Ask again once the recovery has looked at the cluster; its report says why, if it ended before.',
+    'Retry after the recovery has finished its assessment. If it ended without a plan, its report says why.',
   ),
-  'nothing-to-decide': refusal('Look at the recovery: it may have gone on, or wait for something else.'),
-  'alert-rules-invalid': refusal('Correct the named fields below `alerts.rules` of the inventory.'),
+  'nothing-to-decide': refusal('The recovery is not waiting for this decision. Check its current state.'),
+  'alert-rules-invalid': refusal('Correct the named fields under `alerts.rules` in the inventory.'),
   'alerts-unusable': refusal(
-    'Correct the rule in the inventory, or give the alert the missing label where it is made; the other alerts were taken.',
+    'Correct the rule in the inventory, or add the missing label to the alert. The other alerts were accepted.',
   ),
   'alerts-truncated': refusal(
-    'Set `max_alerts: 0` at the receiver, or name Alertmanager in `alerts.alertmanager` of the inventory; the alerts that came were taken.',
+    'Set `max_alerts: 0` on the receiver, or set `alerts.alertmanager` in the inventory. The alerts that arrived were accepted.',
   ),
-  'too-many-calls': refusal(
-    'Wait as long as `retry-after` says; follow a recovery by its events instead of asking again and again.',
-  ),
+  'too-many-calls': refusal("Wait for the time in `retry-after`. Follow a recovery's event stream instead of polling."),
 } as const satisfies Record<string, CodeEntry>;

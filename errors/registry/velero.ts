@@ -3,72 +3,72 @@ import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../c
 /** Codes of backups and restores. */
 export const veleroCodes = {
   'backup-name-taken': refusal(
-    'Name a backup that the target has not under the same name, or take the target’s own Backup object away.',
+    'The target cluster already has a different Backup with this name. Choose another backup, or delete that Backup object.',
   ),
-  'nothing-to-promote': nothingToDo('Nothing was changed: no object there is neutralised.'),
-  'policy-unknown': refusal('Name a policy of `policies.backups` of the cluster in the inventory.'),
+  'nothing-to-promote': nothingToDo('No object is waiting for promotion. Nothing was changed.'),
+  'policy-unknown': refusal("Use a policy from the cluster's `policies.backups` in the inventory."),
   'velero-not-installed': refusal(
-    'Install Velero, and let it see the bucket of the backups: `velero install --provider aws --plugins velero/velero-plugin-for-aws:v1.14.3 --bucket BUCKET --backup-location-config region=REGION --secret-file FILE`; or name its namespace as `velero.namespace` in the inventory.',
+    'Install Velero with access to the backup bucket: `velero install --provider aws --plugins velero/velero-plugin-for-aws:v1.14.3 --bucket BUCKET --backup-location-config region=REGION --secret-file FILE`. If it is installed, set `velero.namespace` in the inventory.',
   ),
-  'velero-down': refusal(
-    'Bring Velero’s server back (its Deployment, its log), then start again; nothing was changed.',
-  ),
-  'velero-plugin-missing': refusal(
-    'Add the named plugin to Velero’s Deployment, then start again; nothing was changed.',
-  ),
+  'velero-down': refusal('Nothing was changed. Fix the Velero server (check its Deployment and its log), then re-run.'),
+  'velero-plugin-missing': refusal('Nothing was changed. Add the named plugin to the Velero Deployment, then re-run.'),
   'backup-location-unusable': refusal(
-    'Fix the storage location (bucket, credentials, network) until Velero finds it Available, then start again.',
+    'Fix the BackupStorageLocation (bucket, credentials, network) so that it is Available, then re-run.',
   ),
   'velero-silent': transient(
-    'Velero’s server does not answer; look at its Deployment and its log. The step is repeated.',
+    'The Velero server does not respond. Check its Deployment and its log. The step is retried.',
   ),
   'velero-file-missing': permanent(
-    'The store of the backups lacks the named file, so nothing can be judged by it; take another backup or look at the bucket.',
+    'The named file is missing from the backup store. Check the bucket, or use another backup.',
   ),
-  'velero-file-damaged': permanent('The named file of the backup store cannot be read; take another backup.'),
+  'velero-file-damaged': permanent('The named file in the backup store cannot be read. Use another backup.'),
   // Refusals of a restore
   'backup-unreadable': refusal(
-    'Nothing was changed. Name another backup; the message says what is wrong with this one, such as a newer format or an altered tarball.',
+    'Nothing was changed. The backup cannot be read, for example because of a newer format or a modified tarball. Choose another backup.',
   ),
-  'no-backup': refusal('Name one of the backups that are there, or wait until they are synced from the bucket.'),
-  'backup-not-usable': refusal('Name another backup; `latest` takes the newest usable one.'),
+  'no-backup': refusal('Choose an existing backup, or wait until Velero has synced the backups from the bucket.'),
+  'backup-not-usable': refusal('Choose another backup. `latest` selects the newest usable one.'),
   'files-not-restorable': refusal(
-    'Nothing was changed. A file-system backup needs its claim and pod restored together, a node agent, and a Ready repository: fix what is named, then start again.',
+    'Nothing was changed. A file system restore needs the PVC and its pod restored together, a node agent, and a Ready repository. Fix the named problem, then re-run.',
   ),
-  'nothing-selected': refusal('Widen namespaces, resources or selector; the backup has its own list of what it holds.'),
+  'nothing-selected': refusal(
+    'Nothing in the backup matches. Widen `namespaces`, `resources` or `selector`, and compare them with the content of the backup.',
+  ),
   'nothing-to-restore': nothingToDo(
-    'Nothing is missing. Where saved states of differing objects are wanted, start with existing "update" or "recreate".',
+    'Nothing is missing. To overwrite objects that differ from the backup, re-run with `existing` set to "update" or "recreate".',
   ),
   'nothing-restorable': refusal(
-    'Nothing was changed. Install what defines the named kinds, or start with existing "recreate" for fields that cannot change.',
+    'Nothing was changed. Install the CRDs of the named kinds, or re-run with `existing` set to "recreate" to change immutable fields.',
   ),
   'pvc-holds-other-data': refusal(
-    'Nothing was changed. To put the saved data into the PVC, start again with `replaceVolumes`, or use volume-rebind.',
+    'Nothing was changed. To replace the data in the PVC with the backup, re-run with `replaceVolumes`, or use volume-rebind.',
   ),
   'namespace-terminating': refusal(
-    'End what holds the namespace (the named finalizers and objects), or map it to another name; then start again.',
+    'Remove the finalizers and objects that block the deletion of the namespace, or map it to another name, then re-run.',
   ),
   // Refusals of a drill
   'drill-not-isolated': refusal(
-    'Give the drill a cluster of its own whose network keeps to NetworkPolicies; everything that was made is taken away.',
+    'Use a separate drill cluster whose network plugin enforces NetworkPolicies. All resources that the drill created are deleted.',
   ),
   'drill-cluster-unmarked': refusal(
-    'Nothing is ever broken there. If it is a cluster for drills alone, mark it with `drill: true` in the inventory of the worker.',
+    'Failures are injected only into dedicated drill clusters. If this is one, set `drill: true` for it in the inventory of the worker.',
   ),
-  'drill-kind-impossible': refusal('Give the drill cluster another node, in another zone, or choose another kind.'),
-  'drill-namespace-taken': refusal('Take the named namespaces away, or rehearse others with `namespaces`.'),
+  'drill-kind-impossible': refusal('Add a node in another zone to the drill cluster, or choose another `kind`.'),
+  'drill-namespace-taken': refusal(
+    'Delete the named namespaces from the drill cluster, or choose others with `namespaces`.',
+  ),
   // Refusals of a configuration backup
   'config-recipients-missing': refusal(
-    'Name age recipients in the inventory (`age-keygen` makes a pair; keep the identity outside of the cluster).',
+    'Set `configBackup.recipients` in the inventory. `age-keygen` creates a key pair; keep the identity file outside the cluster.',
   ),
   'config-identity-missing': refusal(
-    'Name the identity file in the inventory, or open the archive by hand: age -d -i FILE ARCHIVE | kubectl apply -f -',
+    'Set `configBackup.identityFile` in the inventory, or restore manually: age -d -i FILE ARCHIVE | kubectl apply -f -',
   ),
   'no-config-archive': refusal(
-    'Name an archive that is there; `config/<cluster>/` in the bucket of artefacts has them.',
+    'Choose an existing archive. They are under `config/<cluster>/` in the artefact bucket.',
   ),
   // Failures of a restore
   'restore-stalled': transient(
-    'Velero makes no progress: look at its Deployment and its log, then decide `retry`; the same restore is waited for on.',
+    'Velero is not making progress. Check its Deployment and its log, then decide `retry` to resume waiting for the same Restore.',
   ),
 } as const satisfies Record<string, CodeEntry>;

@@ -1,6 +1,7 @@
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { joinFixes, type Plan, type PlanDraft, type PlanStep, type Verdict } from '../../contracts/recovery/plan.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
+import { duration } from '../../lib/text.ts';
 import type { Scenario, ScenarioContext, Step } from './scenario.ts';
 
 /**
@@ -62,8 +63,8 @@ export function buildScenarioPlan<Input extends RecoveryInput, Facts, Work, Memo
   const steps = scenario.steps(work, scenario.memory(work), context);
   const plan = buildPlan(scenario.slug, identifyWork(scenario, work, assessment), asked, steps);
   const unmet = draft.preconditions.filter(({ met, blocking }) => blocking && !met);
-  const told = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
-  return { plan, because, unmet: unmet.length === 0 ? null : { message: told, next: joinFixes(unmet) } };
+  const description = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
+  return { plan, because, unmet: unmet.length === 0 ? null : { message: description, next: joinFixes(unmet) } };
 }
 
 function planLine(step: Step): PlanStep {
@@ -87,9 +88,9 @@ export function approvalBecause(
   if (targetSeconds !== null && recoveryPoint.ifLostNow !== true) {
     const { seconds, basis } = recoveryPoint;
     if (seconds === null)
-      reasons.push(`how much data is lost is not known (${basis}), and the target is ${targetSeconds} s`);
+      reasons.push(`the data loss is unknown (${basis}), and the RPO target is ${duration(targetSeconds)}`);
     else if (seconds > targetSeconds)
-      reasons.push(`the data of ${seconds} s is lost, and the target is ${targetSeconds} s`);
+      reasons.push(`the data loss of ${duration(seconds)} exceeds the RPO target of ${duration(targetSeconds)}`);
   }
   return reasons.length === 0 ? null : reasons.join('; ');
 }

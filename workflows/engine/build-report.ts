@@ -4,6 +4,7 @@ import type { Problem } from '../../contracts/recovery/result.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
 import type { JournalState } from './journal.ts';
 import type { ReportAddition } from './scenario.ts';
+import { problemsOf } from './verify.ts';
 
 export interface ReportTargets {
   readonly recoveryTimeSeconds: number | null;
@@ -60,7 +61,8 @@ export function drillReport({ contacts }: Pick<ReportHead, 'contacts'>, journal:
   const owner = contacts[0] ?? null;
   const started = new Date(startedAt).toISOString();
   const problems = collectDrillProblems(journal).map(({ about, ...problem }): DrillProblem => {
-    const id = problemId(about, drill.backup);
+    const formerId = problemId(toFormerWording(about), drill.backup);
+    const id = openSince(formerId, drill.previous) === null ? problemId(about, drill.backup) : formerId;
     return { id, owner, ...problem, openSince: openSince(id, drill.previous) ?? started };
   });
   return { ...drill, phases: phasesOf(journal), problems: [...new Map(problems.map((one) => [one.id, one])).values()] };
@@ -69,15 +71,14 @@ export function drillReport({ contacts }: Pick<ReportHead, 'contacts'>, journal:
 /** The refusal, the checks that did not pass, and all other problems. */
 function collectDrillProblems({ evidence, problems, result }: JournalState): readonly Found[] {
   const open = evidence.filter(({ outcome }) => outcome !== 'proved');
-  const unproved = open.map(
-    ({ claim, target, outcome, detail, next }): Found => ({
-      about: `${claim} ${target}`,
-      severity: outcome === 'disproved' ? 'high' : 'medium',
-      code: 'claim-unproved',
-      target,
-      message: `"${claim}" is ${outcome}: ${detail}`,
-      next: next ?? 'Check it by hand; the evidence says what was seen and by which call.',
-    }),
+  const unproved = open.flatMap((one) =>
+    problemsOf([one]).map(
+      (problem): Found => ({
+        about: `${one.claim} ${one.target}`,
+        severity: one.outcome === 'disproved' ? 'high' : 'medium',
+        ...problem,
+      }),
+    ),
   );
   const others = problems
     .filter(({ code }) => code !== 'claim-unproved')
@@ -109,6 +110,13 @@ function problemId(about: string, backup: string | null): string {
     .replaceAll(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '')
     .replaceAll(/(^|\s)\d+(?=\s|$)/g, '$1');
   return hashJson(lasting).slice(0, 12);
+}
+
+/** Problem ids hash the target's text. A problem that an earlier release reported keeps its id while it stays open. */
+function toFormerWording(about: string): string {
+  return about
+    .replace(/is unreachable from (\S+) after the restore/, 'is out of reach of $1 for what came back')
+    .replaceAll(/\bPVC(s?)\b/g, 'claim$1');
 }
 
 /** Since when consecutive earlier drills have reported the problem. */

@@ -73,7 +73,7 @@ export async function runUntilResolved<T>(
       return await run();
     } catch (error) {
       if (isCancellation(error) || error instanceof EndedByStep || error instanceof AbortRequested) throw error;
-      journal.note(`${title} stopped: ${failureFacts(error).message}`);
+      journal.note(`${title} failed: ${failureFacts(error).message}`);
       if ((await gate.park(id, title, error, allowed)) === 'skip') return null;
       await gate.pass();
     }
@@ -85,6 +85,6 @@ function toSkippedProblem(target: string, title: string) {
     code: 'step-skipped' as const,
     target,
     message: `${title} was skipped by an operator`,
-    next: 'Do the step by hand, or start the recovery again.',
+    next: 'Perform the step manually, or re-run the recovery.',
   };
 }

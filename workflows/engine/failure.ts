@@ -24,13 +24,13 @@ export function failureFacts(error: unknown): FailureFacts {
 
 /** Temporal's message does not say which timeout expired, so name it and add the last heartbeat. */
 function describeTimeout({ timeoutType, lastHeartbeatDetails: seen }: TimeoutFailure): string {
-  const last = typeof seen === 'string' && seen !== '' ? `; the last that was seen: ${seen}` : '';
-  return `${overrun[timeoutType ?? ''] ?? 'it did not end in its time'}${last}`;
+  const last = typeof seen === 'string' && seen !== '' ? `; last status: ${seen}` : '';
+  return `${overrun[timeoutType ?? ''] ?? 'the operation timed out'}${last}`;
 }
 
 const overrun: Readonly<Record<string, string>> = {
-  HEARTBEAT: 'the worker that did it gave no more sign of life',
-  SCHEDULE_TO_START: 'no worker took it in time',
+  HEARTBEAT: 'the worker stopped sending heartbeats',
+  SCHEDULE_TO_START: 'no worker picked up the task in time',
 };
 
 function innermost(error: unknown): unknown {

@@ -57,7 +57,8 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     const hashes: PlanHashes = await resolveHashes(scenario, round, approved);
     if (approved !== null && isSamePlan(approved, hashes)) return { work };
     const plan = { ...planned.plan, hash: hashes.shown };
-    if (approved !== null) run.journal.note('The facts drifted from the approved plan: planned again');
+    if (approved !== null)
+      run.journal.note('The cluster changed after the plan was approved, so a new plan was created');
     run.journal.adopt(plan);
     run.journal.note(`Reason: ${verdict.reason}`);
     // Checked before a dry run ends, so that it shows how the real run would end.
@@ -66,7 +67,7 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     const { planHash: seen } = admitted.input;
     if (isPart && seen === plan.hash && !lostRunUnknown) return { work };
     const drifted = seen !== undefined && seen !== plan.hash;
-    if (drifted) run.journal.note(`The facts give another plan than ${seen.slice(0, 12)}, which was seen before`);
+    if (drifted) run.journal.note(`The plan differs from the expected plan ${seen.slice(0, 12)}`);
     if (!drifted && !needsApproval(admitted, draft, because, agreed)) return { work };
     run.journal.enter('awaiting-approval');
     const refused = await run.askFor();
@@ -130,7 +131,7 @@ function isSamePlan(approved: PlanHashes, planned: PlanHashes): boolean {
 /** A new plan could misread the half-finished changes of a lost run, and only an operator can rule that out. */
 function requireApprovalForUnknownRun(draft: PlanDraft): PlanDraft {
   const doubt =
-    "the checkpoints in the artefact bucket could not be read: make sure that no earlier run for this target was lost with Temporal's store. While the bucket is unreachable, definitions are saved in the workflow history instead";
+    "the checkpoints in the artefact bucket could not be read: confirm that no earlier run for this target was lost with Temporal's store. While the bucket is unreachable, definitions are saved in the workflow history instead";
   const approvalBecause = draft.approvalBecause === undefined ? doubt : `${draft.approvalBecause}; ${doubt}`;
   return { ...draft, approvalBecause };
 }

@@ -21,8 +21,8 @@ export async function runReadOnlyWorkflow<Found>(
   setHandler(currentCheckQuery, () => lookingAt);
   const report = (what: string) => {
     lookingAt = what;
-    setActivitySummary(`Look at ${what}`);
-    setCurrentDetails(`Looking at ${what}.`);
+    setActivitySummary(`Check ${what}`);
+    setCurrentDetails(`Checking ${what}.`);
   };
   try {
     return await see(report);

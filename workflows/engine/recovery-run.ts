@@ -10,6 +10,7 @@ import type { Report } from '../../contracts/recovery/report.ts';
 import { type PartResult, partReport } from '../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
+import { duration } from '../../lib/text.ts';
 import { createBucketOutage } from './bucket-outage.ts';
 import { buildReport } from './build-report.ts';
 import type { Checkpoints } from './checkpoints/checkpoints.ts';
@@ -137,7 +138,8 @@ export class RecoveryRun {
   async askFor(plan?: Plan): Promise<{ readonly code: Code; readonly message: string } | null> {
     const { approvalTimeoutSeconds: seconds = 0 } = this.settings ?? {};
     const approval = await this.gate.approval(seconds, this.#getFourEyes(), plan);
-    if (approval === null) return { code: 'approval-timed-out', message: `nobody approved within ${seconds} s` };
+    if (approval === null)
+      return { code: 'approval-timed-out', message: `the plan was not approved within ${duration(seconds)}` };
     if (approval.decision === 'approve') return null;
     return { code: 'approval-rejected', message: `rejected by ${approval.actor}` };
   }
@@ -167,7 +169,7 @@ export class RecoveryRun {
 
   cancel(acted: Acted): void {
     this.#cancelledBy ??= acted;
-    this.journal.note(`Cancel asked for${acted.comment ? `: ${acted.comment}` : ''}`, acted.actor);
+    this.journal.note(`Cancel requested${acted.comment ? `: ${acted.comment}` : ''}`, acted.actor);
     this.scope.cancel();
   }
 

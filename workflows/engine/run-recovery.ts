@@ -2,6 +2,7 @@
  * The engine runs every scenario through one lifecycle: assess, plan, approve, execute, verify, report. A scenario
  * supplies only the domain logic, as defined in `scenario.ts`.
  */
+
 import {
   ApplicationFailure,
   allHandlersFinished,
@@ -17,6 +18,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { memoLimits } from '../../contracts/recovery/search-attributes.ts';
 import { reportFolder } from '../../contracts/recovery/stored-report.ts';
 import { checkFormat, formats } from '../../errors/formats.ts';
+import { plural } from '../../lib/text.ts';
 import { isOutageAccepted, withSavedLocations } from './bucket-outage.ts';
 import type { ContinueAsNewState } from './carry.ts';
 import { Checkpoints, supersededFailure } from './checkpoints/checkpoints.ts';
@@ -160,7 +162,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   await verifyOutcome(run, 'after-change');
   run.journal.state.verifiedAt = Date.now();
   const passed = evidence.filter(({ outcome }) => outcome === 'proved').length;
-  run.journal.note(`Verified: ${passed} of ${allEvidence.length - before} claims proved`);
+  run.journal.note(`Verification: ${passed} of ${plural(allEvidence.length - before, 'check')} passed`);
   if (problems.length > 0) return { status: 'partial', problems: [...problems] };
   const restoredFrom = (scenario.restoredFrom?.(work, memory) ?? []).slice(0, memoLimits.points);
   if (restoredFrom.length > 0) run.journal.state.restoredFrom = restoredFrom;
@@ -174,12 +176,12 @@ async function acquireLease(scopes: readonly string[], run: RecoveryRun): Promis
   if (scopes.length === 0) return null;
   // Set first, so that the scopes are released even if the reply is lost.
   run.scopes = scopes;
-  const answer = await attempt(run, 'scope', 'Claim of the scope', () =>
+  const answer = await attempt(run, 'scope', 'Acquire the lease', () =>
     acquireScopes({ cluster, scopes: [...scopes], holder: run.identity, ...getAncestors() }),
   );
   if ('ended' in answer) return answer.ended;
   if (answer.value.granted) return null;
-  return run.ending('scope-held', `${answer.value.heldBy} works on an overlapping part of ${cluster}`);
+  return run.ending('scope-held', `${answer.value.heldBy} is changing the same part of ${cluster}`);
 }
 
 /** The ancestors of this recovery, whose scopes do not conflict with it. */
@@ -193,7 +195,7 @@ function getAncestors(): { readonly within?: readonly string[] } {
 async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryResult> {
   run.journal.enter('undoing');
   const { checkpoints } = run;
-  if (checkpoints !== null) await bestEffort(run, 'Saving of the checkpoint', () => checkpoints.undoing());
+  if (checkpoints !== null) await bestEffort(run, 'Save the checkpoint', () => checkpoints.undoing());
   const error = checkpoints?.superseded ? supersededFailure() : cause;
   if (!checkpoints?.superseded) await run.undo?.unwind();
   const { undone, left } = run.journal.state;
@@ -222,7 +224,7 @@ async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome:
   run.announcements.ended(result);
   const { leased: cluster } = run;
   if (run.scopes.length > 0) {
-    await bestEffort(run, 'Release of the scope', () =>
+    await bestEffort(run, 'Release the lease', () =>
       releaseScopes({ cluster, scopes: [...run.scopes], holder: run.identity }),
     );
   }
@@ -231,7 +233,7 @@ async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome:
     const { region, artefactBucket: bucket } = run.settings;
     const report = run.report();
     const prefix = reportFolder(run.identity);
-    await bestEffort(run, 'Saving of the report', async () => {
+    await bestEffort(run, 'Save the report', async () => {
       const json = JSON.stringify(report, null, 2);
       const { saveReport } = closingActivities(isOutageAccepted(run.journal.state));
       const saved = await saveReport({ region, bucket, prefix, json, markdown: renderReport(report) });
@@ -239,7 +241,7 @@ async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome:
     });
   }
   const { checkpoints } = run;
-  if (checkpoints !== null) await bestEffort(run, 'Closing of the checkpoint', () => checkpoints.end());
+  if (checkpoints !== null) await bestEffort(run, 'Close the checkpoint', () => checkpoints.end());
   run.journal.enter('done');
   await condition(allHandlersFinished);
   return result;

@@ -45,7 +45,7 @@ export const readOnlyContext: Pick<
   paused: () => false,
   partBegun: () => {},
   partEnded: () => {},
-  approvalOf: async () => ({ code: 'approval-rejected', message: 'nobody is asked here' }),
+  approvalOf: async () => ({ code: 'approval-rejected', message: 'a read-only workflow cannot ask for approval' }),
   plan: () => null,
   record: () => {},
 };

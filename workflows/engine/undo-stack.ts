@@ -64,7 +64,7 @@ export class UndoStack {
     delayForAbandonedAttempts();
     for (const { step, undo } of this.#latestFirst()) {
       if (undo.kind === 'revert' && this.record.committed !== null) {
-        this.#leave(step, `${undo.title}: not done, ${this.record.committed}`);
+        this.#leave(step, `${undo.title}: skipped, ${this.record.committed}`);
       } else {
         await this.#shielded(() => this.#takeBack(step, undo));
       }

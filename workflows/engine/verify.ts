@@ -49,7 +49,7 @@ export function problemsOf(evidence: readonly Evidence[]): Problem[] {
     .map(({ claim, target, outcome, detail, next }) => ({
       code: 'claim-unproved',
       target,
-      message: `"${claim}" is ${outcome}: ${detail}`,
-      next: next ?? 'Check it by hand; the evidence says what was seen and by which call.',
+      message: `the "${claim}" check ${outcome === 'disproved' ? 'failed' : 'was inconclusive'}: ${detail}`,
+      next: next ?? 'Verify it manually. The evidence in the report shows the result and the call that produced it.',
     }));
 }

@@ -2,6 +2,7 @@ import { scaleBand, scaleLinear } from 'd3-scale';
 import type { DrillFinding, DrillReport, EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import { tabulateDrills } from '../../../contracts/recovery/report-view.ts';
+import { plural } from '../../../lib/text.ts';
 import { type Html, html, withCode } from './html.ts';
 import { badge, section, table } from './page.ts';
 import { duration, outcomeBadge, resultBadge, utc } from './words.ts';
@@ -13,10 +14,10 @@ export function drillSection({ drill, startedAt, times, result }: Report): Html 
   const own: EarlierDrill = { ...drill, startedAt, recoveryId: 'this', status: result?.status ?? 'running' };
   const all = [own, ...previous];
   return html`${[
-    section('drill', 'Beside earlier drills', drillTrends(all, times)),
+    section('drill', 'Comparison with earlier drills', drillTrends(all, times)),
     ...(problems.length === 0 ? [] : [openProblems(problems)]),
-    findings('isolation', 'Isolation', 'What kept the drill from production', isolation),
-    findings('cleanup', 'Clean-up', 'What was listed after everything was taken away', cleanup),
+    findings('isolation', 'Isolation', 'Checks that the drill could not reach production', isolation),
+    findings('cleanup', 'Clean-up', 'Checks that all drill resources were deleted', cleanup),
   ]}`;
 }
 
@@ -40,21 +41,21 @@ function valuesOf(
 }
 
 function drillsTable(drills: readonly EarlierDrill[]): Html {
-  const formatResult = (status: string) => badge(resultBadge(status));
-  return table('The pictures in words, the newest first', ...tabulateDrills(drills, formatResult, duration));
+  const formatResult = (status: string) => badge(resultBadge(status, 'recovery-drill'));
+  return table('Drills, newest first', ...tabulateDrills(drills, formatResult, duration));
 }
 
 function openProblems(problems: DrillReport['problems']): Html {
   return section(
     'open',
-    'To settle before the next drill',
+    'Problems to fix before the next drill',
     table(
-      'Each keeps its number from drill to drill',
-      ['Problem', 'Severity', 'Owner', 'Open since', 'Next', 'Number'],
+      'A problem keeps its id across drills',
+      ['Problem', 'Severity', 'Owner', 'Open since', 'Next', 'Id'],
       problems.map(({ id, severity, owner, target, message, next, openSince }) => [
         withCode(`${target}: ${message}`),
         severity,
-        owner ?? 'nobody',
+        owner ?? 'unassigned',
         utc(openSince).slice(0, 10),
         withCode(next),
         id,
@@ -66,7 +67,7 @@ function openProblems(problems: DrillReport['problems']): Html {
 function findings(id: string, title: string, caption: string, found: readonly DrillFinding[]): Html | '' {
   if (found.length === 0) return '';
   const rows = found.map(({ question, outcome, detail }) => [question, badge(outcomeBadge(outcome)), withCode(detail)]);
-  return section(id, title, table(caption, ['Question', 'Outcome', 'Seen'], rows));
+  return section(id, title, table(caption, ['Check', 'Result', 'Details'], rows));
 }
 
 /** One measured value; `at` is ISO 8601. */
@@ -90,10 +91,10 @@ export function trend(id: string, title: string, measured: readonly Measured[], 
   const band = scaleBand(measured.keys(), [0, 100]).paddingInner(0.2).align(0);
   const first = measured[0]?.seconds ?? 0;
   const last = measured.at(-1)?.seconds ?? 0;
-  const told = `${measured.length} drills, from ${duration(first)} to ${duration(last)}${target === null ? '' : `; the target is ${duration(target)}`}.`;
+  const description = `${plural(measured.length, 'drill')}, from ${duration(first)} to ${duration(last)}${target === null ? '' : `; the target is ${duration(target)}`}.`;
   return html`<svg role="img" aria-labelledby="${id}-title ${id}-desc" height="${height}" xmlns="http://www.w3.org/2000/svg">
 <title id="${id}-title">${title}</title>
-<desc id="${id}-desc">${told}</desc>
+<desc id="${id}-desc">${description}</desc>
 <text x="0" y="14">${title}</text>
 ${measured.map(({ at, seconds }, index) => {
   const x = band(index)?.toFixed(2) ?? 0;

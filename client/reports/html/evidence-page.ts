@@ -6,31 +6,31 @@ import { resultBadge, unverifiedBadge, utc } from './words.ts';
 /** The audit evidence of a period as a page that links to the reports next to it. */
 export function evidencePage(evidence: Evidence): string {
   const { cluster, from, to, madeAt, drillSchedule, drillsByQuarter, runs, complete, limits } = evidence;
-  const title = `Evidence of recoveries of ${cluster}`;
-  const due = drillSchedule === null ? 'The inventory schedules no drill.' : `Drills are due: ${drillSchedule}.`;
+  const title = `Recovery audit evidence for ${cluster}`;
+  const due = drillSchedule === null ? 'The inventory has no drill schedule.' : `Drill schedule: ${drillSchedule}.`;
   return page(
     title,
     html`<h1>${title}</h1>
-<p class="lead">From ${utc(from)} until ${utc(to)}, made at ${utc(madeAt)}.</p>
+<p class="lead">From ${utc(from)} until ${utc(to)}, generated at ${utc(madeAt)}.</p>
 ${complete ? '' : warning('This evidence is incomplete. See "What may be missing".')}${section(
   'drills',
   'Drills',
   html`<p>${due}</p>${table(
     'By quarter',
-    ['Quarter', 'Drills', 'Recovered', 'Verdict'],
+    ['Quarter', 'Drills', 'Passed', 'Status'],
     drillsByQuarter.map((quarter) => [quarter.quarter, quarter.drills, quarter.recovered, badge(verdictOf(quarter))]),
   )}`,
 )}${section(
   'runs',
   'Recoveries',
   runs.length === 0
-    ? html`<p>There were none.</p>`
+    ? html`<p>No recoveries ran in this period.</p>`
     : table(
-        'Each with the digest of its report',
-        ['Recovery', 'Result', 'Started', 'Asked for by', 'Decided by', 'Report', 'SHA-256'],
+        'Runs and the digests of their reports',
+        ['Recovery', 'Result', 'Started', 'Requested by', 'Decided by', 'Report', 'SHA-256'],
         runs.map(({ scenario, target, result, startedAt, requestedBy, decisions, report, unverified }) => [
           target === '' ? scenario : `${scenario}: ${target}`,
-          badge(unverified === undefined ? resultBadge(result) : unverifiedBadge(report && result)),
+          badge(unverified === undefined ? resultBadge(result, scenario) : unverifiedBadge(report && result)),
           utc(startedAt),
           requestedBy ?? 'unknown',
           [...new Set(decisions.map(({ actor }) => actor))].join(', ') || 'the policy',
@@ -43,8 +43,8 @@ ${complete ? '' : warning('This evidence is incomplete. See "What may be missing
 }
 
 function verdictOf({ drills, recovered }: DrillQuarter): Badge {
-  if (recovered > 0) return { mark: '✓', word: 'rehearsed', tone: 'good' };
+  if (recovered > 0) return { mark: '✓', word: 'passed', tone: 'good' };
   return drills > 0
-    ? { mark: '✗', word: 'no drill recovered everything', tone: 'bad' }
+    ? { mark: '✗', word: 'no drill passed', tone: 'bad' }
     : { mark: '✗', word: 'no drill', tone: 'bad' };
 }

@@ -42,7 +42,7 @@ export function recoveryIndex(head: IndexHead, runs: readonly IndexedRun[]): Htm
   const bound = cutAt === null ? '' : ` Showing the last ${cutAt} runs and the latest drills.`;
   return html`<h1>${indexTitle(head)}</h1>
 <p>As of ${utc(madeAt)}, from Temporal and the reports in the artefact bucket.${bound}</p>
-${problems.map(warning)}${runs.length === 0 ? html`<p>There are none.</p>` : [drillTrend(verified), shareSection(shares(verified.map(({ listed }) => listed))), runSection(runs)]}`;
+${problems.map(warning)}${runs.length === 0 ? html`<p>No runs were found.</p>` : [drillTrend(verified), shareSection(shares(verified.map(({ listed }) => listed))), runSection(runs)]}`;
 }
 
 /** Recovery time and data loss across drills; empty if there are no drills. */
@@ -70,10 +70,10 @@ function shareSection(found: readonly Share[]): Html {
     'shares',
     'Success by scenario',
     found.length === 0
-      ? html`<p>No recovery has ended yet that set out to change anything.</p>`
+      ? html`<p>No runs to count yet.</p>`
       : table(
-          'Recovered in full, of those that set out to; plans alone and runs with nothing to do are not counted',
-          ['Scenario', 'Recovered', 'Share'],
+          'Fully successful runs. Dry runs and runs with nothing to do are not counted',
+          ['Scenario', 'Succeeded', 'Success rate'],
           found.map(({ scenario, recovered, of }) => [scenario, `${recovered} of ${of}`, share(recovered / of)]),
         ),
   );
@@ -89,8 +89,8 @@ function runSection(runs: readonly IndexedRun[]): Html {
     'runs',
     'Runs',
     table(
-      'Running ones first, then the last that ended',
-      ['Recovery', 'Result', 'Started', 'Took', 'Recovery time', 'Data loss', 'Report'],
+      'Running recoveries first, then the newest',
+      ['Recovery', 'Result', 'Started', 'Duration', 'Recovery time', 'Data loss', 'Report'],
       runs.map(({ listed, report, page: file }) => {
         const [time, loss] = report === null ? [] : compareWithTargets(report, duration);
         const name = listed.target === '' ? listed.scenario : `${listed.scenario}: ${listed.target}`;
@@ -115,11 +115,11 @@ function withVerdict(measured: string, verdict: Badge): Shown {
   return verdict.tone === 'good' || verdict.tone === 'bad' ? html`${measured} ${badge(verdict)}` : measured;
 }
 
-function stateOf({ result, status, unverified }: ListedRecovery): Badge {
+function stateOf({ scenario, result, status, unverified }: ListedRecovery): Badge {
   if (unverified !== undefined) return unverifiedBadge(result);
-  if (result !== null) return resultBadge(result);
+  if (result !== null) return resultBadge(result, scenario);
   if (status === 'running') return { mark: '–', word: 'Running', tone: 'plain' };
-  return { mark: '✗', word: `Broke off: ${status.replaceAll('_', ' ')}`, tone: 'bad' };
+  return { mark: '✗', word: `No result: ${status.replaceAll('_', ' ')}`, tone: 'bad' };
 }
 
 /** The success rate of a scenario. */

@@ -1,4 +1,5 @@
 import type { ClusterReadiness, Outcome, Readiness } from '../../../workflows/services/readiness/contract.ts';
+import { describeTarget } from '../../../workflows/services/readiness/contract.ts';
 import { type Html, html, withCode } from './html.ts';
 import { type Badge, badge, list, page, section, table } from './page.ts';
 import { duration, utc } from './words.ts';
@@ -19,9 +20,9 @@ const outcomes: Readonly<Record<Outcome, Badge>> = {
 /** The readiness of clusters as a standalone page. */
 export function readinessPage(clusters: readonly ClusterReadiness[]): string {
   return page(
-    'Readiness for recovery',
-    html`<h1>Readiness for recovery</h1>
-${clusters.length === 0 ? html`<p>Nobody could look.</p>` : clusters.map(clusterSection)}`,
+    'Recovery readiness',
+    html`<h1>Recovery readiness</h1>
+${clusters.length === 0 ? html`<p>No cluster could be checked.</p>` : clusters.map(clusterSection)}`,
   );
 }
 
@@ -32,27 +33,25 @@ function clusterSection(found: ClusterReadiness, index: number): Html {
     `cluster-${index + 1}`,
     cluster,
     html`${[
-      html`<p>${badge(verdicts[readiness])} ${score} of 100 points, looked at on ${utc(madeAt)}.</p>\n`,
+      html`<p>${badge(verdicts[readiness])} ${score} of 100 points, checked at ${utc(madeAt)}.</p>\n`,
       table(
-        'Points by part',
-        ['Part', 'Ready', 'Points'],
+        'Points by resource type',
+        ['Type', 'Ready', 'Points'],
         parts.map(({ kind, ready, count, score: reached, possible }) => [
-          kind,
+          describeTarget({ kind, name: '' }),
           `${ready} of ${count}`,
           `${reached} of ${possible}`,
         ]),
       ),
-      excluded.length === 0 ? '' : list(excluded.map((why) => `Not judged: ${why}`)),
+      excluded.length === 0 ? '' : list(excluded.map((why) => `Not checked: ${why}`)),
       found.runbook === undefined
         ? ''
         : html`<p>Runbook ${found.runbook.state}: ${withCode(found.runbook.detail)}</p>\n`,
       reasons.length === 0
-        ? html`<p>Nothing is missing.</p>\n`
+        ? html`<p>No problems were found.</p>\n`
         : table(
-            reasonsOmitted === 0
-              ? 'What is missing, the worst first'
-              : `What is missing; ${reasonsOmitted} more reasons`,
-            ['Of', 'What', 'Next'],
+            reasonsOmitted === 0 ? 'Problems, worst first' : `Problems, worst first (${reasonsOmitted} not shown)`,
+            ['Resources', 'Problem', 'Next'],
             reasons.map(({ targets: named, count, detail, next }) => [
               `${named.join(', ')}${count > named.length ? ` and ${count - named.length} more` : ''}`,
               withCode(detail),
@@ -60,15 +59,15 @@ function clusterSection(found: ClusterReadiness, index: number): Html {
             ]),
           ),
       table(
-        targetsOmitted === 0 ? 'Each by itself' : `Each by itself; ${targetsOmitted} more`,
-        ['What', 'Recoverable', 'Young enough', 'Proved', 'Last proved', 'Comes back from', 'Age'],
+        targetsOmitted === 0 ? 'All resources' : `Resources (${targetsOmitted} not shown)`,
+        ['Resource', 'Recoverable', 'Recent backup', 'Restore verified', 'Last verified', 'Restore point', 'Age'],
         targets.map(({ kind, name, recoverable, fresh, proved, provedAt, source, ageSeconds }) => [
-          name === '' ? kind : `${kind} ${name}`,
+          describeTarget({ kind, name }),
           badge(outcomes[recoverable]),
           fresh === null ? '–' : badge(outcomes[fresh]),
           proved === null ? '–' : badge(outcomes[proved]),
           provedAt === null ? 'never' : utc(provedAt),
-          source ?? 'nothing',
+          source ?? 'none',
           ageSeconds === null ? 'unknown' : duration(ageSeconds),
         ]),
       ),

@@ -8,6 +8,7 @@ import {
   sentence,
 } from '../../../contracts/recovery/report-view.ts';
 import type { Problem, RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { plural } from '../../../lib/text.ts';
 import { drillSection } from './drill-section.ts';
 import { type Html, html, withCode } from './html.ts';
@@ -21,35 +22,29 @@ export function reportPage(report: Report, warnings: readonly string[] = []): st
   return page(
     title,
     html`<h1>${title}</h1>
-${warnings.map(warning)}<p>${badge(resultBadge(report.result?.status ?? null))}</p>
+${warnings.map(warning)}<p>${badge(resultBadge(report.result?.status ?? null, report.slug, report.plan))}</p>
 <p class="lead">${summarize(report)}</p>
 ${[result(report), times(report), drillSection(report), timelineSection(report), evidence(report), decisions(report), planSection(report), postMortem(report), identity(report)]}`,
   );
 }
 
-function result({ result: describeResult, problems, undone, left }: Report): Html {
-  const next =
-    describeResult !== null && 'next' in describeResult
-      ? html`<p><strong>Next:</strong> ${withCode(describeResult.next)}</p>\n`
-      : '';
-  const code =
-    describeResult !== null && 'reason' in describeResult
-      ? html`<p>Reason: ${withCode(describeResult.reason)}</p>\n`
-      : '';
+function result({ result: ended, slug, plan, problems, undone, left }: Report): Html {
+  const next = ended !== null && 'next' in ended ? html`<p><strong>Next:</strong> ${withCode(ended.next)}</p>\n` : '';
+  const code = ended !== null && 'reason' in ended ? html`<p>Reason: ${withCode(ended.reason)}</p>\n` : '';
   const named = (title: string, items: readonly string[]) =>
     items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items.map(withCode))}`;
   return section(
     'result',
     'Result',
-    html`<p>${badge(resultBadge(describeResult?.status ?? null))}</p>
-${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n` : problemsTable(problems)}${named('Undone', undone)}${named('Left as it is', left)}`,
+    html`<p>${badge(resultBadge(ended?.status ?? null, slug, plan))}</p>
+${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n` : problemsTable(problems)}${named('Rolled back', undone)}${named('Not rolled back', left)}`,
   );
 }
 
 function problemsTable(problems: readonly Problem[]): Html {
   return table(
     plural(problems.length, 'problem'),
-    ['What', 'Problem', 'Next', 'Code'],
+    ['Target', 'Problem', 'Next', 'Code'],
     problems.map(({ target, message, next, code }) => [target, withCode(message), withCode(next), code]),
   );
 }
@@ -59,8 +54,8 @@ function times(report: Report): Html {
     'targets',
     'Recovery time and data loss',
     table(
-      'Against the targets of the inventory',
-      ['Measure', 'Reached', 'Target', 'Verdict', 'Basis'],
+      'Compared with the RTO and RPO in the inventory',
+      ['Measure', 'Actual', 'Target', 'Status', 'Basis'],
       compareWithTargets(report, duration).map(({ name, measured, target, verdict, basis }) => [
         name,
         measured,
@@ -77,10 +72,10 @@ function evidence({ evidence: items }: Report): Html {
     'evidence',
     'Evidence',
     items.length === 0
-      ? html`<p>Nothing was checked, so nothing is proved.</p>`
+      ? html`<p>No checks ran, so nothing is verified.</p>`
       : table(
-          'What was claimed, and what was seen',
-          ['Claim', 'Target', 'Outcome', 'Seen', 'By'],
+          'Verification checks',
+          ['Check', 'Target', 'Result', 'Details', 'Source'],
           items.map(({ claim, target, outcome, detail, source }) => [
             claim,
             target,
@@ -97,10 +92,10 @@ function decisions({ decisions: items }: Report): Html {
     'decisions',
     'Decisions',
     items.length === 0
-      ? html`<p>No person decided anything during this recovery.</p>`
+      ? html`<p>No operator made a decision during this run.</p>`
       : table(
-          'Who decided what',
-          ['Who', 'What', 'When'],
+          'Operator decisions',
+          ['Actor', 'Decision', 'Time'],
           items.map(({ at, what, actor, actorProof }) => [
             actorWithProof(actor ?? 'unknown', actorProof),
             withCode(what),
@@ -118,47 +113,45 @@ function identity(report: Report): Html {
       html`Workflow: <code>${report.workflowId}</code>`,
       html`Run: <code>${report.runId}</code>`,
       html`Recovery: <code>${report.recoveryId}</code>`,
-    ])}<p class="quiet">This page was made from the report and carries no code of its own. Whether the stored report was altered, <code>rekindle report verify FILE</code> says of its <code>report.json</code>.</p>`,
+    ])}<p class="quiet">This page was generated from the report and is not signed. To check that the stored report was not modified, run <code>rekindle report verify FILE</code> on its <code>report.json</code>.</p>`,
   );
 }
 
 /** A one-paragraph summary of the recovery. */
 function summarize(report: Report): Html {
   const { result, times, startedAt, endedAt } = report;
-  const who = report.requestedBy ?? 'somebody unknown';
-  const because = report.reason === null ? '' : html` The reason given: ${renderSentence(report.reason)}`;
-  const doing = report.dryRun ? `had ${report.slug} planned as a dry run` : `started ${report.slug}`;
-  const cluster = `the cluster ${report.cluster}`;
+  const who = report.requestedBy ?? 'an unknown user';
+  const because = report.reason === null ? '' : html` Reason: ${renderSentence(report.reason)}`;
+  const doing = report.dryRun ? `started a dry run of ${report.slug}` : `started ${report.slug}`;
+  const cluster = `cluster ${report.cluster}`;
   const what = report.target === '' ? cluster : `${report.target} on ${cluster}`;
   const took = endedAt === null ? 'an unknown time' : duration((Date.parse(endedAt) - Date.parse(startedAt)) / 1000);
   const loss = times.recoveryPointSeconds;
   const lost =
     result?.status !== 'recovered' || report.plan?.recoveryPoint.ifLostNow === true || loss === null || loss === 0
       ? ''
-      : ` What was written in the last ${duration(loss)} before the loss may be missing.`;
+      : ` Up to ${duration(loss)} of data may have been lost.`;
   return html`On ${utc(startedAt)}, ${who} ${doing} for ${what}.${because} ${
     result === null
-      ? 'There was no result when this report was made: it was still running, or it broke off.'
-      : html`After ${took} it ${describeResult(result)}`
+      ? 'The run had no result when this report was generated: it was still running, or it had failed.'
+      : html`Result after ${took}: ${resultLabel(report.slug, result.status, report.plan)}. ${describeResult(result)}`
   }${lost}${checks(report)}`;
 }
 
 function describeResult(result: RecoveryResult): Html {
   switch (result.status) {
     case 'recovered':
-      return html`was recovered: ${renderSentence(result.summary)}`;
     case 'planned':
-      return html`had a plan, and nothing was changed: ${renderSentence(result.summary)}`;
+      return renderSentence(result.summary);
     case 'nothing-to-do':
-      return html`ended with nothing to do: ${renderSentence(result.message)}`;
     case 'refused':
-      return html`was refused: ${renderSentence(result.message)}`;
+      return renderSentence(result.message);
     case 'partial':
-      return html`was recovered in part, with ${plural(result.problems.length, 'problem')} left.`;
+      return html`${plural(result.problems.length, 'problem remains', 'problems remain')}.`;
     case 'cancelled':
-      return html`was cancelled: ${renderSentence(result.reason)} Of its effects, ${result.undone.length} were undone and ${result.left.length} left.`;
+      return html`${renderSentence(result.reason)} Changes rolled back: ${result.undone.length}; left in place: ${result.left.length}.`;
     default:
-      return html`ended in a way that this version does not know.`;
+      return html`This release does not know that result.`;
   }
 }
 
@@ -170,8 +163,7 @@ function renderSentence(text: string): Html {
 function checks({ evidence }: Report): string {
   if (evidence.length === 0) return '';
   const proved = evidence.filter(({ outcome }) => outcome === 'proved').length;
-  const were = evidence.length === 1 ? 'was' : 'were';
-  return ` Of ${plural(evidence.length, 'claim')} that ${were} checked, ${proved} ${proved === 1 ? 'is' : 'are'} proved.`;
+  return ` ${proved} of ${plural(evidence.length, 'check')} passed.`;
 }
 
 const blank = html`<span class="fill">to be filled in</span>`;
@@ -191,12 +183,12 @@ ${list(actions.length === 0 ? [html`☐ ${blank}`] : actions)}`,
 
 /** The plan as the approver saw it. */
 function planSection({ plan, decisions }: Report): Html {
-  if (plan === null) return section('plan', 'Plan', html`<p>It never came to a plan.</p>`);
+  if (plan === null) return section('plan', 'Plan', html`<p>The run ended before it had a plan.</p>`);
   const approved = decisions.findLast(({ what }) => what.startsWith(`Approved plan ${plan.hash.slice(0, 12)}`));
   const asked =
     approved === undefined
-      ? 'No approval of this plan is recorded: none was needed, or it never came to one.'
-      : `Approved by ${approved.actor ?? 'somebody unknown'}.`;
+      ? 'No approval is recorded: none was required, or none was given.'
+      : `Approved by ${approved.actor ?? 'an unknown user'}.`;
   const named = (title: string, items: readonly string[]) =>
     items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items.map(withCode))}`;
   return section(
@@ -204,17 +196,17 @@ function planSection({ plan, decisions }: Report): Html {
     'Plan',
     html`<p>${withCode(plan.summary)}</p>
 <p>${asked} Its hash is <code>${plan.hash}</code>.</p>
-${plan.approvalBecause === undefined ? '' : html`<p>It needed an approval: ${withCode(plan.approvalBecause)}</p>\n`}${
+${plan.approvalBecause === undefined ? '' : html`<p>Approval was required: ${withCode(plan.approvalBecause)}</p>\n`}${
   plan.steps.length === 0
     ? ''
     : table(
-        `Planned steps, ${duration(plan.recoveryTimeSeconds)} in all`,
-        ['Step', 'Target', 'Effect', 'Undo', 'No way back'],
+        `Planned steps, ${duration(plan.recoveryTimeSeconds)} in total`,
+        ['Step', 'Target', 'Effect', 'Rollback', 'Point of no return'],
         plan.steps.map(({ title, target, effect, undo, pointOfNoReturn }) => [
           title,
           target,
           effect,
-          withCode(undo ?? 'nothing to undo'),
+          withCode(undo ?? 'none'),
           withCode(pointOfNoReturn ?? '–'),
         ]),
       )
@@ -223,13 +215,13 @@ ${plan.approvalBecause === undefined ? '' : html`<p>It needed an approval: ${wit
     ? ''
     : table(
         'Preconditions',
-        ['Condition', 'State', 'Seen'],
+        ['Condition', 'State', 'Details'],
         plan.preconditions.map((one) => [
           one.name,
           badge(one.met ? { mark: '✓', word: 'met', tone: 'good' } : { mark: '✗', word: 'not met', tone: 'bad' }),
           withCode(explainPrecondition(one)),
         ]),
       )
-}${named('Warnings', plan.warnings)}${named('What the plan takes back', plan.recoveryPoint.losses ?? [])}`,
+}${named('Warnings', plan.warnings)}${named('Changes that the plan discards', plan.recoveryPoint.losses ?? [])}`,
   );
 }

@@ -1,6 +1,8 @@
 import { scaleLinear, scaleUtc } from 'd3-scale';
 import type { StepProgress, StepState } from '../../../contracts/recovery/progress.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { describeStepState } from '../../../contracts/recovery/report-view.ts';
+import { plural } from '../../../lib/text.ts';
 import { type Html, html, withCode } from './html.ts';
 import { type Badge, badge, section, table } from './page.ts';
 import { duration, utc } from './words.ts';
@@ -17,12 +19,12 @@ export function barsOf(report: Report): readonly Bar[] {
   const verified = recoveryTimeSeconds === null ? null : start + recoveryTimeSeconds * 1000;
   const worked = Math.max(...steps.map(({ endedAt }) => endedAt ?? end));
   return [
-    bar('Assessment and plan', start, begun, 'work'),
+    bar('Assessment and planning', start, begun, 'work'),
     ...waits,
     ...steps.map((step) => stepBar(step, end)),
     ...(verified === null || steps.length === 0 || verified <= worked
       ? []
-      : [bar('Putting back and verification', worked, verified, 'work')]),
+      : [bar('Clean-up and verification', worked, verified, 'work')]),
   ].filter(({ from, to }) => Number.isFinite(from) && Number.isFinite(to) && to >= from);
 }
 
@@ -37,7 +39,12 @@ function approvals({ timeline }: Report): Bar[] {
 
 function stepBar({ title, state, startedAt, endedAt }: StepProgress, end: number): Bar {
   const ok = state === 'done' || state === 'running' || state === 'skipped';
-  return bar(state === 'done' ? title : `${title} (${state})`, startedAt ?? end, endedAt ?? end, ok ? 'work' : 'bad');
+  return bar(
+    state === 'done' ? title : `${title} (${describeStepState(state)})`,
+    startedAt ?? end,
+    endedAt ?? end,
+    ok ? 'work' : 'bad',
+  );
 }
 
 function bar(name: string, from: number, to: number, kind: Bar['kind']): Bar {
@@ -74,7 +81,7 @@ export function gantt(title: string, bars: readonly Bar[]): Html {
   const across = scaleLinear([0, span], [0, 100]);
   const percent = (milliseconds: number) => `${across(milliseconds).toFixed(2)}%`;
   const seconds = span / 1000;
-  const description = `${drawn.length} bars over ${duration(seconds)}. The table after this picture says the same in words.`;
+  const description = `${plural(drawn.length, 'bar')} over ${duration(seconds)}. The table below has the same data.`;
   return html`<svg role="img" aria-labelledby="gantt-title gantt-desc" height="${height}" xmlns="http://www.w3.org/2000/svg">
 <title id="gantt-title">${title}</title>
 <desc id="gantt-desc">${description}</desc>
@@ -111,30 +118,30 @@ export function timelineSection(report: Report): Html {
   return section(
     'timeline',
     'Timeline',
-    html`${bars.length === 0 ? '' : [gantt('What took how long', bars), barsTable(bars)]}${stepsTable(report)}${
+    html`${bars.length === 0 ? '' : [gantt('Duration of each phase', bars), barsTable(bars)]}${stepsTable(report)}${
       events.length === 0
-        ? html`<p>Nothing was recorded.</p>`
-        : table('Everything that was recorded', ['When', 'What', 'By'], events)
+        ? html`<p>No events were recorded.</p>`
+        : table('Event log', ['Time', 'Event', 'Actor'], events)
     }`,
   );
 }
 
 function barsTable(bars: readonly Bar[]): Html {
   return table(
-    'The picture in words',
-    ['What', 'Begun', 'Ended', 'Took'],
+    'Phases',
+    ['Phase', 'Started', 'Ended', 'Duration'],
     bars.map(({ name, from, to }) => [name, utc(from), utc(to), duration((to - from) / 1000)]),
   );
 }
 
 const states: Readonly<Record<StepState, Badge>> = {
-  pending: { mark: '–', word: 'not begun', tone: 'plain' },
+  pending: { mark: '–', word: 'not started', tone: 'plain' },
   running: { mark: '–', word: 'running', tone: 'plain' },
   done: { mark: '✓', word: 'done', tone: 'good' },
   skipped: { mark: '!', word: 'skipped', tone: 'warn' },
   failed: { mark: '✗', word: 'failed', tone: 'bad' },
-  undone: { mark: '!', word: 'undone', tone: 'warn' },
-  left: { mark: '!', word: 'left as it is', tone: 'warn' },
+  undone: { mark: '!', word: 'rolled back', tone: 'warn' },
+  left: { mark: '!', word: 'not rolled back', tone: 'warn' },
 };
 
 export function stateBadge(state: string): Html {
@@ -143,10 +150,10 @@ export function stateBadge(state: string): Html {
 
 /** Actual and planned duration of each step. */
 function stepsTable({ steps, plan }: Report): Html {
-  if (steps.length === 0) return html`<p>No step was begun.</p>`;
+  if (steps.length === 0) return html`<p>No step was started.</p>`;
   return table(
     'Steps',
-    ['Step', 'Target', 'State', 'Took', 'Planned', 'Detail'],
+    ['Step', 'Target', 'State', 'Duration', 'Planned', 'Detail'],
     steps.map(({ id, title, target, state, startedAt, endedAt, detail }) => {
       const planned = plan?.steps.find((step) => step.id === id);
       return [

@@ -1,5 +1,5 @@
 import type { Plan } from '../../../contracts/recovery/plan.ts';
-import { type Evidence, type RecoveryStatus, resultLabel } from '../../../contracts/recovery/result.ts';
+import { type Evidence, outcomeLabels, type RecoveryStatus, resultLabel } from '../../../contracts/recovery/result.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatTime, duration as plainDuration } from '../../../lib/text.ts';
 import type { Badge } from './page.ts';
@@ -31,9 +31,9 @@ export function resultBadge(status: string | null, scenario = '', plan?: Pick<Pl
 }
 
 const outcomes: Readonly<Record<Evidence['outcome'], Badge>> = {
-  proved: { mark: '✓', word: 'proved', tone: 'good' },
-  disproved: { mark: '✗', word: 'disproved', tone: 'bad' },
-  unknown: { mark: '?', word: 'unknown', tone: 'warn' },
+  proved: { mark: '✓', word: outcomeLabels.proved, tone: 'good' },
+  disproved: { mark: '✗', word: outcomeLabels.disproved, tone: 'bad' },
+  unknown: { mark: '?', word: outcomeLabels.unknown, tone: 'warn' },
 };
 
 export function outcomeBadge(outcome: string): Badge {

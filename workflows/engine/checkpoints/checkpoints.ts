@@ -47,7 +47,7 @@ interface Run extends Pick<Execution, 'gate' | 'journal'> {
   readonly identity: RecoveryIdentity;
 }
 
-const title = 'Saving of the checkpoint';
+const title = 'Save the checkpoint';
 
 export function placeOf({ cluster, identity }: Run, { region, artefactBucket }: RunSettings): CheckpointPlace {
   return { region, bucket: artefactBucket, cluster, workflowId: identity.workflowId };
@@ -56,7 +56,7 @@ export function placeOf({ cluster, identity }: Run, { region, artefactBucket }: 
 export function supersededFailure(): ApplicationFailure {
   const type: Code = 'run-superseded';
   return ApplicationFailure.nonRetryable(
-    'a run on another Temporal has taken this recovery over, or discarded it',
+    'a run on another Temporal has taken over this recovery, or discarded its checkpoint',
     type,
   );
 }
@@ -96,7 +96,9 @@ export class Checkpoints {
     const save = () => this.#save(this.#position(false));
     if ((await runUntilResolved('checkpoint', title, ['retry', 'skip', 'abort'], this.#run, save)) === null) {
       journal.state.checkpoints = 'given-up';
-      journal.note('Going on without checkpoints: should Temporal be lost before the end, discard the last one');
+      journal.note(
+        'Continuing without checkpoints. If Temporal is lost before this run ends, discard the last checkpoint',
+      );
     }
     if (this.#superseded) throw supersededFailure();
     if (step !== null) await gate.pass();

@@ -4,6 +4,7 @@ import type { Admitted, RecoveryInput, RunSettings } from '../../../contracts/re
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
+import { formatTime } from '../../../lib/text.ts';
 import { buildPlan, haveSameSteps } from '../build-plan.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import { setActivitySummary } from '../journal.ts';
@@ -44,7 +45,7 @@ export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>
   const basis: Basis = JSON.parse(found.basis);
   const position: Position = JSON.parse(found.position);
   if (!givesSameSteps(scenario, basis, run, settings)) {
-    return unusable(found, `run ${found.recoveryId} was planned by a release of Rekindle with other steps`, run);
+    return unusable(found, `run ${found.recoveryId} was planned by a Rekindle release with different steps`, run);
   }
   const plan = takeOverPlan(found, basis, position);
   run.journal.adopt(plan);
@@ -67,7 +68,7 @@ export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>
 /** Resumes at the lost run's position. Throws if that run was rolling back, so that this one completes the rollback. */
 export function resume({ from, position }: TakenOver, steps: readonly Step[], undo: UndoStack, run: RecoveryRun): void {
   run.journal.state.problems.push(...position.problems);
-  if (position.undoing) throw new AbortRequested(`lost run ${from}`, 'it had begun to undo its steps');
+  if (position.undoing) throw new AbortRequested(`lost run ${from}`, 'it had started to roll back');
   const begun = steps[position.through];
   if (begun !== undefined) undo.begin(begun);
 }
@@ -91,7 +92,7 @@ async function findCheckpoint(run: RecoveryRun, settings: RunSettings): Promise<
     if (isCancellation(error)) throw error;
     const { code, message } = failureFacts(error);
     run.journal.note(
-      `${title} failed with ${code}: ${message}. It is not known whether there is one, and this run saves no checkpoints`,
+      `${title} failed with ${code}: ${message}. A lost run may exist, and this run saves no checkpoints`,
     );
     if (patched('unknown-lost-run-asks')) run.journal.state.lostRunUnknown = true;
     return null;
@@ -100,11 +101,11 @@ async function findCheckpoint(run: RecoveryRun, settings: RunSettings): Promise<
 
 async function discard(found: FoundCheckpoint, run: RecoveryRun, settings: RunSettings) {
   const lost = found.kind === 'lost' ? { supersedes: found.recoveryId } : { discards: found.checkpointId };
-  const answer = await attempt(run, 'checkpoint', 'Discarding of the checkpoint', () =>
+  const answer = await attempt(run, 'checkpoint', 'Discard the checkpoint', () =>
     saveCheckpoint({ ...placeOf(run, settings), ...run.identity, ...lost, position: null }),
   );
   if ('ended' in answer) return { result: answer.ended };
-  run.journal.note(`Checkpoint ${found.checkpointId} discarded: what its run left behind is not put back`);
+  run.journal.note(`Checkpoint ${found.checkpointId} discarded: the changes of its run are not rolled back`);
   return null;
 }
 
@@ -113,7 +114,7 @@ function unusable(found: FoundCheckpoint, reason: string, run: RecoveryRun) {
 }
 
 function howToDiscard({ checkpointId }: FoundCheckpoint): string {
-  return `to plan from the present state instead, start again with "discardCheckpoint": "${checkpointId}"`;
+  return `to plan from the current state instead, re-run with "discardCheckpoint": "${checkpointId}"`;
 }
 
 function givesSameSteps<Input extends RecoveryInput, Facts, Work, Memory>(
@@ -134,17 +135,17 @@ function givesSameSteps<Input extends RecoveryInput, Facts, Work, Memory>(
 /** The lost run's plan, with a hash that also covers its position. */
 function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undoing }: Position): Plan {
   const rest = plan.steps.slice(through);
-  const what = undoing ? 'finish undoing it' : `continue at ${rest[0]?.id ?? 'its verification'}`;
+  const what = undoing ? 'finish rolling it back' : `continue at ${rest[0]?.id ?? 'its verification'}`;
   return {
     ...plan,
     hash: hashJson({ plan: plan.hash, checkpoint: lost.checkpointId }),
     summary: `Take over lost run ${lost.recoveryId} and ${what}: ${plan.summary}`,
     recoveryTimeSeconds: rest.reduce((sum, { expectedSeconds }) => sum + expectedSeconds, 0),
-    approvalBecause: `this Temporal does not know run ${lost.recoveryId}, last seen at ${lost.savedAt}: make sure that its workers are stopped, and that nobody has repaired the target since`,
+    approvalBecause: `run ${lost.recoveryId}, last seen at ${formatTime(lost.savedAt)}, is unknown to this Temporal: confirm that its workers are stopped and that the target has not been repaired manually`,
     warnings: [
-      `this is the plan of the lost run, whatever the input of this one says; ${howToDiscard(lost)}`,
-      `preconditions and data loss are those from before ${lost.savedAt}: a step that replaces data also discards what was written since`,
-      `effects keep the recovery id ${effectsOf}`,
+      `this is the lost run's plan, and the input of this run is ignored; ${howToDiscard(lost)}`,
+      `preconditions and data loss were assessed before ${formatTime(lost.savedAt)}: a step that replaces data also discards everything written since`,
+      `changed resources keep the recovery id ${effectsOf}`,
       ...plan.warnings,
     ],
   };

@@ -22,10 +22,10 @@ export function interceptors(): WorkflowInterceptors {
           const [first, ...rest] = input.args;
           const { workflowType } = workflowInfo();
           if (internalWorkflowTypes.includes(workflowType)) requireAuthentic(`the start of ${workflowType}`, [first]);
-          requireAuthentic('the state that a recovery takes along', rest);
+          requireAuthentic('the continue-as-new state', rest);
           if (rest.length > 0 && workflowInfo().continuedFromExecutionRunId === undefined) {
             // The state contains an approved plan, so a recorded copy must not start a new run.
-            throw refusal('the state that a recovery takes along', 'this run continues no other');
+            throw refusal('the continue-as-new state', 'this run does not continue an earlier run');
           }
           const given = unwrapAnyValue(first);
           // A recovery replaces it once its input is admitted.
@@ -55,7 +55,7 @@ export function interceptors(): WorkflowInterceptors {
           const what = `the result of ${input.activityType}`;
           requireAuthentic(what, [result]);
           const answer = unmarkResult(info, result);
-          if (answer === null) throw refusal(what, 'it was given to another run');
+          if (answer === null) throw refusal(what, 'it belongs to another run');
           return answer.value;
         },
       },
@@ -70,7 +70,7 @@ function messageOf({ name, args }: { readonly name: string; readonly args: unkno
   const { firstExecutionRunId } = workflowInfo();
   for (const [index, value] of message.entries()) {
     if (value === args[index] || (value as Partial<Approval> | null)?.recoveryId === firstExecutionRunId) continue;
-    throw refusal(`the update ${name}`, `it does not say "recoveryId": "${firstExecutionRunId}"`);
+    throw refusal(`the update ${name}`, `it must contain "recoveryId": "${firstExecutionRunId}"`);
   }
   return message;
 }
@@ -86,6 +86,6 @@ function requireAuthentic(what: string, values: readonly unknown[]): void {
 
 function refusal(what: string, because: string): ApplicationFailure {
   const type: Code = 'codec-payload-foreign';
-  const message = `${what} was refused: ${because}; \`rekindle\` with the codec keys sends what is accepted`;
+  const message = `${what} was refused: ${because}; send it with \`rekindle\` and the codec keys`;
   return ApplicationFailure.create({ type, message, nonRetryable: true });
 }

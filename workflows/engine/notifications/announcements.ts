@@ -10,7 +10,7 @@ import {
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { OperatorRequest, Standstill, TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { detailOf } from '../../../contracts/recovery/result.ts';
+import { detailOf, resultLabel } from '../../../contracts/recovery/result.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
@@ -58,13 +58,13 @@ export class Announcements {
     const { recovery, approvalTimeoutSeconds, asked: plan } = this.#about();
     if (standstill === 'awaiting-approval' && plan !== null) {
       this.#askedAt = timeline.length;
-      this.#tell(approvalNotice(recovery.workflowId, plan, approvalTimeoutSeconds));
+      this.#notify(approvalNotice(recovery.workflowId, plan, approvalTimeoutSeconds));
     } else if (standstill === 'needs-operator' && operatorRequest !== null) {
       this.#askedAt = timeline.length;
-      this.#tell(operatorNotice(recovery.workflowId, operatorRequest));
+      this.#notify(operatorNotice(recovery.workflowId, operatorRequest));
     } else if (before === 'awaiting-approval' || before === 'needs-operator') {
       const answer = this.#journal.findAnswer(this.#askedAt);
-      if (answer !== undefined) this.#tell(answeredNotice(answer));
+      if (answer !== undefined) this.#notify(answeredNotice(answer));
     }
   }
 
@@ -75,7 +75,7 @@ export class Announcements {
     const asked = (this.#journal.state.notices ?? 0) > 0;
     if (this.#about().dryRun || (workflowInfo().parent !== undefined && !asked)) return;
     const failure = result === null ? (this.#journal.state.timeline.at(-1)?.what ?? null) : null;
-    this.#tell(endNotice(result, failure));
+    this.#notify(endNotice(result, failure, this.#about().recovery.scenario, this.#journal.state.plan));
   }
 
   /** Records the result of the first delivery attempt on every channel. */
@@ -96,11 +96,11 @@ export class Announcements {
     if (this.#unanswered.size === 0 || (await condition(() => this.#unanswered.size === 0, deliveryWaitMs))) return;
     const { recovery } = this.#about();
     this.#journal.note(
-      `Notifications: not every channel had answered when this was written; ${notificationsWorkflowId(recovery)} goes on`,
+      `Notifications: some channels had not responded when this report was written; ${notificationsWorkflowId(recovery)} keeps trying`,
     );
   }
 
-  #tell({ title, ...text }: NoticeText): void {
+  #notify({ title, ...text }: NoticeText): void {
     const { recovery, settings } = this.#about();
     const { state } = this.#journal;
     const before = state.notices ?? 0;
@@ -122,7 +122,7 @@ export class Announcements {
     const handOver = () => CancellationScope.nonCancellable(() => handNotice(notice, settings, before === 0));
     this.#handedOver = this.#handedOver.then(handOver).catch((error: unknown) => {
       this.#unanswered.delete(notice.id);
-      this.#journal.note(`Notifications: "${title}" could not be handed over: ${failureFacts(error).message}`);
+      this.#journal.note(`Notifications: "${title}" could not be queued: ${failureFacts(error).message}`);
     });
   }
 }
@@ -142,7 +142,7 @@ export function approvalNotice(workflowId: string, plan: Plan, timeoutSeconds: n
   const { basis, losses = [] } = plan.recoveryPoint;
   return {
     kind: 'approval',
-    title: 'a plan waits for an approval',
+    title: 'a plan needs approval',
     urgent: true,
     result: null,
     lines: truncateLines(
@@ -154,7 +154,7 @@ export function approvalNotice(workflowId: string, plan: Plan, timeoutSeconds: n
         ...plan.warnings.map((line) => `Warning: ${line}`),
       ],
       [
-        `Refused if nobody approves within ${Math.round(timeoutSeconds / 60)} min: rekindle approve ${workflowId} --plan ${plan.hash}`,
+        `Approve within ${Math.round(timeoutSeconds / 60)} min, or the run is refused: rekindle approve ${workflowId} --plan ${plan.hash}`,
       ],
     ),
   };
@@ -166,7 +166,7 @@ export function operatorNotice(
 ): NoticeText {
   return {
     kind: 'operator',
-    title: `"${sanitizeLine(title)}" stopped and waits for a decision`,
+    title: `"${sanitizeLine(title)}" failed and needs a decision`,
     urgent: true,
     result: null,
     lines: truncateLines(
@@ -179,7 +179,7 @@ export function operatorNotice(
 function answeredNotice({ what, actor }: TimelineEntry): NoticeText {
   return {
     kind: 'answered',
-    title: `answered by ${sanitizeLine(actor ?? 'somebody')}`,
+    title: `answered by ${sanitizeLine(actor ?? 'an operator')}`,
     urgent: false,
     result: null,
     lines: truncateLines([what]),
@@ -187,22 +187,23 @@ function answeredNotice({ what, actor }: TimelineEntry): NoticeText {
 }
 
 /** `failure` is the cause if the recovery ended without a result. */
-export function endNotice(result: RecoveryResult | null, failure: string | null): NoticeText {
+export function endNotice(
+  result: RecoveryResult | null,
+  failure: string | null,
+  scenario = '',
+  plan: Plan | null = null,
+): NoticeText {
   const text = { kind: 'ended', urgent: needsOperator(result), result: result?.status ?? null } as const;
-  if (result === null) return { ...text, title: 'broke off', lines: truncateLines([failure ?? 'no reason is known']) };
-  const left = result.status === 'cancelled' ? result.left.map((line) => `Left: ${line}`) : [];
+  if (result === null)
+    return { ...text, title: 'ended without a result', lines: truncateLines([failure ?? 'the cause is unknown']) };
+  const left = result.status === 'cancelled' ? result.left.map((line) => `Not rolled back: ${line}`) : [];
   const next = 'next' in result ? [result.next] : [];
-  return { ...text, title: words[result.status], lines: truncateLines([detailOf(result), ...next, ...left]) };
+  return {
+    ...text,
+    title: resultLabel(scenario, result.status, plan),
+    lines: truncateLines([detailOf(result), ...next, ...left]),
+  };
 }
-
-const words: Readonly<Record<RecoveryResult['status'], string>> = {
-  recovered: 'recovered',
-  planned: 'planned, nothing was changed',
-  'nothing-to-do': 'nothing to do',
-  refused: 'refused, nothing was recovered',
-  partial: 'recovered in part: problems are left',
-  cancelled: 'cancelled',
-};
 
 /** Whether the outage may persist without an operator having accepted that. */
 function needsOperator(result: RecoveryResult | null): boolean {

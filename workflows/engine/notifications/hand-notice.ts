@@ -29,7 +29,7 @@ export async function handNotice(notice: Notice, settings: NotificationSettings,
         args: [input],
         parentClosePolicy: ParentClosePolicy.ABANDON,
         cancellationType: ChildWorkflowCancellationType.ABANDON,
-        staticSummary: `Tells people about ${workflowId}`,
+        staticSummary: `Notifications for ${workflowId}`,
       });
       return;
     } catch (error) {

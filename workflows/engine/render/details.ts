@@ -1,7 +1,9 @@
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { Progress, StepProgress } from '../../../contracts/recovery/progress.ts';
-import { getReportTitle } from '../../../contracts/recovery/report-view.ts';
+import { describeStepState, getReportTitle } from '../../../contracts/recovery/report-view.ts';
+import { outcomeLabels } from '../../../contracts/recovery/result.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
+import { duration } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
 
 /** The number of steps shown, and how many of them precede the current one. */
@@ -25,8 +27,8 @@ export function renderDetails(progress: Progress): string {
     markdown`### ${getReportTitle(progress)}`,
     '',
     progress.result === null
-      ? markdown`**${progress.standstill ?? progress.phase}** after ${Math.round(progress.elapsedSeconds)} s${latest(progress)}`
-      : resultLine(progress.result),
+      ? markdown`**${progress.standstill ?? progress.phase}** after ${duration(progress.elapsedSeconds)}${latest(progress)}`
+      : resultLine(progress),
     '',
   ];
   if (plan !== null) {
@@ -37,7 +39,7 @@ export function renderDetails(progress: Progress): string {
       '',
     );
     lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- ${loss}`), '');
-    if (plan.approvalBecause !== undefined) lines.push(markdown`Needs an approval: ${plan.approvalBecause}`, '');
+    if (plan.approvalBecause !== undefined) lines.push(markdown`Approval required: ${plan.approvalBecause}`, '');
     const unmet = plan.preconditions
       .filter(({ met }) => !met)
       .map((one) => `not met: ${one.name}: ${explainPrecondition(one)}`);
@@ -46,27 +48,27 @@ export function renderDetails(progress: Progress): string {
   if (progress.standstill === 'awaiting-approval' && plan !== null) {
     const { workflowId, recoveryId } = progress;
     lines.push('Approve it from a terminal:', '', `\`rekindle approve ${workflowId} --plan ${plan.hash}\``, '');
-    lines.push('In the Temporal UI the update `approve` does the same:', '');
+    lines.push('Or send the Update `approve` from the Temporal UI:', '');
     lines.push(example({ actor: 'you', decision: 'approve', planHash: plan.hash, recoveryId }), '');
   }
   if (parked !== null) {
     lines.push(
-      markdown`**${parked.title}** stopped: \`${parked.code}\` ${parked.message}`,
+      markdown`**${parked.title}** failed: \`${parked.code}\` ${parked.message}`,
       '',
       markdownLine(parked.next),
       '',
     );
     const decide = `rekindle decide ${progress.workflowId}`;
     lines.push('Decide from a terminal:', '', ...parked.allowed.map((decision) => `- \`${decide} ${decision}\``), '');
-    lines.push('Without codec keys the update `decide` does the same:', '');
+    lines.push('Without codec keys, you can also send the Update `decide` from the Temporal UI:', '');
     lines.push(example({ actor: 'you', decision: 'retry', stepId: parked.stepId }), '');
   }
-  if (progress.standstill === 'paused') lines.push(`Go on: \`rekindle resume ${progress.workflowId}\``, '');
+  if (progress.standstill === 'paused') lines.push(`To resume: \`rekindle resume ${progress.workflowId}\``, '');
   if (progress.steps.length > 0) {
     const { first, steps } = aroundTheCurrent(progress.steps);
     const rows = steps.map((step) => [
       // A non-breaking space keeps the symbol next to the state.
-      `${marks[step.state] ?? ''}\u00a0${step.state}`,
+      `${marks[step.state] ?? ''}\u00a0${describeStepState(step.state)}`,
       step.title,
       step.target,
       step.detail,
@@ -81,8 +83,8 @@ export function renderDetails(progress: Progress): string {
     lines.push(...table(['state', 'step', 'target', 'detail'], rows), '');
   }
   if (progress.evidence.length > 0) {
-    const rows = progress.evidence.map((item) => [item.outcome, item.claim, item.target, item.detail]);
-    lines.push(...table(['outcome', 'claim', 'target', 'seen'], rows), '');
+    const rows = progress.evidence.map((item) => [outcomeLabels[item.outcome], item.claim, item.target, item.detail]);
+    lines.push(...table(['result', 'check', 'target', 'details'], rows), '');
   }
   return lines.join('\n');
 }

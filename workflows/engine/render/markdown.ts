@@ -1,6 +1,8 @@
+import type { Report } from '../../../contracts/recovery/report.ts';
 import { sentence } from '../../../contracts/recovery/report-view.ts';
-import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
+import { plural } from '../../../lib/text.ts';
 
 /** The lines of a Markdown table. Cells are escaped, so they cannot end the row or inject Markdown. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[]): string[] {
@@ -13,20 +15,19 @@ function cell(text: string): string {
 }
 
 /** The result in one line, starting with its label in bold. */
-export function resultLine(result: RecoveryResult | null): string {
+export function resultLine({ slug, result, plan }: Pick<Report, 'slug' | 'result' | 'plan'>): string {
   if (result === null) return '**Running.**';
+  const label = resultLabel(slug, result.status, plan);
   switch (result.status) {
     case 'recovered':
-      return markdown`**Recovered.** ${result.summary}`;
     case 'planned':
-      return markdown`**Planned, nothing changed.** ${result.summary}`;
+      return markdown`**${label}.** ${result.summary}`;
     case 'nothing-to-do':
-      return markdown`**Nothing to do: ${result.reason}.** ${sentence(result.message)} ${result.next}`;
     case 'refused':
-      return markdown`**Refused: ${result.reason}.** ${sentence(result.message)} ${result.next}`;
+      return markdown`**${label}: ${result.reason}.** ${sentence(result.message)} ${result.next}`;
     case 'partial':
-      return markdown`**Partly recovered: ${result.problems.length} problem(s).**`;
+      return markdown`**${label}: ${plural(result.problems.length, 'problem')}.**`;
     case 'cancelled':
-      return markdown`**Cancelled.** ${result.reason}. ${result.undone.length} undone, ${result.left.length} left.`;
+      return markdown`**${label}.** ${sentence(result.reason)} Changes rolled back: ${result.undone.length}; left in place: ${result.left.length}.`;
   }
 }

@@ -3,8 +3,16 @@ import type { DrillReport } from '../../../contracts/recovery/drill.ts';
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
-import { getReportTitle } from '../../../contracts/recovery/report-view.ts';
+import {
+  compareWithTargets,
+  describeStepState,
+  getReportTitle,
+  listPostMortemFacts,
+  tabulateDrills,
+} from '../../../contracts/recovery/report-view.ts';
+import { outcomeLabels, resultLabel } from '../../../contracts/recovery/result.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
+import { duration, formatTime } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
 
 /** The report as Markdown, ending in a prefilled post-mortem template. */
@@ -12,7 +20,7 @@ export function renderReport(report: Report): string {
   return [
     markdown`# ${getReportTitle(report)}`,
     '',
-    resultLine(report.result),
+    resultLine(report),
     '',
     ...head(report),
     ...layerSections(report),
@@ -25,12 +33,12 @@ export function renderReport(report: Report): string {
     ...drillLines(report.drill, report.startedAt),
     ...evidence(report),
     ...steps(report),
-    ...list('Undone', report.undone.map(markdownLine)),
-    ...list('Left as it is', report.left.map(markdownLine)),
-    ...list('What the plan takes back', (report.plan?.recoveryPoint.losses ?? []).map(markdownLine)),
-    ...list('Warnings of the plan', (report.plan?.warnings ?? []).map(markdownLine)),
+    ...list('Rolled back', report.undone.map(markdownLine)),
+    ...list('Not rolled back', report.left.map(markdownLine)),
+    ...list('Changes that the plan discards', (report.plan?.recoveryPoint.losses ?? []).map(markdownLine)),
+    ...list('Warnings', (report.plan?.warnings ?? []).map(markdownLine)),
     ...list(
-      'Preconditions of the plan',
+      'Preconditions',
       (report.plan?.preconditions ?? []).map(
         (one) => `${one.met ? 'met' : '**not met**'}: ${markdown`${one.name} (${explainPrecondition(one)})`}`,
       ),
@@ -42,10 +50,9 @@ export function renderReport(report: Report): string {
 }
 
 function head(report: Report): string[] {
-  const { times } = report;
   return [
     ...table(
-      ['what', 'value'],
+      ['field', 'value'],
       [
         ['cluster', report.cluster],
         ['workflow', report.workflowId],
@@ -53,16 +60,12 @@ function head(report: Report): string[] {
         ['requested by', report.requestedBy ?? 'unknown'],
         ['reason', report.reason ?? ''],
         ['incident', report.incident ?? ''],
-        ['started', report.startedAt],
-        ['ended', report.endedAt ?? 'running'],
-        [
-          'recovery time',
-          `${seconds(times.recoveryTimeSeconds)} (predicted ${seconds(times.recoveryTimePredictedSeconds)}, target ${seconds(times.recoveryTimeTargetSeconds)})`,
-        ],
-        [
-          'recovery point',
-          `data loss ${seconds(times.recoveryPointSeconds)} (target ${seconds(times.recoveryPointTargetSeconds)}): ${times.recoveryPointBasis ?? 'no plan'}`,
-        ],
+        ['started', formatTime(report.startedAt)],
+        ['ended', report.endedAt === null ? 'running' : formatTime(report.endedAt)],
+        ...compareWithTargets(report).map(({ name, measured, target, verdict, basis }) => [
+          name,
+          `${measured} (target: ${target}; ${verdict.word}), ${basis}`,
+        ]),
         ['plan', report.plan?.hash ?? 'none'],
       ],
     ),
@@ -72,8 +75,14 @@ function head(report: Report): string[] {
 
 function evidence(report: Report): string[] {
   if (report.evidence.length === 0) return [];
-  const rows = report.evidence.map((item) => [item.claim, item.target, item.outcome, item.detail, item.source]);
-  return ['## Evidence', '', ...table(['claim', 'target', 'outcome', 'seen', 'by'], rows), ''];
+  const rows = report.evidence.map((item) => [
+    item.claim,
+    item.target,
+    outcomeLabels[item.outcome],
+    item.detail,
+    item.source,
+  ]);
+  return ['## Evidence', '', ...table(['check', 'target', 'result', 'details', 'source'], rows), ''];
 }
 
 function steps(report: Report): string[] {
@@ -84,12 +93,12 @@ function steps(report: Report): string[] {
       step.title,
       step.target,
       planned?.effect ?? '',
-      step.state,
+      describeStepState(step.state),
       step.detail,
-      planned?.undo ?? 'nothing to undo',
+      planned?.undo ?? 'none',
     ];
   });
-  return ['## Steps', '', ...table(['step', 'target', 'effect', 'state', 'detail', 'undo'], rows), ''];
+  return ['## Steps', '', ...table(['step', 'target', 'effect', 'state', 'detail', 'rollback'], rows), ''];
 }
 
 function list(title: string, items: readonly string[]): string[] {
@@ -100,15 +109,12 @@ function postMortem(report: Report): string[] {
   return [
     '## Post-mortem',
     '',
-    markdown`- **What broke**: ${report.reason ?? 'to be filled'} (${report.target || report.cluster})`,
-    `- **Detected**: to be filled; **recovery started**: ${report.startedAt}; **verified**: ${report.endedAt ?? 'not yet'}`,
-    `- **Impact**: recovery time ${seconds(report.times.recoveryTimeSeconds)}, data loss ${seconds(report.times.recoveryPointSeconds)}`,
-    '- **Root cause**: to be filled',
-    '- **What went well, what did not**: to be filled',
+    ...listPostMortemFacts(report).map(
+      ({ name, known, open }) => markdown`- **${name}**: ${known}${open ? 'to be filled in' : ''}`,
+    ),
     ...(report.problems.length === 0
-      ? ['- **Actions**: to be filled']
+      ? ['- **Actions**: to be filled in']
       : ['- **Actions**:', ...report.problems.map((problem) => markdown`  - [ ] ${problem.target}: ${problem.next}`)]),
-    markdown`- **To inform**: ${report.contacts.join(', ') || 'no contacts in the inventory'}`,
     '',
   ];
 }
@@ -120,10 +126,6 @@ function entryLine({ at, what, actor, actorProof }: TimelineEntry): string {
 
 function clock(at: number): string {
   return new Date(at).toISOString().slice(11, 19);
-}
-
-function seconds(value: number | null): string {
-  return value === null ? 'unknown' : `${Math.round(value * 10) / 10} s`;
 }
 
 /** The JSON report lists all earlier drills. */
@@ -140,8 +142,8 @@ export function drillLines(drill: DrillReport | undefined, startedAt: string): s
           `## ${title}`,
           '',
           ...table(
-            ['question', 'outcome', 'seen'],
-            found.map((one) => [one.question, one.outcome, one.detail]),
+            ['check', 'result', 'details'],
+            found.map((one) => [one.question, outcomeLabels[one.outcome], one.detail]),
           ),
           '',
         ];
@@ -151,53 +153,50 @@ export function drillLines(drill: DrillReport | undefined, startedAt: string): s
     ...(problems.length === 0
       ? []
       : [
-          '## To settle before the next drill',
+          '## Problems to fix before the next drill',
           '',
           ...problems.map(
             ({ id, severity, owner, target, message, next, openSince }) =>
-              markdown`- [ ] ${id} (${severity}, ${owner ?? 'no owner'}), open since ${openSince.slice(0, 10)}: ${target}: ${message}. Next: ${next}`,
+              markdown`- [ ] ${id} (${severity}, ${owner ?? 'unassigned'}), open since ${openSince.slice(0, 10)}: ${target}: ${message}. Next: ${next}`,
           ),
           '',
         ]),
-    '## Beside earlier drills',
+    '## Comparison with earlier drills',
     '',
-    ...table(
-      ['drill', 'result', 'recovery time', 'data loss', 'problems'],
-      rows.map((one) => [
-        one.startedAt.slice(0, 16).replace('T', ' '),
-        one.status,
-        formatMeasuredSeconds(one.recoveryTimeSeconds),
-        formatMeasuredSeconds(one.recoveryPointSeconds),
-        String(one.problems.length),
-      ]),
-    ),
+    ...table(...tabulateDrills(rows, (status) => resultLabel('recovery-drill', status))),
     '',
     ...findings('Clean-up', cleanup),
   ];
-}
-
-function formatMeasuredSeconds(value: number | null): string {
-  return value === null ? 'not measured' : `${Math.round(value)} s`;
 }
 
 /** For a cluster recovery: the recovery time of each layer, and the data loss of each PVC and namespace. */
 export function layerSections({ layers = [], recoveryPoints = [] }: Report): string[] {
   const times = layers.map(({ layer, outcome, recoveryTimeSeconds, ownSeconds, recoveries }) => [
     layer,
-    outcome,
+    outcome === 'well' ? 'healthy' : outcome === 'open' ? 'not recovered' : outcome,
     after(recoveryTimeSeconds),
     after(ownSeconds),
     recoveries.map(({ workflowId, status }) => `${workflowId}: ${status}`).join(', '),
   ]);
-  const points = recoveryPoints.map(({ of, name, seconds, basis }) => [of, name, after(seconds) || 'unknown', basis]);
+  const points = recoveryPoints.map(({ of, name, seconds, basis }) => [
+    of === 'claim' ? 'PVC' : of,
+    name,
+    after(seconds) || 'unknown',
+    basis,
+  ]);
   return [
     ...(times.length === 0
       ? []
-      : ['## Layers', '', ...table(['layer', 'outcome', 'back after', 'by itself', 'recoveries'], times), '']),
-    ...(points.length === 0 ? [] : ['## Data loss', '', ...table(['of', 'name', 'data loss', 'by'], points), '']),
+      : [
+          '## Layers',
+          '',
+          ...table(['layer', 'outcome', 'recovered after', 'duration', 'child recoveries'], times),
+          '',
+        ]),
+    ...(points.length === 0 ? [] : ['## Data loss', '', ...table(['type', 'name', 'data loss', 'basis'], points), '']),
   ];
 }
 
 function after(seconds: number | null): string {
-  return seconds === null ? '' : `${Math.round(seconds)} s`;
+  return seconds === null ? '' : duration(seconds);
 }

@@ -18,7 +18,7 @@ export class Answers {
   readonly #parts: ChildQuestions;
   readonly #journal: Journal;
   readonly #acting: ActorAuthenticator;
-  #told = '';
+  #forwardedKey = '';
 
   constructor(gate: Gate, parts: ChildQuestions, journal: Journal, acting: ActorAuthenticator) {
     this.#acting = acting;
@@ -44,9 +44,9 @@ export class Answers {
     if (handed === null) this.#acting.by('approve', approval, () => this.#gate.approve(approval));
     else {
       const what = `${decision === 'approve' ? 'Approved' : 'Rejected'} plan ${planHash.slice(0, 12)}`;
-      await this.#acting.by('approve', approval, () => this.#hand(handed, what));
+      await this.#acting.by('approve', approval, () => this.#forwardAnswer(handed, what));
     }
-    return handed === null ? said : `${said}; handed on to ${handed.workflowId}`;
+    return handed === null ? said : `${said}; forwarded to ${handed.workflowId}`;
   }
 
   checkDecision(decision: OperatorDecision): void {
@@ -59,7 +59,7 @@ export class Answers {
     if (handed === null) this.#acting.by('decide', decision, () => this.#gate.decide(decision));
     else {
       const what = `Decided ${decision.decision} for ${decision.stepId}`;
-      await this.#acting.by('decide', decision, () => this.#hand(handed, what));
+      await this.#acting.by('decide', decision, () => this.#forwardAnswer(handed, what));
     }
     return said;
   }
@@ -69,7 +69,7 @@ export class Answers {
     if (!this.#parts.hear(said)) return;
     const { from, question } = said;
     if (question?.kind === 'approval') {
-      this.#journal.notePlan(question.plan.hash, `${from} asks for an approval`);
+      this.#journal.notePlan(question.plan.hash, `${from} needs approval`);
     } else if (question?.kind === 'decision') {
       const { title, code, message } = question.request;
       this.#journal.note(`${from}: ${title} needs an operator: ${code}: ${message}`);
@@ -82,7 +82,7 @@ export class Answers {
   async take(answer: PartAnswer): Promise<void> {
     try {
       if (answer.since !== undefined && answer.since !== this.question?.since) {
-        throw new Error('it was given to another question');
+        throw new Error('it answers a different question');
       }
       if ('planHash' in answer) {
         this.checkApproval(answer);
@@ -92,32 +92,32 @@ export class Answers {
         await this.decide(answer);
       }
     } catch (error) {
-      this.#journal.note(`An answer was not taken: ${error instanceof Error ? error.message : 'it is none'}`);
-      this.#tell(this.question);
+      this.#journal.note(`An answer was rejected: ${error instanceof Error ? error.message : 'it is malformed'}`);
+      this.#forwardQuestion(this.question);
     }
   }
 
   /** Called after every change of the journal. */
   changed(): void {
     const { question } = this;
-    const told = question === null ? '' : `${subjectOf(question)} ${question.since}`;
-    if (told === this.#told) return;
-    this.#told = told;
-    this.#tell(question);
+    const key = question === null ? '' : `${subjectOf(question)} ${question.since}`;
+    if (key === this.#forwardedKey) return;
+    this.#forwardedKey = key;
+    this.#forwardQuestion(question);
   }
 
   /** Writes the timeline entry before the first await, while the actor's proof is still set. */
-  async #hand(handed: ChildAnswer<PartAnswer>, what: string): Promise<void> {
+  async #forwardAnswer(handed: ChildAnswer<PartAnswer>, what: string): Promise<void> {
     const { workflowId, answer } = handed;
     this.#parts.answered(handed);
-    this.#journal.noteAnswer(`${what}: handed on to ${workflowId}`, answer.actor);
+    this.#journal.noteAnswer(`${what}: forwarded to ${workflowId}`, answer.actor);
     await getExternalWorkflowHandle(workflowId).signal(answerSignal, answer);
   }
 
   /**
    * Forwards the question to the parent. If the parent has ended or does not handle the signal, operators answer here.
    */
-  #tell(question: Question | null): void {
+  #forwardQuestion(question: Question | null): void {
     const { parent, workflowId: from } = workflowInfo();
     if (parent === undefined || !patched('questions-are-passed-on')) return;
     const send = () => getExternalWorkflowHandle(parent.workflowId).signal(questionSignal, { from, question });
@@ -152,9 +152,9 @@ export class ReplayGuard {
   objection(name: string, { singleUse }: Marked): string | null {
     if (singleUse === undefined) return null;
     const { recoveryId, message, id } = singleUse;
-    if (recoveryId !== this.#recoveryId) return 'this message was made for another recovery of the same target';
-    if (message !== name) return `this message was made to ${message}, not to ${name}`;
-    return this.#ids.includes(id) ? 'this message was taken before; send a new one' : null;
+    if (recoveryId !== this.#recoveryId) return 'this message is for another recovery of the same target';
+    if (message !== name) return `this message is for ${message}, not for ${name}`;
+    return this.#ids.includes(id) ? 'this message was already used; send a new one' : null;
   }
 
   take({ singleUse }: Marked): void {

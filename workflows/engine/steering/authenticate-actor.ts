@@ -41,7 +41,7 @@ export class ActorAuthenticator {
     if (this.#proofOf('approve', approval) === 'server') return;
     checkFormatPrefix('actor-proof', 'the approval', String(approval.proof));
     throw new Error(
-      'the inventory wants proof of who approves; do it through `rekindle server`, in the browser or with `rekindle approve --server URL`',
+      'the inventory requires an authenticated approver; approve through `rekindle server`, in the browser or with `rekindle approve --server URL`',
     );
   }
 

@@ -36,7 +36,7 @@ export class Gate {
 
   pause(actor: string): void {
     this.#pausedBy = actor;
-    this.#journal.note('Paused: the running step finishes, the next one waits', actor);
+    this.#journal.note('Paused: the running step finishes, and the next one waits', actor);
   }
 
   resume(actor: string): void {
@@ -63,7 +63,7 @@ export class Gate {
   checkApproval(approval: Approval): void {
     const { standstill, phase } = this.#journal.state;
     validateActor(approval);
-    if (this.#awaited === null) throw new Error(`no approval is awaited: the recovery is ${standstill ?? phase}`);
+    if (this.#awaited === null) throw new Error(`no approval is pending: the recovery is ${standstill ?? phase}`);
     validateApproval(approval, this.#awaited);
   }
 
@@ -82,7 +82,7 @@ export class Gate {
     fourEyes: FourEyes | null,
     plan: Plan | null = this.#journal.state.plan,
   ): Promise<Approval | null> {
-    if (plan === null) throw new Error('there is no plan to be approved');
+    if (plan === null) throw new Error('there is no plan to approve');
     this.#approval = null;
     this.#awaited = { kind: 'approval', since: this.#journal.now(), plan, fourEyes };
     this.#journal.stand('awaiting-approval');
@@ -99,7 +99,7 @@ export class Gate {
   checkDecision(decision: OperatorDecision): void {
     const request = this.#journal.state.operatorRequest;
     validateActor(decision);
-    if (request === null) throw new Error('no decision is awaited: no step is parked');
+    if (request === null) throw new Error('no decision is pending: no step is waiting for an operator');
     validateDecision(decision, request);
   }
 
@@ -142,10 +142,10 @@ export function validateApproval(
 ): void {
   const { decision, planHash } = approval;
   if (decision !== 'approve' && decision !== 'reject') {
-    throw new Error(`decision: got ${JSON.stringify(decision)}, allowed are "approve" and "reject"`);
+    throw new Error(`decision: expected "approve" or "reject", got ${JSON.stringify(decision)}`);
   }
   if (planHash !== plan.hash) {
-    throw new Error(`planHash: got ${planHash}, the plan now is ${plan.hash}; read it again before you approve`);
+    throw new Error(`planHash: got ${planHash}, but the current plan is ${plan.hash}; review it before you approve`);
   }
   if (decision === 'approve' && fourEyes !== null) checkFourEyes(approval, fourEyes);
 }
@@ -153,10 +153,10 @@ export function validateApproval(
 /** Throws a message for the sender unless the decision is for the waiting step and allowed there. */
 export function validateDecision({ decision, stepId }: OperatorDecision, request: OperatorRequest): void {
   if (stepId !== request.stepId) {
-    throw new Error(`stepId: got ${JSON.stringify(stepId)}, the parked step is "${request.stepId}"`);
+    throw new Error(`stepId: got ${JSON.stringify(stepId)}, but the waiting step is "${request.stepId}"`);
   }
   if (!request.allowed.includes(decision)) {
-    throw new Error(`decision: got ${JSON.stringify(decision)}, allowed are ${request.allowed.join(', ')}`);
+    throw new Error(`decision: expected one of ${request.allowed.join(', ')}, got ${JSON.stringify(decision)}`);
   }
 }
 
@@ -166,11 +166,11 @@ const longest = { actor: 200, comment: 2_000 };
 export function validateActor(acted: unknown): asserts acted is Acted {
   const { actor, comment } = (acted ?? {}) as { readonly actor?: unknown; readonly comment?: unknown };
   if (typeof actor !== 'string' || sanitizeLine(actor).trim() === '') {
-    throw new Error('actor: missing; say who acts, for example {"actor": "jo@example.com"}');
+    throw new Error('actor: missing; for example {"actor": "jo@example.com"}');
   }
   if (actor.length > longest.actor) throw new Error(`actor: longer than ${longest.actor} characters`);
   if (comment === undefined || comment === null) return;
-  if (typeof comment !== 'string') throw new Error('comment: expected a text');
+  if (typeof comment !== 'string') throw new Error('comment: expected a string');
   if (comment.length > longest.comment) throw new Error(`comment: longer than ${longest.comment} characters`);
 }
 
@@ -187,14 +187,16 @@ function withComment(comment: string | undefined): string {
 export function checkFourEyes({ actor, account }: Acted, { requestedBy, requesterAccount }: FourEyes): void {
   if (requestedBy === null || requesterAccount?.issuer === unverifiedAccount.issuer) {
     throw new Error(
-      'it is not known who asked for this recovery, and a second person must approve; start it again with requestedBy',
+      'four-eyes approval is required, but the requester of this recovery is unknown; re-run with requestedBy',
     );
   }
   const [requester, approver] = [findPerson(requesterAccount), findPerson(account)];
   const sameIssuer = requester !== null && requester.issuer === approver?.issuer;
   const names = [actor, ...(approver?.aliases ?? [])].map(normalizeName);
   if (names.includes(normalizeName(requestedBy)) || (sameIssuer && requester.subject === approver.subject)) {
-    throw new Error(`${sanitizeLine(actor)} asked for this recovery; the inventory wants another person to approve it`);
+    throw new Error(
+      `${sanitizeLine(actor)} requested this recovery; the inventory requires another person to approve it`,
+    );
   }
   // A run of release 0.1.0 did not record the account. Any person differs from a service or a schedule.
   if (requesterAccount === undefined || requesterAccount?.issuer === serviceIssuer) return;
@@ -205,7 +207,7 @@ export function checkFourEyes({ actor, account }: Acted, { requestedBy, requeste
       : 'Approve from a login at the same identity provider';
   throw new Error(
     `four-eyes approval cannot verify that ${describe(actor, approver)} and the requester ${describe(requestedBy, requester)} are two people. ${fix}. ` +
-      'An administrator can also set `account` or `service` for the token: see docs/identity.md',
+      'An administrator can also set `account` or `service` for the token: see docs/access.md',
   );
 }
 

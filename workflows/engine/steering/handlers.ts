@@ -40,11 +40,11 @@ export function registerHandlers(recovery: HandlerTarget): void {
   const { gate, answers, messages, acting } = recovery;
   const stillOpen = (acted: Acted) => {
     validateActor(acted);
-    if (recovery.over()) throw new Error('the recovery is over; `rekindle report` shows how it ended');
+    if (recovery.over()) throw new Error('the recovery has ended; `rekindle report` shows its result');
   };
   const ofThisRecovery = (given: string | undefined) => {
     const { recoveryId } = recovery.progress();
-    if ((given ?? recoveryId) !== recoveryId) throw new Error('recoveryId: this message was made for another recovery');
+    if ((given ?? recoveryId) !== recoveryId) throw new Error('recoveryId: this message is for another recovery');
   };
   const answer = <Message extends Acted>(
     update: UpdateDefinition<string, [Message]>,
@@ -89,7 +89,7 @@ export function registerHandlers(recovery: HandlerTarget): void {
   setHandler(answerSignal, (given) => answers.take(given));
   answer(pauseUpdate, stillOpen, (acted) => {
     if (!gate.paused) acting.by('pause', acted, () => gate.pause(acted.actor));
-    return 'paused: the running step finishes, the next one waits';
+    return 'paused: the running step finishes, and the next one waits';
   });
   answer(resumeUpdate, stillOpen, (acted) => {
     if (gate.paused) acting.by('resume', acted, () => gate.resume(acted.actor));
@@ -97,15 +97,14 @@ export function registerHandlers(recovery: HandlerTarget): void {
   });
   answer(cancelUpdate, stillOpen, (acted) => {
     acting.by('cancel', acted, () => recovery.cancel(acted));
-    return 'cancelling: what may be undone is being undone';
+    return 'cancelling: changes are being rolled back where possible';
   });
   setHandler(holdSignal, (held) => {
     // An error would end the recovery.
     if (messages.objection(holdSignal.name, held) !== null) return;
     messages.take(held);
     if (held.by !== null && !gate.paused) gate.pause(held.by);
-    if (held.by === null && gate.paused)
-      gate.resume(workflowInfo().parent?.workflowId ?? 'the recovery that it is a part of');
+    if (held.by === null && gate.paused) gate.resume(workflowInfo().parent?.workflowId ?? 'the parent recovery');
   });
   setHandler(deliveredSignal, (answer) => recovery.announcements.delivered(answer));
   setHandler(noteSignal, (line) => recovery.hear(line));

@@ -7,22 +7,22 @@ export const procedure: Procedure = {
   symptom: () => 'Before a risky change, after every recovery, and when the last backup is too old or not `Completed`.',
   starts: (cluster) =>
     policiesOf(cluster).map(([policy]) => ({
-      when: `By the policy \`${policy}\``,
+      when: `Back up with policy \`${policy}\``,
       cluster: cluster.name,
       input: policy === 'default' ? {} : { policy },
     })),
   byHand: (cluster) => [
     {
-      title: 'a Velero backup',
+      title: 'create a Velero backup',
       steps: [
         ...policiesOf(cluster).map(([name, policy]) => backup(cluster, name, policy)),
         {
-          what: 'See what it holds.',
+          what: 'Check the content of the backup.',
           commands: `
 BACKUP=
 ${cluster.velero} backup describe "\${BACKUP:?}" --details
 ${cluster.velero} backup logs "\${BACKUP:?}" | grep -E 'level=(warning|error)'`,
-          note: 'The phase must be `Completed`, and every claim that matters must be among the volumes: Velero skips what it cannot snapshot without an error.',
+          note: 'The phase must be `Completed`, and every important PVC must be listed under the volumes. Velero silently skips volumes that it cannot snapshot.',
         },
       ],
     },
@@ -42,7 +42,7 @@ function backup({ velero }: NamedCluster, name: string, policy: BackupPolicy): S
       ? ''
       : ` --selector ${quote(`app.kubernetes.io/component notin (${excludedComponents.join(',')})`)}`;
   return {
-    what: `What the policy \`${name}\` saves.`,
+    what: `Create the backup of policy \`${name}\`.`,
     commands: `${velero} backup create "by-hand-${name}-$(date -u +%Y%m%d%H%M%S)" --ttl ${ttlHours}h0m0s${only}${selector}${policy.moveSnapshotData ? ' --snapshot-move-data' : ''} --wait`,
   };
 }

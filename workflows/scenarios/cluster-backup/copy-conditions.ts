@@ -3,6 +3,7 @@ import type { VeleroInstallation } from '../../../activities/velero/backup/contr
 import { ebsDriver } from '../../../contracts/ebs-driver.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ExposedClaim } from '../../shared/restore-points/contract.ts';
 import { claimsWithData, exposedClaims } from '../../shared/restore-points/exposed-claims.ts';
 import { isUsablePoint } from '../../shared/restore-points/kasten-points.ts';
@@ -22,18 +23,18 @@ export function copyConditions({ standing, copies, saved, health }: BackupFacts)
   const { length } = claimsWithData(standing.claims);
   const condition = (name: string, lacking: readonly ExposedClaim[], fix: string): Precondition => {
     const named = lacking.slice(0, mostNamed).map(({ claim, because }) => `${claim} (${because})`);
-    const told = named.length === 0 ? '' : `: ${named.join('; ')}`;
-    const detail = `${length - lacking.length} of ${length} claims${told}`;
+    const description = named.length === 0 ? '' : `: ${named.join('; ')}`;
+    const detail = `${length - lacking.length} of ${plural(length, 'PVC')}${description}`;
     return { name, blocking: false, fix, met: lacking.length === 0, detail };
   };
   return [
     condition(
-      'claims with a usable copy by any tool',
+      'PVCs with a usable copy from any tool',
       exposed.filter(({ domain }) => domain === null),
       'Add the listed PVCs to a backup policy that takes snapshots or file system backups.',
     ),
     condition(
-      "claims with a copy outside of the cluster's region",
+      "PVCs with a copy outside the cluster's region",
       exposed,
       'Copy the snapshots to another region, or move their data to a backup bucket in another region.',
     ),
@@ -55,10 +56,10 @@ export function toolConditions({ standing, copies }: BackupFacts): readonly Prec
   const lines = [...groups].map(
     ([tools, names]) => `${tools} (${names.length}): ${names.slice(0, mostNamed).join(', ')}`,
   );
-  const detail = [...lines, ...(kasten.kind === 'answer' ? [] : ['Kasten K10 was not read'])].join('; ');
+  const detail = [...lines, ...(kasten.kind === 'answer' ? [] : ['Kasten K10 could not be read'])].join('; ');
   return [
     {
-      name: 'namespaces that a tool protects',
+      name: 'namespaces protected by a backup tool',
       blocking: false,
       fix: 'Add the namespaces listed under `none` to a Velero or Kasten K10 policy.',
       met: !groups.has('none'),

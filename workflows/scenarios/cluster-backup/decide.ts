@@ -3,6 +3,7 @@ import type { ScopeClaim, VeleroInstallation } from '../../../activities/velero/
 import { ebsDriver } from '../../../contracts/ebs-driver.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Precondition, Verdict } from '../../../contracts/recovery/plan.ts';
+import { plural } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { computeCoverage, describeCoverage, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
@@ -27,7 +28,8 @@ export function decide(
   const { policy, health, installation, standing } = facts;
   const verdict = evaluateVeleroHealth(health, { cluster, location: null, access: 'write' });
   if (verdict.kind === 'ill') return refuse(verdict.code, verdict.message);
-  if (installation === null || standing === null) return refuse('velero-down', `the Velero of ${cluster} was not read`);
+  if (installation === null || standing === null)
+    return refuse('velero-down', `Velero in ${cluster} could not be read`);
   const unknown = (policy.namespaces ?? []).filter((name) => !standing.namespaces.includes(name));
   if (unknown.length > 0) {
     const message = `policy ${policy.name}: ${cluster} has no namespace ${unknown.join(', ')}`;
@@ -39,10 +41,7 @@ export function decide(
   );
   const tested = claims.find((claim) => pathOf(claim) === restoreTest);
   if (restoreTest !== undefined && tested === undefined)
-    return refuse(
-      'invalid-input',
-      `restoreTest: ${restoreTest} is no claim that policy ${policy.name} saves; name one that it does`,
-    );
+    return refuse('invalid-input', `restoreTest: ${restoreTest} is not a PVC that policy ${policy.name} backs up`);
   if (policy.moveSnapshotData && !(installation.csiFeature && installation.nodeAgent?.ready)) {
     const lacking = installation.csiFeature ? 'a ready node agent' : 'Velero to run with --features=EnableCSI';
     return refuse(
@@ -55,7 +54,7 @@ export function decide(
   const { name, schedule } = policy;
   return {
     kind: 'proceed',
-    reason: `Velero ${health.server?.version} answers, ${location.name} is ${location.phase} and was validated lately`,
+    reason: `Velero ${health.server?.version} is running, and storage location ${location.name} is ${location.phase} and recently validated`,
     work: {
       cluster,
       region,
@@ -102,16 +101,16 @@ function draft(
   const known = ages.filter((seconds) => seconds !== null);
   const broken = installation?.brokenRepositories ?? [];
   return {
-    summary: `backup of ${scope} of the cluster by policy ${policy.name} into s3://${bucket}, kept ${policy.ttlHours} h`,
+    summary: `Back up ${scope} with policy ${policy.name} to s3://${bucket}, retained for ${policy.ttlHours} h`,
     recoveryPoint: {
       ifLostNow: true,
       seconds: uncovered.length > 0 || known.length === 0 ? null : Math.max(...known),
       basis:
         uncovered.length > 0
-          ? `no completed backup holds ${uncovered.join(', ')}`
+          ? `no completed backup contains ${uncovered.join(', ')}`
           : known.length === 0
             ? 'there is no backup yet'
-            : 'the oldest of the newest backups of each namespace',
+            : 'the age of the least recently backed-up namespace',
     },
     preconditions: [
       ...coverage.map(coverageCondition),
@@ -123,11 +122,11 @@ function draft(
     warnings: [
       ...claims
         .filter(({ route }) => route === 'none')
-        .map(({ namespace, name, why }) => `Claim ${namespace}/${name} will not be protected: ${why}.`),
+        .map(({ namespace, name, why }) => `PVC ${namespace}/${name} will not be protected: ${why}.`),
       ...(standing?.schedules ?? [])
         .filter(({ phase }) => phase === 'FailedValidation')
-        .map(({ name }) => `Schedule ${name} makes no backups: Velero finds it invalid.`),
-      'Velero cannot cancel a backup: one that has begun runs to its end.',
+        .map(({ name }) => `Schedule ${name} failed Velero's validation and creates no backups.`),
+      'A Velero backup cannot be cancelled once it has started.',
     ],
   };
 }
@@ -176,7 +175,7 @@ export function claimsInScope(policy: BackupPolicyFacts, claims: readonly ScopeC
 export function routeOf(claim: ScopeClaim, installation: VeleroInstallation, fileSystemVolumes: boolean): ClaimRoute {
   const { namespace, name, volume } = claim;
   const to = (route: ClaimRoute['route'], why: string | null = null): ClaimRoute => ({ namespace, name, route, why });
-  if (volume === null) return to('none', `it is ${claim.phase}: there is no volume`);
+  if (volume === null) return to('none', `it is ${claim.phase} and has no volume`);
   const why = snapshotObstacle(volume.backedBy, installation);
   if (why === null) return to(snapshotMethod(volume.backedBy, installation));
   const files = fileObstacle(claim, installation, fileSystemVolumes);
@@ -193,7 +192,7 @@ function snapshotMethod(backedBy: BackedBy, { csiFeature }: VeleroInstallation):
 function snapshotObstacle(backedBy: BackedBy, installation: VeleroInstallation): string | null {
   const { csiFeature, snapshotDrivers, volumeLocations } = installation;
   const ofAws = volumeLocations.some(({ provider }) => provider === 'aws' || provider === 'velero.io/aws');
-  const noPlace = ofAws ? null : 'Velero has no VolumeSnapshotLocation of AWS';
+  const noPlace = ofAws ? null : 'Velero has no AWS VolumeSnapshotLocation';
   switch (backedBy.kind) {
     case 'in-tree-ebs':
       return noPlace;
@@ -201,21 +200,21 @@ function snapshotObstacle(backedBy: BackedBy, installation: VeleroInstallation):
       if (csiFeature) {
         return snapshotDrivers.includes(backedBy.driver)
           ? null
-          : `no VolumeSnapshotClass of ${backedBy.driver} that Velero takes`;
+          : `${backedBy.driver} has no VolumeSnapshotClass that Velero uses`;
       }
       return backedBy.driver === ebsDriver
         ? noPlace
-        : `Velero runs without the feature EnableCSI, which snapshots of ${backedBy.driver} need`;
+        : `snapshots of ${backedBy.driver} need Velero's EnableCSI feature, which is off`;
     case 'other':
-      return `a ${backedBy.plugin} volume has no snapshots`;
+      return `${backedBy.plugin} volumes do not support snapshots`;
   }
 }
 
 function fileObstacle({ mounted }: ScopeClaim, { nodeAgent }: VeleroInstallation, wanted: boolean): string | null {
-  if (!wanted) return 'the policy wants no file-system backup';
-  if (nodeAgent === null) return 'no node agent for a file-system backup';
+  if (!wanted) return 'the policy disables file system backups';
+  if (nodeAgent === null) return 'file system backups need the node agent, which is not installed';
   if (nodeAgent.ready < nodeAgent.wanted) {
-    return `the node agent is ready on ${nodeAgent.ready} of ${nodeAgent.wanted} nodes: a file-system backup may miss it`;
+    return `the node agent is ready on only ${nodeAgent.ready} of ${plural(nodeAgent.wanted, 'node')}, so a file system backup may miss it`;
   }
-  return mounted ? null : 'no running pod mounts it, so there is nothing for a file-system backup to read';
+  return mounted ? null : 'a file system backup needs a running pod that mounts it';
 }

@@ -6,10 +6,10 @@ export const inputSchema = z.strictObject({
   ...recoveryInputFields,
   policy: label('the name of a policy')
     .optional()
-    .describe('A policy of `policies.backups` or `policies.kasten` of the cluster; default `default`.'),
+    .describe('Backup policy, from `policies.backups` or `policies.kasten` in the inventory. Default: `default`.'),
   restoreTest: z
     .string()
-    .regex(/^[-a-z0-9]{1,63}\/[-a-z0-9.]{1,253}$/, 'a claim as namespace/name')
+    .regex(/^[-a-z0-9]{1,63}\/[-a-z0-9.]{1,253}$/, 'a PVC as namespace/name')
     .optional()
-    .describe('Claim to restore from the new backup into a scratch namespace; default: as the policy says.'),
+    .describe('PVC (namespace/name) to test-restore from the new backup. Default: as set in the policy.'),
 });

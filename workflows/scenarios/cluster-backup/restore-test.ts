@@ -40,7 +40,7 @@ export function restoreTestStep(work: BackupPlanData, memory: BackupStepState, c
     memory.staged = true;
     const { outcome, detail } = await stageCopy({ ...place, ...staging }, context);
     return outcome === 'filled'
-      ? { outcome: 'proved', detail: `${detail}; mounted by a pod, not opened by its application` }
+      ? { outcome: 'proved', detail: `${detail}; mounted by a pod, but not opened by its application` }
       : { outcome: 'disproved', detail };
   };
   const run = async () => {
@@ -69,12 +69,12 @@ export function restoreTestStep(work: BackupPlanData, memory: BackupStepState, c
     return `${memory.tested.claim}: ${memory.tested.detail}${unreadable}`;
   };
   const removal = stagingUndo(place);
-  const undo = { ...removal, run: async () => (memory.staged ? removal.run() : 'none was created') };
+  const undo = { ...removal, run: async () => (memory.staged ? removal.run() : 'no scratch namespace was created') };
   return [
     {
       id: 'restore-test',
-      title: 'Restore one claim into a scratch namespace',
-      target: restoreTest.claim ?? 'the claim whose last test lies furthest back',
+      title: 'Test-restore one PVC into a scratch namespace',
+      target: restoreTest.claim ?? 'the least recently tested PVC',
       ...{ effect: 'create', expectedSeconds: stagingSeconds(0), skippable: true, undo, run },
     },
   ];
@@ -91,7 +91,7 @@ async function stagingOf(
   const where = { claim, volume: shape?.volume ?? null, like: null, zones: [] };
   if (method !== 'file-system') {
     if (shape === null || handle === null)
-      return 'snapshots are tested only for CSI volumes with a file system, whose class has no free PersistentVolume';
+      return 'snapshots can be tested only for CSI file system volumes whose StorageClass has no unbound PV';
     if (!moved) return { ...where, from: { kind: 'snapshot', driver: shape.driver, snapshotHandle: handle } };
   }
   const {
@@ -108,7 +108,7 @@ export function restoreTestChecks({ tested }: BackupStepState): Check[] {
   const { claim, outcome, detail } = tested;
   const next = `Fix the cause, then start cluster-backup with \`restoreTest: ${claim}\`.`;
   return [
-    check(`restore test of claim ${claim}`, 'a scratch namespace', async () => ({
+    check(`restore test of PVC ${claim}`, 'a scratch namespace', async () => ({
       outcome,
       detail,
       ...(outcome !== 'proved' && { next }),

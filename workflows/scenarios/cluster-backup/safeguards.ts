@@ -4,6 +4,7 @@ import { sleep } from '@temporalio/workflow';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ClusterBackups } from '../../shared/restore-points/contract.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
@@ -37,7 +38,7 @@ export function keepStep(
     const { name: newest = '', phase } = memory.outcome?.backup ?? {};
     const saved = savedClaims(memory);
     const lacks = { whole: phase !== 'Completed', claims: claimsLeft(work, memory).filter((one) => !saved.has(one)) };
-    if (!lacks.whole && lacks.claims.length === 0) return 'the new backup lacks nothing';
+    if (!lacks.whole && lacks.claims.length === 0) return 'not needed: the new backup is complete';
     const until = new Date(Date.now() + keepHours * 3_600_000).toISOString();
     const kept = await keepLastCopies({
       cluster,
@@ -50,13 +51,13 @@ export function keepStep(
       ...lacks,
     });
     return kept.length === 0
-      ? 'no earlier backup holds what the new one lacks'
-      : `kept until ${until}: ${kept.join(', ')}`;
+      ? 'no earlier backup contains the missing data'
+      : `kept until ${formatTime(until)}: ${kept.join(', ')}`;
   };
   return [
     {
       id: 'keep-last-copies',
-      title: 'Postpone the expiry of backups that hold what the new one lacks',
+      title: 'Extend the TTL of earlier backups if the new one is incomplete',
       target: `earlier backups of policy ${policy}`,
       ...{ effect: 'change', expectedSeconds: 1, skippable: true, undo: null, run },
     },
@@ -82,7 +83,7 @@ export function requiredChecks(work: BackupPlanData, memory: BackupStepState): C
   }
   if (locked !== undefined) {
     const judge = async () => checkObjectLock(await readBucketProtection(locked));
-    checks.push(check(`object lock of s3://${locked.bucket}`, 'S3 GetObjectLockConfiguration', judge));
+    checks.push(check(`Object Lock on s3://${locked.bucket}`, 'S3 GetObjectLockConfiguration', judge));
   }
   return checks;
 }
@@ -93,11 +94,13 @@ export function checkObjectLock({
   retentionDays,
 }: Awaited<ReturnType<typeof readBucketProtection>>): Judgement {
   if (objectLock && retentionDays !== undefined)
-    return { outcome: 'proved', detail: `new objects are locked for ${retentionDays} days` };
+    return { outcome: 'proved', detail: `new objects are locked for ${plural(retentionDays, 'day')}` };
   return {
     outcome: 'disproved',
-    detail: objectLock ? 'it has no default retention, so no backup is locked' : 'it is not enabled',
-    next: 'Enable object lock on the bucket, with a default retention.',
+    detail: objectLock
+      ? 'the bucket has no default retention, so backups are not locked'
+      : 'Object Lock is not enabled',
+    next: 'Enable Object Lock on the bucket, with a default retention.',
   };
 }
 
@@ -113,14 +116,14 @@ export function checkOffsiteCopies(
   // The remote copies of an exposed PVC may belong to another PVC of the same name.
   for (const { claim } of exposed) safe.delete(claim);
   const lacking = claims.filter((claim) => !safe.has(claim));
-  const detail = `${claims.length - lacking.length} of ${claims.length} claims have one that was made within ${hours} h`;
+  const detail = `${claims.length - lacking.length} of ${plural(claims.length, 'PVC')} copied to another region within ${hours} h`;
   if (lacking.length === 0) return { outcome: exposedOmitted === 0 ? 'proved' : 'unknown', detail };
   return {
     outcome: unread.length === 0 ? 'disproved' : 'unknown',
-    detail: [`${detail}; none found of ${lacking.slice(0, mostNamed).join(', ')}`, ...unread.slice(0, 3)].join(
+    detail: [`${detail}; no copy found for ${lacking.slice(0, mostNamed).join(', ')}`, ...unread.slice(0, 3)].join(
       '; not read: ',
     ),
-    next: 'Copy snapshots to a region that `snapshotCopies` names, or use `moveSnapshotData` with a bucket in another region.',
+    next: 'Copy snapshots to a region listed in `snapshotCopies`, or use `moveSnapshotData` with a bucket in another region.',
   };
 }
 
@@ -146,7 +149,7 @@ export async function waitForSnapshots(
     if (pending.length === 0 || Date.now() >= deadline) {
       return candidates.filter(({ state }) => state === 'completed').map(({ snapshotId }) => snapshotId);
     }
-    context.report(`${pending.length} of ${snapshotHandles.length} snapshots are still pending in EC2`);
+    context.report(`${pending.length} of ${plural(snapshotHandles.length, 'snapshot')} still pending in EC2`);
     await sleep(pause);
   }
 }

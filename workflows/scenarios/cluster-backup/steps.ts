@@ -2,6 +2,7 @@ import { isCancellation } from '@temporalio/workflow';
 import type { BackupSummary } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { marks } from '../../../contracts/marks.ts';
+import { plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { BackupPlanData, BackupStepState, ClaimRoute } from './model.ts';
@@ -35,7 +36,7 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
     {
       ...common,
       id: 'volume-policy',
-      title: 'Configure Velero for each kind of volume',
+      title: "Create or update Velero's volume policy",
       target: `ConfigMap ${veleroNamespace}/${volumePolicy.name}`,
       effect: 'change',
       expectedSeconds: 1,
@@ -44,7 +45,10 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
     {
       ...common,
       id: 'schedule',
-      title: schedule.spec === null ? 'See to it that the policy has no Schedule' : 'Bring the Schedule to the policy',
+      title:
+        schedule.spec === null
+          ? "Delete the policy's Velero Schedule, if it exists"
+          : "Create or update the policy's Velero Schedule",
       target: `Schedule ${veleroNamespace}/${schedule.name}`,
       effect: schedule.spec === null ? 'delete' : 'change',
       expectedSeconds: 1,
@@ -54,7 +58,7 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
     {
       ...common,
       id: 'backup',
-      title: 'Take the backup',
+      title: 'Create the Velero Backup',
       target: `${work.backupPrefix} of ${cluster}`,
       effect: 'create',
       expectedSeconds: 60,
@@ -63,8 +67,8 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
     {
       ...common,
       id: 'judge',
-      title: 'Read what the backup holds, and look for its snapshots in EC2',
-      target: `the content of the backup`,
+      title: "Read the backup's content and wait for its EBS snapshots",
+      target: 'the new backup',
       effect: 'read',
       expectedSeconds: 5,
       run: async () => {
@@ -80,7 +84,7 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
             await readBackupStanding({ cluster: place.cluster, veleroNamespace: place.veleroNamespace }),
           );
         }
-        return `${outcome.items} items of ${outcome.namespaces.length} namespaces, ${outcome.volumes.length} volumes`;
+        return `${plural(outcome.items, 'item')} in ${plural(outcome.namespaces.length, 'namespace')}, ${plural(outcome.volumes.length, 'volume')}`;
       },
     },
     ...keepStep(work, memory, context),
@@ -100,7 +104,8 @@ async function takeBackup(work: BackupPlanData, memory: BackupStepState, context
     });
     const summary = await awaitBackup({ cluster, veleroNamespace, name, recoveryId, workflowId }, context);
     if (!summary.abandoned || memory.attempt >= mostAttempts) {
-      const given = memory.attempt === 1 ? '' : `, after ${memory.attempt - 1} that a restart of Velero ended`;
+      const given =
+        memory.attempt === 1 ? '' : `, after ${plural(memory.attempt - 1, 'attempt')} interrupted by a Velero restart`;
       return `${name}: ${summary.phase}${given}`;
     }
     memory.attempt += 1;
@@ -160,5 +165,7 @@ async function awaitBackup(backup: AwaitedBackup, context: ScenarioContext): Pro
 
 async function describeStall({ name: _name, ...place }: AwaitedBackup, message: string): Promise<string> {
   const { server } = await readVeleroHealth({ ...place, limitSeconds: limits.health });
-  return server === null ? `${message}; Velero does not answer: the backup goes on when its server is back` : message;
+  return server === null
+    ? `${message}; Velero is not responding, and the backup continues when its server is back`
+    : message;
 }

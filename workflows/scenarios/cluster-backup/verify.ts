@@ -1,4 +1,5 @@
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check } from '../../engine/scenario.ts';
 import { explainUnsaved } from '../../shared/velero/coverage.ts';
 import type { BackupPlanData, BackupStepState } from './model.ts';
@@ -9,7 +10,7 @@ import { requiredChecks } from './safeguards.ts';
 const mostNamed = 20;
 
 const orphanedPvAdvice =
-  'Velero fails on each Released PersistentVolume whose claim is gone: delete the named ones, or label them velero.io/exclude-from-backup=true.';
+  'Velero reports an error for each Released PV whose PVC was deleted. Delete the named PVs, or label them velero.io/exclude-from-backup=true.';
 
 export function verify(work: BackupPlanData, memory: BackupStepState): readonly Check[] {
   const namespaces = [...new Set(work.claims.map(({ namespace }) => namespace))].sort();
@@ -36,11 +37,13 @@ function checkBackupStatus({ namespaces: wanted }: BackupPlanData, { outcome }: 
       const { phase, failureReason, hooksFailed } = backup;
       const faults = [
         ...(phase === 'Completed' ? [] : [`phase ${phase}${failureReason === null ? '' : `: ${failureReason}`}`]),
-        ...(items === 0 ? ['it holds no item'] : []),
-        ...wanted.filter((name) => !namespaces.includes(name)).map((name) => `it holds nothing of namespace ${name}`),
+        ...(items === 0 ? ['it contains no items'] : []),
+        ...wanted
+          .filter((name) => !namespaces.includes(name))
+          .map((name) => `it contains no objects of namespace ${name}`),
         ...describeMessages('error', backup.errors, errors),
         ...describeMessages('warning', backup.warnings, warnings),
-        ...(hooksFailed === 0 ? [] : [`${hooksFailed} hooks failed: what they quiesce may be inconsistent`]),
+        ...(hooksFailed === 0 ? [] : [`${plural(hooksFailed, 'hook')} failed, so the data may be inconsistent`]),
       ];
       const orphans = errors.some((error) => /persistentvolumeclaims "[^"]+" not found/.test(error));
       if (faults.length > 0)
@@ -50,7 +53,11 @@ function checkBackupStatus({ namespaces: wanted }: BackupPlanData, { outcome }: 
           detail: faults.join('; '),
           ...(orphans && { next: orphanedPvAdvice }),
         };
-      return { ...about, outcome: 'proved', detail: `${phase}: ${items} items of ${namespaces.length} namespaces` };
+      return {
+        ...about,
+        outcome: 'proved',
+        detail: `${phase}: ${plural(items, 'item')} in ${plural(namespaces.length, 'namespace')}`,
+      };
     },
   };
 }
@@ -58,17 +65,17 @@ function checkBackupStatus({ namespaces: wanted }: BackupPlanData, { outcome }: 
 function describeMessages(sort: string, count: number, messages: readonly string[]): string[] {
   if (count === 0 && messages.length === 0) return [];
   const shown = messages.slice(0, mostNamed).join(' | ');
-  return [`${Math.max(count, messages.length)} ${sort}(s)${shown === '' ? '' : `: ${shown}`}`];
+  return [`${plural(Math.max(count, messages.length), sort)}${shown === '' ? '' : `: ${shown}`}`];
 }
 
 const next =
-  'Give the driver a VolumeSnapshotClass or Velero its node agent, or save the data by other means; until then it is lost with the cluster.';
+  "Create a VolumeSnapshotClass for the driver, install Velero's node agent, or back up the data another way. Until then it is lost if the cluster fails.";
 
 /** Checks that every covered PVC of the namespace has a usable copy, and names those that do not. */
 function checkPvcProtection(namespace: string, { claims }: BackupPlanData, memory: BackupStepState): Check {
   const about = {
     claim: 'consistent',
-    target: `claims of namespace ${namespace}`,
+    target: `PVCs in namespace ${namespace}`,
     source: 'BackupVolumeInfos; EC2 DescribeSnapshots',
   } as const;
   return {
@@ -85,14 +92,16 @@ function checkPvcProtection(namespace: string, { claims }: BackupPlanData, memor
       });
       if (unprotected.length > 0) {
         const shown = unprotected.slice(0, mostNamed).join('; ');
-        const detail = `${unprotected.length} of ${own.length} claims are unprotected: ${shown}`;
+        const detail = `${unprotected.length} of ${plural(own.length, 'PVC')} unprotected: ${shown}`;
         return { ...about, outcome: 'disproved', detail, next };
       }
       const handles = outcome.volumes.filter((volume) => volume.namespace === namespace).map(({ handle }) => handle);
       const saved =
-        own.length === 0 ? 'no claim is left' : `${own.length} claims saved: ${handles.slice(0, mostNamed).join(', ')}`;
+        own.length === 0
+          ? 'no PVC remains'
+          : `${plural(own.length, 'PVC')} backed up: ${handles.slice(0, mostNamed).join(', ')}`;
       const left = planned.filter((claim) => !own.includes(claim)).map(({ name }) => name);
-      const deleted = left.length === 0 ? '' : `; deleted since the plan: ${left.slice(0, mostNamed).join(', ')}`;
+      const deleted = left.length === 0 ? '' : `; deleted after planning: ${left.slice(0, mostNamed).join(', ')}`;
       return { ...about, outcome: 'proved', detail: `${saved}${deleted}` };
     },
   };

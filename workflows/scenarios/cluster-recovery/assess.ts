@@ -75,7 +75,7 @@ export async function previewLayer(
   ground: LayerContext,
   context: ScenarioContext,
 ): Promise<readonly ChildPreview[]> {
-  context.report(`Looking at the ${layerNames[layer]}`);
+  context.report(`Assessing the ${layerNames[layer]}`);
   const parts = await listCandidateChildren(layer, ground);
   const seen: ChildPreview[] = [];
   for (let from = 0; from < parts.length; from += maxConcurrentPreviews) {

@@ -68,7 +68,7 @@ function refuseWithoutControlPlane({ foreseen }: Refused, { layers }: ClusterFac
     next:
       others.length === 0
         ? foreseen.next
-        : `${foreseen.next} Where the API server answers all the same, leave the control plane out with \`layers\`: ${JSON.stringify(others)}.`,
+        : `${foreseen.next} If the API server still responds, skip the control plane with \`layers\`: ${JSON.stringify(others)}.`,
   };
 }
 
@@ -116,20 +116,20 @@ export function anyChildNeedsApproval(seen: readonly ChildPreview[]): boolean {
 }
 
 function describeHealthyLayer(seen: LayerAssessment): string {
-  const told =
+  const description =
     seen.kind === 'seen' ? seen.parts.map(({ foreseen }) => ('message' in foreseen ? foreseen.message : '')) : [];
-  return `${layerNames[seen.layer]}: ${told.length === 0 ? 'nothing is lost' : told.join(', ')}`;
+  return `${layerNames[seen.layer]}: ${description.length === 0 ? 'nothing is lost' : description.join(', ')}`;
 }
 
 function reasonOf({ layers, well }: ClusterPlanData): string {
-  const lost = layers.map(({ layer, parts }) => `${layerNames[layer]}${parts === null ? ' (not known yet)' : ''}`);
-  return `to be recovered: ${lost.join(', ')}${well.length === 0 ? '' : `; well: ${well.map((layer) => layerNames[layer]).join(', ')}`}`;
+  const lost = layers.map(({ layer, parts }) => `${layerNames[layer]}${parts === null ? ' (not assessed yet)' : ''}`);
+  return `to recover: ${lost.join(', ')}${well.length === 0 ? '' : `; healthy: ${well.map((layer) => layerNames[layer]).join(', ')}`}`;
 }
 
 /** Any other code would be a bug in the child's scenario. */
 function refusalCode(code: Code): RefusalCode {
   if (isRefusal(code)) return code;
-  throw new Error(`${code} is no refusal`);
+  throw new Error(`${code} is not a refusal code`);
 }
 
 /** What the plan hash covers. The hash of a child recovery stands for everything that the child does and loses. Pure. */

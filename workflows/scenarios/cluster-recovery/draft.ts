@@ -20,15 +20,15 @@ export function draftOf(
   return {
     summary: [
       ...planned.map(({ foreseen }) => foreseen.plan.summary),
-      ...(later.length === 0 ? [] : [`then look at the ${later.join(', ')} and recover what is lost`]),
+      ...(later.length === 0 ? [] : [`then assess and recover the ${later.join(', ')}`]),
       ...(work.checkedNamespaces.length === 0
         ? []
-        : [`then check the data by what the inventory names for ${work.checkedNamespaces.join(', ')}`]),
+        : [`then run the configured data checks in ${work.checkedNamespaces.join(', ')}`]),
     ].join('; '),
     recoveryPoint: recoveryPointOf(planned, later),
     preconditions: [],
     warnings: [
-      ...later.map((layer) => `${layer}: planned once the control plane is back; what is lost there is not known yet`),
+      ...later.map((layer) => `${layer}: planned after the control plane is restored; the damage is not known yet`),
       ...parts.flatMap(({ part, foreseen }) => (foreseen.kind === 'refused' ? [leftLine(part, foreseen)] : [])),
       ...planned.flatMap(({ part, foreseen }) =>
         foreseen.plan.warnings.map((warning) => `${startOf(part).workflowId}: ${warning}`),
@@ -42,9 +42,9 @@ export function draftOf(
 /** Explains why a child cannot run, and what happens to the others. */
 function leftLine(part: ChildSpec, { code, message }: Extract<PlanPreview, { kind: 'refused' }>): string {
   const others = isInfrastructure(part)
-    ? 'the recovery will stop there and ask whether the layers above go on without it'
-    : 'the others are recovered all the same, and the result will be `partial`';
-  return `${startOf(part).workflowId} cannot be recovered and is left as it is (${code}: ${message}); ${others}`;
+    ? 'the recovery will stop there and ask whether to continue with the upper layers'
+    : 'the others are still recovered, and the result will be `partial`';
+  return `${startOf(part).workflowId} cannot be recovered and is left unchanged (${code}: ${message}); ${others}`;
 }
 
 function isInfrastructure({ slug }: ChildSpec): boolean {
@@ -62,10 +62,10 @@ function recoveryPointOf(planned: readonly Planned[], later: readonly string[]):
   return {
     seconds: complete ? Math.max(0, ...known) : null,
     basis: complete
-      ? 'the recovery that loses most; each is listed below'
+      ? 'the largest loss of any child recovery; each is listed below'
       : later.length === 0
-        ? 'not known of each recovery; what is known is listed below'
-        : 'what the upper layers lose is known once they are planned',
+        ? 'at least one child recovery cannot estimate its loss; each is listed below'
+        : 'the upper layers cannot be assessed until the control plane is back',
     losses: points.flatMap(({ id, basis, losses = [] }) => [
       `${id}: ${basis}`,
       ...losses.map((loss) => `${id}: ${loss}`),

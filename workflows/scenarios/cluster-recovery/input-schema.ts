@@ -8,18 +8,18 @@ export const inputSchema = z.strictObject({
   layers: z
     .array(z.enum(layers))
     .min(1)
-    .refine((named) => new Set(named).size === named.length, 'names a layer twice')
+    .refine((named) => new Set(named).size === named.length, 'contains a duplicate layer')
     .optional()
-    .describe('The layers that are looked at and recovered, from the ground up; all by default.'),
+    .describe('Layers to assess and recover: control-plane, nodes, data, applications. Default: all.'),
   namespaces: z
     .array(label('the name of a namespace'))
     .min(1)
     .max(500)
-    .refine((named) => new Set(named).size === named.length, 'names a namespace twice')
+    .refine((named) => new Set(named).size === named.length, 'contains a duplicate namespace')
     .optional()
-    .describe('Look only at the claims of these namespaces, and only at these of the critical ones; all by default.'),
+    .describe('Limit the PVCs and critical namespaces to these namespaces. Default: all.'),
   approveEach: z
     .boolean()
     .optional()
-    .describe('Ask for an approval of each recovery when its turn comes, not only for the plan of the whole.'),
+    .describe('Approve each layer before it starts, instead of the whole plan. Default: false.'),
 });

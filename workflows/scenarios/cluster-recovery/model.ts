@@ -26,7 +26,7 @@ export interface ClusterFacts {
 export const layerNames: Readonly<Record<Layer, string>> = {
   'control-plane': 'control plane',
   nodes: 'nodes',
-  data: 'claims and their volumes',
+  data: 'PVCs and their volumes',
   applications: 'critical namespaces',
 };
 

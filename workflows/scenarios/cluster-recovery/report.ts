@@ -62,13 +62,13 @@ function pointsOf({ ended }: ClusterStepState): readonly ReportPoint[] {
 
 function pointOf({ status, detail, recoveryPoint }: ChildOutcome): Pick<ReportPoint, 'seconds' | 'basis'> {
   if (status !== 'recovered' && status !== 'partial') return { seconds: null, basis: `not recovered: ${detail}` };
-  return recoveryPoint ?? { seconds: null, basis: 'its recovery did not say' };
+  return recoveryPoint ?? { seconds: null, basis: 'not reported by its recovery' };
 }
 
 /** If any value is unknown, the result is unknown. */
 function worstOf(points: readonly ReportPoint[]): Pick<ReportPoint, 'seconds' | 'basis'> {
   const [first, ...others] = points;
-  if (first === undefined) return { seconds: null, basis: 'nothing came back' };
+  if (first === undefined) return { seconds: null, basis: 'nothing was recovered' };
   const worst = others.reduce((sofar, one) => {
     if (sofar.seconds === null || one.seconds === null) return sofar.seconds === null ? sofar : one;
     return one.seconds > sofar.seconds ? one : sofar;

@@ -29,19 +29,26 @@ import { layerNames } from './model.ts';
 /** The ETA estimate for a layer that is not planned yet. */
 const unknownSeconds = 300;
 
+const layerTitles: Readonly<Record<Layer, string>> = {
+  'control-plane': 'Recover the control plane (may replace etcd data with a snapshot)',
+  nodes: 'Replace dead nodes (terminates their instances and force-deletes their pods)',
+  data: 'Restore lost volumes (deletes and recreates their PVCs and PVs)',
+  applications: 'Restore deleted critical namespaces from the latest backup',
+};
+
 /** One step for each layer. Its child recoveries have their own rollbacks and reports. */
 export function steps(work: ClusterPlanData, memory: ClusterStepState, context: ScenarioContext): readonly Step[] {
   return work.layers.map(
     (layer): Step => ({
       id: layer.layer,
-      title: `Recover the ${layerNames[layer.layer]}`,
+      title: layerTitles[layer.layer],
       target: targetOf(layer),
       effect: layer.parts?.length === 0 ? 'read' : 'change',
       expectedSeconds: expectedOf(layer),
       skippable: true,
       undo: {
         kind: 'revert',
-        title: `Recovery of the ${layerNames[layer.layer]}`,
+        title: `Cancel the recovery of the ${layerNames[layer.layer]}`,
         run: async () => describeCancelledLayer(layer.layer, memory),
       },
       run: () => recover(layer, work, memory, context),
@@ -74,11 +81,11 @@ async function recover(
   if (refused === null) await runChildren(layer, open, { memory, context, agreed: asks || work.approval === 'whole' });
   for (const { part } of refused === null ? [] : open) {
     const detail = `${refused?.code}: ${refused?.message}`;
-    const next = 'Start the recovery again when it is wanted.';
+    const next = 'Re-run the recovery when you are ready to approve it.';
     memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), detail, next };
   }
   if (CancellationScope.current().consideredCancelled)
-    throw new CancelledFailure(`cancelled while the ${layerNames[layer]} were recovered`);
+    throw new CancelledFailure(`cancelled during the recovery of the ${layerNames[layer]}`);
   requireLayerRecovered(layer, memory);
   if (!memory.through.includes(layer)) memory.through.push(layer);
   memory.times[layer] = { startedAt, provedAt: Date.now() };
@@ -112,10 +119,10 @@ function getAssessmentScope({ cluster, namespaces }: ClusterPlanData): Assessmen
 }
 
 function targetOf({ parts, left }: LayerPlanData): string {
-  if (parts === null) return 'what is lost by then';
+  if (parts === null) return 'determined after the control plane is restored';
   return [
     ...parts.map(({ part }) => startOf(part).workflowId),
-    ...left.map(({ workflowId }) => `${workflowId} (left)`),
+    ...left.map(({ workflowId }) => `${workflowId} (cannot be recovered)`),
   ].join(', ');
 }
 
@@ -139,7 +146,7 @@ function describeCancelledLayer(layer: Layer, memory: ClusterStepState): string 
     return status === 'refused' || status === 'nothing-to-do' ? [] : [`${workflowId}: ${status}`];
   });
   const undone = ended.flatMap(([workflowId, one]) => (one.undone ?? []).map((line) => `${workflowId}: ${line}`));
-  if (left.length > 0) return { left: [...left, ...undone.map((line) => `taken back: ${line}`)].join('; ') };
+  if (left.length > 0) return { left: [...left, ...undone.map((line) => `rolled back: ${line}`)].join('; ') };
   return undone.length === 0 ? 'nothing was changed' : undone.join('; ');
 }
 
@@ -159,7 +166,7 @@ export function planOfLayer(layer: Layer, seen: readonly ChildPreview[]): Plan {
     title: `Run ${part.slug}`,
     target: startOf(part).workflowId,
     effect: 'change' as const,
-    undo: 'declared by its own recovery',
+    undo: 'handled by the child recovery',
     expectedSeconds,
     pointOfNoReturn: null,
   }));
@@ -212,7 +219,7 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<
     ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
     remember(workflowId, result.report, memory);
   } catch (error) {
-    if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'it was not started any more' };
+    if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'cancelled before it started' };
     else if (runsAlready(error)) ended = { ...subject, ...heldByAnother };
     else {
       const { code, message, next } = failureFacts(error);
@@ -231,8 +238,8 @@ function runsAlready(error: unknown): boolean {
 
 const heldByAnother = {
   status: 'refused',
-  detail: 'scope-held: somebody else started this very recovery, and it still runs',
-  next: 'Let it end, or cancel it, and decide `retry` here or start this recovery again.',
+  detail: 'scope-held: the same recovery was started separately and is still running',
+  next: 'Wait for it to finish or cancel it, then decide `retry` here or re-run this recovery.',
 } as const;
 
 function getMeasurements(report: PartReport | undefined): Partial<Pick<ChildOutcome, 'seconds' | 'recoveryPoint'>> {

@@ -24,14 +24,14 @@ export function checks(work: ClusterPlanData, memory: ClusterStepState, context:
     .map(({ layer }) =>
       check(claims[layer], layerNames[layer], () =>
         memory.through.includes(layer)
-          ? { outcome: 'proved', detail: 'nothing was lost when its turn came' }
-          : { outcome: 'unknown', detail: 'it was skipped', next: 'Start the recovery again.' },
+          ? { outcome: 'proved', detail: 'nothing was lost when the layer was assessed' }
+          : { outcome: 'unknown', detail: 'the layer was skipped', next: 'Re-run the recovery.' },
       ),
     );
   const fine = well.map((layer) =>
     check(claims[layer], layerNames[layer], () => ({
       outcome: 'proved',
-      detail: 'nothing was lost when it was planned',
+      detail: 'nothing was lost at planning time',
     })),
   );
   return [...fine, ...ended, ...silent, ...namedData(work, memory, context)];
@@ -49,13 +49,13 @@ function namedData(
     claims: parts.flatMap(({ claim }) => claim ?? []),
     namespaces: parts.flatMap((one) => one.namespaces ?? []),
   };
-  const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'the checks of the inventory' } as const;
+  const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'the configured data checks' } as const;
   const data = { cluster, recoveryId, namespaces, checked, baselines: { region, bucket } };
   return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data)) }) }];
 }
 
 function check(claim: Claim, target: string, judge: () => Pick<Evidence, 'outcome' | 'detail' | 'next'>): Check {
-  return { claim, target, run: async () => ({ claim, target, source: 'its own recovery', ...judge() }) };
+  return { claim, target, run: async () => ({ claim, target, source: 'child recovery', ...judge() }) };
 }
 
 function outcomeOf({ status, detail, next }: ChildOutcome): Pick<Evidence, 'outcome' | 'detail' | 'next'> {

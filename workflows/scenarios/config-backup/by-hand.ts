@@ -4,17 +4,17 @@ import type { ByHand, NamedCluster, Procedure } from '../../shared/by-hand/proce
 export const procedure: Procedure = {
   repairs: true,
   symptom: () =>
-    'People or workloads get `Forbidden` that were allowed before, a NetworkPolicy has changed or is gone, or a ConfigMap or Secret of kube-system is.',
+    'Users or workloads unexpectedly get `Forbidden`, or a NetworkPolicy, or a ConfigMap or Secret in kube-system, was changed or deleted.',
   starts: ({ name, facts }) =>
     facts.configBackup === undefined
       ? []
       : [
           {
-            when: 'Brings roles, network policies and kube-system back',
+            when: 'Restore RBAC, NetworkPolicies and kube-system',
             cluster: name,
             input: { restore: { archive: 'latest' } },
           },
-          { when: 'Saves them as they are now', cluster: name, input: {} },
+          { when: 'Back up their current state', cluster: name, input: {} },
         ],
   byHand: (cluster) =>
     cluster.facts.configBackup === undefined
@@ -24,27 +24,27 @@ export const procedure: Procedure = {
 
 function restore({ awsForBucket: { artefacts: aws }, kubectl, facts, name }: NamedCluster): ByHand {
   return {
-    title: 'the configuration from an archive',
+    title: 'restore the configuration from an archive',
     before:
-      'The archives are encrypted with [age](https://age-encryption.org). You need the identity of one of the recipients.',
+      'The archives are encrypted with [age](https://age-encryption.org). You need the identity file of one recipient.',
     steps: [
       {
-        what: 'Fetch an archive.',
+        what: 'Download an archive.',
         commands: `
 BUCKET=${quote(facts.buckets.artefacts)}
 ${aws} s3api list-objects-v2 --bucket "$BUCKET" --prefix config/${name}/ --query "Contents[?ends_with(Key, '.yaml.age')].[Key,Size]" --output text | tail
 
 ARCHIVE=
 ${aws} s3 cp "s3://$BUCKET/\${ARCHIVE:?}" config.yaml.age`,
-        note: 'The last `...-backup.yaml.age` from before the damage.',
+        note: 'Choose the last `...-backup.yaml.age` from before the damage.',
       },
       {
-        what: 'See what would change, then apply it.',
+        what: 'Review the changes, then apply them.',
         commands: `
 IDENTITY=
 age --decrypt -i "\${IDENTITY:?}" config.yaml.age | ${kubectl} diff --server-side --force-conflicts -f -
 age --decrypt -i "\${IDENTITY:?}" config.yaml.age | ${kubectl} apply --server-side --force-conflicts -f -`,
-        note: '`IDENTITY` is the file of the identity. The archive holds Secrets: never write it to disk in the open. What was added since stays.',
+        note: '`IDENTITY` is the path of the identity file. The archive contains Secrets, so never write it to disk unencrypted. Objects added since the backup are kept.',
       },
     ],
   };
@@ -56,10 +56,10 @@ function save({ kubectl }: NamedCluster, recipients: readonly string[]): ByHand 
       ? `-r "\${RECIPIENT:?}"`
       : recipients.map((recipient) => `-r ${quote(recipient)}`).join(' ');
   return {
-    title: 'keep the configuration as it is now',
+    title: 'back up the current configuration',
     steps: [
       {
-        what: 'Save it, encrypted.',
+        what: 'Export and encrypt the configuration.',
         commands: `
 ${recipients.length === 0 ? 'RECIPIENT=\n' : ''}{
   ${kubectl} get clusterroles,clusterrolebindings -o yaml; echo ---
@@ -68,8 +68,8 @@ ${recipients.length === 0 ? 'RECIPIENT=\n' : ''}{
 } | age ${to} -o "config-$(date -u +%Y%m%dT%H%M%SZ).yaml.age"`,
         note:
           recipients.length === 0
-            ? '`RECIPIENT` is a public key of `age-keygen`. The inventory names none (`configBackup.recipients`), so Rekindle saves nothing here.'
-            : 'Store it away from the cluster.',
+            ? '`RECIPIENT` is a public key from `age-keygen`. The inventory has no `configBackup.recipients`, so Rekindle does not back up this configuration.'
+            : 'Store the file outside the cluster.',
       },
     ],
   };

@@ -2,6 +2,7 @@ import type { SurveyedConfig } from '../../../activities/storage/config-archives
 import { warnOfUnreadable } from '../../../contracts/etcd-snapshots.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import type { ConfigBackupInput } from './contract.ts';
 import type { ConfigFacts, ConfigPlanData } from './model.ts';
@@ -17,7 +18,7 @@ export function decide(
   if (facts.settings.recipients.length === 0) {
     return refuse(
       'config-recipients-missing',
-      `clusters.${cluster}.configBackup.recipients: missing, nobody could open an archive`,
+      `clusters.${cluster}.configBackup.recipients: missing, so no archive can be encrypted`,
     );
   }
   if (input.restore === undefined) return backup(place, facts, now);
@@ -39,23 +40,23 @@ function backup(place: Place, { settings, survey }: ConfigFacts, now: number): V
   const objects = Object.values(survey.counts).reduce((sum, one) => sum + one, 0);
   return {
     kind: 'proceed',
-    reason: last === undefined ? 'there is no archive yet' : `the last archive is of ${last.takenAt}`,
+    reason: last === undefined ? 'there is no archive yet' : `the last archive is from ${formatTime(last.takenAt)}`,
     work: { ...place, restore: null },
     draft: {
-      summary: `${objects} objects of configuration of ${place.cluster}, encrypted for ${settings.recipients.length} recipients, to s3://${place.bucket}`,
+      summary: `Back up ${plural(objects, 'configuration object')} of ${place.cluster} to s3://${place.bucket}, encrypted for ${plural(settings.recipients.length, 'recipient')}`,
       recoveryPoint: {
         ifLostNow: true,
         seconds: last === undefined ? null : secondsSince(last.takenAt, now),
-        basis: last === undefined ? 'there is no archive yet' : `the last archive is of ${last.takenAt}`,
+        basis: last === undefined ? 'there is no archive yet' : `the last archive is from ${formatTime(last.takenAt)}`,
       },
       preconditions: [],
       warnings: [
         ...(survey.skipped.length === 0
           ? []
-          : [`Not served by the cluster, and skipped: ${survey.skipped.join(', ')}.`]),
+          : [`Skipped because the cluster does not serve them: ${survey.skipped.join(', ')}.`]),
         ...(settings.canOpen
           ? []
-          : ['The worker has no identity: it stores the archive, and cannot prove that it opens.']),
+          : ['The worker has no identity file, so it cannot verify that the archive decrypts.']),
         ...distrustedLines(survey),
         ...warnOfUnreadable(survey.unsupported),
       ],
@@ -72,7 +73,7 @@ function restore(
   if (!settings.canOpen) {
     return refuse(
       'config-identity-missing',
-      `clusters.${place.cluster}.configBackup.identityFile: missing, the worker cannot open an archive`,
+      `clusters.${place.cluster}.configBackup.identityFile: missing, so the worker cannot decrypt an archive`,
     );
   }
   if (found === null)
@@ -80,15 +81,15 @@ function restore(
   const { archive, plan } = found;
   const { create, change, same, refused } = plan.counts;
   if (create + change === 0) {
-    const told = refused === 0 ? '' : `; ${refused} cannot be applied: ${plan.refused.slice(0, 3).join('; ')}`;
-    const message = `${same} objects are as in ${archive}${told}`;
+    const description = refused === 0 ? '' : `; ${refused} cannot be applied: ${plan.refused.slice(0, 3).join('; ')}`;
+    const message = `${plural(same, 'object matches', 'objects match')} ${archive}${description}`;
     if (refused > 0) return refuse('nothing-restorable', message);
     return { kind: 'nothing-to-do', code: 'nothing-to-restore', message };
   }
   const record = survey.archives.find(({ key }) => key === archive);
   return {
     kind: 'proceed',
-    reason: `${create + change} objects are not as in ${archive}`,
+    reason: `${plural(create + change, 'object differs', 'objects differ')} from ${archive}`,
     work: {
       ...place,
       restore: {
@@ -101,25 +102,25 @@ function restore(
       },
     },
     draft: {
-      summary: `${create} objects created, ${change} changed in ${place.cluster} from ${archive}`,
+      summary: `Create ${plural(create, 'object')} and overwrite ${change} in ${place.cluster} from ${archive}`,
       recoveryPoint: {
         seconds: record === undefined ? null : secondsSince(record.takenAt, now),
         basis:
           record === undefined
-            ? 'the record of the archive is not among the newest'
-            : `the archive is of ${record.takenAt}`,
+            ? "the archive's record is not among the newest, so its age is unknown"
+            : `the overwritten objects revert to their state at ${formatTime(record.takenAt)}`,
       },
       preconditions: [],
       warnings: [
-        `To be written: ${plan.samples.join(', ')}${plan.samples.length < create + change ? ', ...' : ''}`,
+        `Objects to write: ${plan.samples.join(', ')}${plan.samples.length < create + change ? ', ...' : ''}`,
         ...plan.refused.map((line) => `Cannot be written: ${line}`),
-        'Fields that others added since then stay; objects that the archive does not have stay.',
-        'Permissions change with it: what is there now is saved as an archive of its own first.',
+        'Nothing is deleted: objects and fields that are not in the archive are kept.',
+        'This can change permissions. The current configuration is saved to a separate archive first.',
         ...distrustedLines(survey),
         ...warnOfUnreadable(survey.unsupported),
       ],
       ...(plan.authenticity === 'unsigned' && {
-        approvalBecause: `nothing proves that Rekindle wrote ${archive}: its record has no code that can be checked here`,
+        approvalBecause: `the origin of ${archive} cannot be verified: its record has no HMAC that this worker can check`,
       }),
     },
   };
@@ -127,7 +128,7 @@ function restore(
 
 function distrustedLines({ distrusted }: SurveyedConfig): string[] {
   if (distrusted.length === 0) return [];
-  return [`Changed by somebody, or made for another place, and not used: ${distrusted.slice(0, 5).join(', ')}.`];
+  return [`Ignored because they were modified or copied from another location: ${distrusted.slice(0, 5).join(', ')}.`];
 }
 
 function secondsSince(time: string, now: number): number {

@@ -23,9 +23,13 @@ export const inputSchema = z.strictObject({
           /^(latest|config\/[a-z0-9][-a-z0-9]*\/[^/\\\s]+\.yaml\.age)$/,
           '`latest`, or the key of an archive: config/<cluster>/....yaml.age',
         )
-        .describe('Archive to restore from.'),
-      kinds: z.array(z.enum(kinds)).min(1, 'at least one kind').optional().describe('Default: all of the archive.'),
+        .describe('`latest`, or the S3 key of the archive to restore. Required.'),
+      kinds: z
+        .array(z.enum(kinds))
+        .min(1, 'at least one kind')
+        .optional()
+        .describe('Kinds to restore. Default: all kinds in the archive.'),
     })
     .optional()
-    .describe('Bring configuration back instead of saving it.'),
+    .describe('Restore instead of backing up: `{"archive": "latest", "kinds": [...]}`. Default: back up.'),
 });

@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ConfigPlanData, ConfigStepState } from './model.ts';
 import { applyConfig, pruneConfigArchives, saveConfig } from './proxies.ts';
@@ -12,7 +13,10 @@ export function steps(
   const place = { cluster, region, bucket, recoveryId, workflowId };
   const save: Step = {
     id: 'save-configuration',
-    title: restore === null ? 'Save the configuration, encrypted' : 'Save the configuration as it is now, encrypted',
+    title:
+      restore === null
+        ? 'Save the configuration to an encrypted archive'
+        : 'Save the current configuration to an encrypted archive',
     target: `s3://${bucket}`,
     effect: 'create',
     expectedSeconds: 5,
@@ -22,15 +26,15 @@ export function steps(
       const saved = await saveConfig({ ...place, part: restore === null ? 'backup' : 'before-restore' });
       memory.saved = saved;
       const { diff } = saved;
-      const told = diff === null ? 'the first archive' : diffLine(diff);
-      return `s3://${bucket}/${saved.key}: ${saved.bytes} bytes, digest ${saved.digest.slice(0, 16)}; ${told}`;
+      const description = diff === null ? 'the first archive' : diffLine(diff);
+      return `s3://${bucket}/${saved.key}: ${saved.bytes} bytes, digest ${saved.digest.slice(0, 16)}; ${description}`;
     },
   };
   const last: Step =
     restore === null
       ? {
           id: 'prune',
-          title: 'Remove archives that are no longer kept',
+          title: 'Delete the oldest archives beyond `keepCount`',
           target: `s3://${bucket}`,
           effect: 'delete',
           expectedSeconds: 2,
@@ -40,17 +44,17 @@ export function steps(
         }
       : {
           id: 'apply-configuration',
-          title: 'Write the objects of the archive by server-side apply',
-          target: `${restore.changes} objects of ${cluster}`,
+          title: 'Overwrite objects from the archive with a forced server-side apply',
+          target: `${plural(restore.changes, 'object')} in ${cluster}`,
           effect: 'change',
           expectedSeconds: 2 + Math.ceil(restore.changes / 20),
           skippable: false,
-          pointOfNoReturn: 'objects are being written; the earlier archive has their former state',
+          pointOfNoReturn: 'objects are overwritten; to revert, restore the before-restore archive',
           undo: null,
           run: async () => {
             const { archive, kinds, content: approved } = restore;
             const { counts } = await applyConfig({ ...place, archive, kinds, approved });
-            return `${counts.create} created, ${counts.change} changed, ${counts.same} as they were, ${counts.refused} refused`;
+            return `${counts.create} created, ${counts.change} changed, ${counts.same} unchanged, ${counts.refused} rejected`;
           },
         };
   return [save, last];
@@ -62,6 +66,6 @@ function diffLine({
   changed,
   samples,
 }: NonNullable<NonNullable<ConfigStepState['saved']>['diff']>): string {
-  if (added + removed + changed === 0) return 'as in the last archive';
+  if (added + removed + changed === 0) return 'unchanged since the last archive';
   return `since the last archive ${changed} changed, ${added} added, ${removed} removed: ${samples.join(', ')}`;
 }

@@ -1,4 +1,5 @@
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import type { ConfigPlanData, ConfigStepState } from './model.ts';
 import { checkConfigArchive, planConfigRestore } from './proxies.ts';
@@ -56,7 +57,7 @@ function checkApplied(work: ConfigPlanData, { archive, kinds, content }: Restore
         approved: content,
       });
       const open = counts.create + counts.change;
-      const detail = `${counts.same} objects are as in ${archive}${open === 0 ? '' : `; still different: ${samples.slice(0, 5).join(', ')}`}`;
+      const detail = `${plural(counts.same, 'object matches', 'objects match')} ${archive}${open === 0 ? '' : `; still different: ${samples.slice(0, 5).join(', ')}`}`;
       return { ...about, outcome: open === 0 ? 'proved' : 'disproved', detail };
     },
   };
@@ -72,7 +73,7 @@ function reportRejected({ refused: lines }: Restore): Check[] {
       outcome: 'disproved',
       detail: line,
       source: 'PATCH ?dryRun=All',
-      next: 'Delete the object by hand where a field is immutable, make its namespace where that is missing; then start again.',
+      next: 'If a field is immutable, delete the object manually. If its namespace is missing, create it. Then re-run.',
     }),
   }));
 }

@@ -3,23 +3,23 @@ import type { Procedure } from '../../shared/by-hand/procedure.ts';
 export const procedure: Procedure = {
   repairs: false,
   symptom: () =>
-    'After every recovery that was not Rekindle’s own, after an upgrade of a database or its image, and by schedule, so that there is a baseline to compare with.',
+    'After any manual recovery, after a database or image upgrade, and on a schedule, so that a recent baseline exists.',
   starts: ({ name }) => [
     {
-      when: 'Asks every database whether its data is whole, and names what the last baseline had more of',
+      when: 'Check every database, and report counts that are below the last baseline',
       cluster: name,
       input: { baseline: 'compare' },
     },
-    { when: 'Keeps the counts of today to compare with', cluster: name, input: { baseline: 'record' } },
+    { when: 'Record the current counts as the baseline', cluster: name, input: { baseline: 'record' } },
   ],
   byHand: ({ kubectl }) => [
     {
-      title: 'ask a database yourself',
+      title: 'check a database',
       steps: [
         {
-          what: 'Find the pods that mount a claim: their data is worth a question.',
+          what: 'Find the pods that mount a PVC.',
           commands: `${kubectl} get pods --all-namespaces -o custom-columns='NAMESPACE:.metadata.namespace,POD:.metadata.name,CLAIMS:.spec.volumes[*].persistentVolumeClaim.claimName' | grep -v '<none>$'`,
-          note: 'The commands for those that the inventory names are under [Verification](#verification).',
+          note: 'The commands for the checks in the inventory are under [Verification](#verification).',
         },
       ],
     },

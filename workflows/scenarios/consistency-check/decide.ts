@@ -1,6 +1,7 @@
 import type { LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 import type { ConsistencyCheckInput } from './contract.ts';
 import type { CheckFacts, CheckPlanData } from './model.ts';
 
@@ -16,12 +17,12 @@ export function decide(
     return { kind: 'refuse', code: 'invalid-input', message: 'acceptLoss: requires `baseline: record`' };
   }
   if (checks.length === 0) {
-    const message = `${where} has no check in the inventory, and no database with a claim was recognised there`;
+    const message = `${where} has no check in the inventory, and no database with a PVC was detected`;
     return { kind: 'refuse', code: 'nothing-to-check', message };
   }
   return {
     kind: 'proceed',
-    reason: `${checks.length} checks were found`,
+    reason: `found ${plural(checks.length, 'check')}`,
     work: {
       cluster,
       namespace,
@@ -45,11 +46,11 @@ function draft(
 ): PlanDraft {
   const measure = found?.baseline ?? null;
   return {
-    summary: `${checks.length} checks of the data in ${where}; nothing is changed`,
-    recoveryPoint: { seconds: 0, basis: 'nothing is taken back' },
+    summary: `Run ${plural(checks.length, 'read-only data check')} in ${where}; nothing is changed`,
+    recoveryPoint: { seconds: 0, basis: 'the checks only read' },
     preconditions: [
       ...checks.map(({ name, because }) => ({
-        name: `check ${name} has a place to run`,
+        name: `check ${name} has a pod to run in`,
         blocking: false,
         fix: `Start the pod of check ${name}, or correct the check under \`consistencyChecks\` in the inventory.`,
         met: because === null,
@@ -59,18 +60,20 @@ function draft(
         ? []
         : [
             {
-              name: 'there is a baseline to compare with',
+              name: 'a baseline exists',
               blocking: false,
               fix: 'Run consistency-check with `baseline: record` while the data is known to be good.',
               met: measure !== null,
               detail:
-                measure === null ? 'record one with `baseline: record`' : `of ${measure.recordedAt}: ${measure.uri}`,
+                measure === null
+                  ? 'record one with `baseline: record`'
+                  : `recorded at ${formatTime(measure.recordedAt)}: ${measure.uri}`,
             },
           ]),
     ],
     warnings: [
-      ...unchecked.map(({ claim, why }) => `claim ${claim} is not checked: ${why}`),
-      ...(found?.skipped ?? []).map((one) => `a baseline was passed over: ${one}`),
+      ...unchecked.map(({ claim, why }) => `PVC ${claim} is not checked: ${why}`),
+      ...(found?.skipped ?? []).map((one) => `a baseline was skipped: ${one}`),
     ],
   };
 }

@@ -4,19 +4,19 @@ import { recoveryInputFields } from '../../../contracts/recovery/input-schema.ts
 
 export const inputSchema = z.strictObject({
   ...recoveryInputFields,
-  namespace: label('the name of a namespace').optional().describe('Default: every namespace.'),
+  namespace: label('the name of a namespace').optional().describe('Namespace to check. Default: all namespaces.'),
   checks: z
-    .array(label('the name of a check of the inventory'))
+    .array(label('the name of a check in the inventory'))
     .min(1, 'at least one name')
     .max(50, 'at most 50 names')
     .optional()
-    .describe('Checks of the inventory, by name; default: all, and the databases that are recognised.'),
+    .describe('Names of the configured checks to run. Default: all, plus detected databases.'),
   baseline: z
     .enum(['record', 'compare'])
     .optional()
-    .describe('`record` keeps the counts on S3; `compare` says what is missing against the newest that were kept.'),
+    .describe('`record` saves the counts to S3; `compare` compares them with the newest baseline. Default: neither.'),
   acceptLoss: z
     .boolean()
     .optional()
-    .describe('With `baseline: record`: record counts that fell since the previous baseline, and empty databases.'),
+    .describe('With `baseline: record`, accept lower counts and empty databases. Default: false.'),
 });

@@ -1,6 +1,7 @@
 import { patched } from '@temporalio/workflow';
 import type { Baseline, CheckAnswer, CheckFigures, LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { tryOrNull } from '../../shared/database-checks/check-recovered.ts';
 import { compare } from '../../shared/database-checks/compare.ts';
@@ -65,7 +66,7 @@ function record(work: CheckPlanData, memory: CheckStepState, recoveryId: string)
   const { cluster, region, artefactBucket: bucket, checks } = work;
   return {
     id: 'record-baseline',
-    title: 'Keep the counts to compare with later',
+    title: 'Record the counts as the new baseline',
     target: `s3://${bucket}`,
     effect: 'create',
     expectedSeconds: 1,
@@ -81,10 +82,10 @@ function record(work: CheckPlanData, memory: CheckStepState, recoveryId: string)
       );
       memory.recorded = Object.fromEntries(reviews.map(({ judgement }, index) => [stepId(index), judgement]));
       const good = reviews.flatMap(({ entry }) => entry ?? []);
-      if (good.length === 0) return 'nothing was recorded: no check was proved';
+      if (good.length === 0) return 'nothing was recorded: no check passed';
       const { uri } = await saveBaseline({ cluster, region, bucket, recoveryId, checks: good });
       memory.baseline = uri;
-      return `${uri}: ${good.length} of ${checks.length} checks`;
+      return `${uri}: ${good.length} of ${plural(checks.length, 'check')}`;
     },
   };
 }

@@ -23,8 +23,8 @@ export function verify(
       };
     }),
     ...unchecked.map(({ claim, why }): Check => {
-      const about = { claim: 'consistent', target: `claim ${claim}` } as const;
-      const next = 'Name a check for it under `consistencyChecks` of the inventory, such as a command in its pod.';
+      const about = { claim: 'consistent', target: `PVC ${claim}` } as const;
+      const next = 'Add a check for it under `consistencyChecks` in the inventory, such as a command in its pod.';
       return { ...about, run: async () => ({ ...about, source: 'GET pods', outcome: 'unknown', detail: why, next }) };
     }),
   ];

@@ -136,7 +136,7 @@ async function planRestore(
   if (!holdsNothing || drawn === null || drawn === 'latest' || !patched('random-draws-again')) {
     return { restore: verdict, restoreFacts: facts };
   }
-  context.report(`${drawn} holds nothing of ${namespaces.join(', ')}: another backup is drawn`);
+  context.report(`${drawn} contains no objects of ${namespaces.join(', ')}: choosing another backup`);
   return planRestore(input, { names, store, recoveryId }, context, [...empty, drawn]);
 }
 

@@ -3,20 +3,21 @@ import { inCode, otherClusters, type Procedure } from '../../shared/by-hand/proc
 export const procedure: Procedure = {
   repairs: false,
   symptom: ({ name }) =>
-    `Once a quarter, and after every larger change of ${inCode(name)}, its backups or this runbook: a recovery that was never practised does not work on the day.`,
+    `Once a quarter, and after every major change to ${inCode(name)}, its backups or this runbook.`,
   starts: (source) =>
     otherClusters(source).map((target) => ({
-      when: `Restores the critical namespaces into ${inCode(target.name)}, where nothing gets out, measures how long it takes and how much is lost, and takes everything away again`,
+      when: `Restore the critical namespaces into isolated namespaces of ${inCode(target.name)}, measure RTO and RPO, and delete everything afterwards`,
       cluster: source.name,
       input: { drillCluster: target.name, backup: 'latest' },
     })),
   byHand: (source) => [
     {
-      title: 'practise without Rekindle',
-      before: `Somebody who has never done it follows this page, and nobody helps. Note each minute: from the first command to the last check it is the recovery time.`,
+      title: 'run a drill without Rekindle',
+      before:
+        'Have an engineer who has never done this follow the page without help. The time from the first command to the last check is the recovery time.',
       steps: [
         {
-          what: 'Make each namespace beforehand, closed: a restored application must not reach production.',
+          what: 'Create each namespace first, with a NetworkPolicy that keeps restored applications from reaching production.',
           commands: `
 TARGET=
 NAMESPACE=drill
@@ -29,17 +30,17 @@ metadata: { name: drill }
 spec: { podSelector: {}, policyTypes: [Ingress, Egress], ingress: [{ from: [{ podSelector: {} }] }], egress: [{ to: [{ podSelector: {} }] }] }
 END
 kubectl --context "\${TARGET:?}" -n "\${NAMESPACE:?}" run probe --rm -i --restart=Never --image=busybox:1.37 -- nc -z -w 3 ${apiServerOf(source.facts.kind)}`,
-          note: 'The last command must fail. If it gets through, the network of that cluster does not know NetworkPolicies: restore nothing there.',
+          note: 'The last command must fail. If it connects, that cluster does not enforce NetworkPolicies: do not restore there.',
         },
         {
-          what: 'Restore into it as under “cross-cluster-restore”, with `--namespace-mappings`, and check the data as under [Verification](#verification).',
+          what: 'Restore into the namespace as described under “cross-cluster-restore”, with `--namespace-mappings`. Then check the data as described under [Verification](#verification).',
         },
         {
-          what: 'Take it away again, and look that its volumes are gone.',
+          what: 'Delete the namespace, and check that its volumes were deleted.',
           commands: `
 kubectl --context "\${TARGET:?}" delete namespace "\${NAMESPACE:?}"
 kubectl --context "\${TARGET:?}" get persistentvolumes`,
-          note: 'Volumes whose policy is `Retain` stay: delete their PersistentVolumes, then the volumes in EC2.',
+          note: 'Volumes with the `Retain` reclaim policy remain. Delete their PVs, then their EBS volumes.',
         },
       ],
     },

@@ -2,6 +2,7 @@ import { sleep } from '@temporalio/workflow';
 import type { DrillResources } from '../../../activities/drills/contract.ts';
 import type { SettledRestores } from '../../../activities/restore/core/contract.ts';
 import type { DrillFinding } from '../../../contracts/recovery/drill.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { settleRestores, limits as velero } from '../../shared/velero/proxies.ts';
 import { releaseSnapshots } from '../cross-cluster-restore/part.ts';
@@ -31,7 +32,7 @@ export async function cleanUp(
   for (let wait = 1; settled.running.length > 0 && wait < mostWaits; wait += 1) {
     settled = await settle(work, memory, context);
   }
-  const { remains: own, told } = await remove(work, context.recoveryId, memory.volumeIds, context);
+  const { remains: own, description } = await remove(work, context.recoveryId, memory.volumeIds, context);
   // Resources of child recoveries carry their ids. They come second: their volumes are released only when the drill's
   // PVCs are deleted.
   const all = [own];
@@ -43,7 +44,7 @@ export async function cleanUp(
   memory.record = { ...memory.record, cleanup };
   context.record(memory.record);
   const left = cleanup.filter(({ outcome }) => outcome !== 'proved');
-  if (left.length === 0) return `${told}; a listing of the drill cluster, EC2 and the bucket has nothing of it`;
+  if (left.length === 0) return `${description}; no drill resource remains in the drill cluster, EC2 or the bucket`;
   return { left: left.map(({ question, detail }) => `${question}: ${detail}`).join('; ') };
 }
 
@@ -53,11 +54,11 @@ export async function cleanUp(
  */
 export async function removeLeftovers(work: DrillPlanData, context: ScenarioContext): Promise<string> {
   for (const recoveryId of work.leftovers) {
-    context.report(`Taking away what drill ${recoveryId} left`);
+    context.report(`Deleting the leftovers of drill ${recoveryId}`);
     await remove(work, recoveryId, [], context);
     await releaseSnapshots(work.restore, recoveryId);
   }
-  return work.leftovers.length === 0 ? '' : `what ${work.leftovers.join(', ')} left is taken away; `;
+  return work.leftovers.length === 0 ? '' : `deleted the leftovers of ${work.leftovers.join(', ')}; `;
 }
 
 /** Appends the volumes that it finds to `volumeIds`. */
@@ -66,7 +67,7 @@ async function remove(
   recoveryId: string,
   volumeIds: string[],
   context: ScenarioContext,
-): Promise<{ readonly remains: DrillResources; readonly told: string }> {
+): Promise<{ readonly remains: DrillResources; readonly description: string }> {
   const { region, veleroNamespace } = restore;
   const find = async () => {
     const found = await findDrillRemains({ cluster, region, veleroNamespace, recoveryId, volumeIds, store });
@@ -75,9 +76,9 @@ async function remove(
     return found;
   };
   let remains = await find();
-  let told = 'nothing had been made';
+  let description = 'nothing had been created';
   for (let round = 1; round <= mostRounds && countOf(remains) > 0; round += 1) {
-    context.report(`${countOf(remains)} resources of the drill are not deleted yet`);
+    context.report(`${plural(countOf(remains), 'drill resource')} not deleted yet`);
     if (round > 1) await sleep(pause);
     const holder = { recoveryId: context.recoveryId, workflowId: context.workflowId };
     const done = await removeDrillRemains({
@@ -87,10 +88,10 @@ async function remove(
       ...holder,
       limitSeconds: limits.removal,
     });
-    if (round === 1) told = done;
+    if (round === 1) description = done;
     remains = await find();
   }
-  return { remains, told };
+  return { remains, description };
 }
 
 function mergeRemains(all: readonly DrillResources[]): DrillResources {
@@ -150,23 +151,27 @@ function checkCleanup(
   const none = (question: string, left: readonly string[], detail: string): DrillFinding => ({
     question,
     outcome: left.length === 0 ? 'proved' : 'disproved',
-    detail: left.length === 0 ? detail : `still there: ${left.slice(0, 10).join(', ')}`,
+    detail: left.length === 0 ? detail : `not deleted: ${left.slice(0, 10).join(', ')}`,
   });
   const velero = [...(listed?.running ?? []), ...remains.restores, ...remains.locations, ...remains.configMaps];
   return [
-    none('no namespace', names(remains.namespaces), `none in ${cluster} carries its mark`),
+    none('no namespace', names(remains.namespaces), `no namespace in ${cluster} has the drill's label`),
     ...(listed === null ? [] : [{ question: 'no restored object', ...objectsLeft(cluster, listed) }]),
-    none('no PersistentVolume', names(remains.volumes), `none in ${cluster} is of its claims`),
-    none('no EC2 volume', remains.ec2Volumes, volumeIds.length === 0 ? 'it had none' : `gone: ${volumeIds.join(', ')}`),
-    none('nothing in Velero', velero, 'no Restore, location or rule of it'),
-    none('no custom kind', names(remains.definitions), 'no definition came along and stayed'),
+    none('no PersistentVolume', names(remains.volumes), `no PV in ${cluster} belongs to the drill's PVCs`),
+    none(
+      'no EC2 volume',
+      remains.ec2Volumes,
+      volumeIds.length === 0 ? 'the drill created none' : `deleted: ${volumeIds.join(', ')}`,
+    ),
+    none('nothing in Velero', velero, 'no Restore, storage location or resource modifier remains'),
+    none('no custom kind', names(remains.definitions), 'no restored CRD remains'),
     ...(restore.needsIngressClass
       ? [none('no IngressClass', names(remains.ingressClasses ?? []), 'the drill left no unused placeholder')]
       : []),
     none(
       'nothing in the bucket of the source',
       remains.bucketObjects,
-      `s3://${store.bucket} has nothing of its restores`,
+      `s3://${store.bucket} has no files of the drill's restores`,
     ),
   ];
 }
@@ -175,7 +180,7 @@ function objectsLeft(
   cluster: string,
   { created, samples, silences = [] }: SettledRestores,
 ): Pick<DrillFinding, 'outcome' | 'detail'> {
-  if (created > 0) return { outcome: 'disproved', detail: `${created} are still there: ${samples.join(', ')}` };
-  if (silences.length > 0) return { outcome: 'unknown', detail: `not looked for: ${silences.join('; ')}` };
-  return { outcome: 'proved', detail: `no object of any kind in ${cluster} carries the label of its restores` };
+  if (created > 0) return { outcome: 'disproved', detail: `${created} not deleted: ${samples.join(', ')}` };
+  if (silences.length > 0) return { outcome: 'unknown', detail: `could not be listed: ${silences.join('; ')}` };
+  return { outcome: 'proved', detail: `no object in ${cluster} has the label of the drill's restores` };
 }

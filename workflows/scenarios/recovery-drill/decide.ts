@@ -16,28 +16,35 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
   if (silence !== null)
     return refuse('precondition-unmet', `the drill could not be planned: ${silence.message}`, silence.next);
   if (ground === null) {
-    const message = `the inventory names no critical namespaces of ${source}`;
-    return refuse('nothing-selected', message, 'Name some under `criticalNamespaces`, or with `namespaces`.');
+    const message = `the inventory lists no critical namespaces for ${source}`;
+    return refuse(
+      'nothing-selected',
+      message,
+      'List them under `criticalNamespaces` in the inventory, or pass `namespaces`.',
+    );
   }
   const isolation = checkClusterIsolation(input, ground);
   const shared = isolation.find(({ outcome }) => outcome !== 'proved');
   if (shared !== undefined) return refuse('drill-not-isolated', `${shared.question}: ${shared.detail}`);
   const taken = Object.values(names).filter((name) => ground.taken.includes(name));
   if (taken.length > 0) {
-    return refuse('drill-namespace-taken', `${cluster} has ${taken.join(', ')} and every other name for it`);
+    return refuse('drill-namespace-taken', `${cluster} already has ${taken.join(', ')} and every alternative name`);
   }
   const chaos = chaosOf(input.kind, { ...ground, etcdHosts: facts.etcdHosts }, names);
   if (chaos !== null && !ground.mayBreak) {
-    return refuse('drill-cluster-unmarked', `the inventory does not say \`drill: true\` of ${cluster}`);
+    return refuse('drill-cluster-unmarked', `${cluster} does not have \`drill: true\` in the inventory`);
   }
   if (chaos?.victim === '') {
-    return refuse('drill-kind-impossible', `${cluster} has no ${input.kind} that it could lose and go on`);
+    return refuse(
+      'drill-kind-impossible',
+      `${cluster} has no ${input.kind === 'etcd' ? 'etcd host' : `spare ${input.kind}`} in which to inject the failure`,
+    );
   }
   const { bucket } = store;
   if (bucket === null || restore === null) {
     return refuse(
       'precondition-unmet',
-      `the inventory names no bucket for the Velero of ${source} (buckets.velero)`,
+      `the inventory has no Velero bucket for ${source} (buckets.velero)`,
       `Set \`buckets.velero\` of ${source} in the inventory to the bucket of its Velero backups.`,
     );
   }
@@ -76,30 +83,30 @@ function draftOf(
   const { approvalBecause, ...rest } = base;
   return {
     ...rest,
-    summary: `the loss of ${Object.keys(names).join(', ')} of ${source} is rehearsed in ${cluster} from backup ${restore.restore.backup}, and everything is taken away again`,
+    summary: `Simulate the loss of ${Object.keys(names).join(', ')} of ${source}: restore backup ${restore.restore.backup} into isolated namespaces of ${cluster}, then delete them and their volumes. ${source} is not changed`,
     recoveryPoint: { ...base.recoveryPoint, ifLostNow: true },
     preconditions: [
       ...base.preconditions,
       {
-        name: 'the bucket of the source can only be read',
+        name: "access to the source's backup bucket is read-only",
         blocking: true,
         fix: `Create a Secret with read-only credentials for the bucket, and set it as \`velero.readCredential\` of ${source} in the inventory.`,
         met: credential !== null,
         detail:
           credential === null
-            ? `the inventory names no velero.readCredential of ${source}: Velero would write the results of the drill into ${store.bucket}`
+            ? `the inventory has no velero.readCredential for ${source}, so Velero would write the drill's results to ${store.bucket}`
             : `${cluster} reads ${store.bucket} with the credential ${credential.secret}`,
       },
     ],
     warnings: [
-      ...(chaos === null ? [] : [`Broken on purpose in ${cluster}: ${chaos.victim}`]),
-      ...(approvalBecause === undefined ? [] : [`On the day a person would be asked: ${approvalBecause}`]),
+      ...(chaos === null ? [] : [`Failure injected in ${cluster}: ${chaos.victim}`]),
+      ...(approvalBecause === undefined ? [] : [`A real recovery would require approval: ${approvalBecause}`]),
       ...(renamed.length === 0
         ? []
-        : [
-            `Under other names, because theirs are taken: ${renamed.map(([from, to]) => `${from} as ${to}`).join(', ')}`,
-          ]),
-      ...(leftovers.length === 0 ? [] : [`First what earlier drills left is taken away: ${leftovers.join(', ')}`]),
+        : [`Renamed because the names are taken: ${renamed.map(([from, to]) => `${from} as ${to}`).join(', ')}`]),
+      ...(leftovers.length === 0
+        ? []
+        : [`The leftovers of these earlier drills are deleted first: ${leftovers.join(', ')}`]),
       ...earlier.skipped.map((why) => `Not compared with an earlier drill: ${why}`),
       ...(previous.length === 0 ? ['There is no earlier drill to compare with'] : []),
       ...base.warnings.filter((warning) => warning !== noCancelWarning),

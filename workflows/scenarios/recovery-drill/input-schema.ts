@@ -6,26 +6,24 @@ import { drillKinds } from './contract.ts';
 export const inputSchema = z
   .strictObject({
     ...recoveryInputFields,
-    drillCluster: label('the name of a cluster of the inventory').describe(
-      'Where the loss of `cluster` is rehearsed; it must be another one.',
+    drillCluster: label('the name of a cluster in the inventory').describe(
+      'Cluster to run the drill in. It must differ from `cluster`. Required.',
     ),
     backup: subdomain('`latest`, `random` or the name of a Velero backup')
       .optional()
-      .describe('`latest` (default), `random` (one of the ten newest that can be used), or a name.'),
+      .describe('Backup name, `latest`, or `random` (one of the ten newest usable). Default: `latest`.'),
     namespaces: z
       .array(label('the name of a namespace'))
       .min(1, 'at least one namespace')
       .max(100, 'at most 100 namespaces')
       .optional()
-      .describe('Default: the critical namespaces of the inventory.'),
+      .describe('Namespaces to restore. Default: the critical namespaces in the inventory.'),
     kind: z
       .enum(drillKinds)
       .optional()
-      .describe(
-        'Break the drill cluster on purpose and let the production scenario recover it; only where the inventory says `drill: true`.',
-      ),
+      .describe('Failure to inject and recover from. Needs `drill: true` on the drill cluster. Default: none.'),
   })
   .refine(({ cluster, drillCluster }) => cluster !== drillCluster, {
     path: ['drillCluster'],
-    message: 'another cluster than `cluster`, whose loss is assumed',
+    message: 'a cluster other than `cluster`, whose loss is simulated',
   });

@@ -1,5 +1,6 @@
 import type { DrillClusterFacts, ProbeAnswer } from '../../../activities/drills/contract.ts';
 import type { DrillFinding } from '../../../contracts/recovery/drill.ts';
+import { plural } from '../../../lib/text.ts';
 import type { RecoveryDrillInput } from './contract.ts';
 
 type Clusters = Pick<RecoveryDrillInput, 'cluster' | 'drillCluster'>;
@@ -14,8 +15,8 @@ export function checkClusterIsolation(
       question: 'another API server',
       outcome: sameCluster ? 'disproved' : 'proved',
       detail: sameCluster
-        ? `${cluster} and ${source} are one cluster by the uid of kube-system`
-        : `${cluster} is another cluster than ${source} by the uid of kube-system`,
+        ? `${cluster} and ${source} are the same cluster: kube-system has the same UID`
+        : `${cluster} and ${source} are different clusters: their kube-system UIDs differ`,
     },
     { question: 'other nodes', ...otherNodes(source, cluster, sharedNodes, nodes) },
   ];
@@ -28,11 +29,11 @@ function otherNodes(
   shared: readonly string[],
   nodes: DrillClusterFacts['nodes'],
 ): Pick<DrillFinding, 'outcome' | 'detail'> {
-  if (shared.length > 0) return { outcome: 'disproved', detail: `these are nodes of both: ${shared.join(', ')}` };
+  if (shared.length > 0) return { outcome: 'disproved', detail: `both clusters have the nodes ${shared.join(', ')}` };
   const silent = [...(nodes.drill === 0 ? [cluster] : []), ...(nodes.source === 0 ? [source] : [])];
   if (silent.length > 0)
-    return { outcome: 'unknown', detail: `${silent.join(' and ')}: no node says on which machine it is` };
-  const detail = `none of the ${nodes.drill} nodes of ${cluster} is one of the ${nodes.source} of ${source}`;
+    return { outcome: 'unknown', detail: `${silent.join(' and ')}: no node reports a provider id or machine id` };
+  const detail = `${cluster} (${plural(nodes.drill, 'node')}) shares no node with ${source} (${plural(nodes.source, 'node')})`;
   return { outcome: 'proved', detail };
 }
 
@@ -41,11 +42,11 @@ export function evaluateProbe(question: string, { from, control, endpoints }: Pr
   const open = endpoints.filter(({ outcome }) => outcome === 'open').map(({ endpoint }) => endpoint);
   const untold = endpoints.filter(({ outcome }) => outcome === 'unknown').map(({ endpoint }) => endpoint);
   if (open.length > 0) return { question, outcome: 'disproved', detail: `${from} reaches ${open.join(', ')}` };
-  if (from === null) return { question, outcome: 'unknown', detail: 'there was no pod with a shell to try it from' };
+  if (from === null) return { question, outcome: 'unknown', detail: 'no pod with a shell was available for the probe' };
   if (control !== 'open')
-    return { question, outcome: 'unknown', detail: `${from} reaches nothing at all, not even its own API server` };
+    return { question, outcome: 'unknown', detail: `${from} cannot reach even its own API server` };
   if (untold.length > 0 || endpoints.length === 0)
-    return { question, outcome: 'unknown', detail: `${from} could not try ${untold.join(', ') || 'anything'}` };
+    return { question, outcome: 'unknown', detail: `${from} could not probe ${untold.join(', ') || 'any endpoint'}` };
   const tried = endpoints.map(({ endpoint }) => endpoint).join(', ');
   return { question, outcome: 'proved', detail: `${from} reaches its own API server, and none of ${tried}` };
 }

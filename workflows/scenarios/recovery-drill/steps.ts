@@ -2,6 +2,7 @@ import { isCancellation } from '@temporalio/workflow';
 import type { CheckedData } from '../../../activities/drills/contract.ts';
 import type { DrillFinding, DrillMeasures } from '../../../contracts/recovery/drill.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { duration, formatTime, plural } from '../../../lib/text.ts';
 import { withMeasuredDuration } from '../../engine/eta.ts';
 import { EndedByStep, failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
@@ -74,21 +75,21 @@ function prepareStep(work: DrillPlanData, memory: DrillStepState, context: Scena
   const { recoveryId, workflowId } = context;
   return {
     id: 'isolate',
-    title: 'Make a place that nothing gets out of',
+    title: 'Create isolated namespaces (deny egress except to each other, DNS and the API server)',
     target: `namespaces ${Object.values(names).join(', ')} of ${cluster}`,
     effect: 'create',
     expectedSeconds: leftovers.length === 0 ? 2 : 60,
     skippable: false,
     undo: {
       kind: 'put-back',
-      title: 'Take away everything that the drill has made',
+      title: 'Delete the namespaces, volumes and all other resources that the drill created',
       run: () => cleanUp(work, memory, context),
     },
     run: async () => {
       context.record(memory.record);
       const before = await removeLeftovers(work, context);
-      const countPassed = await isolateNamespaces({ source, cluster, namespaces: names, recoveryId, workflowId });
-      return `${before}${countPassed}`;
+      const isolated = await isolateNamespaces({ source, cluster, namespaces: names, recoveryId, workflowId });
+      return `${before}${isolated}`;
     },
   };
 }
@@ -97,7 +98,7 @@ function checkIsolationStep(work: DrillPlanData, memory: DrillStepState, context
   const { source, cluster, names } = work;
   return {
     id: 'prove-isolation',
-    title: 'Try to reach production from there',
+    title: 'Verify from a probe pod that production is unreachable',
     target: `a pod in each of ${Object.values(names).join(', ')}`,
     effect: 'create',
     expectedSeconds: 15,
@@ -126,8 +127,8 @@ async function probe(
   return Promise.all(
     Object.values(names).map(async (namespace) => {
       const asked = { source, cluster, namespace, from, limitSeconds, recoveryId, workflowId };
-      const when = from === 'probe' ? 'before anything is restored' : 'for what came back';
-      return evaluateProbe(`production is out of reach of ${namespace} ${when}`, await probeProduction(asked));
+      const when = from === 'probe' ? 'before the restore' : 'after the restore';
+      return evaluateProbe(`production is unreachable from ${namespace} ${when}`, await probeProduction(asked));
     }),
   );
 }
@@ -142,7 +143,7 @@ function note(memory: DrillStepState, context: ScenarioContext, findings: readon
 function checkStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'check-restored',
-    title: 'Check what came back as the recovery itself does',
+    title: 'Verify the restored objects and workloads',
     target: `${work.restore.restore.list.objects} objects of ${work.cluster}`,
     effect: 'read',
     expectedSeconds: 30,
@@ -160,7 +161,7 @@ function checkStep(work: DrillPlanData, memory: DrillStepState, context: Scenari
 function dataStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'check-data',
-    title: 'Ask the data by the checks of the inventory, and how old its newest row is',
+    title: 'Run the configured data checks and measure data loss',
     target: `checks of ${work.source}`,
     effect: 'read',
     expectedSeconds: 10,
@@ -182,7 +183,7 @@ function dataStep(work: DrillPlanData, memory: DrillStepState, context: Scenario
 function recheckIsolationStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'prove-still-isolated',
-    title: 'Try to reach production from what came back',
+    title: 'Verify from the restored pods that production is unreachable',
     target: `a restored pod in each of ${Object.values(work.names).join(', ')}`,
     effect: 'read',
     expectedSeconds: 10,
@@ -199,7 +200,7 @@ function recheckIsolationStep(work: DrillPlanData, memory: DrillStepState, conte
             target: question,
             ...{ outcome, detail },
             source: 'exec in a pod',
-            next: 'Look for what lets it out: policies of the network plugin itself, or pods on the network of their node.',
+            next: "Check for the network plugin's own policies that allow egress, and for pods with `hostNetwork`.",
           }),
         ),
       ];
@@ -210,7 +211,7 @@ function recheckIsolationStep(work: DrillPlanData, memory: DrillStepState, conte
 
 function countPassed(evidence: readonly Evidence[]): string {
   const proved = evidence.filter(({ outcome }) => outcome === 'proved').length;
-  return `${proved} of ${evidence.length} claims proved`;
+  return `${proved} of ${plural(evidence.length, 'check')} passed`;
 }
 
 /** The configured figure that holds the time of the newest row, in seconds since the epoch. */
@@ -259,11 +260,11 @@ export function recoveryPointOf(
     return seconds === undefined ? [] : [{ name: check.name, at: seconds * 1000 }];
   });
   const [oldest] = rows.toSorted((left, right) => left.at - right.at);
-  if (Number.isNaN(disaster)) return { recoveryPointSeconds: null, recoveryPointBasis: 'no disaster was declared' };
+  if (Number.isNaN(disaster)) return { recoveryPointSeconds: null, recoveryPointBasis: 'the restore did not start' };
   if (oldest !== undefined) {
     const before = Math.max(0, Math.round((backup - oldest.at) / 1000));
-    const age = Number.isNaN(backup) ? '' : `, ${before} s before the backup was begun`;
-    const when = new Date(oldest.at).toISOString();
+    const age = Number.isNaN(backup) ? '' : `, ${duration(before)} before the backup started`;
+    const when = formatTime(oldest.at);
     return {
       recoveryPointSeconds: since(oldest.at),
       recoveryPointBasis: `newest row of ${oldest.name}: ${when}${age}`,
@@ -272,6 +273,6 @@ export function recoveryPointOf(
   if (Number.isNaN(backup)) return { recoveryPointSeconds: null, recoveryPointBasis: 'the age of the data is unknown' };
   return {
     recoveryPointSeconds: since(backup),
-    recoveryPointBasis: `by the start of the backup, ${dataFrom}; no check has a figure newest-row`,
+    recoveryPointBasis: `measured from the start of the backup, ${formatTime(dataFrom)}, because no check has a newest-row figure`,
   };
 }

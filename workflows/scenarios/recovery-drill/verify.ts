@@ -1,6 +1,7 @@
 import type { DrillMeasures } from '../../../contracts/recovery/drill.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { duration } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import type { DrillPlanData, DrillStepState } from './model.ts';
 
@@ -25,12 +26,12 @@ export function checkTargets(measures: DrillMeasures, { targets }: Pick<RunSetti
   const judged = (target: string, measured: number | null, wanted: number | null, source: string): Evidence[] => {
     if (wanted === null) return [];
     const outcome = measured === null ? 'unknown' : measured <= wanted ? 'proved' : 'disproved';
-    const detail = measured === null ? 'it was not measured' : `${Math.round(measured)} s of ${wanted} s`;
-    const next = 'Look at the phases for what takes longest, or correct the target in the inventory.';
+    const detail = measured === null ? 'not measured' : `${duration(measured)} (target: ${duration(wanted)})`;
+    const next = 'Find the slowest phases in the report or back up more often, or correct the target in the inventory.';
     return [{ claim: 'in-time', target, outcome, detail, source, next }];
   };
   return [
-    ...judged('recovery time', measures.recoveryTimeSeconds, targets.recoveryTimeSeconds, 'the clock of the drill'),
+    ...judged('recovery time', measures.recoveryTimeSeconds, targets.recoveryTimeSeconds, "the drill's timer"),
     ...judged(
       'recovery point',
       measures.recoveryPointSeconds,
@@ -48,8 +49,8 @@ function toCleanupEvidence(cluster: string, cleanup: DrillStepState['record']['c
     claim: 'cleaned-up',
     target: cluster,
     outcome,
-    detail: shown.map(({ question, detail }) => `${question}: ${detail}`).join('; ') || 'nobody has looked',
+    detail: shown.map(({ question, detail }) => `${question}: ${detail}`).join('; ') || 'the clean-up was not checked',
     source: 'lists of the drill cluster, EC2 DescribeVolumes, S3 ListObjectsV2',
-    next: 'Take away by hand what is named; the next drill tries it again.',
+    next: 'Delete the named resources manually. The next drill also tries to delete them.',
   };
 }

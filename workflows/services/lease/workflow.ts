@@ -47,11 +47,11 @@ export async function clusterLease(state: LeaseState): Promise<void> {
   };
 
   setHandler(acquireUpdate, (request) => acquire(request, () => holdings, hold), {
-    description: 'Grants the scopes when nobody else holds an overlapping one.',
+    description: 'Grants the scopes unless another recovery holds an overlapping one.',
     validator: refuseMalformed,
   });
   setHandler(releaseUpdate, (holder) => hold(removeHolding(holdings, holder)), {
-    description: 'Gives back everything that the holder has.',
+    description: 'Releases all scopes of the holder.',
   });
   setHandler(holdingsQuery, () => holdings);
   hold(holdings);
@@ -104,9 +104,9 @@ function refuseMalformed({ holder, scopes }: AcquireRequest): void {
 }
 
 function details(cluster: string, holdings: readonly Holding[]): string {
-  if (holdings.length === 0) return `Nobody acts on **${cluster}**.`;
+  if (holdings.length === 0) return `No recovery holds a lease on **${cluster}**.`;
   const lines = holdings.map(
     ({ holder, scopes }) => `- \`${holder.workflowId}\`: ${scopes.map((scope) => `\`${scope || '/'}\``).join(', ')}`,
   );
-  return [`Who acts on **${cluster}**:`, '', ...lines].join('\n');
+  return [`Lease holders on **${cluster}**:`, '', ...lines].join('\n');
 }

@@ -10,6 +10,7 @@ import {
   type NotificationSettings,
 } from '../../../contracts/notifications/contract.ts';
 import { entryOf } from '../../../errors/codes.ts';
+import { duration } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { reading, waiting } from '../../engine/retries.ts';
 
@@ -54,9 +55,9 @@ class Channel {
 
   /** `first` is called after at most one attempt, and `later` with any later change. */
   bring(notice: Notice, emails: readonly string[], first: ReportStatus, later: ReportStatus): void {
-    if (this.#down) first(`Notifications: ${this.#name} is still down; "${notice.title}" waits`);
-    const told = this.#down ? later : first;
-    this.#last = this.#last.then(() => this.#send(notice, emails, told, later));
+    if (this.#down) first(`Notifications: ${this.#name} is still down; "${notice.title}" is queued`);
+    const status = this.#down ? later : first;
+    this.#last = this.#last.then(() => this.#send(notice, emails, status, later));
   }
 
   /** Resolves once every queued notice is delivered or abandoned. */
@@ -81,14 +82,14 @@ class Channel {
     } catch (error) {
       if (this.#givenUp(notice, error, first)) return;
       this.#down = true;
-      first(`Notifications: ${this.#name} is down (${failureFacts(error).message}); "${notice.title}" is sent again`);
+      first(`Notifications: ${this.#name} is down (${failureFacts(error).message}); retrying "${notice.title}"`);
     }
     try {
       await sendWithRetries(request);
       closeSuperseded();
-      later(`Notifications: ${this.#name} took "${notice.title}" after ${Math.round((Date.now() - began) / 1000)} s`);
+      later(`Notifications: ${this.#name} received "${notice.title}" after ${duration((Date.now() - began) / 1000)}`);
     } catch (error) {
-      if (!this.#givenUp(notice, error, later)) this.#giveUp(notice, 'it was down for a day', later);
+      if (!this.#givenUp(notice, error, later)) this.#giveUp(notice, 'the channel was down for a day', later);
     } finally {
       this.#down = false;
     }
@@ -104,7 +105,7 @@ class Channel {
 
   #giveUp({ title }: Notice, why: string, tell: ReportStatus): void {
     this.undelivered.push(title);
-    tell(`Notifications: ${this.#name} never got "${title}": ${why}`);
+    tell(`Notifications: ${this.#name} did not receive "${title}": ${why}`);
   }
 }
 
@@ -116,7 +117,7 @@ export class NotificationDispatcher {
   readonly #settings: NotificationSettings;
   readonly #report: Report;
   /** Pending status signals. They would be lost if this workflow ended first. */
-  #telling: Promise<unknown> = Promise.resolve();
+  #pendingSignals: Promise<unknown> = Promise.resolve();
   readonly #channels = new Map<string, Channel>();
   /** The channels that received a question, with the email addresses used. They also receive the answer and the end. */
   readonly #asked = new Map<string, readonly string[]>();
@@ -164,7 +165,7 @@ export class NotificationDispatcher {
   /** Waits for all deliveries, and returns the titles of undelivered notices by channel. */
   async settled(): Promise<Readonly<Record<string, readonly string[]>>> {
     await Promise.all([...this.#channels.values()].map((channel) => channel.idle()));
-    await this.#telling;
+    await this.#pendingSignals;
     const lost = [...this.#channels].filter(([, { undelivered }]) => undelivered.length > 0);
     return Object.fromEntries(lost.map(([name, { undelivered }]) => [name, undelivered]));
   }
@@ -192,25 +193,25 @@ export class NotificationDispatcher {
   #send(notice: Notice, names: readonly string[]): void {
     const later = (line: string | null) => {
       // No notice id: a late delivery on one channel says nothing about the others.
-      if (line !== null) this.#tell(this.#report('', [line]));
+      if (line !== null) this.#track(this.#report('', [line]));
     };
     const first = names.map(
       (name) =>
-        new Promise<string | null>((told) =>
-          this.#channel(name).bring(notice, this.#asked.get(name) ?? [], told, later),
+        new Promise<string | null>((status) =>
+          this.#channel(name).bring(notice, this.#asked.get(name) ?? [], status, later),
         ),
     );
-    const told = Promise.all(first).then((lines) =>
+    const status = Promise.all(first).then((lines) =>
       this.#report(
         notice.id,
         lines.filter((line) => line !== null),
       ),
     );
-    this.#tell(told);
+    this.#track(status);
   }
 
-  #tell(told: Promise<void>): void {
-    this.#telling = Promise.all([this.#telling, told]);
+  #track(status: Promise<void>): void {
+    this.#pendingSignals = Promise.all([this.#pendingSignals, status]);
   }
 
   #channel(name: string): Channel {
@@ -226,7 +227,7 @@ function toEscalation(question: Notice, { afterSeconds, contact }: Escalation, i
     id: `${question.id}-${index + 1}`,
     kind: 'escalation',
     at: new Date(Date.now()).toISOString(),
-    title: `Nobody has answered for ${Math.round(afterSeconds / 60)} min. Call ${contact}`,
+    title: `No response for ${Math.round(afterSeconds / 60)} min. Call ${contact}`,
     lines: [question.title, ...question.lines],
   };
 }

@@ -34,7 +34,7 @@ export async function recoveryNotifications({
   settings,
   first,
 }: NotificationsInput): Promise<Readonly<Record<string, readonly string[]>>> {
-  const desk = new NotificationDispatcher(settings, async (noticeId, lines) => {
+  const dispatcher = new NotificationDispatcher(settings, async (noticeId, lines) => {
     const { workflowId, recoveryId } = recovery;
     // No run id, because the recovery may have continued as new. The signal fails once it has ended.
     await getExternalWorkflowHandle(workflowId)
@@ -43,17 +43,17 @@ export async function recoveryNotifications({
   });
   const take = (notice: Notice) => {
     setCurrentDetails(`Last notice of \`${recovery.workflowId}\`: ${notice.title}`);
-    desk.take(notice);
+    dispatcher.take(notice);
   };
   setHandler(noticeSignal, take);
   take(first);
   for (;;) {
-    while (!desk.over && !(await condition(() => desk.over, livenessInterval))) {
+    while (!dispatcher.over && !(await condition(() => dispatcher.over, livenessInterval))) {
       if (!isClusterNotice(first) && (await hasEnded(recovery))) take(toTerminatedNotice(first));
     }
-    const undelivered = await desk.settled();
+    const undelivered = await dispatcher.settled();
     await condition(allHandlersFinished);
-    if (desk.over) return undelivered;
+    if (dispatcher.over) return undelivered;
   }
 }
 
@@ -71,9 +71,9 @@ function toTerminatedNotice({ id, recovery }: Notice): Notice {
     kind: 'ended',
     at: new Date(Date.now()).toISOString(),
     recovery,
-    title: `${recovery.scenario}: ${recovery.target || recovery.cluster} on ${recovery.cluster}: ended from outside`,
+    title: `${recovery.scenario}: ${recovery.target || recovery.cluster} on ${recovery.cluster}: terminated`,
     lines: [
-      'It was terminated in Temporal and undid nothing. What it held or suspended may still be so: start it again, or look.',
+      'The run was terminated in Temporal and rolled nothing back. Workloads or groups may still be paused: re-run it, or check them manually.',
     ],
     urgent: true,
     result: null,

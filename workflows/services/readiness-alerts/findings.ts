@@ -2,7 +2,7 @@ import type { EarlierDrills } from '../../../activities/drills/contract.ts';
 import type { Notice, NoticedRecovery } from '../../../contracts/notifications/contract.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
 import type { FailureFacts } from '../../engine/failure.ts';
-import { type ClusterReadiness, provedForDays } from '../readiness/contract.ts';
+import { type ClusterReadiness, describeTarget, provedForDays } from '../readiness/contract.ts';
 import { workflowId } from './contract.ts';
 
 /** Per title. The console lists all. */
@@ -19,7 +19,7 @@ export type Finding = Pick<Notice, 'kind' | 'title' | 'lines' | 'urgent'>;
 export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targets' | 'reasons'>): Finding | null {
   const names = found.targets
     .filter(({ recoverable }) => recoverable === 'no' || recoverable === 'unknown')
-    .map(({ kind, name }) => `${kind} ${name}`.trim())
+    .map(describeTarget)
     .sort();
   if (names.length === 0) return null;
   const more = names.length > mostNamed ? ` and ${names.length - mostNamed} more` : '';
@@ -27,13 +27,13 @@ export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targ
     .filter(({ question, readiness }) => question === 'recoverable' && readiness === 'not-ready')
     .slice(0, mostReasons)
     .map(({ targets, detail, next }) => `${targets.slice(0, mostNamed).join(', ')}: ${detail}. ${next}`);
-  const title = `${found.cluster} could not be recovered now: ${names.slice(0, mostNamed).join(', ')}${more}`;
+  const title = `${found.cluster} is not recoverable: ${names.slice(0, mostNamed).join(', ')}${more}`;
   return { kind: 'readiness', title, lines, urgent: true };
 }
 
 /** The finding for a readiness check that failed. */
 export function failedCheckFinding(cluster: string, { code, message, next }: FailureFacts): Finding {
-  const title = `${cluster}: nobody can say whether it could be recovered`;
+  const title = `${cluster}: the readiness check failed`;
   return { kind: 'readiness', title, lines: [`${code}: ${message}`, next], urgent: true };
 }
 
@@ -48,20 +48,20 @@ export function drillFinding(cluster: string, earlier: EarlierDrills | null, now
     .toSorted()
     .at(-1);
   if (last !== undefined && now - Date.parse(last) <= provedForDays * 86_400_000) return null;
-  const found = last === undefined ? 'There is no report of one.' : `The last was on ${last.slice(0, 10)}.`;
+  const found = last === undefined ? 'No drill report was found.' : `The last drill was on ${last.slice(0, 10)}.`;
   return {
     kind: 'drill',
     title: `${cluster}: a recovery drill is overdue`,
     lines: [
       earlier === null ? 'The reports of earlier drills cannot be read.' : found,
-      `Start it: rekindle schedules trigger recovery-drill/${cluster}`,
+      `To start one: rekindle schedules trigger recovery-drill/${cluster}`,
     ],
     urgent: true,
   };
 }
 
 export function resolvedFinding(cluster: string): Finding {
-  return { kind: 'ready', title: `${cluster} can be recovered again`, lines: [], urgent: false };
+  return { kind: 'ready', title: `${cluster} is recoverable again`, lines: [], urgent: false };
 }
 
 /** All findings of a cluster share one fixed id, which names their notifications workflow and their email thread. */

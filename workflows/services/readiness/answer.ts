@@ -1,4 +1,5 @@
 import { joinFixes } from '../../../contracts/recovery/plan.ts';
+import { formatTime } from '../../../lib/text.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import { formatAge } from '../../shared/velero/coverage.ts';
@@ -37,7 +38,7 @@ export function checkPlan(plan: ReadResult<PlanPreview>): Answer {
     case 'refused':
       return no(`its recovery would be refused (${answer.code}: ${answer.message})`, answer.next);
     case 'nothing-to-do':
-      return unknown(`no plan was made (${answer.code}: ${answer.message})`, 'Start a dry run of its recovery.');
+      return unknown(`no plan was created (${answer.code}: ${answer.message})`, 'Start a dry run of its recovery.');
   }
 }
 
@@ -46,9 +47,9 @@ export function checkPlanAndPreconditions(plan: ReadResult<PlanPreview>): Answer
   if (plan.kind === 'silence' || plan.answer.kind !== 'planned') return checkPlan(plan);
   const unmet = plan.answer.plan.preconditions.filter(({ met }) => !met);
   if (unmet.length === 0) return yes;
-  const told = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
+  const description = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
   return partly(
-    `its recovery plan has unmet conditions (${told})`,
+    `its recovery plan has unmet conditions (${description})`,
     joinFixes(unmet) ?? 'Start a dry run of its recovery for details.',
   );
 }
@@ -69,14 +70,14 @@ export function checkFreshness(ageSeconds: number | null, wanted: FreshnessTarge
   const { scenario, targetSeconds, intervalSeconds, overdueSince, scheduled } = wanted;
   if (ageSeconds === null) return unknown('the age of its newest copy is unknown', `Start ${scenario}.`);
   const old = `its newest copy is ${formatAge(ageSeconds)} old`;
-  const again = `Look at the last run of ${scenario} (\`rekindle list --scenario ${scenario}\`), then start it.`;
+  const again = `Check the last run of ${scenario} (\`rekindle list --scenario ${scenario}\`), then start it.`;
   if (intervalSeconds !== null && ageSeconds > intervalSeconds + graceSeconds) {
-    return no(`${old}, and one is scheduled at least every ${formatAge(intervalSeconds)}`, again);
+    return no(`${old}, but one is scheduled at least every ${formatAge(intervalSeconds)}`, again);
   }
-  if (overdueSince !== null) return no(`${old}, and the next has been due since ${overdueSince}`, again);
+  if (overdueSince !== null) return no(`${old}, and the next has been due since ${formatTime(overdueSince)}`, again);
   if (targetSeconds !== null && ageSeconds > targetSeconds) {
-    const next = `Schedule ${scenario} more often, or correct \`targets.recoveryPointMinutes\` of the inventory.`;
-    return no(`${old}, and the target is ${formatAge(targetSeconds)}`, next);
+    const next = `Schedule ${scenario} more often, or correct \`targets.recoveryPointMinutes\` in the inventory.`;
+    return no(`${old}, but the RPO target is ${formatAge(targetSeconds)}`, next);
   }
   if (!scheduled) return no('no schedule covers it', `Schedule ${scenario} in the inventory.`);
   return yes;

@@ -23,7 +23,7 @@ export async function previewVolumeRecoveries(
 ): Promise<readonly StoragePreview[]> {
   const seen: StoragePreview[] = [];
   for (const [storage, claim] of chooseSamplePvcs(backups)) {
-    context.report(`claim ${claim}, as an example of ${storage}`);
+    context.report(`PVC ${claim}, as a sample of ${storage}`);
     const [namespace = '', pvc = ''] = claim.split('/');
     const input = { cluster, namespace, pvc, force: true, dryRun: true };
     seen.push({ storage, claim, plan: await tryRead(() => previewPlan(volumeRebind, input, context)) });

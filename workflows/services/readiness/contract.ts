@@ -26,6 +26,11 @@ export interface Proof {
 export const targetKinds = ['etcd', 'namespace', 'claim'] as const;
 export type TargetKind = (typeof targetKinds)[number];
 
+/** `etcd`, `namespace shop`, `PVC shop/data` */
+export function describeTarget({ kind, name }: { readonly kind: TargetKind; readonly name: string }): string {
+  return `${kind === 'claim' ? 'PVC' : kind} ${name}`.trim();
+}
+
 /**
  * - `ready`: everything is recoverable from a recent backup, and a restore succeeded recently.
  * - `partly`: everything is recoverable, but something is late, unverified or has problems.

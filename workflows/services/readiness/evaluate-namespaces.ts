@@ -22,7 +22,7 @@ export function evaluateNamespaces(facts: ReadinessFacts, now: number): readonly
   if (names.length === 0) return [noCriticalNamespaces];
   const answer = (name: string, source: string | null, ageSeconds: number | null, known: Known): AnsweredTarget => {
     const provedAt = newestProof(proofs, { kind: 'namespace', name });
-    const isProved = proofs === null ? unknown(historyNotRead, 'Ask with `rekindle readiness`.') : null;
+    const isProved = proofs === null ? unknown(historyNotRead, 'Run `rekindle readiness`.') : null;
     return {
       ...{ kind: 'namespace', name, source, ageSeconds, provedAt },
       answers: { ...known, proved: isProved ?? checkRecentRestore(provedAt, restoreIt, now) },
@@ -49,7 +49,7 @@ type Known = Omit<AnsweredTarget['answers'], 'proved'>;
 
 const historyNotRead = 'past recoveries were not looked up';
 const restoreIt =
-  'Start recovery-drill. Or restore it into another cluster (cross-cluster-restore) or another namespace (namespace-restore with `namespaceMapping`), naming it in `namespaces`.';
+  'Start recovery-drill. Alternatively, list it in `namespaces` of a cross-cluster-restore, or of a namespace-restore with `namespaceMapping`.';
 
 export function byPriority(critical: ReadinessFacts['controlPlane']['criticalNamespaces']): readonly string[] {
   return critical.toSorted((left, right) => left.priority - right.priority).map(({ name }) => name);
@@ -60,8 +60,8 @@ const noCriticalNamespaces: AnsweredTarget = {
   ...{ kind: 'namespace', name: '*', source: null, ageSeconds: null, provedAt: null },
   answers: {
     recoverable: unknown(
-      'the inventory names no critical namespaces, so none was checked',
-      'Name them under `criticalNamespaces` of the cluster.',
+      'the inventory lists no critical namespaces, so none was checked',
+      "List them under the cluster's `criticalNamespaces` in the inventory.",
     ),
     fresh: null,
     proved: null,
@@ -69,19 +69,20 @@ const noCriticalNamespaces: AnsweredTarget = {
 };
 
 function checkRestorable(namespace: string, backup: string | null, backups: readonly BackupPreview[]): Answer {
-  if (backup === null) return no('no completed backup holds it', 'Start cluster-backup with a policy that takes it.');
+  if (backup === null)
+    return no('no completed backup contains it', 'Start cluster-backup with a policy that includes it.');
   const seen = backups.find(({ name }) => name === backup);
   if (seen === undefined) {
-    const next = 'Back up several namespaces by one policy, or start a dry run of namespace-restore for it.';
-    return unknown('its backup was not checked, because there are too many', next);
+    const next = 'Back up several namespaces with one policy, or start a dry run of namespace-restore for it.';
+    return unknown('its backup was not checked, because there are too many backups', next);
   }
   const { plan, empty, errors } = seen;
   const answer = checkPlan(plan);
   if (answer.outcome !== 'yes') return answer;
   if (empty.includes(namespace)) return no(`${backup} contains none of its objects`, 'Start cluster-backup.');
   if (errors.length === 0) return yes;
-  const told = errors.slice(0, mostErrors).join('; ');
-  return partly(`${backup} has errors (${told})`, 'Fix what the errors name, then start cluster-backup.');
+  const description = errors.slice(0, mostErrors).join('; ');
+  return partly(`${backup} has errors (${description})`, 'Fix the errors, then start cluster-backup.');
 }
 
 function checkBackupAge(covered: NamespaceCoverage, { recoveryPointTargetSeconds }: ReadinessFacts): Answer {

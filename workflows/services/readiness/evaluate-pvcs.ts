@@ -1,5 +1,6 @@
 import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
 import type { SavedVolume, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { formatTime } from '../../../lib/text.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import { explainUnsaved } from '../../shared/velero/coverage.ts';
 import {
@@ -14,10 +15,10 @@ import {
 } from './answer.ts';
 import type { BackupPreview, BackupPreviews, ClaimSnapshot, ReadinessFacts } from './facts.ts';
 
-const inBackup = 'Start cluster-backup: its plan says how each claim is saved, or why none can be.';
+const inBackup = 'Start cluster-backup. Its plan shows how each PVC is backed up, or why it cannot be.';
 
 const byVolumeRebind =
-  'Start cluster-backup. Until then a restore of the namespace brings the claim back without its data, and volume-rebind with it.';
+  'Start cluster-backup. Until then, namespace-restore restores the PVC without its data; volume-rebind restores the data.';
 
 /**
  * Evaluates the PVCs with data in the critical namespaces. Backup age is evaluated per namespace, in `namespaces`.
@@ -41,7 +42,7 @@ export function evaluatePvcs(
     const path = `${claim.namespace}/${claim.name}`;
     const source = byNamespace.get(claim.namespace)?.source ?? null;
     if (source === null) {
-      return orBySnapshot(no('no completed backup holds its namespace', inBackup), bySnapshot.get(path), oldest);
+      return orBySnapshot(no('no completed backup contains its namespace', inBackup), bySnapshot.get(path), oldest);
     }
     const account = accounts.get(source);
     if (account === undefined) return unknown('the backup of its namespace was not checked', inBackup);
@@ -51,12 +52,12 @@ export function evaluatePvcs(
     const example = storage.find((one) => one.claim === path);
     const plan = example === undefined ? yes : checkPlanAndPreconditions(example.plan);
     if (plan.outcome !== 'yes') {
-      return { ...plan, detail: `as an example of all claims on ${example?.storage}: ${plan.detail}` };
+      return { ...plan, detail: `as a sample of all PVCs on ${example?.storage}: ${plan.detail}` };
     }
     const finding = findings.get(path);
     return finding === undefined
       ? yes
-      : partly(`a restore would not complete (${finding.detail})`, 'Add what is missing to the cluster.');
+      : partly(`a restore would not complete (${finding.detail})`, 'Create the missing resources in the cluster.');
   };
   return claimsWithData(standing.claims)
     .filter(({ namespace }) => byNamespace.has(namespace))
@@ -78,10 +79,10 @@ export function evaluatePvcs(
 function orBySnapshot(answer: Answer, snapshot: ClaimSnapshot | undefined, oldest: number | null): Answer {
   if (answer.outcome !== 'no' || snapshot === undefined) return answer;
   const { name, takenAt, inRegion } = snapshot;
-  const found = `${answer.detail}; ${name} of ${takenAt ?? 'an unknown time'} has its data`;
-  if (!inRegion) return no(`${found}, but lies in another region`, answer.next);
+  const found = `${answer.detail}; ${name} from ${takenAt === null ? 'an unknown time' : formatTime(takenAt)} has its data`;
+  if (!inRegion) return no(`${found}, but is in another region`, answer.next);
   if (oldest !== null && (takenAt === null || Date.parse(takenAt) < oldest)) {
-    return no(`${found}, but is older than the target`, answer.next);
+    return no(`${found}, but is older than the RPO target`, answer.next);
   }
   return partly(found, byVolumeRebind);
 }
@@ -109,11 +110,11 @@ function checkCopy(
   completed: ReadonlySet<string>,
 ): Answer {
   if (volumes.kind === 'silence') {
-    return unknown(`how ${name} saved its volumes could not be read (${volumes.because})`, volumes.next);
+    return unknown(`the volume info of ${name} could not be read (${volumes.because})`, volumes.next);
   }
   const handle = saved?.handle ?? '';
   if (snapshots.kind === 'silence' && saved?.succeeded === true && handle.startsWith('snap-')) {
-    return unknown(`EC2 could not be asked for its snapshot (${snapshots.because})`, snapshots.next);
+    return unknown(`its snapshot could not be looked up in EC2 (${snapshots.because})`, snapshots.next);
   }
   const why = explainUnsaved(saved, name, completed.has(handle) ? [handle] : []);
   return why === null ? yes : no(why, inBackup);

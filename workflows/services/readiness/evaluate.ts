@@ -22,8 +22,8 @@ export function evaluateReadiness(cluster: string, facts: ReadinessFacts, now: n
     madeAt: new Date(now).toISOString(),
     ...scoreOf(targets),
     excluded: [
-      ...(etcd === null ? ['etcd: AWS runs the control plane of EKS'] : []),
-      ...(claims.length === 0 && facts.backups.kind === 'answer' ? ['claims: the critical namespaces have none'] : []),
+      ...(etcd === null ? ['etcd: AWS manages the EKS control plane'] : []),
+      ...(claims.length === 0 && facts.backups.kind === 'answer' ? ['PVCs: the critical namespaces have none'] : []),
     ],
   };
 }
@@ -52,7 +52,7 @@ function evaluateEtcd(etcd: EtcdPreview, facts: ReadinessFacts, now: number): An
         overdueSince: null,
         scheduled: interval !== null,
       }),
-      proved: checkRecentRestore(provedAt, 'Start etcd-backup, which tries what it saves.', now),
+      proved: checkRecentRestore(provedAt, 'Start etcd-backup, which test-restores its snapshot.', now),
     },
   };
 }
@@ -103,7 +103,7 @@ function withKasten(
           ? yes
           : partly(
               "K10 has no usable export of it, and its snapshots are lost with the cluster's storage",
-              'Give its K10 policy an export action with a valid profile.',
+              'Add an export action with a valid profile to its K10 policy.',
             ),
       fresh: byVelero && answers.fresh?.outcome === 'yes' ? yes : checkFreshness(ageSeconds, wanted),
     });
@@ -116,12 +116,12 @@ function withKasten(
   )
     return by({
       recoverable: no(
-        `K10 restore point ${point} does not hold all claims of its namespace`,
+        `K10 restore point ${point} does not contain all PVCs of its namespace`,
         'Check the filters of its K10 policy, then run it.',
       ),
     });
   const untried = partly(
-    'K10 does not say whether its restore point holds the data',
+    'K10 does not report whether its restore point contains the data',
     'Restore the namespace under another name (namespace-restore with `namespaceMapping`).',
   );
   return by({ recoverable: provedAt === null ? untried : yes });
@@ -144,7 +144,7 @@ function withTest(target: AnsweredTarget, { tests }: BackupPreviews, now: number
     return amended(partly(`a restore test result cannot be read (${problem.unreadable})`, retest));
   }
   if (test.outcome === 'proved') return { ...target, provedAt: test.at > (provedAt ?? '') ? test.at : provedAt };
-  const next = 'Fix the cause, then start cluster-backup with the claim as `restoreTest`.';
+  const next = 'Fix the cause, then start cluster-backup with the PVC as `restoreTest`.';
   if (test.outcome === 'disproved')
     return amended(no(`its restore test from ${test.backup} failed (${test.detail})`, next));
   return isGood ? amended(partly(`its restore test could not be completed (${test.detail})`, next)) : target;

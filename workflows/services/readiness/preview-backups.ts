@@ -71,7 +71,7 @@ async function readOtherTools(
   context: ScenarioContext,
 ): Promise<Pick<BackupPreviews, 'snapshots' | 'kasten' | 'tests'>> {
   const { settings, report } = context;
-  report('the copies of other tools');
+  report('other backup tools');
   const saved = Object.fromEntries(
     backups.map(({ name, volumes }) => [name, volumes.kind === 'answer' ? volumes.answer : null]),
   );

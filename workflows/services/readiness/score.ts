@@ -1,6 +1,7 @@
 import type { Answer, AnsweredTarget } from './answer.ts';
 import {
   type ClusterReadiness,
+  describeTarget,
   type Outcome,
   type Question,
   questions,
@@ -100,15 +101,11 @@ function reasonsOf(targets: readonly AnsweredTarget[]): Reason[] {
       const { detail, next } = answer;
       const key = JSON.stringify([question, detail, next]);
       const known = found.get(key) ?? { readiness, question, detail, next, targets: [], count: 0 };
-      if (known.targets.length < mostNamed) known.targets.push(nameOf(target));
+      if (known.targets.length < mostNamed) known.targets.push(describeTarget(target));
       found.set(key, { ...known, count: known.count + 1 });
     }
   }
   return [...found.values()].toSorted((one, other) => rankOf(one.readiness) - rankOf(other.readiness));
-}
-
-function nameOf({ kind, name }: Pick<AnsweredTarget, 'kind' | 'name'>): string {
-  return name === '' ? kind : `${kind} ${name}`;
 }
 
 /** Rounded down, so that a kind with any problem never shows full points. */

@@ -5,7 +5,7 @@ import { readRunbookStanding, storeRunbook } from './proxies.ts';
 /** Stores the runbook and reads it back. It does not contact the cluster. */
 export function clusterRunbook(files: RunbookFiles): Promise<RunbookStatus> {
   return runReadOnlyWorkflow(async (report) => {
-    report('the bucket of artefacts');
+    report('the artefact bucket');
     await storeRunbook({ ...files, madeAt: new Date(Date.now()).toISOString() });
     return readRunbookStanding({ cluster: files.cluster });
   });

@@ -85,7 +85,7 @@ export async function runConfiguredChecks(data: NamedData): Promise<Judgement> {
 
 const alreadyChecked: Judgement = {
   outcome: 'proved',
-  detail: 'every check of the inventory is about data that came back, and was made by its recovery',
+  detail: 'the child recoveries have already run every configured check',
 };
 
 function runChecks(
@@ -182,7 +182,7 @@ function hasFigures(baseline: Baseline, { namespace, name }: LocatedCheck): bool
 }
 
 function openBecause(claim: string, unchecked: readonly { readonly claim: string; readonly why: string }[]): string {
-  return `claim ${claim}: ${unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;
+  return `PVC ${claim}: ${unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;
 }
 
 /** Returns null on failure, so that one unreachable database does not hide the other results. */

@@ -1,4 +1,5 @@
 import type { Baseline, CheckAnswer, LocatedCheck } from '../../../activities/databases/contract.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 
 /** The baseline to compare with; `none-found` if there is none, and null if no comparison was requested. */
 export type Measure = Baseline | 'none-found' | null;
@@ -40,8 +41,9 @@ export function compare(
   if (measure === null) return nothing;
   if (measure === 'none-found') return { ...nothing, open: ['there is no baseline to compare with'] };
   const known = measure.checks.find((one) => one.namespace === namespace && one.name === name);
-  if (known === undefined) return { ...nothing, open: [`the baseline of ${measure.recordedAt} has nothing of it`] };
-  const when = `the baseline of ${known.recordedAt ?? measure.recordedAt}`;
+  if (known === undefined)
+    return { ...nothing, open: [`the baseline of ${formatTime(measure.recordedAt)} does not include this check`] };
+  const when = `the baseline of ${formatTime(known.recordedAt ?? measure.recordedAt)}`;
   const counted = Object.entries(known.figures).flatMap(([figure, before]) => {
     const [, unit = '', target = ''] = compared.exec(figure) ?? [];
     // Keys with a TTL are expected to expire.
@@ -57,7 +59,7 @@ export function compare(
     if (now === undefined) {
       if (uncounted.some((prefix) => figure === prefix || (/[. ]$/.test(prefix) && figure.startsWith(prefix))))
         skipped.push(target);
-      else losses.push({ figure, text: `${target} is not there (${before} ${describeUnit(unit)} in the baseline)` });
+      else losses.push({ figure, text: `${target} is missing (${before} ${describeUnit(unit)} in the baseline)` });
     } else if (now < before - (Math.abs(before) * tolerancePercent) / 100) {
       const text = `${target} has ${now} of ${before} ${describeUnit(unit)}`;
       const mayHaveExpired = unit === 'keys' && `persistent-keys ${target}` in figures;
@@ -66,7 +68,9 @@ export function compare(
     }
   }
   const summary =
-    counted.length === 0 ? `${when} counted nothing of it` : `${counted.length} counts are not below ${when}`;
+    counted.length === 0
+      ? `${when} has no counts for this check`
+      : `${plural(counted.length, 'count is', 'counts are')} not below ${when}`;
   return {
     missing: losses.length === 0 ? [] : [`against ${when}: ${abridge(losses.map(({ text }) => text))}`],
     lost: losses.map(({ figure }) => figure),

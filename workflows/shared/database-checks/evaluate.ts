@@ -22,7 +22,8 @@ export function evaluateCheck(
   measure: Measure,
   options: EvaluationOptions = {},
 ): Judgement {
-  if (answer === null) return { outcome: 'unknown', detail: `${check.name}: it could not be run`, next: inspectAdvice };
+  if (answer === null)
+    return { outcome: 'unknown', detail: `${check.name}: the check could not run`, next: inspectAdvice };
   const { findings, server } = answer;
   // A server that did not answer has no counts to compare.
   const [first] = findings;
@@ -46,7 +47,7 @@ export function evaluateCheck(
   ];
   const open = [
     ...undecided.map(describe),
-    ...(findings.some(({ decides }) => decides === true) ? [] : ['nothing was asked']),
+    ...(findings.some(({ decides }) => decides === true) ? [] : ['no integrity query was run']),
     ...comparison.open,
     ...outdated,
   ];
@@ -65,7 +66,7 @@ function isUndecided(finding: CheckFinding, { before }: Comparison, { restored =
   return finding.decides === true && finding.outcome !== 'proved';
 }
 
-const inspectAdvice = 'Look at the data by its own means; a check without an answer proves nothing.';
+const inspectAdvice = "The check was inconclusive. Verify the data with the application's own tools.";
 const recordAdvice = 'Verify the data, then run consistency-check with `baseline: record`.';
 
 const describe = ({ question, detail }: CheckFinding) => `${question}: ${detail}`;
@@ -78,7 +79,7 @@ function failureAdvice(check: LocatedCheck): string {
   if (check.kind === 'http' || check.kind === 'tcp')
     return `Read the logs of ${where}, and check the expected response in the inventory.`;
   if (check.kind === 'command') return `Run the command in ${where} with \`kubectl exec\` to see its output.`;
-  return `Keep people from writing to ${where}, and recover it from an older snapshot or backup.`;
+  return `Stop writes to ${where}, and recover it from an older snapshot or backup.`;
 }
 
 function lossAdvice(check: LocatedCheck, findings: readonly CheckFinding[], { lost }: Comparison): readonly string[] {
@@ -98,10 +99,10 @@ export function combineResults(judged: readonly Judgement[], open: readonly stri
   const next = joinAdvice((wrong.length > 0 ? wrong : silent).flatMap((one) => one.next ?? [])) || byHand;
   if (wrong.length > 0) return { outcome: 'disproved', detail, next };
   if (silent.length > 0 || open.length > 0 || right.length === 0) {
-    return { outcome: 'unknown', detail: detail || 'nothing was found that can be asked about the data', next };
+    return { outcome: 'unknown', detail: detail || 'no check applies to the data', next };
   }
   return { outcome: 'proved', detail };
 }
 
 const byHand =
-  'Look at the data of each by its own means, or name a check for it under `consistencyChecks` of the inventory. A pod whose image does not show its database names it by the annotation `rekindle.io/database`.';
+  "Verify the data with the application's own tools, or add a check under `consistencyChecks` in the inventory. If a database is not detected from its image, annotate its pod with `rekindle.io/database`.";

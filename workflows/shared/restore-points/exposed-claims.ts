@@ -9,9 +9,9 @@ import { type FoundPoint, pathOf } from './found-point.ts';
 const domains: readonly FailureDomain[] = ['storage', 'unknown', 'region', 'elsewhere'];
 
 const lostWith = {
-  storage: 'its only copies lie on the storage that it lies on itself',
-  region: 'its only copies lie in the region of the cluster',
-  unknown: 'nobody says in which region its only copies lie',
+  storage: 'its only copies are on the same storage as the volume',
+  region: "its only copies are in the cluster's region",
+  unknown: 'the region of its only copies is unknown',
 } as const;
 
 /**
@@ -49,24 +49,24 @@ function explainMissingCopy({ namespace }: ScopeClaim, [newest]: readonly FoundP
   const inKasten =
     kasten.kind === 'answer' &&
     kasten.answer.points.some((point) => point.namespace === namespace && point.claims === undefined);
-  const perhaps = inKasten ? '; it may be in the restore points that Kasten K10 has of its namespace' : '';
+  const perhaps = inKasten ? '; it may be in the Kasten K10 restore points of its namespace' : '';
   const found =
     newest === undefined
       ? 'no tool has a copy of its volume'
-      : `its newest copy, ${newest.name}, cannot be relied on: ${newest.because}`;
+      : `its newest copy, ${newest.name}, is not reliable: ${newest.because}`;
   return `${found}${perhaps}${unsure}`;
 }
 
-const kastenSource = 'restore points of Kasten K10';
+const kastenSource = 'Kasten K10 restore points';
 
 /** The sources that could not be read, with the reason. */
 export function listUnreadSources({ locations, files, held, ebs, copies, kasten, tools, saved }: PointFacts) {
   const sources: Readonly<Record<string, ReadResult<unknown>>> = {
-    'storage locations of Velero': locations,
-    'file-system copies of Velero': files,
+    'Velero storage locations': locations,
+    'Velero file-system copies': files,
     VolumeSnapshots: held,
-    'snapshots of EBS': ebs,
-    ...Object.fromEntries(copies.map(({ region, survey }) => [`snapshots of EBS in ${region}`, survey])),
+    'EBS snapshots': ebs,
+    ...Object.fromEntries(copies.map(({ region, survey }) => [`EBS snapshots in ${region}`, survey])),
     [kastenSource]: kasten,
     'other backup tools': tools,
   };
@@ -77,7 +77,7 @@ export function listUnreadSources({ locations, files, held, ebs, copies, kasten,
     ),
     ...Object.entries(saved).flatMap(([backup, volumes]) =>
       volumes === null
-        ? [{ source: `the volumes of ${backup}`, because: 'Velero did not hand out its account of them' }]
+        ? [{ source: `the volumes of ${backup}`, because: 'Velero did not return the volume info' }]
         : [],
     ),
     // K10 is installed but unhealthy, so its list is incomplete.

@@ -4,6 +4,7 @@ import type { KastenPoints } from '../../../activities/kasten/contract.ts';
 import type { CsiSnapshotSummaries } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { StorageLocationSummary } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { formatTime } from '../../../lib/text.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import type { RestorePoint, RestoreProof } from './contract.ts';
@@ -35,7 +36,7 @@ export function flagCopiesOlderThanPvc(claims: readonly ScopeClaim[]): (point: F
     const createdAt = created.get(claim ?? '') ?? null;
     if (ofVolume || createdAt === null || takenAt === null || Date.parse(takenAt) >= Date.parse(createdAt))
       return point;
-    const why = `it is older than the claim, and so of an earlier one of this name: the claim was created at ${createdAt}`;
+    const why = `it belongs to an earlier PVC with this name: the current PVC was created at ${formatTime(createdAt)}`;
     return { ...point, certain: false, because: because === null ? why : `${because}. ${why}` };
   };
 }

@@ -1,6 +1,7 @@
 import type { InstalledTool } from '../../../activities/backup-tools/contract.ts';
 import type { KastenPoint } from '../../../activities/kasten/contract.ts';
 import { kastenKey } from '../../../contracts/restore-point-key.ts';
+import { formatTime } from '../../../lib/text.ts';
 import type { PointFacts } from './found-point.ts';
 import { type FoundPoint, flagCopiesOlderThanPvc, noLocation } from './found-point.ts';
 
@@ -39,7 +40,7 @@ export function withLatePolicies(tools: readonly InstalledTool[], { kasten }: Po
   );
   const named = late
     .slice(0, mostNamed)
-    .map(({ name, overdueSince }) => `${name} since ${overdueSince}`)
+    .map(({ name, overdueSince }) => `${name} since ${formatTime(overdueSince ?? '')}`)
     .join(', ');
   return tools.map((one) =>
     one.tool === 'kasten-k10' && late.length > 0
@@ -51,8 +52,8 @@ export function withLatePolicies(tools: readonly InstalledTool[], { kasten }: Po
 function noteOn({ content, listed, obstacle, imported }: KastenPoint): string {
   if (content === null) return 'K10 no longer has its content';
   if (obstacle !== undefined) return obstacle;
-  if (imported) return 'it was imported from another cluster: namespace-restore takes it only by its name';
+  if (imported) return 'it was imported from another cluster: namespace-restore uses it only if you specify its name';
   return listed
-    ? 'namespace-restore has K10 restore it'
-    : 'its RestorePoint is gone: namespace-restore makes one for this content';
+    ? 'namespace-restore can restore it with K10'
+    : 'its RestorePoint was deleted: namespace-restore creates a new one for this content';
 }

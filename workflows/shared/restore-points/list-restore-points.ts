@@ -24,7 +24,7 @@ export async function listRestorePoints(input: BackupsInput, report: (what: stri
   report('Velero');
   const health = await tryRead(() => readVeleroHealth({ ...place, ...ownIdentity(), limitSeconds: healthSeconds }));
   const velero = await readVeleroFacts(place, health, namespace);
-  report('the copies of volumes');
+  report('volume copies');
   const { claims, namespaces } = velero.standing;
   const copies = await listVolumeCopies({
     ...{ place, velero: !isAbsent(health), settings, claims, saved: velero.saved },
@@ -60,7 +60,7 @@ async function readVeleroFacts(
   const answers = health.kind === 'answer' && health.answer.server !== null;
   const read = async (backup: string) => {
     // Only the Velero server signs download URLs, and each attempt would wait a minute.
-    if (!answers) throw new Error('Velero does not answer');
+    if (!answers) throw new Error('Velero does not respond');
     return readSavedVolumes({ ...place, ...ownIdentity(), backup });
   };
   return {

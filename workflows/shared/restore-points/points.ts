@@ -49,7 +49,7 @@ function fileCopyPoint(copy: FileCopy, facts: PointFacts): FoundPoint {
   const { namespace, claim, backup, phase, message, storageLocation, startedAt, sizeBytes, handle } = copy;
   const because =
     phase !== 'Completed' || handle === null
-      ? `Velero calls it ${phase}${message === null ? '' : `: ${message}`}`
+      ? `Velero reports it as ${phase}${message === null ? '' : `: ${message}`}`
       : bucketObstacle(backup, facts);
   return {
     ...{ kind: 'file-copy', name: backup, maker: null, claim: `${namespace}/${claim}`, namespaces: [] },
@@ -89,19 +89,19 @@ function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<stri
 /** Why Velero cannot restore data from its bucket. It needs the Backup object and a usable storage location. */
 function bucketObstacle(name: string, { standing, locations }: PointFacts): string | null {
   const backup = standing.backups.find((seen) => seen.name === name);
-  if (backup === undefined) return `its Backup ${name} is gone, or is not among the newest`;
+  if (backup === undefined) return `its Backup ${name} was deleted, or is not among the newest`;
   return backupObstacle(backup) ?? locationObstacle(backup.storageLocation, locations);
 }
 
 function locationObstacle(name: string, locations: PointFacts['locations']): string | null {
   if (locations.kind === 'silence') {
-    return `Velero could not be asked about its storage location ${name} (${locations.because})`;
+    return `Velero's storage location ${name} could not be read (${locations.because})`;
   }
   const location = locations.answer.find((seen) => seen.name === name);
   if (location === undefined) return `Velero has no storage location ${name}`;
   return location.usable
     ? null
-    : `its storage location ${name} is ${location.phase || 'not validated'}, or was not validated lately`;
+    : `its storage location ${name} is ${location.phase || 'not validated'}, or was not validated recently`;
 }
 
 type Placed = Pick<FoundPoint, 'domain' | 'region' | 'account' | 'bucket' | 'driver'>;

@@ -40,8 +40,8 @@ function heldPoint(held: CsiSnapshotSummary, { standing, region, ebs }: PointFac
 
 function missingInEc2(handle: string, ebs: PointFacts['ebs']): string {
   return ebs.kind === 'answer'
-    ? `EC2 does not have ${handle} here`
-    : `EC2 could not be asked for ${handle} (${ebs.because})`;
+    ? `${handle} does not exist in this region and account`
+    : `${handle} could not be looked up in EC2 (${ebs.because})`;
 }
 
 function notReady({ readyToUse, error }: CsiSnapshotSummary): string | null {
@@ -53,7 +53,7 @@ function sameVolume({ volume }: ScopeClaim, handle: string | null): boolean {
 }
 
 const gibibyte = 1024 ** 3;
-const doubtful = 'its tags name the claim and no cluster: it may be of a claim of the same name elsewhere';
+const doubtful = 'its tags name the PVC but no cluster, so it may belong to a PVC of the same name in another cluster';
 
 /** Maps snapshots to PVCs. */
 interface Owners {
@@ -124,7 +124,7 @@ function pointOf(
   const notes = [
     ...(obstacle === null ? [] : [`${obstacle.message}. ${obstacle.next}`]),
     ...(certain ? [] : [doubtful]),
-    ...(isCopy ? ['it was copied then, and its data is older'] : []),
+    ...(isCopy ? ['it is a copy, and its data is older than the time shown'] : []),
     ...(place === home ? [] : [copyAdvice(snapshot, place, home)]),
   ];
   const made = survey.restored.filter((one) => one.snapshotId === snapshotId).map(({ recoveryId }) => recoveryId);

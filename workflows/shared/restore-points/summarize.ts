@@ -1,4 +1,5 @@
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
 import { claimsWithData, exposedClaims, listUnreadSources } from './exposed-claims.ts';
@@ -67,13 +68,13 @@ function omittedBefore({ files, held, ebs, copies, kasten }: PointFacts): number
 }
 
 function describeVelero(health: ReadResult<VeleroHealth>): ClusterBackups['velero'] {
-  if (health.kind === 'silence') return { version: null, detail: `it could not be asked (${health.because})` };
+  if (health.kind === 'silence') return { version: null, detail: `could not be queried (${health.because})` };
   const { absent = null, server, locations } = health.answer;
   if (absent !== null) return { version: null, detail: `not installed: ${absent}` };
-  if (server === null) return { version: null, detail: 'its server does not answer' };
+  if (server === null) return { version: null, detail: 'its server does not respond' };
   const ill = locations.filter(({ usable }) => !usable).map(({ name }) => name);
-  const told = ill.length === 0 ? 'all usable' : `not usable: ${ill.join(', ')}`;
-  return { version: server.version, detail: `${locations.length} storage locations, ${told}` };
+  const description = ill.length === 0 ? 'all usable' : `not usable: ${ill.join(', ')}`;
+  return { version: server.version, detail: `${plural(locations.length, 'storage location')}, ${description}` };
 }
 
 function unreadOf(facts: PointFacts): string[] {

@@ -1,6 +1,7 @@
 import type { KastenPolicyFacts } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import { isUsablePoint } from '../../../shared/restore-points/kasten-points.ts';
 import type { ClusterBackupInput } from '../contract.ts';
 import type { KastenFacts, KastenPlanData, KastenRun } from '../model.ts';
@@ -17,7 +18,7 @@ export function decideKasten(
     return {
       kind: 'refuse',
       code: 'option-not-supported',
-      message: `restoreTest needs Velero, and policy ${name} is one of K10`,
+      message: `restoreTest needs Velero, but policy ${name} uses K10`,
     };
   const runs: KastenRun[] = [];
   const preconditions: Precondition[] = [];
@@ -29,7 +30,7 @@ export function decideKasten(
     const needed = index > 0 ? ['import'] : ['backup', ...(facts.runs.length > 1 ? ['export'] : [])];
     const flaw =
       found === undefined
-        ? `does not exist; there is: ${
+        ? `does not exist; existing policies: ${
             policies
               .slice(0, 10)
               .map((one) => one.name)
@@ -41,34 +42,34 @@ export function decideKasten(
     runs.push({ cluster, policy, digest: found.digest, actions: found.actions });
     if (found.overdueSince !== null)
       preconditions.push({
-        name: `K10 policy ${policy} keeps its frequency`,
+        name: `K10 policy ${policy} runs on schedule`,
         blocking: false,
         fix: `Check in Kasten K10 whether policy ${policy} is paused or its runs fail.`,
         met: false,
-        detail: `overdue since ${found.overdueSince}`,
+        detail: `overdue since ${formatTime(found.overdueSince)}`,
       });
   }
   const seconds = oldestAge(facts, namespaces, now);
   return {
     kind: 'proceed',
-    reason: 'K10 answers, and has validated its policies',
+    reason: 'K10 is running and has validated its policies',
     work: { policy: name, namespaces, ttlHours, runs },
     draft: {
-      summary: `${runs.map(({ actions, cluster }) => `${actions.join(' and ')} in ${cluster}`).join(', then ')} of ${namespaces.join(', ')} by K10, kept ${ttlHours} h`,
+      summary: `Back up ${namespaces.join(', ')} with K10 (${runs.map(({ actions, cluster }) => `${actions.join(' and ')} in ${cluster}`).join(', then ')}), retained for ${ttlHours} h`,
       recoveryPoint: {
         ifLostNow: true,
         seconds,
         basis:
           seconds === null
             ? 'a namespace has no restore point yet'
-            : 'the oldest of the newest restore points of each namespace',
+            : 'the age of the least recently backed-up namespace',
       },
       preconditions,
       warnings: [
         ...(runs[0]?.actions.includes('export')
           ? []
-          : ["The policy exports nothing: its restore points are lost with the cluster's storage."]),
-        'A run that has begun is not cancelled.',
+          : ["The policy has no export action, so its restore points are lost with the cluster's storage."]),
+        'A K10 run cannot be cancelled once it has started.',
       ],
     },
   };

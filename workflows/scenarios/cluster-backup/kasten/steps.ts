@@ -16,7 +16,7 @@ export function kastenSteps(
 ): readonly Step[] {
   return runs.map(({ cluster, policy: fullName, digest, actions }, index) => ({
     id: index === 0 ? 'kasten-backup' : 'kasten-import',
-    title: `Run the policy of K10: ${actions.join(', ')}`,
+    title: `Run the K10 policy (${actions.join(', ')})`,
     target: `policy ${fullName} in ${cluster}`,
     ...{ effect: 'create', expectedSeconds: 120, skippable: index > 0, undo: null },
     run: async () => {
@@ -53,8 +53,8 @@ export function checkKastenRun(
   namespaces: readonly string[],
   recent: readonly KastenPoint[],
 ): Judgement {
-  const next = 'Read the run in K10’s dashboard, and compare the selector of the policy with the inventory.';
-  if (!action?.ended) return { outcome: 'unknown', detail: 'the end of the RunAction was not seen', next };
+  const next = "Check the run in the K10 dashboard, and compare the policy's selector with the inventory.";
+  if (!action?.ended) return { outcome: 'unknown', detail: 'the RunAction was not observed to finish', next };
   const isOfRun = (point: KastenPoint) =>
     actions.includes('import')
       ? point.imported
@@ -67,7 +67,7 @@ export function checkKastenRun(
     ...(lacking.length === 0 ? [] : [`no usable new restore point of ${lacking.slice(0, 20).join(', ')}`]),
   ];
   if (faults.length > 0) return { outcome: 'disproved', detail: faults.join('; '), next };
-  if (made.length === 0) return { outcome: 'unknown', detail: 'no namespace was named to look for', next };
+  if (made.length === 0) return { outcome: 'unknown', detail: 'no namespace is configured for this policy', next };
   return {
     outcome: 'proved',
     detail: `restore points ${made

@@ -15,10 +15,10 @@ export async function saveEtcd(cluster: string, memory: DrillStepState, context:
   const workflowId = etcdBackup.workflowId(input);
   const { workflowType } = etcdBackup;
   const result = await runChildRecovery({ workflowType, workflowId, input }, context, (id) => memory.children.push(id));
-  const told = `${workflowId} ended ${result.status}: ${detailOf(result)}`;
+  const description = `${workflowId} ended ${result.status}: ${detailOf(result)}`;
   // With `partial` the snapshot is stored, and the result names what a restore would lack.
-  if (result.status === 'recovered' || result.status === 'partial') return told;
-  throw new EndedByStep({ code: 'child-not-recovered', target: `etcd of ${cluster}`, message: told });
+  if (result.status === 'recovered' || result.status === 'partial') return description;
+  throw new EndedByStep({ code: 'child-not-recovered', target: `etcd of ${cluster}`, message: description });
 }
 
 /** Simulates a failed disk: stops etcd and moves its data directory aside. Nothing is deleted. */
@@ -26,17 +26,18 @@ export async function loseEtcdData(cluster: string, host: string, recoveryId: st
   const agent = onHost(cluster, host, hostWaitOptions(limits.stop));
   await agent.stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
   const aside = await agent.setAsideEtcdData({ recoveryId });
-  return `etcd of ${host} is stopped and has no data any more; what it had is in ${aside?.path ?? 'no place: it had none'}`;
+  return `etcd on ${host} is stopped; ${aside?.path === undefined ? 'it had no data' : `its data was moved to ${aside.path}`}`;
 }
 
 /** Moves the data back only if etcd is still down. Otherwise the recovered data is newer. */
 export async function restoreEtcdData(cluster: string, host: string, recoveryId: string): Promise<string> {
   const agent = onHost(cluster, host, undoing);
   const { etcd } = await agent.readHostFacts();
-  if (etcd.status !== null) return `etcd of ${host} answers; what it had before the drill stays beside its data`;
+  if (etcd.status !== null)
+    return `etcd on ${host} is running; its data from before the drill remains next to the data directory`;
   await agent.stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
-  const told = await agent.putBackEtcdData({ recoveryId });
+  const description = await agent.putBackEtcdData({ recoveryId });
   await agent.startStaticPods({ pods: ['etcd'], limitSeconds: limits.start, untilListening: true });
   await agent.waitApiServerReady({ limitSeconds: limits.apiServer });
-  return told;
+  return description;
 }

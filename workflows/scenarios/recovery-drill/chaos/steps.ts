@@ -31,6 +31,14 @@ import { loseEtcdData, restoreEtcdData, saveEtcd } from './etcd.ts';
 
 const pauseSeconds = 5;
 
+const failureTitles: Readonly<Record<Chaos['kind'], string>> = {
+  namespace: 'Inject a failure: delete the restored namespaces and their volumes',
+  node: 'Inject a failure: force-stop the EC2 instance of one node',
+  zone: 'Inject a failure: force-stop all worker instances in one zone',
+  volume: 'Inject a failure: force-detach and delete one restored EBS volume',
+  etcd: 'Inject a failure: stop etcd on one host and move its data aside',
+};
+
 /** Injects a failure into the drill cluster, then runs the production scenario for it as a child recovery. */
 export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): readonly Step[] {
   const { chaos, cluster } = work;
@@ -49,7 +57,7 @@ export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context:
           {
             ...common,
             id: 'save-etcd',
-            title: 'Save etcd as its schedule does',
+            title: "Back up the drill cluster's etcd",
             effect: 'create',
             expectedSeconds: 30,
             run: () => saveEtcd(cluster, memory, context),
@@ -58,20 +66,20 @@ export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context:
     {
       ...common,
       id: `break-${chaos.kind}`,
-      title: 'Break the drill cluster on purpose',
+      title: failureTitles[chaos.kind],
       effect: 'delete',
       expectedSeconds: 30,
       ...(host !== null && {
         undo: {
           kind: 'put-back',
-          title: 'Give etcd its data back if nothing else did',
+          title: 'Move the etcd data back if etcd is still down',
           run: () => restoreEtcdData(cluster, host, recoveryId),
         },
       }),
       ...(instanceIds.length > 0 && {
         undo: {
           kind: 'put-back',
-          title: 'Let the Auto Scaling groups replace dead nodes again',
+          title: 'Resume ReplaceUnhealthy in the Auto Scaling groups',
           run: () => resumeGroups(work, memory, context),
         },
       }),
@@ -80,7 +88,7 @@ export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context:
     {
       ...common,
       id: `recover-${chaos.kind}`,
-      title: 'Let the production scenario recover it',
+      title: 'Recover from the failure with the production scenario',
       effect: 'change',
       expectedSeconds: 180,
       run: () => recover(work, chaos, memory, context),
@@ -102,11 +110,11 @@ async function injectFailure(
   const volumeIds = memory.lostVolume === null ? [] : [memory.lostVolume.volumeId];
   const { region } = work.restore.restore;
   // For etcd this call only checks that failure injection is allowed.
-  const told = await breakDrillCluster({
+  const description = await breakDrillCluster({
     ...{ cluster, region, recoveryId, workflowId },
     ...{ instanceIds, namespaces, volumeIds, groups: memory.heldGroups },
   });
-  return host === null ? told : loseEtcdData(cluster, host, recoveryId);
+  return host === null ? description : loseEtcdData(cluster, host, recoveryId);
 }
 
 async function recover(
@@ -127,9 +135,9 @@ async function recover(
   const asked = { approval: 'automatic', reason: `drill ${workflowId}`, requestedBy: workflowId } as const;
   const started = { ...child, input: { ...child.input, ...asked, ...planHash } };
   const result = await runChildRecovery(started, context, (id) => memory.children.push(id));
-  const told = `${child.workflowId} ended ${result.status}: ${detailOf(result)}`;
-  memory.evidence = [...memory.evidence, evidenceOf(chaos, result.status === 'recovered', told)];
-  return told;
+  const description = `${child.workflowId} ended ${result.status}: ${detailOf(result)}`;
+  memory.evidence = [...memory.evidence, evidenceOf(chaos, result.status === 'recovered', description)];
+  return description;
 }
 
 /** Polls until there is something to recover. Kubernetes marks a node NotReady only after its grace period. */
@@ -137,7 +145,7 @@ async function waitForFailure(foresees: () => Promise<PlanPreview>, context: Sce
   for (let waited = 0; ; waited += pauseSeconds) {
     const foreseen = await foresees();
     if (foreseen.kind !== 'nothing-to-do' || waited >= limits.noticing) return foreseen;
-    context.report(`Nothing is seen to be lost yet: ${foreseen.message}`);
+    context.report(`Waiting for the failure to be detected: ${foreseen.message}`);
     await sleep(pauseSeconds * 1000);
   }
 }
@@ -148,8 +156,8 @@ function evidenceOf({ victim }: Chaos, recovered: boolean, detail: string): Evid
     target: `${victim}, which the drill had broken`,
     outcome: recovered ? 'proved' : 'disproved',
     detail,
-    source: 'its own recovery',
-    next: 'Read the report of that recovery: on the day it would end the same way.',
+    source: 'child recovery',
+    next: 'Read the report of the child recovery. A real recovery would end the same way.',
   };
 }
 
@@ -203,8 +211,8 @@ async function chooseVolume(
   if (first === undefined) {
     throw new EndedByStep({
       code: 'drill-kind-impossible',
-      target: `claims in ${Object.values(names).join(', ')} of ${cluster}`,
-      message: 'none of the restored claims has an EBS volume that it could lose',
+      target: `PVCs in ${Object.values(names).join(', ')} of ${cluster}`,
+      message: 'none of the restored PVCs has an EBS volume to delete',
     });
   }
   const { namespace, name: pvc, volumeId } = first;

@@ -25,7 +25,7 @@ export function chaosOf(
     case 'namespace':
       return { ...nobody, victim: `namespaces ${inDrill.join(', ')}`, namespaces: inDrill };
     case 'volume':
-      return { ...nobody, victim: `the EBS volume of a claim in ${inDrill.join(', ')}` };
+      return { ...nobody, victim: `the EBS volume of a PVC in ${inDrill.join(', ')}` };
     case 'node':
       return first === undefined || sorted.length < 2
         ? nobody
