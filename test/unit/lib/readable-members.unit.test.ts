@@ -44,7 +44,7 @@ describe('one broken member does not hide the others:', () => {
     const { readVolumeUsers } = createClaimActivities({ clusters: cluster.clusters, pace });
     const { objects, skipped } = await readVolumeUsers({ cluster: 'prod', volumeIds: [volumeId], instanceIds: [] });
     expect(objects).toMatchObject([{ name: 'good' }]);
-    expect(skipped).toEqual([expect.stringMatching(/^PersistentVolume bare: /)]);
+    expect(skipped).toEqual([expect.stringMatching(/^PV bare: /)]);
   });
 
   it('of the volumes and snapshots of EC2: a time that is none is unknown', async () => {

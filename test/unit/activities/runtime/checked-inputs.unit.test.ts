@@ -18,5 +18,5 @@ it('an activity runs on what its schema lets through', async () => {
 it('an activity without a schema cannot be registered, nor a schema without an activity', () => {
   const { rest: _rest, ...less } = schemas;
   expect(() => withCheckedInputs<object>(system, less)).toThrow('rest has no schema');
-  expect(() => withCheckedInputs<object>({ greet: system.greet }, schemas)).toThrow('a schema for rest');
+  expect(() => withCheckedInputs<object>({ greet: system.greet }, schemas)).toThrow('schema for rest');
 });

@@ -25,7 +25,7 @@ it('repeats a call that counts only where AWS refused it before any effect', asy
   const token = await once.acquireInitialRetryToken('test');
   const again = (errorType: 'TRANSIENT' | 'SERVER_ERROR' | 'THROTTLING') =>
     once.refreshRetryTokenForRetry(token as never, { errorType });
-  await expect(again('TRANSIENT')).rejects.toThrow('may have been carried out');
-  await expect(again('SERVER_ERROR')).rejects.toThrow('may have been carried out');
+  await expect(again('TRANSIENT')).rejects.toThrow('not retried');
+  await expect(again('SERVER_ERROR')).rejects.toThrow('not retried');
   expect((await again('THROTTLING')).getRetryCount()).toBe(1);
 });

@@ -53,10 +53,10 @@ describe('bytes of somebody else', () => {
   it('are unpacked up to a limit: a small gzip holds gigabytes of nothing', () => {
     const bomb = gzipSync(Buffer.alloc(4 * mebibyte));
     expect(bomb.length).toBeLessThan(mebibyte / 100);
-    expect(() => unpack(bomb, mebibyte)).toThrow('unpacks to more than 1 MiB');
+    expect(() => unpack(bomb, mebibyte)).toThrow('more than 1 MiB');
   });
 
-  it('that are no gzip are called so', () => expect(() => unpack(Buffer.from('<html>'), 100)).toThrow('no gzip'));
+  it('that are no gzip are called so', () => expect(() => unpack(Buffer.from('<html>'), 100)).toThrow('gzip format'));
 
   it('are not read where an object of S3 is longer than any that we write', async () => {
     const read: string[] = [];

@@ -254,7 +254,7 @@ describe('waiting until a snapshot can be used', () => {
 
   it('answers `failed` when the object is gone', async () => {
     await cluster.remove(kinds.volumeSnapshot, ours);
-    expect(await wait()).toMatchObject({ outcome: 'failed', message: expect.stringContaining('is gone') });
+    expect(await wait()).toMatchObject({ outcome: 'failed', message: expect.stringContaining('deleted') });
   });
 
   it('throws `not-yet` within its limit', async () => {

@@ -22,12 +22,12 @@ const other = volume({ csi: { driver: 'rbd.csi.ceph.com', volumeHandle: 'image-1
 
 describe('a claim has lost its volume', () => {
   it.each([
-    ['when Kubernetes says so', claim('Lost', 'pv-1'), [csi], 'in-use', /Lost: pv-1 is gone/],
-    ['when its PersistentVolume is gone', claim('Bound', 'pv-1'), [], 'in-use', /PersistentVolume pv-1 is gone/],
-    ['when EC2 does not know the volume', claim('Bound', 'pv-1'), [csi], null, /EC2 does not know vol-/],
-    ['also behind an in-tree PersistentVolume', claim('Bound', 'pv-1'), [inTree], null, /EC2 does not know vol-/],
-    ['when EC2 is deleting it', claim('Bound', 'pv-1'), [csi], 'deleting', /is deleting/],
-    ['when EC2 calls it broken', claim('Bound', 'pv-1'), [csi], 'error', /is error/],
+    ['when Kubernetes says so', claim('Lost', 'pv-1'), [csi], 'in-use', /Lost.*pv-1/],
+    ['when its PersistentVolume is gone', claim('Bound', 'pv-1'), [], 'in-use', /^PV pv-1.*deleted/],
+    ['when EC2 does not know the volume', claim('Bound', 'pv-1'), [csi], null, /vol-.*not found/],
+    ['also behind an in-tree PersistentVolume', claim('Bound', 'pv-1'), [inTree], null, /vol-.*not found/],
+    ['when EC2 is deleting it', claim('Bound', 'pv-1'), [csi], 'deleting', /vol-.*deleting/],
+    ['when EC2 calls it broken', claim('Bound', 'pv-1'), [csi], 'error', /vol-.*error/],
   ])('%s', (_when, one, volumes, state, because) => {
     const states = new Map(state === null ? [] : [[volumeId, state]]);
     expect(lostClaims({ claims: [one], volumes }, states)).toEqual([

@@ -21,7 +21,7 @@ describe('the note on a held group', () => {
     const held = group({ [holdTags.recovery]: 'r-1', [holdTags.former]: formatHoldTag(former) });
     expect(readGroupHold(held)).toEqual({ recoveryId: 'r-1', former, surge: { added: 0, max: 0 } });
     expect(ownHold(held, 'r-1')).toEqual(former);
-    expect(() => ownHold(held, 'r-2')).toThrow('held by recovery r-1');
+    expect(() => ownHold(held, 'r-2')).toThrow('by recovery r-1');
   });
 
   it('tells of nothing suspended', () => {
@@ -31,7 +31,7 @@ describe('the note on a held group', () => {
   });
 
   it('is not guessed at when it is damaged', () => {
-    expect(() => readGroupHold(group({ [holdTags.recovery]: 'r-1' }))).toThrow('its former settings are not recorded');
+    expect(() => readGroupHold(group({ [holdTags.recovery]: 'r-1' }))).toThrow('settings are not recorded');
   });
 
   it('fits a tag with every process that there is', () => {

@@ -63,13 +63,13 @@ describe('a dead node that Kubernetes does not free', () => {
     pace.onSleep = (elapsed) => {
       if (elapsed > 10_000) void api.remove(kinds.pod, { namespace: 'apps', name: 'web-1' });
     };
-    expect(await clear()).toBe('nothing is left on 1 dead nodes');
+    expect(await clear()).toBe('cleared 1 dead node');
   });
 
   it('is emptied by force after it, DaemonSet pods by the end of their node', async () => {
     addPod('web-1');
     addPod('agent-1', owned('DaemonSet'));
-    expect(await clear()).toContain('by force: 1 pods, 1 node objects');
+    expect(await clear()).toContain('force-deleted 1 pod and 1 Node');
     expect(api.effects).toEqual(['remove Pod apps/web-1', 'remove Node node-1']);
   });
 
@@ -88,17 +88,17 @@ describe('a dead node that Kubernetes does not free', () => {
 
   it('is waited for before its instance is ended only once it is fenced, and without the pods of DaemonSets', async () => {
     addPod('db-0', owned('StatefulSet'));
-    expect(await clear('fenced')).toBe('nothing is left on 0 dead nodes');
+    expect(await clear('fenced')).toBe('cleared 0 dead nodes');
     api.edit(kinds.node, { name: 'node-1' }, { metadata: { annotations: { [fencedByAnnotation]: 'run' } } });
     state = 'stopped';
     addPod('agent-1', owned('DaemonSet'));
-    expect(await clear('fenced')).toContain('on 1 dead nodes; by force: 1 pods, 0 node objects');
+    expect(await clear('fenced')).toContain('1 dead node; force-deleted 1 pod and 0 Node');
     expect(api.effects).toEqual(['remove Pod apps/db-0']);
   });
 
   it('keeps a pod that tolerates every taint until its object is gone: the scheduler would put it back there', async () => {
     addPod('sticky-0', owned('StatefulSet'), [{ operator: 'Exists' }]);
-    expect(await clear()).toContain('by force: 1 pods, 1 node objects');
+    expect(await clear()).toContain('force-deleted 1 pod and 1 Node');
     expect(api.effects).toEqual(['remove Node node-1', 'remove Pod apps/sticky-0']);
   });
 
@@ -114,7 +114,7 @@ describe('a dead node that Kubernetes does not free', () => {
     // The stock toleration of the EBS CSI controller.
     add('csi', { operator: 'Exists', effect: 'NoExecute', tolerationSeconds: 300 });
     add('sticky', { operator: 'Exists' });
-    expect(await clear('unreplaced')).toContain('by force: 1 pods, 0 node objects');
+    expect(await clear('unreplaced')).toContain('force-deleted 1 pod and 0 Node');
     expect(api.effects).toEqual(['remove Pod apps/csi']);
   });
 
@@ -125,7 +125,7 @@ describe('a dead node that Kubernetes does not free', () => {
       deletionTimestamp: '2026-01-01T00:00:00Z',
       deletionGracePeriodSeconds: 0,
     });
-    await expect(clear()).rejects.toThrow('apps/web-1 held by finalizer example.com/hold');
+    await expect(clear()).rejects.toThrow('apps/web-1 blocked by finalizer example.com/hold');
     expect(api.effects).toEqual(['remove Node node-1']);
   });
 });
@@ -141,7 +141,7 @@ describe('a living node that is drained', () => {
       asked += 1;
       return asked < 3 ? { outcome: 'refused', message: 'budget web' } : { outcome: 'accepted', message: '' };
     };
-    expect(await drain()).toBe('1 nodes drained, 1 pods evicted');
+    expect(await drain()).toBe('1 node drained, 1 pod evicted');
     expect(asked).toBe(3);
     expect(pace.now() - Date.parse('2026-01-01T00:00:00Z')).toBeGreaterThanOrEqual(10_000);
     expect(api.has(kinds.pod, { namespace: 'apps', name: 'agent-1' })).toBe(true);

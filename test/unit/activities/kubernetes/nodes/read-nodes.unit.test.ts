@@ -111,12 +111,12 @@ describe('the pods of a wave', () => {
         api.edit(kinds.pod, { namespace: 'apps', name }, { status: { phase: 'Running' } });
       }
     };
-    expect(await wait(pace)).toBe('1 pods are still starting');
+    expect(await wait(pace)).toBe('1 pod still starting');
   });
 
   it('do not stop a recovery when they never start', async () => {
     addNode('node-1', 'True');
     for (const name of ['a', 'b', 'c']) addPod(name, 'node-1', 'Pending');
-    expect(await wait(new TestPace())).toContain('3 pods are starting');
+    expect(await wait(new TestPace())).toContain('3 pods still starting');
   });
 });

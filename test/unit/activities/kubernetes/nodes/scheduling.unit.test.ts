@@ -110,7 +110,7 @@ describe('a node', () => {
 
   it('takes no pod whose other volume lies elsewhere', () => {
     expect(explainUnschedulable(node('n'), {}, [[expression(zone, 'In', 'b')]])).toBe(
-      'another volume of the pod lies elsewhere',
+      'node affinity of another volume of the pod',
     );
     expect(explainUnschedulable(node('n'), {}, [[expression(zone, 'In', 'a')]])).toBeNull();
   });

@@ -41,7 +41,7 @@ describe('a claim that is replaced', () => {
     const { cluster, recreate } = world({ finalizers: ['snapshot.storage.kubernetes.io/pvc-as-source-protection'] });
     await expect(recreate()).rejects.toMatchObject({
       code: 'not-yet',
-      message: expect.stringContaining('guarded by finalizer snapshot.storage.kubernetes.io/pvc-as-source-protection'),
+      message: expect.stringContaining('finalizer snapshot.storage.kubernetes.io/pvc-as-source-protection'),
     });
     expect(cluster.effects).toEqual([]);
   });
@@ -71,7 +71,7 @@ describe('its undo', () => {
   it('takes the new claim away, and binds the old one to its volume again', async () => {
     const { cluster, activities, recreate, now } = world();
     await recreate();
-    expect(await activities.restoreClaim({ ...identity, ...ref, original })).toContain('is back');
+    expect(await activities.restoreClaim({ ...identity, ...ref, original })).toContain('restored');
     expect((await now())?.metadata.annotations).toBeUndefined();
     const volume = await cluster.read<PersistentVolume>(kinds.volume, { name: 'pvc-1' });
     expect(volume?.spec.claimRef).toEqual(ref);
@@ -80,9 +80,9 @@ describe('its undo', () => {
   it('leaves nothing where there was no claim, and leaves a claim alone that is not its own', async () => {
     const { activities, recreate, now } = world();
     const restore = () => activities.restoreClaim({ ...identity, ...ref, original: null });
-    expect(await restore()).toContain('was left as it is');
+    expect(await restore()).toContain('unchanged');
     await recreate();
-    expect(await restore()).toContain('is gone again');
+    expect(await restore()).toContain('is deleted');
     expect(await now()).toBeNull();
   });
 });

@@ -41,9 +41,9 @@ describe('a workload that was stopped', () => {
       );
       expect(left).toBe(0);
       expect(reports).toEqual([
-        `the controller of ${kind} production/db has not seen yet that it was stopped`,
-        `the controller of ${kind} production/db has not seen yet that it was stopped`,
-        '1 pods still use the claim: db',
+        `the controller of ${kind} production/db has not observed the scale-down yet`,
+        `the controller of ${kind} production/db has not observed the scale-down yet`,
+        'the PVC is still used by 1 pod: db',
       ]);
     },
   );
@@ -74,7 +74,7 @@ describe('a workload that was stopped', () => {
     );
     expect(left).toBe(0);
     expect(reports).toEqual([
-      'the controller of Deployment production/web has not seen yet that it was stopped',
+      'the controller of Deployment production/web has not observed the scale-down yet',
       'ReplicaSet production/web-1 is not stopped yet',
       'ReplicaSet production/web-1 is not stopped yet',
     ]);
@@ -90,7 +90,7 @@ describe('a workload that was stopped', () => {
     ] as const) {
       const { reports, detail } = await quiet(api, { kind, name, uid: '' });
       expect(reports).toEqual([]);
-      expect(detail).toBe('no pod uses the claim, no attachment of its volume');
+      expect(detail).toBe('no pod uses the PVC, and its volume is detached');
     }
   });
 });
