@@ -1,8 +1,8 @@
-/** `npm run demo`: a database loses its volume, and Rekindle brings it back. The sandbox stays up for looking around. */
+/** `npm run demo`: deletes a database's volume and recovers it. The sandbox keeps running afterwards. */
 import { sandboxDirectory } from '../environment.ts';
 import { openSandbox, type Sandbox } from '../sandbox.ts';
 import { productionDatabase } from '../seed/production.ts';
-import { inWords, isWhole, readProduction } from './production-database.ts';
+import { describeTable, isIntact, readProduction } from './production-database.ts';
 import { runRekindle, startWorker } from './rekindle-processes.ts';
 
 const { namespace, claim, pod } = productionDatabase;
@@ -15,21 +15,21 @@ function announce(title: string): void {
 }
 
 async function demo(sandbox: Sandbox): Promise<void> {
-  announce('A cluster on this machine (the first time its parts are fetched or built, which takes a while)');
+  announce('Start a local cluster (the first run downloads or builds its components, which takes a while)');
   await sandbox.up();
-  if (!isWhole(await readProduction(sandbox))) {
-    console.log('the database is not whole any more, from an earlier run: back to the clean state');
+  if (!isIntact(await readProduction(sandbox))) {
+    console.log('an earlier run changed the database; resetting the sandbox');
     await sandbox.reset();
   }
 
-  announce(`The database ${namespace}/${pod}, a real PostgreSQL on the volume of claim ${claim}`);
-  console.log(`before  ${inWords(await readProduction(sandbox))}`);
+  announce(`Read the PostgreSQL database ${namespace}/${pod} on PVC ${claim}`);
+  console.log(`before  ${describeTable(await readProduction(sandbox))}`);
 
-  announce('The disaster');
+  announce('Delete its EBS volume');
   console.log(await sandbox.break('volume-deleted', { namespace, pvc: claim }));
-  console.log(`now     ${inWords(await readProduction(sandbox))}`);
+  console.log(`now     ${describeTable(await readProduction(sandbox))}`);
 
-  announce('The recovery, a Temporal workflow');
+  announce('Run the volume-rebind recovery');
   await startWorker(sandbox);
   const input = JSON.stringify({ namespace, pvc: claim });
   const started = Date.now();
@@ -40,19 +40,19 @@ async function demo(sandbox: Sandbox): Promise<void> {
   if (code !== 0) throw new Error(`the recovery ended with exit code ${code}`);
   const seconds = ((Date.now() - started) / 1000).toFixed(1);
 
-  announce('The proof');
+  announce('Verify the data');
   const after = await readProduction(sandbox);
-  console.log(`after   ${inWords(after)}`);
-  if (!isWhole(after)) throw new Error('the rows did not come back as they were');
-  console.log(`every row is back, ${seconds} s after the command`);
+  console.log(`after   ${describeTable(after)}`);
+  if (!isIntact(after)) throw new Error('the restored rows differ from the original');
+  console.log(`all rows restored ${seconds} s after the command`);
 
-  announce('The report');
+  announce('Show the report');
   if ((await runRekindle(sandbox, ['report', workflowId])) !== 0) throw new Error('the report cannot be read');
 
-  announce('To look around');
+  announce('Next steps');
   console.log(`Temporal UI      ${sandbox.temporalUiUrl}/namespaces/default/workflows`);
-  console.log(`the command line set -a; . ${sandbox.dir}/env; set +a; npx rekindle list`);
-  console.log('break more       npm run sandbox -- break');
+  console.log(`CLI              set -a; . ${sandbox.dir}/env; set +a; npx rekindle list`);
+  console.log('inject a fault   npm run sandbox -- break');
   console.log('stop everything  npm run sandbox -- down');
 }
 
@@ -60,6 +60,8 @@ try {
   await demo(openSandbox(sandboxDirectory(), (line) => console.log(`sandbox: ${line}`)));
 } catch (error) {
   console.error(`\nThe demo failed: ${error instanceof Error ? error.message : String(error)}`);
-  console.error('What runs stays up; `npm run sandbox -- status` shows it, `npm run sandbox -- down` stops it.');
+  console.error(
+    'The sandbox is still running. Check it with `npm run sandbox -- status`, or stop it with `npm run sandbox -- down`.',
+  );
   process.exitCode = 1;
 }

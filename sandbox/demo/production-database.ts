@@ -7,7 +7,7 @@ import { productionDatabase } from '../seed/production.ts';
 
 const { namespace, pod, rows, checksum } = productionDatabase;
 
-/** The content of the table `orders`, or why the database does not answer. */
+/** The content of the table `orders`, or why the database is unreachable. */
 export async function readProduction(sandbox: Sandbox): Promise<TableState | string> {
   const { context, cluster }: ClusterAccess = await openCluster(sandbox.context);
   try {
@@ -17,11 +17,11 @@ export async function readProduction(sandbox: Sandbox): Promise<TableState | str
   }
 }
 
-export function isWhole(state: TableState | string): state is TableState {
+export function isIntact(state: TableState | string): state is TableState {
   return isDeepStrictEqual(state, { rows, checksum });
 }
 
-export function inWords(state: TableState | string): string {
-  if (typeof state === 'string') return `no answer: ${state}`;
+export function describeTable(state: TableState | string): string {
+  if (typeof state === 'string') return `unreachable: ${state}`;
   return `table orders: ${state.rows} rows, checksum ${state.checksum}`;
 }

@@ -1,4 +1,4 @@
-/** Rekindle's own programs beside a sandbox: its command line, and its worker as one more process that `sandbox down` ends. */
+/** Runs the Rekindle CLI and a worker against a sandbox. `sandbox down` also stops the worker. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { repositoryRoot, toolEnvironment } from '../environment.ts';
@@ -19,7 +19,7 @@ export function runRekindle(sandbox: Sandbox, args: readonly string[]): Promise<
   });
 }
 
-/** A worker of the code as it is now, in the place of an earlier one. Returns when it takes tasks. */
+/** Replaces any earlier worker with one that runs the current code. Returns when it is ready. */
 export async function startWorker({ context, env }: Sandbox): Promise<void> {
   const name = 'rekindle-worker';
   await stopProcess(context, name);
@@ -34,5 +34,5 @@ export async function startWorker({ context, env }: Sandbox): Promise<void> {
   await untilServing(context, name, async () => (await fetch(`http://${address}/readyz`)).ok);
 }
 
-/** The libraries' advice to upgrade Node is nothing that a demo should say. */
+/** Hides the libraries' warnings about the Node.js version. */
 const quiet = { NODE_NO_WARNINGS: '1' } as const;

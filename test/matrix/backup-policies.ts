@@ -100,7 +100,7 @@ function usedElsewhere(
       namespaces: [namespace],
     });
     // Its only problem: Rekindle knows no check for this data. It is compared below.
-    const wrong = unlike('the restore in dr', restored, /"problems":\[\{[^}]*runs no database[^}]*\}\]/);
+    const wrong = unlike('the restore in dr', restored, /"problems":\[\{[^}]*no supported database[^}]*\}\]/);
     if (wrong.length > 0) return wrong;
     const found = readMark(sandbox.context, (await whenBound(api, namespace, name)).handle);
     await api.delete(resources.namespaces, { name: namespace });
@@ -142,7 +142,7 @@ const situations = {
       const labels = { 'velero.io/exclude-from-backup': 'true' };
       await access.api.patch(resources.volumes, { name: app.volumeName }, { metadata: { labels } });
     },
-    end: /"status":"partial".*unprotected.*0 of 1 claims have one.*object lock.*not enabled/,
+    end: /"status":"partial".*unprotected.*0 of 1 PVC copied.*Object Lock.*not enabled/,
     async after({ access }, { namespace: name }) {
       const { status } = await access.api.get<{ kind: string; status: { expiration: string } }>(
         veleroResources.backups,
@@ -163,7 +163,7 @@ const situations = {
     },
     async after(ground, { namespace: policy }) {
       const { evidence } = await reportOf(ground, workflowId({ cluster, policy }));
-      return unlike('the evidence', evidence, /copies in another region[^}]*"proved"[^}]*1 of 1 claims/);
+      return unlike('the evidence', evidence, /copies in another region[^}]*"proved"[^}]*1 of 1 PVC/);
     },
   }),
   'kasten-export': situation(exported),

@@ -49,7 +49,7 @@ const otherDatabases: Situation = {
         const after = await told(ground, namespace);
         const wanted: readonly (readonly [string, RegExp])[] = [
           [before, /proved .*MySQL 8\.\d+.*CHECK TABLE: \d+ of \d+ tables OK/],
-          [before, /proved .*MongoDB 8\.\d+.*100 documents in 1 collections/],
+          [before, /proved .*MongoDB 8\.\d+.*100 documents in 1 collection/],
           [after, /disproved .*shop\.orders has 90 of 100 rows/],
           [after, /disproved .*shop\.orders has 80 of 100 rows/],
         ];

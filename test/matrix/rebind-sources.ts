@@ -100,7 +100,7 @@ const files: Shape = {
 const kasten: Shape = {
   extras: ['kasten'],
   save: ({ access }, { namespace }) => kastenBackup(access, namespace).then(() => ({ backup: 'nightly-export' })),
-  plan: /filled from K10 restore point nightly-export/,
+  plan: /from K10 restore point nightly-export/,
 };
 
 const undone = /"status":"cancelled".*"left":\[\]/;
@@ -126,7 +126,7 @@ const situations = {
   'fast-restore': situation({
     save: ({ access }, app) =>
       markedSnapshot(access, app, { fastRestoreZones: ['us-east-1a', 'us-east-1b', 'us-east-1c'] }).then(() => ({})),
-    plan: /at once: Fast Snapshot Restore is enabled/,
+    plan: /immediately: Fast Snapshot Restore is enabled/,
   }),
   archived: situation({
     save: ({ access }, app) =>

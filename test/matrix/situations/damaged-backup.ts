@@ -23,7 +23,7 @@ export const damagedBackup: Situation = {
       async problems(result) {
         const readiness = await afterwards(ground, name, (run) => run('clusterReadiness', { cluster, proofs: [] }));
         return [
-          ...unlike('the result', result, /"problems":\[\{[^}]*restore test of claim.*disproved.*(checksum|decrypt)/),
+          ...unlike('the result', result, /"problems":\[\{[^}]*restore test of PVC.*check failed.*(checksum|decrypt)/),
           ...unlike('readiness', readiness, /"not-ready","question":"recoverable","detail":"its restore test from/),
         ];
       },

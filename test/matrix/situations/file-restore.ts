@@ -68,7 +68,7 @@ export const fileSituations = {
   'local-volume': situation({ end: /"status":"recovered"/ }),
   'tampered-files': situation({
     damage: ({ sandbox }, namespace) => tamperWithPacks(sandbox, namespace),
-    end: /"status":"partial".*files of claim .*(checksum|decrypt)/,
+    end: /"status":"partial".*files of PVC .*(checksum|decrypt)/,
   }),
   'verified-files': situation({ verifyFiles: true, end: /"status":"recovered"/ }),
   'tampered-verified-files': situation({

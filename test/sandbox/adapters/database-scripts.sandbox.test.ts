@@ -213,7 +213,7 @@ describe('PostgreSQL', () => {
     for (const table of ['documents', 'truncated', 'customers', 'pg_largeobject'])
       expect(detail).toContain(`${table} cannot be read`);
     expect(detail).toContain('by_id cannot be scanned');
-    expect(next).toMatch(/older snapshot.*REINDEX/);
+    expect(next).toMatch(/REINDEX.*older snapshot/);
   });
 
   it('names an UNLOGGED table after a crash', async () => {
@@ -328,7 +328,7 @@ describe('MariaDB', () => {
   });
 
   it('is inconclusive when the time runs out', async () => {
-    expect(await outOfTime('mysql', env, '')).toMatchObject(saying('unknown', /time budget/));
+    expect(await outOfTime('mysql', env, '')).toMatchObject(saying('unknown', /timed out after checking/));
   });
 
   it('logs in as on a Bitnami secondary, and reports a wrong password at once', async () => {
@@ -396,7 +396,7 @@ describe('MongoDB', { tags: ['matrix'] }, () => {
       db.getSiblingDB('shop').orders.insertMany(Array.from({ length: 5000 }, (_, n) => ({ n, text: Math.random().toString(36).repeat(9) })));
       db.adminCommand({ fsync: 1 })`;
     await run('mongosh', ['--quiet', '--norc', '--port', env.MONGODB_PORT_NUMBER ?? '', '--eval', insert], { env });
-    expect(await check('mongodb', env)).toMatchObject(saying('proved', /read 5000 documents in 1 collections/));
+    expect(await check('mongodb', env)).toMatchObject(saying('proved', /read 5000 documents in 1 collection/));
     const { stdout } = await run('sh', ['-c', engines.mongodb.script, 'check', '0'], { env });
     expect(engines.mongodb.judge(new ScriptOutput(stdout)).findings).toContainEqual(
       expect.objectContaining(saying('unknown', /shop\.orders was not read \(time budget/)),

@@ -109,7 +109,7 @@ describe('checks on real parts', () => {
     await http500.break(sandbox, target);
     expect(await answerOf('page', 5)).toMatchObject({
       outcome: 'disproved',
-      findings: [{ detail: '/ answers 500' }, {}],
+      findings: [{ detail: '/ returned HTTP 500' }, {}],
     });
     await http500.heal(sandbox, target);
     expect(await answerOf('page')).toMatchObject({ outcome: 'proved' });

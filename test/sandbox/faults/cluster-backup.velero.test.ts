@@ -35,10 +35,10 @@ async function brokenBy(fault: string) {
 
 describe('a Velero that cannot be trusted with a backup is refused, and no Backup is made', () => {
   it.each([
-    ['velero-down', 'velero-down', /did not answer/],
-    ['bsl-unavailable', 'backup-location-unusable', /default of prod is Unavailable.*ListObjectsV2.*404/],
-    ['bsl-stale', 'backup-location-unusable', /default of prod is Available, last looked at 3\d\d\d s ago/],
-    ['plugin-missing', 'velero-plugin-missing', /no plugin ObjectStore velero\.io\/aws/],
+    ['velero-down', 'velero-down', /did not respond/],
+    ['bsl-unavailable', 'backup-location-unusable', /default in prod is Unavailable.*ListObjectsV2.*404/],
+    ['bsl-stale', 'backup-location-unusable', /default in prod is Available, last validated (5\d min|1 h)/],
+    ['plugin-missing', 'velero-plugin-missing', /plugin ObjectStore velero\.io\/aws/],
   ])('%s: %s', async (fault, reason, message) => {
     const { result, made } = await brokenBy(fault);
     expect(result).toMatchObject({ status: 'refused', reason, message: expect.stringMatching(message) });
@@ -52,7 +52,7 @@ it('backup-partial: the result is partial, and names the claim and what EC2 said
   expect(result.status).toBe('partial');
   const messages = result.status === 'partial' ? result.problems.map(({ message }) => message).join('\n') : '';
   expect(messages).toMatch(/SnapshotLimitExceeded/);
-  expect(messages).toMatch(/1 of 1 claims are unprotected: data-db-0/);
+  expect(messages).toMatch(/1 of 1 PVC unprotected: data-db-0/);
 });
 
 it('velero-restarted-midway: the Backup that the restart gave up is followed by a whole one', async () => {

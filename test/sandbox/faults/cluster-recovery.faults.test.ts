@@ -52,7 +52,7 @@ it('says of a healthy cluster that nothing is lost, layer by layer, and changes 
   const calls = await access.front.journal({ userAgent: 'rekindle', after: mark });
   expect(calls.filter(({ service, action }) => service !== 's3' && !/^(Describe|Get)/.test(action))).toEqual([]);
   expect(result).toMatchObject({ status: 'nothing-to-do', reason: 'cluster-healthy' });
-  expect('message' in result && result.message).toMatch(/control plane: .*nodes: .*claims and their volumes: /);
+  expect('message' in result && result.message).toMatch(/control plane: .*nodes: .*PVCs and their volumes: /);
   expect(etcd.untouched()).toEqual(before);
 });
 
@@ -63,7 +63,7 @@ it('brings a cluster back that lost its etcd, a zone and two volumes, from the g
   const handle = await start({ approval: 'required' });
   const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
   expect(plan?.steps.map(({ id }) => id)).toEqual(['control-plane', 'nodes', 'data']);
-  expect(plan?.warnings.join()).toContain('planned once the control plane is back');
+  expect(plan?.warnings.join()).toContain('planned after the control plane');
 
   // Whoever looks at the whole is asked for everything there, a layer at a time.
   const approved = new Set<string>();

@@ -30,7 +30,7 @@ const askedAgain = new RegExp(`check in ${namespace}/${pod}: .`);
 it.each([
   ['whose connections are all cut at once', execDrops, { cluster: 'prod', after: '0' }, askedAgain],
   ['whose connections are all cut on their way', execDrops, { cluster: 'prod', after: '60' }, askedAgain],
-  ['that hangs', notReady, { cluster: 'prod', namespace, pod }, /does not answer|still runs/],
+  ['that hangs', notReady, { cluster: 'prod', namespace, pod }, /no response|still running/],
 ] as const)(
   'a check of a database %s is asked again, and proves it once it answers',
   async (_title, fault, target, why) => {

@@ -142,7 +142,7 @@ it('an image pinned by its digest alone is found by the backup and the doctor, n
   const manifest = join(hostDirectory(sandbox.context, 'prod', 3).manifests, 'kube-apiserver.yaml');
   const pinned = `image: kube-apiserver@sha256:${'0'.repeat(64)}`;
   writeFileSync(manifest, readFileSync(manifest, 'utf8').replace(/image: \S+/, pinned));
-  const named = 'prod-3: the image of the API server is pinned by its digest alone';
+  const named = 'prod-3: the API server image is pinned only by digest';
   const { result, key } = await backup();
   expect(result).toMatchObject({ status: 'partial', problems: [{ message: expect.stringContaining(named) }] });
   expect(await recordOf(key)).toMatchObject({ tried: true });

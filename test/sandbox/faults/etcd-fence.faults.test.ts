@@ -36,7 +36,7 @@ describe('with two of three hosts gone', () => {
     expect(await resultOf(handle, etcdPatienceMs)).toMatchObject({ status: 'recovered' });
     const { evidence } = await handle.query(progressQuery);
     expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toEqual([]);
-    expect(evidence.map(({ detail }) => detail).join()).toContain('1 voters');
+    expect(evidence.map(({ detail }) => detail).join()).toContain('1 voter,');
     expect(await etcd.notes()).toContain('before-backup');
   });
 
@@ -62,11 +62,11 @@ describe('with certificates of etcd that ran out on every host', () => {
       const result = await etcd.restored(input);
       expect(result).toMatchObject({ status: 'refused', reason: 'certificates-invalid' });
       for (const file of [
-        'etcd/peer.crt of prod-1',
-        'etcd/server.crt of prod-2',
-        'apiserver-etcd-client.crt of prod-3',
+        'etcd/peer.crt on prod-1',
+        'etcd/server.crt on prod-2',
+        'apiserver-etcd-client.crt on prod-3',
       ]) {
-        expect(result.status === 'refused' && result.message).toMatch(new RegExp(`${file} ran out at \\d{4}-`));
+        expect(result.status === 'refused' && result.message).toMatch(new RegExp(`${file} expired at \\d{4}-`));
       }
     }
     const saved = await etcd.ground.start(backup.workflowType, backup.workflowId({ cluster: etcdCluster }), {

@@ -189,6 +189,6 @@ it('the wait for a member in a crash loop ends by itself, with what it saw last'
   const wanted = { endpoints: [member.clientUrl], members: [member.name], minimumRevision: 0, limitSeconds: 2 };
   await expect(agent.waitEtcdHealthy(wanted)).rejects.toMatchObject({
     code: 'etcd-not-healthy',
-    message: expect.stringContaining(`${member.clientUrl} does not serve yet`),
+    message: expect.stringContaining(`${member.clientUrl}: not serving`),
   });
 });

@@ -38,8 +38,7 @@ describe('one member of three with a slow disk', () => {
     const result = await etcd.restored();
     expect(result).toMatchObject({ status: 'refused', reason: 'etcd-disk-slow' });
     const told = result.status === 'refused' ? result.message : '';
-    const [, p99 = ''] =
-      /the disk is slow on prod-3 \(99th percentile of the log's fsync (\d+) ms of \d+/.exec(told) ?? [];
+    const [, p99 = ''] = /the disk is slow on prod-3 \(p99 WAL fsync (\d+) ms over \d+/.exec(told) ?? [];
     expect(Number(p99)).toBeGreaterThan(64);
     expect(told).not.toMatch(/prod-[12]/);
     expect(etcd.untouched()).toEqual(before);
@@ -50,8 +49,8 @@ describe('one member of three that nobody starts', () => {
   it('is taken out only after an approval: its data is whole', async () => {
     await sandbox.break('kubelet-down', { host: 'prod-2' });
     const plan = await etcd.rejected();
-    expect(plan.summary).toContain('the member of etcd on prod-2 rejoins prod');
-    expect(plan.approvalBecause).toMatch(/^the data on prod-2 can be opened/);
+    expect(plan.summary).toMatch(/Replace.*member of prod on prod-2/);
+    expect(plan.approvalBecause).toMatch(/^the data on prod-2 is readable/);
     await sandbox.heal('kubelet-down');
     await etcd.note('after-the-kubelet');
   });
@@ -91,8 +90,8 @@ describe('one member of three with damaged data, while the disk of another is sl
     const { evidence, plan } = await handle.query(progressQuery);
     expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toEqual([]);
     expect(plan?.steps.find(({ pointOfNoReturn }) => pointOfNoReturn !== null)?.id).toBe('remove-member-prod-2');
-    const fast = plan?.preconditions.find(({ name }) => name === 'the disks of etcd are fast enough');
-    expect(fast).toMatchObject({ met: false, blocking: false, detail: expect.stringMatching(/^slow on prod-3: /) });
+    const fast = plan?.preconditions.find(({ name }) => name === 'etcd disks are fast enough');
+    expect(fast).toMatchObject({ met: false, blocking: false, detail: expect.stringMatching(/slow on prod-3, which/) });
     expect(existsSync(join(hostNamed('prod-2').etcd, `rekindle-${asked.recoveryId}`))).toBe(true);
     expect(await etcd.notes()).toContain('before-the-damage');
     await sandbox.heal('etcd-slow-disk');
@@ -131,7 +130,7 @@ describe('one member of three with a bit of its data turned', () => {
     const handle = await etcd.startRestore();
     expect(await resultOf(handle, etcdPatienceMs)).toMatchObject({ status: 'recovered' });
     const { timeline, evidence } = await handle.query(progressQuery);
-    expect(timeline.map(({ what }) => what).join()).toContain('prod-1 has other data than the majority');
+    expect(timeline.map(({ what }) => what).join()).toContain('prod-1 has data that differs');
     expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toEqual([]);
     expect(await etcd.notes()).toContain('before-the-damage');
   });
@@ -145,7 +144,7 @@ describe('one member of three with a bit of its data turned', () => {
     const { steps } = await handle.query(progressQuery);
     // `no alarm`: the activity was repeated, and its first attempt had cleared it.
     expect(steps.find(({ id }) => id === 'clear-alarm-prod-3')?.detail).toMatch(
-      /^(2 alarms CORRUPT cleared|no alarm)$/,
+      /^(cleared 2 CORRUPT alarms|no alarm)$/,
     );
     expect(await etcd.notes()).toContain('before-the-damage');
   });
@@ -198,7 +197,7 @@ describe('with the alarm NOSPACE', () => {
     const { steps, evidence } = await handle.query(progressQuery);
     // What an attempt before the last had cleared is not told again.
     const started = steps.find(({ id }) => id === 'start-etcd')?.detail ?? '';
-    if (started.includes('cleared')) expect(started).toMatch(/; cleared: alarm NOSPACE of former member \d+$/);
+    if (started.includes('cleared')) expect(started).toMatch(/; cleared the NOSPACE alarm of former member \d+$/);
     expect(evidence.filter(({ outcome }) => outcome !== 'proved')).toEqual([]);
     await etcd.note('after-the-alarm');
     expect(await etcd.notes()).toEqual(expect.arrayContaining(['written-last', 'after-the-alarm']));

@@ -133,15 +133,15 @@ describe('a restore that must not be changes nothing', () => {
     const fourth = { name: 'prod-4', peerUrl: 'https://10.0.0.4:2380' };
     const larger = await recordedAs(sandbox, 'larger', ({ members }) => ({ members: [...members, fourth] }));
     const { approvalBecause } = await etcd.rejected({ force: true, snapshot: larger });
-    expect(approvalBecause).toContain('prod-4) must be gone for good');
+    expect(approvalBecause).toMatch(/prod-4\).*permanently lost/);
   });
 
   it('with a snapshot of an earlier cluster of the same name, unless a person says so; the plan says what differs', async () => {
     const snapshot = await recordedAs(sandbox, 'earlier', { clusterId: '7', serviceAccountKey: '0'.repeat(64) });
     const { approvalBecause, preconditions } = await etcd.rejected({ force: true, snapshot });
-    expect(approvalBecause).toContain('its service-account key is not that of prod-1, prod-2, prod-3');
-    expect(preconditions.filter(({ detail }) => detail.includes('service-account key'))).toMatchObject([
-      { met: false, detail: expect.stringContaining('has another service-account key than the snapshot') },
+    expect(approvalBecause).toContain('service account key differs from that of prod-1, prod-2, prod-3');
+    expect(preconditions.filter(({ detail }) => detail.includes('service account key'))).toMatchObject([
+      { met: false, detail: expect.stringContaining('differs from the snapshot') },
     ]);
   });
 
@@ -183,14 +183,14 @@ describe('a restore that must not be changes nothing', () => {
   }, async () => {
     await sandbox.break('etcd-peers-refused');
     const { approvalBecause } = await etcd.rejected();
-    expect(approvalBecause).toMatch(/^the data on prod-1, prod-2, prod-3 can be opened/);
+    expect(approvalBecause).toMatch(/^the data on prod-1, prod-2, prod-3 is readable/);
     await sandbox.heal('etcd-peers-refused');
     await endsAs('etcd-healthy');
   });
 
   it('while a quorum answers that has no leader', { tags: ['matrix'] }, async () => {
     await sandbox.break('etcd-peers-cut');
-    expect(await endsAs('etcd-leaderless')).toMatch(/peer\.crt of prod-3 does not name 127\.0\.0\.1/);
+    expect(await endsAs('etcd-leaderless')).toMatch(/peer\.crt on prod-3 is not valid for 127\.0\.0\.1/);
     await sandbox.heal('etcd-peers-cut');
     await endsAs('etcd-healthy');
   });
@@ -236,8 +236,8 @@ describe('after a namespace was deleted', () => {
     expect(losses).toContain(`deployments ${payments}/api`);
     expect(losses).toContain('configmaps default/made-later');
     // Both readers agree on everything else: the snapshot's file, and etcdctl on the members.
-    expect(losses).toMatch(/gone afterwards.*\b1 configmaps\b/);
-    expect(losses).toMatch(/back afterwards.*\b1 namespaces\b/);
+    expect(losses).toMatch(/will be deleted.*\b1 configmaps\b/);
+    expect(losses).toMatch(/will be recreated.*\b1 namespaces\b/);
     expect(await etcd.notes()).toContain('made-later');
     await etcd.note('made-while-the-plan-waits');
     const approval = { actor: 'tester', planHash: plan?.hash ?? '', decision: 'approve' } as const;
@@ -261,9 +261,9 @@ describe('after a namespace was deleted', () => {
     await proved(handle);
     const { evidence } = await handle.query(progressQuery);
     const beyond = evidence
-      .find(({ target }) => target === 'what the rewind took back')
+      .find(({ target }) => target === 'changes reverted by the restore')
       ?.detail.split('written after')[1];
-    expect(beyond).toContain('gone configmaps default/made-while-the-plan-waits');
+    expect(beyond).toContain('deleted configmaps default/made-while-the-plan-waits');
     expect(beyond).not.toMatch(new RegExp(`made-later|${payments}/api`));
 
     expect((await etcd.core.readNamespace({ name: payments })).status?.phase).toBe('Active');
@@ -344,7 +344,7 @@ describe('with the data of every member damaged', () => {
     await exited;
     const { plan, timeline } = await handle.query(progressQuery);
     expect(plan?.warnings.join()).toContain(`The snapshot does not contain DaemonSet ${agentDaemonSet}`);
-    expect(timeline.map(({ what }) => what).join()).toContain('etcd started again on an empty data directory');
+    expect(timeline.map(({ what }) => what).join()).toContain('on an empty data directory');
     expect(await etcd.notes()).toContain('before-backup');
     expect(await currentRevision()).toBeGreaterThan(before);
     await Promise.all(etcd.agents.map((_agent, index) => etcd.restartAgent(index)));
@@ -356,7 +356,7 @@ describe('with the data of every member damaged', () => {
     await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'tester' }] });
     const result = await resultOf(handle, etcdPatienceMs);
     expect(result).toMatchObject({ status: 'cancelled' });
-    expect(result.status === 'cancelled' && result.left.join()).toMatch(/Put the old data back: not done/);
+    expect(result.status === 'cancelled' && result.left.join()).toMatch(/old etcd data: skipped/);
     await waitFor('the API', async () => (await etcd.notes()).includes('before-backup'), { timeoutMs: 120_000 });
     expect(await etcd.restored()).toMatchObject({ status: 'nothing-to-do', reason: 'etcd-healthy' });
   }
@@ -386,7 +386,7 @@ it('a voter that never came and one broken member have cost the quorum: the advi
   });
   const handle = await etcd.startRestore({ force: true });
   const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
-  expect(plan?.approvalBecause).toContain('https://127.0.0.1:1 must be gone for good');
+  expect(plan?.approvalBecause).toMatch(/permanently lost.*https:\/\/127\.0\.0\.1:1\b/);
   await handle.executeUpdate(approveUpdate, {
     args: [{ actor: 'tester', planHash: plan?.hash ?? '', decision: 'approve' }],
   });

@@ -113,7 +113,7 @@ it('waits for capacity when a zone is down and nothing can be had there, and goe
   expect(parked.operatorRequest).toMatchObject({
     stepId: 'launch-1',
     code: 'capacity-missing',
-    message: expect.stringMatching(new RegExp(`group ${groupA} lacks 2 Ready nodes.*us-east-1a`)),
+    message: expect.stringMatching(new RegExp(`group ${groupA} needs 2 more Ready nodes.*us-east-1a`)),
   });
   expect(parked.timeline.some(({ what }) => what.includes('zone-outage'))).toBe(true);
   expect(members(await group(groupA))).toEqual(dead);
@@ -135,7 +135,7 @@ it('is refused before anything is changed where the vCPU quota has no room for t
   expect(await resultOf(handle)).toMatchObject({
     status: 'refused',
     reason: 'precondition-unmet',
-    message: expect.stringMatching(/L-1216C47A.*of 8 vCPUs run, wave 1 of 1 would need \d+/),
+    message: expect.stringMatching(/L-1216C47A.*of 8 vCPUs in use.*wave 1 of 1 would need \d+/),
     next: expect.stringContaining('Request an increase of EC2 quota L-1216C47A'),
   });
   expect(settingsProblems(before, await group(groupB), await nodes())).toEqual([]);

@@ -98,9 +98,9 @@ it('a worker with both recovers a volume, and the command line lists that', asyn
 });
 
 it.each([
-  ['without a certificate', { tls: trust, apiKeyFile: file('api-key') }, /does not answer/],
-  ['without an API key', { tls }, /does not allow it/],
-  ['with a key that another has signed', { tls, apiKeyFile: file('forged-key') }, /does not allow it/],
+  ['without a certificate', { tls: trust, apiKeyFile: file('api-key') }, /unreachable/],
+  ['without an API key', { tls }, /denied access/],
+  ['with a key that another has signed', { tls, apiKeyFile: file('forged-key') }, /denied access/],
 ])('the command line is refused %s, and says so', async (_what, temporal, why) => {
   const { code, stdout, stderr } = await list(environmentWith('refused', temporal));
   expect({ code, said: stdout + stderr }).toEqual({ code: 1, said: expect.stringMatching(why) });
@@ -115,5 +115,5 @@ it('the doctor and a worker name the key that is refused, not an outage', async 
   const stop = new AbortController();
   const warn = vi.fn(() => stop.abort());
   await expect(connect(settings, { warn } as unknown as Logger, stop.signal)).rejects.toThrow('aborted');
-  expect(warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('refuses this API key'));
+  expect(warn).toHaveBeenCalledWith(expect.anything(), expect.stringContaining('rejected the API key'));
 });

@@ -9,7 +9,7 @@ import { binariesDirectory, linkParts } from '../../../sandbox/parts/binaries-di
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { commandsOf, openTerminal } from '../reader-of-runbook.ts';
 
-const title = 'one etcd member is broken, the others hold the quorum';
+const title = 'replace one broken etcd member while the others have a quorum';
 
 export async function replaceMemberByHand(
   sandbox: Sandbox,
