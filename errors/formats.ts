@@ -2,7 +2,7 @@
 import { RekindleError } from './rekindle-error.ts';
 
 export interface Format {
-  /** The name of the format in messages and in docs/formats.md. */
+  /** The name of the format in messages. */
   readonly title: string;
   /** The version that this release writes. It reads every version from 1 up to this one. */
   readonly current: number;

@@ -185,9 +185,9 @@ it('a newer deferred start is reported by name', () => {
 
 it('docs/formats.md lists every format with the versions of the registry', () => {
   const page = readFileSync(new URL('../../../docs/formats.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\| `([a-z-]+)` \| ([^|]+) \|.*\| (\d+) \| ([\d, ]+) \|$/gm)];
-  const registered = Object.entries(formats).map(([name, { title, current }]) => [
-    ...[name, title, String(current)],
+  const rows = [...page.matchAll(/^\|`([a-z-]+)`\|[^|]+\|([\d, ]+)\|$/gm)];
+  const registered = Object.entries(formats).map(([name, { current }]) => [
+    name,
     Array.from({ length: current }, (_, index) => index + 1).join(', '),
   ]);
   expect(rows.map((row) => row.slice(1)).sort()).toEqual(registered.sort());
