@@ -52,7 +52,7 @@ describe('a kind whose definition was deleted', () => {
     const { found, actions } = await survey();
     expect(actions).toContain('unserved Widget w1');
     expect(found).toMatchObject({ definitions: 0, excludedResources: ['widgets.example.org'] });
-    expect(found.samples.unserved).toEqual([expect.stringContaining('the backup does not hold the definition')]);
+    expect(found.samples.unserved).toEqual([expect.stringContaining('no CRD')]);
   });
 
   it('is no reason to bring back definitions while the kind is served', async () => {
@@ -83,7 +83,7 @@ describe('a broken member', () => {
     backup.files['resources/secrets/namespaces/shop/token.json'] = '{"meta';
     const { found, actions } = await survey();
     expect(actions).toEqual(['same ConfigMap settings']);
-    expect(found.backupErrors).toEqual(['resources/secrets/namespaces/shop/token.json of the backup is damaged']);
+    expect(found.backupErrors).toEqual([expect.stringMatching(/shop\/token\.json .*damaged/)]);
   });
 });
 
@@ -95,7 +95,7 @@ describe('what a user would miss', () => {
     backup.cluster.add(service, { ...named('other', 'blog'), spec: { ports: [{ port: 1, nodePort: 30081 }] } });
     expect((await survey()).found.nodePorts).toEqual({ services: 1, taken: [] });
     backup.cluster.add(service, { ...named('third', 'blog'), spec: { ports: [{ port: 1, nodePort: 30080 }] } });
-    expect((await survey()).found.nodePorts.taken).toEqual(['Service shop/web: 30080 is that of Service blog/third']);
+    expect((await survey()).found.nodePorts.taken).toEqual([expect.stringMatching(/shop\/web.*30080.*blog\/third/)]);
   });
 
   it('are the labels of a namespace that somebody made again without them', async () => {
@@ -135,7 +135,7 @@ describe('a selection', () => {
 
   it.each<[string, Partial<SurveyInput>, RegExp]>([
     ['a status of a kind that nobody knows', { restoreStatus: ['widgetz'] }, /restoreStatus: got "widgetz"/],
-    ['a kind that nobody knows', { resources: ['deploymnets'] }, /resources: got "deploymnets", which is no kind/],
+    ['a kind that nobody knows', { resources: ['deploymnets'] }, /resources: "deploymnets" is not a resource type/],
     ['a selector that is none', { selector: 'a b' }, /selector: got "a b"/],
   ])('with %s is refused', async (_what, more, message) => {
     await expect(survey(more)).rejects.toMatchObject({
@@ -175,7 +175,7 @@ it('errors of the backup are told with their namespaces, twenty at most', async 
 
 it('a backup that is not there is named', async () => {
   await expect(survey({ backup: 'monday' })).rejects.toMatchObject({
-    ...{ code: 'not-found', message: 'Backup monday is not in cluster prod' },
+    ...{ code: 'not-found', message: expect.stringMatching(/monday.*not found.*prod/) },
   });
 });
 

@@ -131,7 +131,7 @@ describe('a definition that came back', () => {
       count: 9,
     });
     expect(answer).toMatchObject({ done: 3, created: 3 });
-    expect(world.pace.reports.filter((line) => /^\d objects done/.test(line))).toHaveLength(2);
+    expect(world.pace.reports.filter((line) => /^\d objects? processed/.test(line))).toHaveLength(2);
   });
 });
 
@@ -139,13 +139,13 @@ describe('owners', () => {
   const owner = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web', uid: 'old' };
 
   it.each<[string, object, object, readonly Code[], string, number]>([
-    ['are linked', {}, {}, [], '^1 .* back', 1],
-    ['of somebody else’s object stay', {}, { annotations: {} }, [], '^0 .* back', 0],
-    ['that an operator set stay', {}, { ownerReferences: [owner] }, [], '^1 .* back', 0],
-    ['that are gone are left out', { name: 'gone' }, {}, [], ', 1 have none', 0],
-    ['of another group are not mistaken', { apiVersion: 'example.org/v1' }, {}, [], ', 1 have none', 0],
-    ['of another kind are not mistaken', { kind: 'StatefulSet' }, {}, [], ', 1 have none', 0],
-    ['that the API refuses are counted', {}, {}, ['forbidden'], ', 1 have none', 0],
+    ['are linked', {}, {}, [], 'of 1 object', 1],
+    ['of somebody else’s object stay', {}, { annotations: {} }, [], 'of 0 objects', 0],
+    ['that an operator set stay', {}, { ownerReferences: [owner] }, [], 'of 1 object', 0],
+    ['that are gone are left out', { name: 'gone' }, {}, [], '; 1 left without an owner', 0],
+    ['of another group are not mistaken', { apiVersion: 'example.org/v1' }, {}, [], '; 1 left without an owner', 0],
+    ['of another kind are not mistaken', { kind: 'StatefulSet' }, {}, [], '; 1 left without an owner', 0],
+    ['that the API refuses are counted', {}, {}, ['forbidden'], '; 1 left without an owner', 0],
   ])('%s', async (_title, change, live, failures, ending, patches) => {
     cluster.add(kinds.deployment, objectOf('web'));
     world.save(
@@ -203,10 +203,10 @@ describe('the undo', () => {
     created(kinds.configMap, 'a');
     cluster.remove = failingWith(['forbidden', 'conflict', 'unavailable'], cluster.remove.bind(cluster));
     expect((await takeBack()).samples).toEqual(['ConfigMap shop/a (refused)']);
-    expect((await takeBack()).samples).toEqual(['ConfigMap shop/a (the API refuses its deletion)']);
+    expect((await takeBack()).samples).toEqual([expect.stringMatching(/shop\/a .*rejected/)]);
     await expect(takeBack()).rejects.toMatchObject({ code: 'unavailable' });
     created(kinds.configMap, 'a', { deletionTimestamp: 'now' });
-    expect((await takeBack()).samples).toEqual(['ConfigMap shop/a (deleted, and held by a finalizer)']);
+    expect((await takeBack()).samples).toEqual([expect.stringMatching(/shop\/a .*finalizer/)]);
   });
 
   it.each<[string, object, boolean]>([

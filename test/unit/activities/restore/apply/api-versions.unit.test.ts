@@ -64,6 +64,6 @@ it('another saved version is unserved if only Velero may create the kind', async
   backup.save(kinds.configMap, { metadata });
   backup.cluster.allows = (right) => right !== 'create widgets';
   const { survey } = await backup.plan({ engine: 'auto' });
-  expect(survey.samples.unserved).toEqual([expect.stringContaining('the worker may not create widgets')]);
+  expect(survey.samples.unserved).toEqual([expect.stringContaining('permission to create widgets')]);
   expect(survey.engines).toMatchObject({ direct: 1, velero: 0, kinds: [] });
 });

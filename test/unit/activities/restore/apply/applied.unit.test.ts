@@ -84,7 +84,7 @@ describe('a part of the plan', () => {
     expect(found.map((one) => one?.status)).toEqual([status, status, undefined]);
     expect(done.every(({ outcome }) => outcome === 'created')).toBe(true);
     const told = done.flatMap(({ name, why }) => (why === undefined ? [] : `${name}: ${why}`));
-    expect(told).toEqual(['c: created, and then: its controller has written another status']);
+    expect(told).toEqual([expect.stringMatching(/^c: created.*different status/)]);
   });
 
   it('gives the status back also where the API server went away just after the creation', async () => {
@@ -101,14 +101,14 @@ describe('a part of the plan', () => {
   });
 
   it.each<[string, object, string[]]>([
-    ['nobody has written a status', {}, ['it had its status back', 'its fields had their managers back']],
+    ['nobody has written a status', {}, ['status was restored', 'field managers']],
     [
       'another has written another one',
       { status: { phase: 'New' }, by: 'builder' },
-      ['another status', 'its fields had their managers back'],
+      ['different status', 'field managers'],
     ],
-    ['another has written the same', { status: { phase: 'Built' }, by: 'builder' }, ['managers back']],
-    ['we had written it', { status: { phase: 'Building' }, by: 'rekindle' }, ['managers back']],
+    ['another has written the same', { status: { phase: 'Built' }, by: 'builder' }, ['field managers']],
+    ['we had written it', { status: { phase: 'Building' }, by: 'rekindle' }, ['field managers']],
   ])(
     'says what an object lacks that somebody has changed before a repeat came to it: %s',
     async (_title, there, lacks) => {
@@ -200,8 +200,8 @@ describe('after a cancel', () => {
     const { removed, left, samples } = await takeBackCreated(world.deps, { ...run, way: 'take-back' });
     expect([removed, left]).toEqual([2, 2]);
     expect(samples).toEqual([
-      'ConfigMap shop/b (somebody has changed it since)',
-      'Namespace shop (it holds ConfigMap b)',
+      expect.stringMatching(/shop\/b .*modified/),
+      expect.stringMatching(/Namespace shop .*ConfigMap b/),
     ]);
     expect((await world.cluster.read(configMap, ref('b')))?.data).toEqual({ key: 'edited' });
   });
@@ -219,7 +219,7 @@ describe('after a cancel', () => {
     world.cluster.edit(configMap, ref('b'), { metadata: { labels: null, annotations: null } });
     const { removed, left, samples } = await takeBackCreated(world.deps, { ...run, way: 'take-back' });
     expect([removed, left]).toEqual([2, 2]);
-    expect(samples).toContain('ConfigMap shop/b (somebody has taken our mark off it)');
+    expect(samples).toContainEqual(expect.stringMatching(/shop\/b .*annotation/));
     const listed = await takeBackCreated(world.deps, { ...run, way: 'leave' });
     expect([listed.removed, listed.left]).toEqual([0, 2]);
   });
@@ -232,7 +232,7 @@ describe('after a cancel', () => {
     world.cluster.brokenLists.add('widgets');
     const { removed, left, samples } = await takeBackCreated(world.deps, { ...run, way: 'take-back' });
     expect([removed, left]).toEqual([0, 2]);
-    expect(samples).toContain('Widget shop/w (it may be there: its kind cannot be listed)');
+    expect(samples).toContainEqual(expect.stringMatching(/shop\/w .*cannot be listed/));
   });
 
   it('an undo that is stopped on its way says nothing of the rest', async () => {

@@ -65,7 +65,7 @@ it('counts nothing as accepted that it could not send', async () => {
   plan({ apiVersion: 'example.org/v1', kind: 'Widget', plural: 'widgets', namespaced: true }, 'd');
   plan(kinds.volume, 'e');
   plan(kinds.configMap, 'f', {}, { size: 2 ** 60 });
-  const untried = [/^1 PersistentVolumes/, /^1 that Velero/, /^1 whose kind/, /^2 whose namespace/];
+  const untried = [/^1 .*PersistentVolume/, /^1 .*Velero/, /^1 .*CRD/, /^2 .*namespace/];
   expect(await tried()).toMatchObject({
     accepted: 1,
     refused: 1,

@@ -61,7 +61,7 @@ describe('who restores', () => {
   });
 
   it.each<[string, string, Partial<EngineFacts>]>([
-    ['asked for', 'it was asked for', { engine: 'velero' }],
+    ['engine: velero', 'it was requested', { engine: 'velero' }],
     ['a plugin', 'a plugin changes what is restored', { onlyVelero: 'a plugin' }],
     [
       'strategic patches',
@@ -134,7 +134,7 @@ describe('who restores', () => {
     );
     expect(objects.map(({ action, why }) => [action, why])).toEqual([
       ['create', undefined],
-      ['leave', 'its ReplicaSet makes it'],
+      ['leave', expect.stringContaining('ReplicaSet')],
       ['leave', 'the cluster makes its own'],
     ]);
     expect(share.direct).toBe(1);
@@ -167,5 +167,5 @@ it('the API server is asked for each kind, for the right to give rights, and for
     'patch configmaps.',
     'patch deployments.apps/status',
   ]);
-  expect([...found]).toEqual([['rolebindings.rbac.authorization.k8s.io', 'the worker may not bind roles']]);
+  expect([...found]).toEqual([['rolebindings.rbac.authorization.k8s.io', expect.stringContaining('bind roles')]]);
 });

@@ -9,5 +9,5 @@ it('a namespace is not taken for empty while an API group does not answer', asyn
     findOtherObjects(cluster, await LiveKinds.of(cluster, new AbortController().signal), 'shop');
   expect(await others()).toBeNull();
   cluster.discover = async () => ({ kinds: [], silent: [{ group: 'example.org', why: '503' }] });
-  expect(await others()).toMatch(/example\.org does not answer/);
+  expect(await others()).toMatch(/example\.org is unavailable/);
 });

@@ -38,7 +38,7 @@ describe('objects that are recreated', () => {
     const input = await saved(planned('a'));
     const document = gunzipSync(Buffer.from(input.saved.inline?.gzipBase64 ?? '', 'base64')).toString();
     expect(document).not.toContain('value-of');
-    expect(await removeReplaced(world.deps, input)).toBe('1 deleted: Secret a');
+    expect(await removeReplaced(world.deps, input)).toMatch(/1 object: Secret a$/);
     await putBackReplaced(world.deps, input);
     expect(await world.cluster.read(secret, ref('a'))).toMatchObject({ data: { key: 'value-of-a' } });
   });
@@ -55,9 +55,9 @@ describe('objects that are recreated', () => {
     const input = await saved(planned('a'), planned('b'));
     await world.cluster.remove(secret, ref('b'));
     world.cluster.add(secret, { metadata: ref('b'), data: { key: 'made again meanwhile' } });
-    expect(await removeReplaced(world.deps, input)).toBe('1 deleted: Secret a');
+    expect(await removeReplaced(world.deps, input)).toMatch(/1 object: Secret a$/);
     expect(world.cluster.has(secret, ref('b'))).toBe(true);
-    expect(await removeReplaced(world.deps, input)).toBe('0 deleted');
+    expect(await removeReplaced(world.deps, input)).toContain('0 objects');
   });
 
   it('are waited for while a finalizer holds them, and not for ever', async () => {
@@ -65,7 +65,7 @@ describe('objects that are recreated', () => {
     world.cluster.remove = async () => true;
     await expect(removeReplaced(world.deps, input)).rejects.toMatchObject({
       code: 'not-yet',
-      message: expect.stringContaining('a finalizer holds it'),
+      message: expect.stringContaining('finalizer'),
     });
   });
 });
@@ -75,10 +75,16 @@ describe('the undo', () => {
     const input = await saved(planned('a'), planned('b'));
     await removeReplaced(world.deps, input);
     world.cluster.add(secret, { metadata: ref('b'), data: { key: 'new' } });
-    expect(await putBackReplaced(world.deps, input)).toEqual({ detail: '1 made again: Secret shop/a', left: [] });
+    expect(await putBackReplaced(world.deps, input)).toEqual({
+      detail: expect.stringMatching(/1 object: Secret shop\/a$/),
+      left: [],
+    });
     expect(await world.cluster.read(secret, ref('a'))).toMatchObject({ data: { key: 'value-of-a' } });
     expect(await world.cluster.read(secret, ref('b'))).toMatchObject({ data: { key: 'new' } });
-    expect(await putBackReplaced(world.deps, input)).toEqual({ detail: '0 made again', left: [] });
+    expect(await putBackReplaced(world.deps, input)).toEqual({
+      detail: expect.stringContaining('0 objects'),
+      left: [],
+    });
   });
 
   it('names what cannot be made again, and makes the others', async () => {
@@ -92,8 +98,8 @@ describe('the undo', () => {
       return create.call(world.cluster, kind, object) as Promise<typeof object>;
     };
     expect(await putBackReplaced(world.deps, input)).toEqual({
-      detail: '1 made again: Secret shop/b',
-      left: ['Secret shop/a: the API refuses it (rejected-by-api)'],
+      detail: expect.stringMatching(/1 object: Secret shop\/b$/),
+      left: [expect.stringMatching(/^Secret shop\/a: [\w ]+\(rejected-by-api\)$/)],
     });
   });
 

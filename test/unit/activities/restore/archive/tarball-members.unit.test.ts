@@ -62,7 +62,7 @@ describe('a member', () => {
   it('is passed over as a folder, and refused unread beyond 16 MiB', () => {
     expect(reader().open({ path: 'resources/', type: 'directory', bytes: 0 })).toBeNull();
     expect(reader().open({ path, type: 'file', bytes: 2 ** 24 })).not.toBeNull();
-    expect(() => reader().open({ path, type: 'file', bytes: 2 ** 24 + 1 })).toThrow('more than any object');
+    expect(() => reader().open({ path, type: 'file', bytes: 2 ** 24 + 1 })).toThrow('too large');
   });
 });
 

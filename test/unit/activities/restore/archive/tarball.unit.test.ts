@@ -55,14 +55,17 @@ describe('a tarball', () => {
     'a path that leads out': [[secret('a', {}, 'resources/secrets/namespaces/../../../etc/a.json')], /never writes/],
     'an absolute path': [[secret('a', {}, '/resources/secrets/namespaces/shop/a.json')], /never writes/],
     'a link': [[{ ...secret('a'), type: '2' }], /as a symlink/],
-    'an object of another name': [[{ ...secret('b'), path: secret('a').path }], /holds another object: Secret shop\/b/],
-    'an object of another namespace': [[secret('a', {}, 'resources/secrets/namespaces/blog/a.json')], /another object/],
-    'an object of another group': [[secret('a', { apiVersion: 'apps/v1' })], /another object/],
-    'an object of another kind': [[secret('a'), secret('b', { kind: 'ConfigMap' })], /another object: ConfigMap/],
+    'an object of another name': [[{ ...secret('b'), path: secret('a').path }], /different object: Secret shop\/b/],
+    'an object of another namespace': [
+      [secret('a', {}, 'resources/secrets/namespaces/blog/a.json')],
+      /different object/,
+    ],
+    'an object of another group': [[secret('a', { apiVersion: 'apps/v1' })], /different object/],
+    'an object of another kind': [[secret('a'), secret('b', { kind: 'ConfigMap' })], /different object: ConfigMap/],
     'two objects of one name': [[secret('a'), secret('a', { data: {} })], /twice/],
     'a Secret of another wave': [
       [secret('a', {}, 'resources/secrets.example.org/namespaces/shop/a.json')],
-      /another object: Secret shop\/a of v1/,
+      /different object: Secret shop\/a of v1/,
     ],
     'a path without end': [[longPath('a'.repeat(2_000)), secret('a')], /a path of 2039 characters/],
     'a newer format': [[{ ...formatMember, content: '2.0.0\n' }], /format "2.0.0"/],
@@ -111,9 +114,9 @@ describe('a tarball', () => {
   const whole = tarballOf([secret('a'), secret('b')]);
   it.each([
     ['cut within its gzip', whole.subarray(0, -20), /end of file/],
-    ['cut between two members', gzipSync(tarOf(members)), /its end is missing/],
+    ['cut between two members', gzipSync(tarOf(members)), /truncated/],
     ['cut within a member', gzipSync(tarOf(members).subarray(0, -700)), /end/i],
-    ['without its format', gzipSync(Buffer.concat([tarOf([secret('a')]), tarEnd])), /which format/],
+    ['without its format', gzipSync(Buffer.concat([tarOf([secret('a')]), tarEnd])), /no format version/],
     ['no gzip at all', Buffer.from('<html>'), /header check/],
     ['empty', Buffer.alloc(0), /end/],
   ])('%s is refused', async (_what, packed, why) => {
@@ -126,7 +129,7 @@ describe('a tarball', () => {
   it('that unpacks without end is refused before it has filled anything', async () => {
     const bomb = gzipSync(Buffer.alloc(4 * 1024 * 1024));
     const refused = read(bomb, { unpackedBytes: 1024 * 1024, objects: 10 });
-    await expect(refused).rejects.toThrow('it unpacks to more than 1 MiB');
+    await expect(refused).rejects.toThrow('limit of 1 MiB');
     const many = tarballOf(Array.from({ length: 11 }, (_, index) => secret(`a${index}`)));
     await expect(read(many, { unpackedBytes: 1024 * 1024, objects: 10 })).rejects.toThrow('more than 10 objects');
     const broken = tarballOf(Array.from({ length: 11 }, (_, index) => ({ ...secret(`a${index}`), content: '' })));

@@ -61,7 +61,7 @@ describe('a backup whose Velero is gone with its namespace', () => {
     await world.s3.remove(lists.bucket, 'prod/backups/nightly/nightly.tar.gz');
     await expect(names()).rejects.toMatchObject({
       code: 'backup-unreadable',
-      message: expect.stringMatching(/never ended/),
+      message: expect.stringMatching(/did not finish/),
     });
   });
 });

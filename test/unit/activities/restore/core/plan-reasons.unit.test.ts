@@ -62,22 +62,28 @@ describe('a change that the API refuses', () => {
       configMap,
       'spec.a: field is immutable',
       'update',
-      'conflict: the API refuses the change: a field is immutable',
+      'conflict: the API server rejects the update because a field is immutable',
     ],
-    ['is one for another reason', configMap, 'a policy says no', 'update', 'conflict: the API refuses the change'],
+    [
+      'is one for another reason',
+      configMap,
+      'a policy says no',
+      'update',
+      'conflict: the API server rejects the update',
+    ],
     [
       'lets the object be made anew where that was asked for',
       configMap,
       'updates are Forbidden',
       'recreate',
-      'recreate: the API refuses the change: a field is immutable',
+      'recreate: the API server rejects the update because a field is immutable',
     ],
     [
       'never deletes a definition, and all objects with it',
       kinds.definition,
       'no',
       'recreate',
-      'conflict: the API refuses the change, and a customresourcedefinitions.apiextensions.k8s.io is never deleted to make room',
+      'conflict: the API server rejects the update, and customresourcedefinitions.apiextensions.k8s.io are never deleted and recreated',
     ],
     [
       'never deletes a StatefulSet that would take its claims along',
@@ -85,13 +91,13 @@ describe('a change that the API refuses', () => {
         kinds.statefulSet,
         'no',
         'recreate',
-        'conflict: the API refuses the change, and deleting it would delete its claims',
+        'conflict: the API server rejects the update, and deleting it would delete its PVCs',
       ] as const),
       { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Delete' } },
     ],
     [
       'deletes one that keeps them',
-      ...([kinds.statefulSet, 'no', 'recreate', 'recreate: the API refuses the change'] as const),
+      ...([kinds.statefulSet, 'no', 'recreate', 'recreate: the API server rejects the update'] as const),
       { persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain' } },
     ],
   ])('%s', async (_what, kind, refusal, existing, reason, spec) => {
@@ -117,9 +123,9 @@ describe('a change that the API refuses', () => {
 describe('a volume object', () => {
   const volume = (policy: string) => [saved(kinds.volume, 'pv', { spec: { persistentVolumeReclaimPolicy: policy } })];
   it.each<[BackupMethod, string, string]>([
-    ['csi-snapshot', 'Retain', 'leave: its claim gets a new volume, filled from the backup'],
-    ['file-system', 'Retain', 'leave: its claim gets a new volume, filled from the backup'],
-    ['none', 'Delete', 'leave: its claim gets a new, empty volume'],
+    ['csi-snapshot', 'Retain', 'leave: its PVC gets a new volume, filled from the backup'],
+    ['file-system', 'Retain', 'leave: its PVC gets a new volume, filled from the backup'],
+    ['none', 'Delete', 'leave: its PVC gets a new, empty volume'],
     ['none', 'Retain', 'create'],
     ['native-snapshot', 'Delete', 'create'],
   ])('with %s and the policy %s', async (data, policy, reason) => {
@@ -130,7 +136,7 @@ describe('a volume object', () => {
     there(kinds.volume, 'pv', {});
     const native = { pv: 'native-snapshot' } as const;
     expect(await reasons(volume('Delete'), { namespaceMapping: { shop: 'copy' } }, native)).toEqual([
-      'leave: restored under another name, because this one is in use',
+      expect.stringMatching(/^leave: .*in use/),
     ]);
     expect(await reasons(volume('Delete'), {}, native)).toEqual(['same']);
   });
@@ -154,10 +160,10 @@ describe('an object', () => {
   it('that a modifier changes is not compared with the saved one', async () => {
     there(configMap, 'x', {});
     const objects = [saved(configMap, 'x')];
-    expect(await reasons(objects, { modifiers: rule })).toEqual([
-      'keep: it is there; the saved one would be changed by a modifier',
+    expect(await reasons(objects, { modifiers: rule })).toEqual([expect.stringMatching(/^keep: .*modifier/)]);
+    expect(await reasons(objects, { modifiers: rule, existing: 'update' })).toEqual([
+      expect.stringMatching(/^update: .*modifier/),
     ]);
-    expect(await reasons(objects, { modifiers: rule, existing: 'update' })).toEqual(['update: by a modifier']);
     expect(await reasons([saved(configMap, 'y')], { modifiers: rule })).toEqual(['create']);
   });
 
@@ -191,7 +197,7 @@ describe('an object', () => {
       'widgets.example.org a',
     ]);
     expect(excludedResources).toEqual(['widgets.example.org']);
-    expect(objects[2]?.why).toContain('the cluster serves no widgets.example.org');
+    expect(objects[2]?.why).toContain('does not serve widgets.example.org');
   });
 });
 

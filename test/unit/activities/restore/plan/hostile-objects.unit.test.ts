@@ -39,7 +39,7 @@ it('a Secret among the pods, which come later and may be fewer people’s to rea
   });
   await expect(survey).rejects.toMatchObject({
     code: 'backup-unreadable',
-    message: expect.stringContaining('Secret as pods'),
+    message: expect.stringContaining('pods has kind Secret'),
   });
 });
 
@@ -59,7 +59,7 @@ it('objects that own each other are given to each other, and one that owns itsel
   const { content } = world;
   const input = { ...place, lists, list: await world.list(planned), backup: 'nightly', content };
   expect(await linkOwners(world.deps, { ...input, namespaceMapping: {}, priorities: [] })).toBe(
-    '3 objects have their owners back',
+    'restored the ownerReferences of 3 objects',
   );
   const there = new Map((await world.cluster.list(configMap)).map((one) => [one.metadata.name, one.metadata]));
   for (const [name, owner] of Object.entries(owners))

@@ -189,7 +189,7 @@ describe('the plan of an object', () => {
     const widget = saved('widgets.example.org', 'Widget', 'w');
     const { objects } = await planned([volume, widget], new FakeKubernetes());
     expect(objects).toMatchObject([
-      { action: 'leave', why: 'its claim gets a new, empty volume' },
+      { action: 'leave', why: expect.stringContaining('empty volume') },
       { action: 'unserved' },
     ]);
     const snapshotted = await planned([volume], new FakeKubernetes(), {}, new Map([['pv', 'native-snapshot']]));
@@ -218,7 +218,7 @@ describe('the judgement of an object', () => {
 
   it('names Velero’s reason where it is not, and not that of another object', () => {
     expect(describeFailure(object, false, [], [message])?.reason).toContain('admission webhook denied');
-    expect(describeFailure({ ...object, name: 'we' }, false, [], [message])?.reason).toBe('it is not in the cluster');
+    expect(describeFailure({ ...object, name: 'we' }, false, [], [message])?.reason).toMatch(/does not exist[^;]*$/);
   });
 
   it('does not take an update that did not come for one', () => {

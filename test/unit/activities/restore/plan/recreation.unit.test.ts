@@ -37,8 +37,8 @@ it('an object with somebody’s finalizer stays', async () => {
 
 it.each<[string, (change: Change) => boolean]>([
   ['deleting it', ({ verb }) => verb === 'delete'],
-  ['creating the saved one', (change) => change.verb === 'create' && change.object.data === 'saved'],
-  ['putting it back', (change) => change.verb === 'create' && change.object.data === 'live'],
+  ['creating the saved', (change) => change.verb === 'create' && change.object.data === 'saved'],
+  ['rolling it back', (change) => change.verb === 'create' && change.object.data === 'live'],
 ])('it stays where a policy refuses %s', async (what, isRefused) => {
   cluster.refuseChange = (change) => (isRefused(change) ? new RekindleError('admission-refused', 's3cr3t') : null);
   const object = await planned();

@@ -93,7 +93,7 @@ it('ports count for Services that come back, the port for health checks among th
   world.save(service, objectOf('there', { spec: { ports: [{ nodePort: 30001 }] } }), {});
   world.save(service, objectOf('lost', { spec: { ports: [{ nodePort: 30002 }], healthCheckNodePort: 30001 } }));
   expect(await survey()).toMatchObject({
-    nodePorts: { services: 1, taken: ['Service shop/lost: 30001 is that of Service shop/there'] },
+    nodePorts: { services: 1, taken: [expect.stringMatching(/shop\/lost.*30001.*shop\/there/)] },
     namespaces: [{ name: 'shop', state: 'absent', changes: 2 }],
   });
 });

@@ -54,7 +54,12 @@ describe('a webhook whose backend is away', () => {
   ])('must answer %s', async (_what, more) => {
     cluster.add(validating, { metadata: { name: 'policy' }, webhooks: [webhook(more)] });
     expect(await found()).toMatchObject([
-      { kind: validating.kind, configuration: 'policy', webhook: 'w', why: 'service policy/hook is not there' },
+      {
+        kind: validating.kind,
+        configuration: 'policy',
+        webhook: 'w',
+        why: expect.stringContaining('policy/hook does not exist'),
+      },
     ]);
   });
 
@@ -106,7 +111,9 @@ describe('a webhook whose backend is away', () => {
     cluster.add(service, { metadata: { namespace: 'policy', name: 'hook' } });
     cluster.add(slice, { metadata: { namespace: 'policy', name: 'hook-1' }, endpoints } as never);
     cluster.add(slice, { metadata: { namespace: 'other', name: 'hook-1' }, endpoints: [{}] } as never);
-    expect((await found()).map(({ why }) => why)).toEqual(isDead ? ['service policy/hook has no ready endpoint'] : []);
+    expect((await found()).map(({ why }) => why)).toEqual(
+      isDead ? [expect.stringContaining('policy/hook has no ready endpoint')] : [],
+    );
   });
 });
 
@@ -124,16 +131,16 @@ describe('held webhooks', () => {
 
   it('are put back exactly, also when both are repeated, and only by their holder', async () => {
     cluster.add(validating, { metadata: { name: 'policy' }, webhooks });
-    expect(await holdWebhooks(cluster, dead, holder)).toBe('held: a, b');
-    expect(await holdWebhooks(cluster, dead, holder)).toBe('held: a, b');
+    expect(await holdWebhooks(cluster, dead, holder)).toMatch(/Ignore.*: a, b$/);
+    expect(await holdWebhooks(cluster, dead, holder)).toMatch(/Ignore.*: a, b$/);
     expect((await seen())?.webhooks).toEqual([
       { name: 'a', failurePolicy: 'Ignore' },
       { name: 'b', failurePolicy: 'Ignore' },
       { name: 'c', failurePolicy: 'Fail' },
     ]);
-    expect(await releaseWebhooks(cluster, dead, { ...holder, recoveryId: 'other' })).toBe('put back: none');
-    expect(await releaseWebhooks(cluster, dead, holder)).toBe('put back: a, b');
-    expect(await releaseWebhooks(cluster, dead, holder)).toBe('put back: none');
+    expect(await releaseWebhooks(cluster, dead, { ...holder, recoveryId: 'other' })).toMatch(/: none$/);
+    expect(await releaseWebhooks(cluster, dead, holder)).toMatch(/restored.*: a, b$/);
+    expect(await releaseWebhooks(cluster, dead, holder)).toMatch(/: none$/);
     // `Fail` is what a webhook without a policy has.
     expect((await seen())?.webhooks).toEqual(webhooks.map((one) => ({ ...one, failurePolicy: 'Fail' })));
     expect((await seen())?.metadata.annotations).toEqual({});
@@ -147,8 +154,8 @@ describe('held webhooks', () => {
         metadata: { name: 'policy', annotations: { [webhookHoldAnnotation]: note } },
         webhooks,
       });
-      expect(await holdWebhooks(cluster, dead, holder)).toBe(`held: policy is held by recovery ${by}`);
-      expect(await releaseWebhooks(cluster, dead, holder)).toBe('put back: none');
+      expect(await holdWebhooks(cluster, dead, holder)).toContain(`recovery ${by}`);
+      expect(await releaseWebhooks(cluster, dead, holder)).toMatch(/: none$/);
       expect(cluster.effects).toEqual([]);
     },
   );
@@ -161,7 +168,7 @@ describe('held webhooks', () => {
   });
 
   it('that are gone meanwhile are nobody’s', async () => {
-    expect(await holdWebhooks(cluster, dead, holder)).toBe('held: none');
-    expect(await releaseWebhooks(cluster, dead, holder)).toBe('put back: none');
+    expect(await holdWebhooks(cluster, dead, holder)).toMatch(/: none$/);
+    expect(await releaseWebhooks(cluster, dead, holder)).toMatch(/: none$/);
   });
 });

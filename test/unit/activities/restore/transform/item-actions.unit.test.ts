@@ -155,6 +155,6 @@ describe('the value of a patch is read as Velero reads it', () => {
   });
 
   it.each(['.25', '0x1f.a8p-10', '0x1p1', '0x.a8p1', 'NaN', '"open', 'closed"'])('%s is no JSON', (text) => {
-    expect(() => read(text)).toThrow('no JSON');
+    expect(() => read(text)).toThrow('not valid JSON');
   });
 });

@@ -20,26 +20,26 @@ describe('an object of a backup', () => {
     ['a pod that has ended well', saved('pods', {}, { status: { phase: 'Succeeded' } }), /finished/],
     ['a pod that has failed', saved('pods', {}, { status: { phase: 'Failed' } }), /finished/],
     ['a static pod', saved('pods', { annotations: { 'kubernetes.io/config.mirror': 'x' } }), /kubelet/],
-    ['a pod of a ReplicaSet', saved('pods', by('ReplicaSet')), /its ReplicaSet makes it/],
-    ['a job of a CronJob', saved('jobs.batch', by('CronJob')), /its CronJob makes it/],
+    ['a pod of a ReplicaSet', saved('pods', by('ReplicaSet')), /its ReplicaSet recreates it/],
+    ['a job of a CronJob', saved('jobs.batch', by('CronJob')), /its CronJob recreates it/],
     ['a job that is done', saved('jobs.batch', {}, { status: { completionTime: 'noon' } }), /finished/],
-    ['a ReplicaSet of a Deployment', saved('replicasets.apps', by('Deployment')), /its Deployment makes it/],
-    ['a revision', saved('controllerrevisions.apps', by('StatefulSet')), /its StatefulSet makes it/],
+    ['a ReplicaSet of a Deployment', saved('replicasets.apps', by('Deployment')), /its Deployment recreates it/],
+    ['a revision', saved('controllerrevisions.apps', by('StatefulSet')), /its StatefulSet recreates it/],
     [
       'an address that a Service had',
       saved('ipaddresses.networking.k8s.io', {
         labels: { 'ipaddress.kubernetes.io/managed-by': 'ipallocator.k8s.io' },
       }),
-      /cluster makes its own/,
+      /Kubernetes creates/,
     ],
     [
       'an API of the API server itself',
       saved('apiservices.apiregistration.k8s.io', { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'true' } }),
-      /cluster makes its own/,
+      /Kubernetes creates/,
     ],
-    ['the authority of the cluster', saved('configmaps', { name: 'kube-root-ca.crt' }), /cluster makes its own/],
-    ['a snapshot', saved('volumesnapshots.snapshot.storage.k8s.io'), /take another snapshot/],
-    ['the content of a snapshot', saved('volumesnapshotcontents.snapshot.storage.k8s.io'), /take another snapshot/],
+    ['the authority of the cluster', saved('configmaps', { name: 'kube-root-ca.crt' }), /Kubernetes creates/],
+    ['a snapshot', saved('volumesnapshots.snapshot.storage.k8s.io'), /new snapshot/],
+    ['the content of a snapshot', saved('volumesnapshotcontents.snapshot.storage.k8s.io'), /new snapshot/],
   ])('is left to others: %s', (_which, object, why) => {
     expect(getSkipReason(object, { usesCsiSnapshots: false })).toMatch(why);
   });

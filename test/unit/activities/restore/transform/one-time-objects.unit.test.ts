@@ -85,7 +85,7 @@ describe('the plan', () => {
   });
 
   it('rejects an unknown kind in includeFinished', async () => {
-    await expect(createBackup().plan({ includeFinished: ['jbos'] })).rejects.toThrow('includeFinished: got "jbos"');
+    await expect(createBackup().plan({ includeFinished: ['jbos'] })).rejects.toThrow('includeFinished: "jbos"');
   });
 
   it('needs no modifier for Jobs that are restored directly', async () => {

@@ -256,7 +256,7 @@ describe('what is not created', () => {
     const one = saved('widgets.example.org', { spec: { ids: [1, 2 ** 60] } });
     expect(prepareObject(one, context)).toEqual({
       kind: 'refuse',
-      why: 'spec.ids.1 is a whole number of more than 53 bits',
+      why: expect.stringMatching(/^spec\.ids\.1 .*53 bits/),
     });
   });
 

@@ -83,10 +83,10 @@ describe('JSON patches of a modifier', () => {
     ],
     [[patch('move', '/spec/template/a/b', undefined, '/spec/template')], /no such path/],
     [[patch('replace', '/spec/toString', '1')], /no such path/],
-    [[patch('replace', '/spec/ports/-1', '1')], /cannot be a path here/],
-    [[patch('add', '/spec/__proto__/x', '1')], /cannot be a path here/],
+    [[patch('replace', '/spec/ports/-1', '1')], /not allowed/],
+    [[patch('add', '/spec/__proto__/x', '1')], /not allowed/],
     [[patch('test', '/spec/none/x', '1')], /no such path/],
-    [[patch('Add', '/spec/x', '1')], /no operation/],
+    [[patch('Add', '/spec/x', '1')], /not a JSON Patch operation/],
     [[patch('add', '/spec/x', '+1')], /no JSON/],
     [[patch('add', '/spec/x', 'say "no"')], /no JSON/],
   ])('%j is refused by name', (patches, message) => {
@@ -110,8 +110,8 @@ describe('merge patches of a modifier', () => {
 describe('a rule that cannot be applied here', () => {
   it.each([
     [{ strategicPatches: [{ patchData: '{}' }] }, /modifier 1: only Velero applies strategicPatches/],
-    [{}, /needs one of/],
-    [{ patches: [patch('add', '/a', '1')], mergePatches: [{ patchData: '{}' }] }, /needs one of/],
+    [{}, /exactly one of/],
+    [{ patches: [patch('add', '/a', '1')], mergePatches: [{ patchData: '{}' }] }, /exactly one of/],
   ])('%j', (rule, message) => {
     expect(() => specAfter(rule)).toThrow(message);
   });

@@ -29,8 +29,8 @@ const volumes = (claim: PlannedAction = 'create', pod: PlannedAction = 'create')
 describe('a claim in a file-system backup', () => {
   it('comes back with its pod, or neither does', () => {
     expect([...findSeparatedClaims(volumes()), ...findSeparatedClaims(volumes('same', 'same'))]).toEqual([]);
-    expect(findSeparatedClaims(volumes('create', 'same')).join()).toContain('claim copy/data-db-0 would stay empty');
-    expect(findSeparatedClaims(volumes('same', 'create')).join()).toContain('old files over claim copy/data-db-0');
+    expect(findSeparatedClaims(volumes('create', 'same')).join()).toContain('PVC copy/data-db-0 would stay empty');
+    expect(findSeparatedClaims(volumes('same', 'create')).join()).toContain('overwrite existing PVC copy/data-db-0');
   });
 
   it('needs a node agent, and its own repository', async () => {

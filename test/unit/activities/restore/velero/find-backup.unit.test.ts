@@ -52,7 +52,7 @@ describe('the latest backup', () => {
       backups(['b', { snapshotVolumes: false }], ['a', {}]),
       {},
       'a',
-      ['b: without the data of volumes'],
+      ['b: it has no volume data'],
     ],
     [
       'one without volumes where no claim is wanted',
@@ -67,7 +67,7 @@ describe('the latest backup', () => {
       backups(['b', {}], ['a', {}]),
       { empty: ['b'] },
       'a',
-      ['b: it holds no object of a namespace that is wanted'],
+      ['b: it has no objects in a requested namespace'],
     ],
   ])('is %s', (_title, all, wanted, name, others) => {
     expect(latest(all, wanted)).toMatchObject({ backup: { name }, others, lacks: null, olderHoldsMore: false });

@@ -19,9 +19,7 @@ describe('data that restic has saved', () => {
 
   it('is refused by name where Velero has no restic any more', () => {
     const pod: PlannedObject = { ...claim, resource: 'pods', kind: 'Pod', name: 'db-0' };
-    expect(demand([claim, pod], 'v1.19.0')).toThrow(
-      /claim shop\/data, volume scratch of pod shop\/db-0 was saved by restic/,
-    );
+    expect(demand([claim, pod], 'v1.19.0')).toThrow(/PVC shop\/data, volume scratch of pod shop\/db-0 .*restic/);
   });
 
   it.each([

@@ -44,7 +44,7 @@ describe('a restore is followed', () => {
     restore('run', {});
     expect(await watch(0)).toMatchObject({ phase: '', itemsRestored: 0 });
     expect(elapsed()).toBe(30);
-    expect(world.pace.reports[0]).toBe('Restore run: not begun, 0 items');
+    expect(world.pace.reports[0]).toMatch(/run: not started.*0 items/);
   });
 
   it.each(['unavailable', 'throttled'] as const)('while the API is %s, for as long as the limit', async (code) => {
@@ -131,8 +131,8 @@ describe('the rules of a restore lie in a ConfigMap', () => {
   const input = { ...place, name: 'rules', rules: [{ conditions: { groupResource: 'services' } }] };
 
   it('made once, and taken away once', async () => {
-    expect(await putModifiers(world.cluster, input)).toBe('1 rules in ConfigMap rules');
-    expect(await putModifiers(world.cluster, input)).toBe('ConfigMap rules is there');
+    expect(await putModifiers(world.cluster, input)).toContain('1 rule in ConfigMap rules');
+    expect(await putModifiers(world.cluster, input)).toContain('already exists');
     const made = await world.cluster.read(configMap, refOf('rules'));
     expect(made?.data).toEqual({
       'rules.yaml': expect.stringMatching(/^version: v1\nresourceModifierRules:\n {2}- conditions:/),

@@ -38,8 +38,8 @@ it('what the API said of an object is the reason for that object alone, and an i
     restored: 2,
     otherMessages: [],
     failures: [
-      { reason: 'it is not complete; Kind shop/half: no status' },
-      { reason: 'it is not in the cluster; Kind shop/none: quota' },
+      { reason: expect.stringMatching(/partly.*shop\/half: no status/) },
+      { reason: expect.stringMatching(/does not exist.*shop\/none: quota/) },
     ],
   });
 });

@@ -48,8 +48,8 @@ describe('the judgement of a restore', () => {
     backup.save(secret, { ...meta('b'), data: { x: '1' } }, { data: { x: '2' } });
     const seen = await judged([planned(secret, 'a'), planned(secret, 'b')]);
     expect(seen.failures.map(({ object, reason }) => `${object}: ${reason}`)).toEqual([
-      'Secret shop/a: it is not in the cluster',
-      'Secret shop/b: it differs from the saved one in data.x',
+      expect.stringMatching(/shop\/a: .*does not exist/),
+      expect.stringMatching(/shop\/b: .*differs.*data\.x$/),
     ]);
     expect(seen.list).toMatchObject({ objects: 2 });
   });
@@ -68,7 +68,9 @@ describe('the judgement of a restore', () => {
     const lost = await judged([planned(secret, 'creds')]);
     expect(backup.pace.now() - backup.pace.began()).toBeGreaterThanOrEqual(30_000);
     expect(backup.pace.now() - backup.pace.began()).toBeLessThan(36_000);
-    expect(lost.failures).toMatchObject([{ reason: expect.stringMatching(/has lost its owner.*\[Sealed creds\]/) }]);
+    expect(lost.failures).toMatchObject([
+      { reason: expect.stringMatching(/owner reference is missing.*\[Sealed creds\]/) },
+    ]);
     const { onSleep } = backup.pace;
     backup.pace.onSleep = (elapsed) => {
       onSleep(elapsed);
@@ -112,14 +114,17 @@ describe('the judgement of a restore', () => {
     const strategicPatches = [{ patchData: '{}' }];
     const modifiers = [{ conditions: { groupResource: 'secrets' }, strategicPatches }];
     const { notCompared } = await judged([planned(kinds.pod, 'bare'), planned(secret, 'a')], { modifiers });
-    expect(notCompared).toEqual(['1 Pod looked for alone', '1 Secret changed by a modifier that only Velero applies']);
+    expect(notCompared).toEqual([
+      expect.stringMatching(/^1 Pod .*existence/),
+      '1 Secret changed by a modifier that only Velero applies',
+    ]);
   });
 
   it('does not take a kind that does not answer for an absent one', async () => {
     backup.save(widget, meta('w'), {});
     backup.cluster.brokenLists.add('widgets');
     const { failures } = await judged([planned(widget, 'w')]);
-    expect(failures).toMatchObject([{ reason: expect.stringContaining('could not be looked at') }]);
+    expect(failures).toMatchObject([{ reason: expect.stringContaining('could not be checked') }]);
   });
 
   it('tells what Velero said of no object, and that it is not known where its file is damaged', async () => {
@@ -128,7 +133,7 @@ describe('the judgement of a restore', () => {
     expect(await judged([planned(secret, 'a')])).toMatchObject({ otherMessages: ['the plugin has crashed'] });
     backup.results = '<html>';
     const { otherMessages, restored } = await judged([planned(secret, 'a')]);
-    expect([restored, otherMessages]).toEqual([1, [expect.stringContaining('what Velero said is not known')]]);
+    expect([restored, otherMessages]).toEqual([1, [expect.stringContaining('messages are unavailable')]]);
   });
 });
 
@@ -157,7 +162,7 @@ describe('the reason of a failure', () => {
   it.each<[PlannedAction, string | undefined, string]>([
     ['conflict', 'a field is immutable', 'immutable'],
     ['unserved', 'the cluster serves no widgets', 'no widgets'],
-    ['keep', undefined, 'by the policy'],
+    ['keep', undefined, 'policy'],
   ])('of an object that was planned as %s is that of the plan', (action, why, word) => {
     const object = { ...planned(secret, 'web', action), ...(why !== undefined && { why }) };
     expect(describeFailure(object, true, [], [])?.reason).toContain(word);
@@ -173,7 +178,7 @@ describe('the reason of a failure', () => {
     expect(describeFailure(planned(secret, 'web', 'conflict'), true, [], [])?.reason).toContain('it cannot be changed');
     expect(describeFailure(planned(secret, 'web'), true, differs, [])?.reason).toMatch(/in a, b, c, d, e$/);
     const owners = ['metadata.ownerReferences[A b]'];
-    expect(describeFailure(planned(secret, 'web'), true, owners, [])?.reason).toContain('lost its owner');
+    expect(describeFailure(planned(secret, 'web'), true, owners, [])?.reason).toContain('owner reference is missing');
     expect(describeFailure(planned(secret, 'web'), true, [...owners, 'data'], [])?.reason).toContain('differs from');
   });
 });

@@ -73,7 +73,7 @@ describe('a cluster without Velero', () => {
   it('is no server that is down: what is absent is named', async () => {
     cluster.unserved.add('serverstatusrequests');
     expect(await health()).toEqual({
-      ...{ server: null, locations: [], absent: 'it serves no ServerStatusRequest of velero.io/v1' },
+      ...{ server: null, locations: [], absent: expect.stringMatching(/CRD.*ServerStatusRequest/) },
     });
   });
 
@@ -81,7 +81,7 @@ describe('a cluster without Velero', () => {
     cluster.create = async () => {
       throw new RekindleError('not-found', 'namespaces "velero" not found', { details: { reason: 'NotFound' } });
     };
-    expect(await health()).toMatchObject({ absent: 'it has no namespace velero' });
+    expect(await health()).toMatchObject({ absent: expect.stringContaining('namespace velero') });
   });
 });
 

@@ -115,7 +115,7 @@ describe('a store with a private CA', () => {
   });
 
   it.each([
-    ['forbidden' as const, 'the worker may not get Secret velero/store-ca'],
+    ['forbidden' as const, 'permission to get Secret velero/store-ca'],
     [undefined, 'Secret velero/store-ca does not exist'],
     [{}, 'Secret velero/store-ca has no key ca.crt'],
   ])('names the cause when the Secret is %j', async (secret, message) => {

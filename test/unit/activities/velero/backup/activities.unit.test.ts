@@ -95,15 +95,15 @@ describe('the account of volumes', () => {
 
   it.each([
     ['left out', { skipped: true, skippedReason: 'by policy' }, 'by policy'],
-    ['failed', { backupMethod: 'NativeSnapshot', result: 'failed' }, 'Velero says: failed'],
-    ['saved under no name', { backupMethod: 'CSISnapshot' }, 'Velero says: succeeded'],
+    ['failed', { backupMethod: 'NativeSnapshot', result: 'failed' }, 'Velero reports: failed'],
+    ['saved under no name', { backupMethod: 'CSISnapshot' }, 'Velero reports: succeeded'],
   ])('takes a volume that was %s for none', (_title, info, reason) => {
     expect(parse({ ...data, ...info })).toMatchObject([{ succeeded: false, reason }]);
   });
 
   it('is empty where Velero writes null, and damaged where it is no list', () => {
     expect(parseSavedVolumes('null', 'infos')).toEqual([]);
-    expect(() => parseSavedVolumes('{}', 'infos')).toThrow('infos is no list');
+    expect(() => parseSavedVolumes('{}', 'infos')).toThrow('infos is not a JSON array');
     expect(() => parseSavedVolumes('no', 'infos')).toThrow('infos cannot be read');
   });
 });
