@@ -44,7 +44,7 @@ afterAll(async () => {
 function listProblems(result: RecoveryResult): string[] {
   if (result.status !== 'partial') return [JSON.stringify(result)];
   return result.problems
-    .filter(({ message }) => !message.includes('runs no database'))
+    .filter(({ message }) => !message.includes('no supported database'))
     .map((one) => `${one.message} ${one.next}`);
 }
 

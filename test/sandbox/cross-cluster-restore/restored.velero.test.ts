@@ -126,9 +126,9 @@ describe('a namespace of prod in dr', () => {
     const { result, progress } = await run({ namespaces: [namespace], zoneMapping, dryRun: true });
     expect(result).toMatchObject({ status: 'planned' });
     const told = progress.plan?.warnings.join('\n');
-    expect(told).toMatch(new RegExp(`claim ${namespace}/data-db-0 in ${zones.to}, from snap-`));
-    expect(told).toContain(`Sent to another zone: Deployment ${namespace}/near`);
-    expect(told).toMatch(/3 objects are neutralised.*CronJob shop\/mail: suspended/);
+    expect(told).toMatch(new RegExp(`PVC ${namespace}/data-db-0 in ${zones.to}, from snap-`));
+    expect(told).toContain(`another zone: Deployment ${namespace}/near`);
+    expect(told).toMatch(/3 objects .*neutralised.*CronJob shop\/mail: suspended/);
     expect(await locations()).toEqual(before);
   });
 

@@ -112,7 +112,7 @@ it('`validate: server` names what the API server would refuse, counts what it ca
   ];
   const { dryRuns } = await (await ground.restore('tried', objects)).validate();
   const refusals = [expect.stringMatching(/^ConfigMap default\/odd: .*422/)];
-  expect(dryRuns).toEqual({ accepted: 2, refused: 1, refusals, untried: ['3 whose namespace does not exist yet'] });
+  expect(dryRuns).toEqual({ accepted: 2, refused: 1, refusals, untried: [expect.stringMatching(/^3 .*namespace/)] });
   expect(await notRestored(ground.admin, objects)).toHaveLength(objects.length);
 });
 

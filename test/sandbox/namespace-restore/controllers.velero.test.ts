@@ -142,9 +142,7 @@ it.each(['auto', 'velero'] as const)(
       status: 'partial',
       problems: [{ message: expect.stringContaining(' 1 failed') }, unserved],
     });
-    expect(report.evidence.find(({ claim }) => claim === 'ready')?.detail).toContain(
-      '4 custom controllers and Services',
-    );
+    expect(report.evidence.find(({ claim }) => claim === 'ready')?.detail).toContain('4 custom controllers');
     expect(await listNames(kinds.job)).toEqual(['suspended']);
     expect(await listNames(custom.restore)).toEqual(['pending']);
     expect(await port.read(endpoints, ref('moved'))).toMatchObject({

@@ -64,7 +64,7 @@ describe('a deleted namespace', () => {
     const there = await ground.port.read(kinds.namespace, { name: shop });
     const left = 'left' in result ? result.left.join(' ') : '';
     if (onCancel === 'take-back') expect([there, left]).toEqual([null, '']);
-    else expect(left).toMatch(/[1-9]\d* objects are there: .*s3:\/\/.*left-/);
+    else expect(left).toMatch(/[1-9]\d* objects? left in place: .*s3:\/\/.*left-/);
   });
 });
 

@@ -112,7 +112,7 @@ describe('what happens during a restore by Velero', () => {
     const { result, recoveryId } = await ground.ended(handle);
     expect(result).toMatchObject({ status: 'cancelled' });
     const left = 'left' in result ? result.left.join(' ') : '';
-    expect(left).toMatch(/[1-9]\d* objects are there: .*s3:\/\/.*created-/);
+    expect(left).toMatch(/[1-9]\d* objects? left in place: .*s3:\/\/.*created-/);
     expect(await restoresOf(ground.port, recoveryId)).toHaveLength(1);
   });
 

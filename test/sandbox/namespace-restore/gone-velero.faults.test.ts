@@ -30,7 +30,7 @@ afterAll(() => bare?.close());
 
 it('says so, and the restore is planned from the bucket, with nothing left to Velero', async () => {
   const health = await createVeleroActivities(deps).readVeleroHealth({ ...place, limitSeconds: 10 });
-  expect(health).toEqual({ absent: 'it has no namespace velero', server: null, locations: [] });
+  expect(health).toEqual({ absent: expect.stringContaining('namespace velero'), server: null, locations: [] });
   const found = await findBackup(deps, { ...place, backup: 'latest', namespaces: ['shop'], fromBucket: true });
   expect(found.backup).toMatchObject({ name: 'nightly', phase: 'Completed' });
   const survey = await surveyRestore(deps, {

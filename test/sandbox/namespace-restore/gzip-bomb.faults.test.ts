@@ -34,7 +34,7 @@ function* onlyZeros(): Generator<Buffer> {
 }
 
 const secret = (index: number) => `resources/secrets/namespaces/shop/a${index}.json`;
-const tooLarge = /unpacks to more than 6144 MiB/;
+const tooLarge = /limit of 6144 MiB/;
 
 const spools = () =>
   readdirSync('/proc/self/fd').filter((descriptor) => {
@@ -47,7 +47,7 @@ const spools = () =>
   });
 
 it.each([
-  ['objects of 4 GiB', () => members(4_096, '0', secret), /more than any object of Kubernetes/],
+  ['objects of 4 GiB', () => members(4_096, '0', secret), /too large for a Kubernetes object/],
   ['extended headers of 4 GiB', () => members(4_096, 'x', secret), /Header exceeds max size/],
   ['files that are no objects', () => members(4_096, '0', (index) => `other/${index}`), tooLarge],
   ['objects of 15 MiB', () => members(15, '0', secret), tooLarge],

@@ -147,7 +147,7 @@ it('of two tools the newer restores, and the older when the newer is broken or d
   await approveWhenAsked(handle, 120_000);
   const { result, report } = await ground.ended(handle);
   expect(result).toMatchObject({ status: 'recovered' });
-  expect(report.plan?.approvalBecause).toMatch(/Passed over: K10 restore point nightly-export .* does not exist/);
+  expect(report.plan?.approvalBecause).toMatch(/Skipped K10 restore point nightly-export .* does not exist/);
   expect(await port.read(kinds.configMap, settings(namespace))).not.toHaveProperty('data.newer');
 
   await port.remove(kinds.configMap, settings(namespace));

@@ -92,7 +92,7 @@ it('a namespace comes back whole from the last whole backup, past a narrow one, 
   const told = report.plan?.warnings.join('\n') ?? '';
   expect(report.plan?.summary).toContain(night);
   expect(told).toContain(`${hourly}: only the kinds configmaps`);
-  expect(told).toContain('Passed over: API group metrics.k8s.io does not answer');
+  expect(told).toContain('API group metrics.k8s.io is unavailable');
   expect(await goldIsThere()).toBe(true);
   const back = (await ground.port.read(service, { name: 'web', namespace: shop }))?.spec as { ports: unknown };
   expect(back.ports).toEqual((ports as { ports: unknown }).ports);

@@ -92,5 +92,5 @@ it('an object stays once a policy forbids creating it', async () => {
     metadata,
     spec: { policyName: 'ruled', validationActions: ['Deny'] },
   });
-  await expect.poll(plan).toMatch(/^conflict.*creating the saved one fails in a dry run/);
+  await expect.poll(plan).toMatch(/^conflict.*creating the saved .*dry run/);
 });

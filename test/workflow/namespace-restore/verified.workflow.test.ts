@@ -114,7 +114,7 @@ it('data that nobody can be asked about is not proved: the run is partial, and s
   const result = await restored({ located: { checks: [], unchecked: [{ claim: 'production/data-db-0', why }] } });
   expect(result).toMatchObject({
     status: 'partial',
-    problems: [{ message: expect.stringContaining(why), next: expect.stringContaining('by its own means') }],
+    problems: [{ message: expect.stringContaining(why), next: expect.stringContaining('consistencyChecks') }],
   });
 });
 

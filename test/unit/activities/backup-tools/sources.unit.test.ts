@@ -141,11 +141,11 @@ describe('the plan', () => {
   });
 
   it.each([
-    [['us-east-1a'], {}, /^at once/],
-    [['us-east-1b'], {}, /promises no time.*enabled in us-east-1b/],
+    [['us-east-1a'], {}, /^immediately/],
+    [['us-east-1b'], {}, /guarantees no time.*enabled in us-east-1b/],
     [['us-east-1a'], { initializationRateMiBps: 200 }, /^at most 52 s/],
   ])('predicts the blocks with Fast Snapshot Restore in %s and %o', (fastZones, input, detail) => {
-    expect(conditionOf('blocks', { ...having([snapshot]), fastZones }, input)?.detail).toMatch(detail);
+    expect(conditionOf('initialized', { ...having([snapshot]), fastZones }, input)?.detail).toMatch(detail);
   });
 
   it('is blocked by a missing right', () => {

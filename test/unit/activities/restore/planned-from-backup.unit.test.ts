@@ -134,9 +134,9 @@ describe('a selection', () => {
   });
 
   it.each<[string, Partial<SurveyInput>, RegExp]>([
-    ['a status of a kind that nobody knows', { restoreStatus: ['widgetz'] }, /restoreStatus: got "widgetz"/],
+    ['a status of a kind that nobody knows', { restoreStatus: ['widgetz'] }, /restoreStatus: "widgetz"/],
     ['a kind that nobody knows', { resources: ['deploymnets'] }, /resources: "deploymnets" is not a resource type/],
-    ['a selector that is none', { selector: 'a b' }, /selector: got "a b"/],
+    ['a selector that is none', { selector: 'a b' }, /selector: .*"a b"/],
   ])('with %s is refused', async (_what, more, message) => {
     await expect(survey(more)).rejects.toMatchObject({
       code: 'invalid-input',

@@ -54,7 +54,7 @@ describe('a tarball', () => {
   const hostile: Readonly<Record<string, readonly [members: readonly Member[], why: RegExp]>> = {
     'a path that leads out': [[secret('a', {}, 'resources/secrets/namespaces/../../../etc/a.json')], /never writes/],
     'an absolute path': [[secret('a', {}, '/resources/secrets/namespaces/shop/a.json')], /never writes/],
-    'a link': [[{ ...secret('a'), type: '2' }], /as a symlink/],
+    'a link': [[{ ...secret('a'), type: '2' }], /symlink/],
     'an object of another name': [[{ ...secret('b'), path: secret('a').path }], /different object: Secret shop\/b/],
     'an object of another namespace': [
       [secret('a', {}, 'resources/secrets/namespaces/blog/a.json')],
@@ -68,8 +68,8 @@ describe('a tarball', () => {
       /different object: Secret shop\/a of v1/,
     ],
     'a path without end': [[longPath('a'.repeat(2_000)), secret('a')], /a path of 2039 characters/],
-    'a newer format': [[{ ...formatMember, content: '2.0.0\n' }], /format "2.0.0"/],
-    'an unknown format': [[{ ...formatMember, content: '1.2.0\n' }], /format "1.2.0"/],
+    'a newer format': [[{ ...formatMember, content: '2.0.0\n' }], /format version "2.0.0"/],
+    'an unknown format': [[{ ...formatMember, content: '1.2.0\n' }], /format version "1.2.0"/],
   };
 
   it.each(Object.entries(hostile))('with %s is refused by name', async (_what, [members, why]) => {

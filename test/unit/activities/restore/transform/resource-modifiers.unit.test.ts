@@ -87,8 +87,8 @@ describe('JSON patches of a modifier', () => {
     [[patch('add', '/spec/__proto__/x', '1')], /not allowed/],
     [[patch('test', '/spec/none/x', '1')], /no such path/],
     [[patch('Add', '/spec/x', '1')], /not a JSON Patch operation/],
-    [[patch('add', '/spec/x', '+1')], /no JSON/],
-    [[patch('add', '/spec/x', 'say "no"')], /no JSON/],
+    [[patch('add', '/spec/x', '+1')], /not valid JSON/],
+    [[patch('add', '/spec/x', 'say "no"')], /not valid JSON/],
   ])('%j is refused by name', (patches, message) => {
     expect(() => specAfter({ patches })).toThrow(message);
     expect(() => specAfter({ patches })).toThrow(/^modifier 1: /);

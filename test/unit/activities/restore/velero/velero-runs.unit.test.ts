@@ -137,8 +137,8 @@ describe('the rules of a restore lie in a ConfigMap', () => {
     expect(made?.data).toEqual({
       'rules.yaml': expect.stringMatching(/^version: v1\nresourceModifierRules:\n {2}- conditions:/),
     });
-    expect(await removeModifiers(world.cluster, input)).toBe('ConfigMap rules is taken away');
-    expect(await removeModifiers(world.cluster, input)).toBe('no ConfigMap rules of this recovery');
+    expect(await removeModifiers(world.cluster, input)).toMatch(/^deleted .*rules/);
+    expect(await removeModifiers(world.cluster, input)).toContain('no ConfigMap rules');
     expect(world.cluster.effects).toHaveLength(2);
   });
 

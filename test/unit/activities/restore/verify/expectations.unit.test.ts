@@ -68,8 +68,8 @@ describe('pods under a custom controller', () => {
   }
 
   it.each<[number, object[], string, string, number]>([
-    [2, [ready, ready], 'proved', '1 custom controllers', 0],
-    [1, [ready], 'proved', '1 custom controllers', 0],
+    [2, [ready, ready], 'proved', '1 custom controller', 0],
+    [1, [ready], 'proved', '1 custom controller', 0],
     [3, [ready, ready], 'disproved', '2 of 3 pods are ready; its controller has created only 2', 10],
     [2, [ready, { status: { phase: 'Pending' } }], 'disproved', 'pod next-1 is Pending', 10],
     [2, [ready, { status: { phase: 'Succeeded' } }], 'disproved', '1 of 2 pods are ready', 10],

@@ -21,7 +21,7 @@ describe('how a workload is', () => {
     [
       'deployments.apps',
       { spec: {}, status: { observedGeneration: 0, readyReplicas: 1 } },
-      'missing: its controller has not seen it yet',
+      'missing: its controller has not observed it yet',
     ],
     [
       'deployments.apps',
@@ -42,7 +42,11 @@ describe('how a workload is', () => {
       { spec: {}, status: { ...status, desiredNumberScheduled: 3 } },
       'missing: it is ready on 0 of 3 nodes',
     ],
-    ['daemonsets.apps', { spec: {}, status: { observedGeneration: 0 } }, 'missing: its controller has not seen it yet'],
+    [
+      'daemonsets.apps',
+      { spec: {}, status: { observedGeneration: 0 } },
+      'missing: its controller has not observed it yet',
+    ],
     ['daemonsets.apps', { spec: {}, status }, 'idle: it runs on no node'],
     ['jobs.batch', null, 'missing: absent'],
     ['jobs.batch', { spec: {}, status: { active: 1 } }, 'ready'],
@@ -52,9 +56,9 @@ describe('how a workload is', () => {
     [
       'jobs.batch',
       { spec: {}, status: { active: 1, conditions: [{ type: 'Failed', status: 'True' }] } },
-      'missing: it has failed: no reason is given',
+      'missing: it has failed: no reason reported',
     ],
-    ['jobs.batch', { spec: {} }, 'missing: it has not begun'],
+    ['jobs.batch', { spec: {} }, 'missing: it has not started'],
     ['jobs.batch', { spec: { suspend: true } }, 'idle: it is suspended'],
     ['pods', { spec: {}, status: ready }, 'ready'],
     ['pods', { spec: {}, status: { phase: 'Succeeded' } }, 'ready'],
