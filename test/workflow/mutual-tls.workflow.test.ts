@@ -99,5 +99,5 @@ it.each([
   const listed = await runRekindle(environment, 'list');
   expect(listed.code).toBe(1);
   expect(listed.stderr).toContain('127.0.0.1:');
-  expect(listed.stderr).toContain('does not answer');
+  expect(listed.stderr).toContain('unreachable');
 });

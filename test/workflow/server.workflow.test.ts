@@ -135,10 +135,7 @@ it('tells an approval that was sent straight to Temporal apart, and takes none w
   await world.start('--approval', 'required');
   const { plan } = await world.untilAsked();
   const refused = await approveAsBoss(plan?.hash);
-  expect([refused.code, refused.stderr]).toEqual([
-    1,
-    expect.stringContaining('the inventory wants proof of who approves'),
-  ]);
+  expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining('authenticated approver')]);
   await served(async (_call, server) => {
     // Whoever goes through the server needs neither Temporal nor keys nor an inventory.
     const remote = {

@@ -105,7 +105,7 @@ it('with the settings of docker-compose.yml, logging in at the codec server is a
     await page.goto(codec.url);
     await page.getByLabel('Token').fill(readFileSync(tokenFile, 'utf8'));
     await page.getByRole('button', { name: 'Log in' }).click();
-    await page.getByText('This browser may read recoveries now').waitFor();
+    await page.getByText('You are logged in').waitFor();
     await currentDetails(page, ui);
   } finally {
     await context.close();

@@ -62,9 +62,7 @@ describe('the manifests of rights', () => {
 
   it('have the rights of every scenario that asks the API', () => {
     const without = slugs.filter((slug) => groupsOf(slug).length === 0);
-    expect(without.filter((slug) => readRepositoryFile('README.md').includes(`workflows/scenarios/${slug}/`))).toEqual([
-      'etcd-backup',
-    ]);
+    expect(without).toEqual(['etcd-backup']);
   });
 
   it('open no subresource but those that a recovery uses, whatever a wildcard stands for', () => {

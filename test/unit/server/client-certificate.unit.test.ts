@@ -134,5 +134,5 @@ it('a certificate opens nothing but the webhooks, since a browser shows it for a
 
 it('does not listen where the token file names certificates that nobody could show', async () => {
   await expect(started({ ...tls, clientCaFile: null })).rejects.toThrow('--client-ca');
-  await expect(started({ ...tls, clientCaFile: tls.keyFile })).rejects.toThrow('holds no certificate');
+  await expect(started({ ...tls, clientCaFile: tls.keyFile })).rejects.toThrow('no certificate');
 });

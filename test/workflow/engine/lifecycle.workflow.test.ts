@@ -26,13 +26,13 @@ describe('lifecycle', () => {
     expect(summaries).toEqual([
       'Admission',
       'Assessment',
-      'Claim of the scope',
+      'Acquire the lease',
       'Climb one',
       'Climb two',
       'Climb three',
       'Verify',
-      'Release of the scope',
-      'Saving of the report',
+      'Release the lease',
+      'Save the report',
     ]);
   });
 
@@ -115,7 +115,7 @@ describe('approval', () => {
     await withLadder(address, world, async (start) => {
       const handle = await start({ approval: 'automatic' });
       const { plan } = await progressUntil(handle, ({ standstill }) => standstill === 'awaiting-approval');
-      expect(plan?.approvalBecause).toContain('the target is 30 s');
+      expect(plan?.approvalBecause).toMatch(/RPO target .*30 s/);
       await handle.executeUpdate(approveUpdate, {
         args: [{ actor: 'jo', planHash: plan?.hash ?? '', decision: 'approve' }],
       });

@@ -78,7 +78,7 @@ it('a recovery is started, approved and followed in the Temporal UI alone, as it
 
       expect(await handle.result()).toMatchObject({ status: 'recovered' });
       await page.goto(`${run}/user-metadata`);
-      await details.getByText('recovered').first().waitFor();
+      await details.getByText('Backed up').first().waitFor();
       await picture(page, 'recovered');
       expect(await handle.query(reportQuery)).toMatchObject({
         decisions: [{ actor: 'jo@example.com', actorProof: 'claimed' }],

@@ -118,7 +118,7 @@ it('an unreadable lease is named, and is terminated only when no recovery may ho
   const holder = await start(team, { pvc: 'holder' });
   const findRequest = async (id: string) => (await team.recoveries.progress(id)).operatorRequest;
   await expect.poll(() => findRequest(holder)).toMatchObject({ stepId: 'two' });
-  await expect(team.steering.terminate(lease, record)).rejects.toThrow(/works, so it was not terminated/);
+  await expect(team.steering.terminate(lease, record)).rejects.toThrow(/healthy.* not terminated/);
 
   await (await connectWithKey('laptop')).recoveries.handle(lease).signal('anything', 1);
   await expect.poll(() => team.recoveries.check(lease, { waitMs: 0 })).toMatchObject({ state: 'unreadable' });

@@ -70,7 +70,7 @@ it('a run that was started with an unknown key affects only itself, and cancel f
   for (const { code, stderr } of [shown, watched]) {
     expect(code).toBe(1);
     expect(stderr).toMatch(/codec-key-missing: .*"laptop".*rekindle terminate volume-rebind/);
-    expect(stderr).not.toMatch(/no worker|is no recovery/);
+    expect(stderr).not.toMatch(/no worker|not a recovery/);
   }
   expect(findings).toMatchObject([{ state: 'fail', found: expect.stringContaining(`${id} is unreadable`) }]);
 

@@ -75,7 +75,7 @@ describe('an alert', () => {
   });
 
   it.each([
-    ['lacks a label', { cluster: '' }, /no label cluster/],
+    ['lacks a label', { cluster: '' }, /missing label cluster/],
     ['names an unknown cluster', { cluster: 'staging' }, /the inventory has prod, dr/],
     ['has a path for a name', { persistentvolumeclaim: '../../x' }, /^pvc: got/],
     ['has a template for a name', { persistentvolumeclaim: '{{ cluster }}' }, /^pvc: got "{{ cluster }}"/],

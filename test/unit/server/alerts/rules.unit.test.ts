@@ -32,7 +32,7 @@ it.each([
   [
     'the word of a person',
     "scenario: volume-rebind, input: {cluster: prod, namespace: a, pvc: '{{ pvc }}', force: true}",
-    /input\.force: .*not of an alert/,
+    /input\.force: .*only an operator/,
   ],
   ['another requester', 'scenario: node-replacement, input: {cluster: prod, requestedBy: jo}', /input\.requestedBy/],
 ])('a rule with %s is refused before an alert comes', (_what, fields, expected) => {

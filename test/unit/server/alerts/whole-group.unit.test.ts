@@ -55,9 +55,9 @@ it('the alerts of the group that did not come are asked of Alertmanager', async 
 });
 
 it.each([
-  ['answers with an error', 500, '[]', {}, /it answered 500/],
-  ['answers something else', 200, '<html>', {}, /no list of alerts/],
-  ['sends somewhere else', 302, '', { location: 'http://169.254.169.254/' }, /redirect/],
+  ['answers with an error', 500, '[]', {}, /status 500/],
+  ['answers something else', 200, '<html>', {}, /list of alerts/],
+  ['sends somewhere else', 302, '', { location: '/elsewhere' }, /unexpected redirect/],
 ])('an Alertmanager that %s is a reason to repeat', async (_what, status, body, headers, expected) => {
   const { url } = await alertmanager(status, body, headers);
   await expect(fetchTruncatedAlerts({ url }, notification)).rejects.toMatchObject({

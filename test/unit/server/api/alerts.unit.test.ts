@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { ClientError } from '../../../../client/recoveries/client-error.ts';
+import { startBrokenServer } from './broken-server.ts';
 import { served } from './served.ts';
 
 const rules = `rules: [
@@ -113,14 +114,14 @@ it.each([
     'an alert that lacks a label',
     notification(alert({ cluster: '' }), alert()),
     'alerts-unusable',
-    /^1 matched .*no label cluster/,
+    /^1 alert .*label cluster/,
   ],
-  ['a group that was cut', { ...notification(alert()), truncatedAlerts: 7 }, 'alerts-truncated', /left out 7 alerts/],
+  ['a group that was cut', { ...notification(alert()), truncatedAlerts: 7 }, 'alerts-truncated', /omitted 7 alerts/],
   [
     'a group that Grafana truncated',
     { ...notification(alert()), version: '1', truncatedAlerts: 7 },
     'alerts-truncated',
-    /Grafana left out 7 alerts .* Max Alerts/,
+    /Grafana omitted 7 alerts .* Max Alerts/,
   ],
 ])('%s is refused aloud, after the others were taken', async (_what, body, code, detail) => {
   const { call, done, audited } = served({ alerts: `{${rules}}`, recoveries: free });
@@ -144,8 +145,7 @@ it.each([
 });
 
 it('what was left out and cannot be asked for now is answered as worth repeating, after the others were taken', async () => {
-  // A port that `fetch` never asks.
-  const alerts = `{alertmanager: {url: 'http://127.0.0.1:9'}, ${rules}}`;
+  const alerts = `{alertmanager: {url: '${await startBrokenServer()}'}, ${rules}}`;
   const { call, done } = served({ alerts, recoveries: free });
   const body = { ...notification(alert(), alert({ cluster: '' })), truncatedAlerts: 7 };
   expect((await call('POST', webhook, 'operator', body)).json()).toMatchObject({ status: 503, code: 'unavailable' });

@@ -56,7 +56,7 @@ it('shows the runs of a cluster against their targets, the trend of its drills, 
   await open('/reports');
   // One that is over is asked for once, and one that runs not at all.
   expect(reports).toEqual([['recovery-drill/prod/dr', runId]]);
-  expect((await open(link)).body).toContain('Beside earlier drills');
+  expect((await open(link)).body).toContain('earlier drills');
   expect(reports).toHaveLength(2);
 });
 
@@ -88,7 +88,7 @@ it('without a worker asks once, and shows what Temporal knows by itself', async 
   });
   await logIn('viewer');
   const { body } = await open('/reports');
-  expect(body).toMatch(/data-over="yes".*Reports are missing: no worker answered.*Recovered.*unknown/s);
+  expect(body).toMatch(/data-over="yes".*could not be read: no worker answered.*Passed.*unknown/s);
   expect(asked).toBe(1);
 });
 

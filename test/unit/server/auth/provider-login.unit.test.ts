@@ -5,6 +5,7 @@ import Provider from 'oidc-provider';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readServerEnvironment } from '../../../../config/environment/server-environment.ts';
 import { ProviderLogin } from '../../../../server/auth/provider-login.ts';
+import { startBrokenServer } from '../api/broken-server.ts';
 import { served } from '../api/served.ts';
 
 const consoleUrl = 'https://rekindle.example.com';
@@ -138,13 +139,13 @@ it('whom the provider gives no role gets no session', async () => {
   const { cookie, back } = await toProvider(server);
   const refused = await server.inject({ url: back, headers: { cookie } });
   expect([refused.statusCode, cookiesOf(refused.headers['set-cookie'])]).toEqual([401, 'rekindle-login=']);
-  expect(refused.body).toContain('no role');
+  expect(refused.body).toContain('no Rekindle role');
 });
 
 it('a provider that is away keeps nobody from logging in with a token', async () => {
-  const { server } = consoleOf('http://127.0.0.1:9');
+  const { server } = consoleOf(await startBrokenServer());
   const away = await server.inject('/login/provider');
-  expect([away.statusCode, away.body.includes('does not answer')]).toEqual([503, true]);
+  expect([away.statusCode, away.body.includes('unreachable')]).toEqual([503, true]);
   const payload = 'token=viewer&next=/';
   const headers = { 'content-type': 'application/x-www-form-urlencoded' };
   expect((await server.inject({ method: 'POST', url: '/login', payload, headers })).statusCode).toBe(303);

@@ -131,7 +131,7 @@ describe('the codec server', () => {
     const headers = { 'content-type': 'application/json', ...bearer };
     const answer = await fetch(`${server.url}/decode`, { method: 'POST', headers, body: 'hunter2' });
     expect(answer.status).toBe(400);
-    expect(await answer.text()).toBe('{"message":"the request cannot be read"}');
+    expect(await answer.text()).toBe('{"message":"the request is malformed"}');
   });
 
   it('makes an address wait that guesses, whatever it shows then', async () => {
@@ -148,14 +148,14 @@ describe('the codec server', () => {
   });
 
   it.each([
-    ['a wide address without TLS', { host: '0.0.0.0' }, /give --tls-cert and --tls-key/],
-    ['a wide address without a name', { host: '0.0.0.0', tls: none }, /give the host name of this server/],
+    ['a wide address without TLS', { host: '0.0.0.0' }, /--tls-cert and --tls-key/],
+    ['a wide address without a name', { host: '0.0.0.0', tls: none }, /--name /],
     ['the name of the UI', { host: '::', tls: none, names: ['127.0.0.1'] }, /is the host of the Temporal UI/],
-    ['an origin that is none', { uiOrigins: ['temporal'] }, /"temporal" is no origin/],
+    ['an origin that is none', { uiOrigins: ['temporal'] }, /"temporal" is not .* origin/],
     [
       'an address that is not this machine’s',
       { host: '127.0.0.999' },
-      /cannot listen at 127.0.0.999|can be reached by others/,
+      /cannot listen at 127.0.0.999|not a loopback address/,
     ],
   ])('does not start with %s, and says so in a sentence', async (_what, given, message) => {
     const failure = await startCodecServer({ ...options, ...given }).catch((error: unknown) => error);

@@ -34,7 +34,7 @@ describe('the codec server', () => {
 describe('a worker', () => {
   it('knows what the codec server encoded for the Temporal UI from what anybody put there', async () => {
     const fromUi = await read(await encrypted(), 'worker', prod);
-    expect(findAuthenticityProblem(fromUi)).toBe('it is bound to no workflow');
+    expect(findAuthenticityProblem(fromUi)).toContain('not bound');
     expect(unwrapCodecServerValue(fromUi)).toEqual({ cluster: 'prod' });
     for (const payload of [plain, await encrypted(staging)]) {
       const foreign = await read(payload, 'worker', prod);

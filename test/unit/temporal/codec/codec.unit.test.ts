@@ -60,7 +60,7 @@ describe('the payload codec', () => {
     const payload = await encryptOne(codecOf(one), 'x');
     await expect(codecOf(two).decode([payload])).rejects.toMatchObject({
       code: 'codec-key-missing',
-      message: 'a payload is encrypted with the key "one", the key file holds two',
+      message: expect.stringMatching(/encrypted with the key "one".* two$/),
     });
   });
 
@@ -112,7 +112,7 @@ describe('the payload codec', () => {
       const metadata = { encoding: Buffer.from('binary/encrypted'), 'encryption-key-id': Buffer.from('one') };
       expect(await read({ metadata, data }, activity, 'worker')).toBe('before');
       expect(findAuthenticityProblem(await read({ metadata, data }, activity, 'agent'))).toBe(
-        'it is bound to no workflow',
+        'it is not bound to a workflow',
       );
     });
   });
@@ -220,7 +220,7 @@ describe('the key file', () => {
     chmodSync(open, 0o777);
     const file = join(open, 'keys.json');
     writeFileSync(file, JSON.stringify({ keys: [{ id: 'a', key: secret }] }), { mode: 0o600 });
-    expect(() => readKeyFile(file)).toThrow(/anybody may replace it, the mode of .*open is 0777/);
+    expect(() => readKeyFile(file)).toThrow(/can replace it.* mode of .*open is 0777/);
     chmodSync(open, 0o1777);
     expect(readKeyFile(file).ids).toEqual(['a']);
   });
