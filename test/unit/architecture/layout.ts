@@ -1,16 +1,16 @@
 import { slugs } from '../../../contracts/catalogue.ts';
 
-/** What is in every scenario's folder. */
+/** The files in every scenario's folder. */
 export const scenarioFiles: readonly string[] = [
-  ...['README.md', 'contract.ts', 'input-schema.ts', 'workflow.ts', 'by-hand.ts'],
+  ...['contract.ts', 'input-schema.ts', 'workflow.ts', 'by-hand.ts'],
   ...['model.ts', 'assess.ts', 'decide.ts'],
   ...['steps.ts', 'verify.ts'],
 ];
 
-/** What every scenario must have, by the paths of the repository and the text of README.md. Gives sentences on what is missing. */
+/** Lists the files, tests and index rows that scenarios lack. `index` is the text of docs/scenarios/README.md. */
 export function missingOfScenarios(
   paths: readonly string[],
-  readme: string,
+  index: string,
   catalogue: readonly string[] = slugs,
 ): string[] {
   const present = new Set(paths);
@@ -31,8 +31,8 @@ export function missingOfScenarios(
       if (!paths.some((path) => test.test(path))) missing.push(`test/${folder}/${slug}/ has no test`);
     }
     if (!present.has(`test/matrix/${slug}.ts`)) missing.push(`test/matrix/${slug}.ts is missing`);
-    if (!tableRows(readme).some((row) => row.includes(`workflows/scenarios/${slug}/README.md`))) {
-      missing.push(`README.md has no row of a table that links workflows/scenarios/${slug}/README.md`);
+    if (!tableRows(index).some((row) => row.includes(`](${slug}.md)`))) {
+      missing.push(`docs/scenarios/README.md has no table row that links ${slug}.md`);
     }
     return missing;
   });

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { slugs } from '../../../contracts/catalogue.ts';
 import { machinePaths, missingOfScenarios, scenarioFiles } from './layout.ts';
 import { readRepositoryFile, repositoryPaths, repositorySources } from './source-file.ts';
 
@@ -6,7 +7,14 @@ const paths = repositoryPaths();
 
 describe('the repository', () => {
   it('has every file, test and README row of every scenario', () => {
-    expect(missingOfScenarios(paths, readRepositoryFile('README.md'))).toEqual([]);
+    expect(missingOfScenarios(paths, readRepositoryFile('docs/scenarios/README.md'))).toEqual([]);
+  });
+
+  it.each(slugs)('has a page for %s with the standard headings', (slug) => {
+    expect(readRepositoryFile(`docs/scenarios/${slug}.md`).match(/(?<=^## ).*/gm)).toEqual([
+      ...['When to use', 'Command', 'Input', 'Steps'],
+      ...['Rollback', 'Verification', 'Refusals', 'Limits'],
+    ]);
   });
 
   it('matches the code map in docs/architecture.md', () => {
@@ -45,7 +53,7 @@ describe('the check of scenarios', () => {
     'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
     'test/matrix/volume-rebind.ts',
   ];
-  const readme = '| [volume-rebind](docs/scenarios/volume-rebind.md) | a lost volume |';
+  const readme = '| [volume-rebind](volume-rebind.md) | a lost volume |';
   const catalogue = ['volume-rebind'];
 
   it('accepts a scenario that has everything', () => {
@@ -58,12 +66,12 @@ describe('the check of scenarios', () => {
   });
 
   it('finds a missing row of the table, also when the text names the scenario elsewhere', () => {
-    expect(missingOfScenarios(whole, 'See docs/scenarios/volume-rebind.md.', catalogue)).toHaveLength(1);
+    expect(missingOfScenarios(whole, 'See [it](volume-rebind.md).', catalogue)).toHaveLength(1);
   });
 
   it('finds a folder that is no known slug', () => {
     const renamed = whole.map((path) => path.replace('volume-rebind', 'volume-rebound'));
-    expect(missingOfScenarios(renamed, readme.replace('volume-rebind/', 'volume-rebound/'), [])).toEqual([
+    expect(missingOfScenarios(renamed, readme.replace('volume-rebind.md', 'volume-rebound.md'), [])).toEqual([
       'volume-rebound is not in contracts/catalogue.ts',
     ]);
   });

@@ -16,7 +16,7 @@ interface Way {
 /** The rows of the page's table whose cells name modules. */
 function waysOf(markdown: string): Way[] {
   return markdown.split('\n').flatMap((row): Way[] => {
-    const files = [...row.matchAll(/(?:\]\(\.\.\/|`)((?:workflows|activities)\/[^)`]+)/g)].map(([, path = '']) => path);
+    const files = [...row.matchAll(/\]\((scenarios\/[^)]+)|`((?:workflows|activities)\/[^`]+)/g)].map(([, page, module]) => module ?? `docs/${page}`);
     const cells = row.split('|').map((cell) => cell.trim());
     const call = /`(\w+)`$/.exec(cells.at(-2) ?? '')?.[1];
     return files.length > 2 && call !== undefined ? [{ symptom: cells[1] ?? '', files, call }] : [];
@@ -45,7 +45,7 @@ function leads(from: string, to: string): boolean {
 const ways = waysOf(readRepositoryFile('docs/architecture.md'));
 
 it('the way from the symptom to AWS is described for the three scenarios that call it most', () => {
-  const scenarios = ways.map(({ files }) => files[0]?.split('/')[2]);
+  const scenarios = ways.map(({ files }) => posix.basename(files[0], '.md'));
   expect(scenarios.sort()).toEqual(['etcd-restore', 'node-replacement', 'volume-rebind']);
 });
 
@@ -53,7 +53,7 @@ describe.each(ways)('$symptom', ({ files, call }) => {
   const [page = '', ...modules] = files;
 
   it(`leads to the call in at most ${mostFiles} modules`, () => {
-    expect(readRepositoryFile('README.md')).toContain(`](${page})`);
+    expect(readRepositoryFile('docs/scenarios/README.md')).toContain(`](${posix.basename(page)})`);
     expect(modules.length).toBeLessThanOrEqual(mostFiles);
     expect(readRepositoryFile(modules.at(-1) ?? '')).toContain(`new ${call}Command(`);
   });
