@@ -1,12 +1,12 @@
 /** Generates the pages under `docs/reference/` from the schemas and registries that the product uses. */
 import { z } from 'zod';
+import { agentSchema } from '../config/agent.ts';
 import { environmentVariables } from '../config/environment/variables.ts';
 import { inventorySchema } from '../config/schema.ts';
-import { agentSchema } from '../config/agent.ts';
 import { labelDefinitions } from '../contracts/labels.ts';
 import type { CodeEntry } from '../errors/code-entry.ts';
-import { grouped } from '../lib/objects.ts';
 import { codes } from '../errors/codes.ts';
+import { groupBy } from '../lib/objects.ts';
 import { metricDefinitions } from '../server/api/metrics.ts';
 
 type Row = readonly string[];
@@ -16,7 +16,10 @@ const code = (text: string): string => `\`${text}\``;
 
 /** Outside code spans, `<` would start an HTML tag. A `|` ends a cell everywhere. */
 function formatCell(text: string): string {
-  return text.replace(/(`[^`]*`)|</g, (_match, span?: string) => span ?? '&lt;').replaceAll('|', '\\|').replaceAll('\n', ' ');
+  return text
+    .replace(/(`[^`]*`)|</g, (_match, span?: string) => span ?? '&lt;')
+    .replaceAll('|', '\\|')
+    .replaceAll('\n', ' ');
 }
 
 function formatTable(head: Row, rows: readonly Row[]): string {
@@ -28,7 +31,8 @@ function formatPage(title: string, ...blocks: readonly string[]): string {
 }
 
 const isSchema = (value: unknown): value is JsonSchema => typeof value === 'object' && value !== null;
-const listVariants = (schema: JsonSchema): readonly JsonSchema[] => (schema.oneOf ?? schema.anyOf)?.flatMap(listVariants) ?? [schema];
+const listVariants = (schema: JsonSchema): readonly JsonSchema[] =>
+  (schema.oneOf ?? schema.anyOf)?.flatMap(listVariants) ?? [schema];
 
 function formatType(schema: JsonSchema): readonly string[] {
   return listVariants(schema).flatMap((variant) => {
@@ -61,14 +65,19 @@ function listFields(schema: JsonSchema, path: string): readonly Field[] {
 
 function formatFields(schema: z.ZodType): string {
   const fields = listFields(z.toJSONSchema(schema, { io: 'input' }), '');
-  const rows = [...grouped(fields, ({ path }) => path)].map(([path, same]): Row => {
+  const rows = [...groupBy(fields, ({ path }) => path)].map(([path, same]): Row => {
     const distinct = (read: (field: Field) => string | readonly string[]) => [...new Set(same.flatMap(read))];
     const defaults = distinct(({ schema, isRequired }) => {
       if (schema.default === undefined) return isRequired ? 'required' : [];
       return code(JSON.stringify(schema.default));
     });
     const descriptions = distinct(({ schema }) => schema.description ?? []);
-    return [code(path), distinct(({ schema }) => formatType(schema)).join(', '), defaults.join(', '), descriptions.join(' ')];
+    return [
+      code(path),
+      distinct(({ schema }) => formatType(schema)).join(', '),
+      defaults.join(', '),
+      descriptions.join(' '),
+    ];
   });
   return formatTable(['Field', 'Type', 'Default', 'Description'], rows);
 }
@@ -76,7 +85,10 @@ function formatFields(schema: z.ZodType): string {
 function formatCodes(matches: (entry: CodeEntry) => boolean): string {
   const entries = Object.entries<CodeEntry>(codes).filter(([, entry]) => matches(entry));
   const rows = entries.map(([name, { next }]): Row => [code(name), next]);
-  return formatTable(['Code', 'What to do'], rows.toSorted(([left = ''], [right = '']) => (left < right ? -1 : 1)));
+  return formatTable(
+    ['Code', 'What to do'],
+    rows.toSorted(([left = ''], [right = '']) => (left < right ? -1 : 1)),
+  );
 }
 
 /** The text of each page, by file name. */
@@ -92,7 +104,10 @@ export function buildReferences(): Readonly<Record<string, string>> {
     ),
     'environment.md': formatPage(
       'Environment variables',
-      formatTable(['Variable', 'Description'], Object.entries(environmentVariables).map(([name, text]) => [code(name), text])),
+      formatTable(
+        ['Variable', 'Description'],
+        Object.entries(environmentVariables).map(([name, text]) => [code(name), text]),
+      ),
     ),
     'error-codes.md': formatPage(
       'Error codes',
@@ -117,7 +132,10 @@ export function buildReferences(): Readonly<Record<string, string>> {
     ),
     'labels.md': formatPage(
       'Labels, annotations and tags',
-      formatTable(['Key', 'Used on', 'Meaning'], Object.entries(labelDefinitions).map(([key, [on, meaning]]) => [code(key), on, meaning])),
+      formatTable(
+        ['Key', 'Used on', 'Meaning'],
+        Object.entries(labelDefinitions).map(([key, [on, meaning]]) => [code(key), on, meaning]),
+      ),
     ),
   };
 }

@@ -3,10 +3,10 @@ import type { WorkflowExecutionDescription } from '@temporalio/client';
 import { leaseWorkflowId, leaseWorkflowType, settleMs } from '../../contracts/lease/contract.ts';
 import {
   type Notice,
-  noticeSignal,
   notificationsWorkflowId,
   notificationsWorkflowType,
 } from '../../contracts/notifications/contract.ts';
+import { noticeSignal } from '../../contracts/notifications/messages.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { terminateCommand } from '../../contracts/recovery/unreadable.ts';
 import { ClientError } from './client-error.ts';

@@ -2,7 +2,6 @@
  * The contract between a recovery and the workflow that delivers its notifications. Notices pass through Temporal's
  * history, so they contain no address or secret.
  */
-import { defineSignal } from '@temporalio/workflow';
 import type { RecoveryIdentity } from '../recovery/identity.ts';
 import type { RecoveryStatus } from '../recovery/result.ts';
 
@@ -106,13 +105,9 @@ export function isSuperseded(earlier: Pick<Notice, 'kind'>, notice: Pick<Notice,
   return notice.kind !== 'escalation';
 }
 
-/** Sent to the notifications workflow. */
-export const noticeSignal = defineSignal<[Notice]>('notice');
-
 /** Sent to the recovery after one attempt on every channel. `lines` go into its timeline. */
 export interface Delivered {
   readonly recoveryId: string;
   readonly noticeId: string;
   readonly lines: readonly string[];
 }
-export const deliveredSignal = defineSignal<[Delivered]>('delivered');

@@ -4,6 +4,7 @@
  * `npm test` (docs/decisions/test-time.md).
  */
 export const longFiles: Readonly<Record<string, string>> = {
+  'test/sandbox/demo/readme.faults.test.ts': 'test/sandbox/cli/cli.sandbox.test.ts',
   'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/workflows/scenarios/cluster-backup',
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
   'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',

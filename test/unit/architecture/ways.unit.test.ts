@@ -16,7 +16,9 @@ interface Way {
 /** The rows of the page's table whose cells name modules. */
 function waysOf(markdown: string): Way[] {
   return markdown.split('\n').flatMap((row): Way[] => {
-    const files = [...row.matchAll(/\]\((scenarios\/[^)]+)|`((?:workflows|activities)\/[^`]+)/g)].map(([, page, module]) => module ?? `docs/${page}`);
+    const files = [...row.matchAll(/\]\((scenarios\/[^)]+)|`((?:workflows|activities)\/[^`]+)/g)].map(
+      ([, page, module]) => module ?? `docs/${page}`,
+    );
     const cells = row.split('|').map((cell) => cell.trim());
     const call = /`(\w+)`$/.exec(cells.at(-2) ?? '')?.[1];
     return files.length > 2 && call !== undefined ? [{ symptom: cells[1] ?? '', files, call }] : [];

@@ -24,7 +24,10 @@ it('describes every configuration field, including nested ones', () => {
 it('lists every label, annotation and tag in the source', () => {
   const fieldsOfPayloads = ['answers', 'follows-timeout', 'heartbeat-timeout-ms', 'run', 'unauthenticated'];
   const used = repositoryPaths()
-    .filter((path) => /^(activities|client|contracts|server|worker|workflows)\/.*\.ts$/.test(path) && path !== 'contracts/labels.ts')
+    .filter(
+      (path) =>
+        /^(activities|client|contracts|server|worker|workflows)\/.*\.ts$/.test(path) && path !== 'contracts/labels.ts',
+    )
     .flatMap((path) => readRepositoryFile(path).match(/(?<=')rekindle\.io\/[a-z-]+\/?(?=')/g) ?? []);
   const listed = [...Object.keys(labelDefinitions), ...fieldsOfPayloads.map((name) => `rekindle.io/${name}`)];
   expect(listed.sort()).toEqual([...new Set(used)].sort());

@@ -9,10 +9,10 @@ import {
   type Notice,
   type NotificationSettings,
   type NotificationsInput,
-  noticeSignal,
   notificationsWorkflowId,
   notificationsWorkflowType,
 } from '../../../contracts/notifications/contract.ts';
+import { noticeSignal } from '../../../contracts/notifications/messages.ts';
 
 /**
  * Durably hands a notice to the recovery's notifications workflow. With `open` it starts that workflow, unless it

@@ -1,6 +1,7 @@
 import type { UpdateDefinition } from '@temporalio/common';
 import { setHandler, workflowInfo } from '@temporalio/workflow';
-import { type Delivered, deliveredSignal } from '../../../contracts/notifications/contract.ts';
+import type { Delivered } from '../../../contracts/notifications/contract.ts';
+import { deliveredSignal } from '../../../contracts/notifications/messages.ts';
 import {
   type Acted,
   approveUpdate,

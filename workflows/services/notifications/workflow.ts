@@ -9,13 +9,8 @@ import {
   setCurrentDetails,
   setHandler,
 } from '@temporalio/workflow';
-import {
-  deliveredSignal,
-  isClusterNotice,
-  type Notice,
-  type NotificationsInput,
-  noticeSignal,
-} from '../../../contracts/notifications/contract.ts';
+import { isClusterNotice, type Notice, type NotificationsInput } from '../../../contracts/notifications/contract.ts';
+import { deliveredSignal, noticeSignal } from '../../../contracts/notifications/messages.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { endedHolders, NotificationDispatcher } from './dispatcher.ts';
 

@@ -6,7 +6,7 @@ import { join, resolve } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { Command } from 'commander';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { expandPathArguments } from '../../../../client/cli/main.ts';
+import { expandPathArguments } from '../../../../client/cli/check-arguments.ts';
 import { checkedInput, findScenario, readInputText } from '../../../../client/cli/read-input.ts';
 import { loadAgentSettings } from '../../../../config/agent.ts';
 import { readEnvironment } from '../../../../config/environment/environment.ts';

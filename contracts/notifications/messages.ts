@@ -1,0 +1,7 @@
+/** Separate from `contract.ts`, so that the library types do not depend on the Temporal SDK. */
+import { defineSignal } from '@temporalio/workflow';
+import type { Delivered, Notice } from './contract.ts';
+
+/** Sent to the notifications workflow. */
+export const noticeSignal = defineSignal<[Notice]>('notice');
+export const deliveredSignal = defineSignal<[Delivered]>('delivered');
