@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { expect, it, onTestFinished } from 'vitest';
-import { every } from '../../../client/cli/commands/every.ts';
+import { commandLoaders } from '../../../client/cli/commands/loaders.ts';
 import type { CommandName } from '../../../client/cli/commands.ts';
 import { readKeyFile } from '../../../config/keys/key-file.ts';
 import { quoteAll } from '../../../lib/shell-quote.ts';
@@ -54,7 +54,7 @@ it('runs the local commands against the inventory of the page', { timeout: 120_0
 it.each(awsLines.filter((line) => line.startsWith('rekindle ')))('the CLI parses: %s', async (line) => {
   const [, ...args] = [...line.matchAll(/'([^']*)'|(\S+)/g)].map(([, quoted, plain]) => quoted ?? plain ?? '');
   let isParsed = false;
-  const command = (await every[args[0] as CommandName]()).exitOverride().action(() => {
+  const command = (await commandLoaders[args[0] as CommandName]()).exitOverride().action(() => {
     isParsed = true;
   });
   await new Command('rekindle').exitOverride().addCommand(command).parseAsync(args, { from: 'user' });
