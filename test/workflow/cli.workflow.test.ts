@@ -34,7 +34,7 @@ describe('start --wait', () => {
 
     const late = await world.rekindle('pause', world.workflowId);
     expect(late.code).toBe(1);
-    expect(late.stderr).toContain(`${world.workflowId} is over (recovered)`);
+    expect(late.stderr).toContain(`${world.workflowId} has already ended (recovered)`);
     expect((await world.start('--wait')).code).toBe(0); // a finished recovery may be repeated
   });
 
@@ -263,12 +263,12 @@ describe('without a worker', () => {
     expect(shown.stderr).toContain('rekindle worker');
     expect(tool).toMatchObject({ code: 1, stdout: '' });
     expect(paused.code).toBe(1);
-    expect(paused.stderr).toContain('may still be taken');
+    expect(paused.stderr).toContain('may still be delivered');
 
     const watching = world.rekindle('watch', world.workflowId);
     const cancelled = await world.rekindle('cancel', world.workflowId);
     expect(cancelled.code).toBe(0);
-    expect(cancelled.stdout).toContain('asked of Temporal');
+    expect(cancelled.stdout).toContain('through Temporal');
     await world.startWorker();
     const watched = await watching;
     expect(watched.code).toBe(4);
@@ -285,7 +285,7 @@ describe('a workflow that is no recovery', () => {
     const ran = await world.rekindle('show', workflowId);
     await handle.terminate();
     expect(ran.code).toBe(1);
-    expect(ran.stderr).toContain('is no recovery');
+    expect(ran.stderr).toContain('is not a recovery');
   });
 });
 

@@ -39,7 +39,7 @@ describe('rekindle start', () => {
     const ran = await start('--input', '{"namespce":"x","pvc":3}', '--wait');
     expect(ran.code).toBe(1);
     expect(ran.stderr).toContain('namespace: got nothing');
-    expect(ran.stderr).toContain('pvc: got 3, expected a text');
+    expect(ran.stderr).toContain('pvc: got 3, expected a string');
     expect(ran.stderr).toContain('Did you mean namespace?');
     expect(JSON.parse((await rekindle('list', '-o', 'json')).stdout)).toEqual([]);
   });
@@ -53,7 +53,7 @@ describe('rekindle start', () => {
       ['start', 'volume-rebind', '--input', 'nowhere.json'],
       'neither JSON nor a readable file',
     ],
-    ['two clusters', ['start', 'volume-rebind', '--cluster', 'a', '--input', '{"cluster":"b"}'], 'Say it once'],
+    ['two clusters', ['start', 'volume-rebind', '--cluster', 'a', '--input', '{"cluster":"b"}'], 'Set only one'],
   ])('refuses %s with what to do', async (_what, args, sentence) => {
     const ran = await rekindle(...args);
     expect(ran.code).toBe(1);
@@ -130,7 +130,7 @@ describe('steering', () => {
     expect((await rekindle('resume', workflowId)).code).toBe(0);
     const decided = await rekindle('decide', workflowId, 'retry');
     expect(decided.code).toBe(1);
-    expect(decided.stderr).toContain('waits for a decision');
+    expect(decided.stderr).toContain('waiting for a decision');
     expect((await rekindle('cancel', workflowId, '--reason', 'wrong claim')).code).toBe(0);
     const ended = await waiting;
     expect(ended.code).toBe(4);
@@ -160,7 +160,7 @@ describe('rekindle doctor', () => {
     expect(findings).toContainEqual(expect.objectContaining({ check: 'cluster prod: Velero', state: 'warn' }));
     expect(ran.stderr).toBe('');
     const bucket = findings.find(({ check }) => check === 'cluster prod: bucket artefacts');
-    expect(bucket?.found).toContain('versions can be locked');
+    expect(bucket?.found).toContain('Object Lock is enabled');
     expect(ran.code).toBe(0);
   });
 

@@ -62,7 +62,7 @@ it('names a missing access entry, untagged groups and a disabled key, and reads 
     'cluster prod: Auto Scaling groups': expect.stringMatching(`^fail: .*no tag kubernetes.io/cluster/${name}=owned`),
     'cluster prod: KMS keys of buckets': `fail: key ${Arn} of bucket ${name} is Disabled`,
     'cluster prod: KMS keys of volumes': expect.stringMatching(/^ok/),
-    'cluster prod: bucket velero': expect.stringMatching(/^ok: .*holds 1 backups/),
+    'cluster prod: bucket velero': expect.stringMatching(/^ok: .*contains 1 backup,/),
   });
   expect(code).toBe(1);
 });

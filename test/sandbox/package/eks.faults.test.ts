@@ -123,7 +123,7 @@ it('init --eks discovers the cluster, and doctor finds no fault in it', async ()
   });
   const findings: Finding[] = JSON.parse(await rekindle(['doctor', '-o', 'json']));
   const ofCluster = findings.filter(({ check }) => check.startsWith('cluster '));
-  expect(ofCluster).toContainEqual(expect.objectContaining({ found: 'EKS cluster Shop_Prod answers, 6 nodes' }));
+  expect(ofCluster).toContainEqual(expect.objectContaining({ found: 'EKS cluster Shop_Prod is reachable, 6 nodes' }));
   expect(ofCluster.filter(({ state }) => state === 'fail')).toEqual([]);
 });
 

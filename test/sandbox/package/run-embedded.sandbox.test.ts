@@ -63,7 +63,7 @@ it('recovers without a Temporal, killed in the middle and continued by the same 
 
   const second = run(...command);
   const code = await exit(second);
-  expect(await second.said).toContain('goes on, begun');
+  expect(await second.said).toContain('with its original input');
   expect(code).toBe(0);
   const { result, report } = JSON.parse(await second.printed);
   expect(result.status).toBe('recovered');

@@ -80,7 +80,7 @@ describe('the package, in a folder that has nothing else', () => {
   });
 
   it('lists its commands, and checks an inventory', async () => {
-    expect((await rekindle('--help')).stdout).toContain('start a recovery');
+    expect((await rekindle('--help')).stdout).toMatch(/^ +start +Start a recovery/m);
     const example = join(installed, 'config', 'rekindle.example.yaml');
     expect((await rekindle('config', 'check', example)).stdout).toContain('valid');
   });
