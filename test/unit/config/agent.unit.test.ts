@@ -43,7 +43,7 @@ describe('agent.yaml', () => {
 
   it.each([
     ['{host: a}', /cluster: /],
-    ['{cluster: a, host: ""}', /host: the host as the inventory names it/],
+    ['{cluster: a, host: ""}', /host: a host name/],
     ['{cluster: a, host: b, tools: {crictl: ""}}', /tools\.crictl: a path/],
     ['{cluster: a, host: b, token: c}', /the file: .*token/],
     ['cluster: [', /not valid YAML\n.*agent\.yaml:1:11/],

@@ -61,13 +61,13 @@ describe('the explanation of an input', () => {
   };
 
   it.each<[string, object, string]>([
-    ['a field that is missing', { cluster: undefined }, 'cluster: got nothing, expected a text. Add the field.'],
-    ['a number for a text', { cluster: 7 }, 'cluster: got 7, expected a text. Put it in quotes.'],
-    ['a list for a text', { cluster: ['a'] }, 'cluster: got ["a"], expected a text. Correct the value.'],
+    ['a field that is missing', { cluster: undefined }, 'cluster: got nothing, expected a string. Add the field.'],
+    ['a number for a text', { cluster: 7 }, 'cluster: got 7, expected a string. Put it in quotes.'],
+    ['a list for a text', { cluster: ['a'] }, 'cluster: got ["a"], expected a string. Correct the value.'],
     ['a number in quotes', { retries: '3' }, 'retries: got "3", expected a number. Remove the quotes.'],
     ['a word for a number', { retries: 'many' }, 'retries: got "many", expected a number. Correct the value.'],
     ['a number for yes', { force: '1' }, 'force: got "1", expected true or false. Correct the value.'],
-    ['what is neither of two', { port: true }, 'port: got true, expected a number or a text. Correct the value.'],
+    ['what is neither of two', { port: true }, 'port: got true, expected a number or a string. Correct the value.'],
     ['a field where none is', { nothing: { a: 1 } }, 'got the unknown field a, expected no such field. Remove it,'],
     ['a name of 100 letters', { ['x'.repeat(100)]: 1 }, `the unknown field ${'x'.repeat(100)}, `],
     ['a longer name', { ['x'.repeat(101)]: 1 }, `the unknown field ${'x'.repeat(97)}..., `],
@@ -79,12 +79,8 @@ describe('the explanation of an input', () => {
       'got the unknown field froce, expected one of the fields cluster, force, retries, mode, labels, port, nothing, checks. Did you mean force?',
     ],
     ['a field like no other', { somethingElse: 1 }, 'Remove it, or use one of the allowed fields.'],
-    [
-      'a list where names are mapped',
-      { labels: [] },
-      'labels: got [], expected a mapping of names. Correct the value.',
-    ],
-    ['a value in a mapping', { labels: { team: 1 } }, 'labels.team: got 1, expected a text.'],
+    ['a list where names are mapped', { labels: [] }, 'labels: got [], expected a mapping. Correct the value.'],
+    ['a value in a mapping', { labels: { team: 1 } }, 'labels.team: got 1, expected a string.'],
     [
       'a field of another kind of check',
       { checks: [{ kind: 'http', url: 'x', commnad: [] }] },

@@ -21,8 +21,8 @@ describe('the channels of the inventory', () => {
       '{kind: slack, name: chat, url: {file: a, environment: B}}',
       /either file or environment/,
     ],
-    ['a name twice', `${chat}, ${chat}`, /a name that no channel before has/],
-    ['plain HTTP', '{kind: webhook, name: x, url: "http://example.com", secret: {file: a}}', /https address/],
+    ['a name twice', `${chat}, ${chat}`, /unique channel name/],
+    ['plain HTTP', '{kind: webhook, name: x, url: "http://example.com", secret: {file: a}}', /https URL/],
     [
       'a password on an open line',
       "{kind: email, name: x, server: 'mail.example.com:25', tls: none, from: a@b.cd}",
@@ -59,7 +59,7 @@ describe('the channels of the inventory', () => {
 
 it('a secret of the environment is read by its name, and one that is missing is named', () => {
   expect(readSecret({ environment: 'CHAT' }, { CHAT: ' https://x \n' })).toBe('https://x');
-  expect(() => readSecret({ environment: 'CHAT' }, {})).toThrow('CHAT: holds nothing');
+  expect(() => readSecret({ environment: 'CHAT' }, {})).toThrow('CHAT: is empty');
 });
 
 describe('an address that is called', () => {

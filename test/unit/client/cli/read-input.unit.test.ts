@@ -15,7 +15,7 @@ describe('input of a recovery', () => {
     });
   });
 
-  it('keeps who asked when the input says it', () => {
+  it('keeps who asked when the input has it', () => {
     const text = '{"namespace":"production","pvc":"data-db-0","requestedBy":"alert"}';
     expect(checkedInput(scenario, text, options).requestedBy).toBe('alert');
   });
@@ -44,7 +44,7 @@ describe('input of a recovery', () => {
     const text = '{"cluster":"prd","namespace":5,"approval":"maybe","pvc":"a"}';
     const given = { ...options, approval: 'required' };
     const attempt = () => checkedInput(scenario, text, given, ['prod', 'dr']);
-    for (const part of ['cluster: the input says "prd"', 'approval: the input says "maybe"', 'namespace: got 5']) {
+    for (const part of ['cluster: the input has "prd"', 'approval: the input has "maybe"', 'namespace: got 5']) {
       expect(attempt).toThrow(part);
     }
     expect(attempt).toThrow('cluster: got "prd", the inventory has prod, dr. Did you mean prod?');
@@ -57,7 +57,7 @@ describe('input of a recovery', () => {
 
   it('rejects a person named twice differently', () => {
     const text = '{"namespace":"production","pvc":"data-db-0","requestedBy":"alert"}';
-    expect(() => checkedInput(scenario, text, { ...options, actor: 'jo' })).toThrow(/requestedBy: .*--actor says "jo"/);
+    expect(() => checkedInput(scenario, text, { ...options, actor: 'jo' })).toThrow(/requestedBy: .*--actor is "jo"/);
   });
 
   it('rejects a field that is written twice: the second would win in silence', () => {
@@ -93,7 +93,7 @@ describe('input of a recovery', () => {
 
   it.each([
     ['an empty namespace', '{"namespace":"","pvc":"data-db-0"}', /namespace: got ""/],
-    ['a wrong type', '{"namespace":"production","pvc":["a"]}', /pvc: got \["a"\], expected a text/],
+    ['a wrong type', '{"namespace":"production","pvc":["a"]}', /pvc: got \["a"\], expected a string/],
     ['an unknown field', '{"namespace":"production","pvc":"a","snapshot":"s"}', /unknown field snapshot/],
     ['a rate out of range', '{"namespace":"p","pvc":"a","initializationRateMiBps":50}', /100 to 300/],
   ])('rejects %s by the name of the field', (_what, text, message) => {
@@ -114,6 +114,6 @@ describe('text of --input', () => {
 
 describe('scenario', () => {
   it('unknown names those that there are', () => {
-    expect(() => findScenario('zzz')).toThrow(/there is: .*volume-rebind/);
+    expect(() => findScenario('zzz')).toThrow(/available: .*volume-rebind/);
   });
 });

@@ -60,9 +60,7 @@ describe('what an earlier `rekindle run` left', () => {
 
   it('of other targets goes on only when somebody said so', async () => {
     const { given, cancelled } = session([{ workflowId: 'volume-rebind/prod/b/data' }]);
-    await expect(findUnfinishedRun(given, mine, {})).rejects.toThrow(
-      /volume-rebind\/prod\/b\/data, begun 2026-11-24T03:00/,
-    );
+    await expect(findUnfinishedRun(given, mine, {})).rejects.toThrow(/volume-rebind\/prod\/b\/data.* 2026-11-24 03:00/);
     expect(await findUnfinishedRun(given, mine, { unfinished: 'go-on' })).toBeNull();
     expect(cancelled).toEqual([]);
     await findUnfinishedRun(given, mine, { unfinished: 'cancel' });

@@ -122,7 +122,7 @@ it('is a page that is well formed and says what is missing', () => {
   const text = readinessPage([evaluateReadiness('prod', { ...facts, proofs: [] }, now)]);
   elementsOf(text);
   expect(text).toContain('no successful restore is on record');
-  expect(readinessPage([])).toContain('Nobody could look');
+  expect(readinessPage([])).toContain('No cluster');
 });
 
 describe('what a person reads', () => {
@@ -131,7 +131,7 @@ describe('what a person reads', () => {
     expect(lines[0]).toMatch(/^prod: partly ready, \d\d of 100 points, at 2026-01-01 05:17 UTC$/);
     expect(lines).toContain('namespace production, namespace staging');
     expect(lines.join('\n')).toMatch(/no successful restore is on record\n {2}Start recovery-drill/);
-    expect(lines.join('\n')).toMatch(/namespace production +partly ready +new +3 h 00 min +never/);
+    expect(lines.join('\n')).toMatch(/namespace production +partly ready +new +3 h +never/);
   });
 });
 

@@ -27,7 +27,7 @@ describe('a question that passes its limit', () => {
   it('is a matter of Temporal when that does not answer either', async () => {
     await expect(recoveries(false).progress('a/b')).rejects.toMatchObject({
       code: 'unreachable',
-      message: expect.stringContaining('Temporal at temporal:7233 does not answer'),
+      message: expect.stringContaining('Temporal at temporal:7233 is unreachable'),
     });
   });
 });

@@ -59,7 +59,7 @@ describe('who acts', () => {
   });
 
   it('is never nobody', () => {
-    expect(() => requester('  ', 'env@host')).toThrow(/--actor: got nothing/);
+    expect(() => requester('  ', 'env@host')).toThrow(/--actor: got an empty string/);
   });
 });
 

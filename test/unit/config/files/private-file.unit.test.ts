@@ -100,9 +100,7 @@ describe('the file of a secret', () => {
     symlinkSync(file, link);
     expect(readPrivateFile(link)).toBe('sesame\n');
     chmodSync(open, 0o777);
-    expect(() => readPrivateFile(link)).toThrow(
-      `anybody may replace it, the mode of ${open} is 0777: chmod o-w ${open}`,
-    );
+    expect(() => readPrivateFile(link)).toThrow(`the mode of ${open} is 0777: chmod o-w ${open}`);
     chmodSync(open, 0o1777);
     expect(readPrivateFile(link)).toBe('sesame\n');
     chmodSync(folder, 0o777);

@@ -110,7 +110,7 @@ describe('problems in the inventory', () => {
     [`${minimal}      account: 012345678901\n`, 'f.yaml:9:7 clusters.prod.buckets.account: got 012345678901,'],
     [
       `${minimal}contacts: [{name: a, role: b, phone: +4930123456}]`,
-      'got +4930123456, expected a text. Put it in quotes.',
+      'got +4930123456, expected a string. Put it in quotes.',
     ],
     [
       `${minimal}contacts:\n- name: a\n  role: b\n  chat: #incident\n`,

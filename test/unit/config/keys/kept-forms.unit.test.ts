@@ -89,7 +89,7 @@ describe('a report', () => {
   it('cannot be told without the code that S3 keeps beside it', () => {
     expect(verifyStoredReportHmac(ring, 'reports/a/report.md', '', bytes)).toEqual({
       verdict: 'cannot-be-told',
-      because: 'its code names the key "", and the key file holds k1',
+      because: expect.stringMatching(/key "".* k1$/),
     });
   });
 });

@@ -240,7 +240,7 @@ describe('--input', () => {
     ['{"dryRun": true, "dry\\u0052un": false}', /a field is written twice, at line 1, column 18/],
     ['{"dryRun": true, "dryRun": false,}', /the key "dryRun" written twice/],
     [`${inputYaml}dryRun: yes`, /dryRun: got "yes", expected true or false/],
-    [`${inputYaml}incident: 0042`, /incident: got 0042, expected a text/],
+    [`${inputYaml}incident: 0042`, /incident: got 0042, expected a string/],
     [`${inputYaml}---\ndryRun: true`, /more than one YAML document/],
     ['{“pvc”: “a”}', /--input:1:2 .*smart quote/],
     ['{"pvc":\u00a0"a"}', /no-break space \(U\+00A0\) at line 1, column 8/],
@@ -262,7 +262,7 @@ describe('JSON', () => {
       /: it is not JSON \(a smart quote \(U\+201C\) at line 2, column 9, expected a straight quote\)$/,
     );
     expect(() => readKeyFile(write('{"keys": "sesame"\n"b": 1}'))).toThrow(/: it is not JSON \(line 2, column 1\)$/);
-    expect(() => readTokens(write('{"admin": "sesame",\n"admin": "b"}'))).toThrow(/twice \(line 2, column 1\)$/);
+    expect(() => readTokens(write('{"admin": "sesame",\n"admin": "b"}'))).toThrow(/duplicated \(line 2, column 1\)$/);
   });
 
   it('is refused for its nesting before it is parsed', () => {

@@ -155,7 +155,7 @@ describe('init', () => {
 
   it('rejects an invalid bucket before it calls the cluster', async () => {
     await expect(initCommand().parseAsync(['--bucket', 's3://acme'], { from: 'user' })).rejects.toThrow(
-      '--bucket: got "s3://acme", expected the name of an S3 bucket, without s3://',
+      '--bucket: got "s3://acme", expected an S3 bucket name without s3://',
     );
   });
 });

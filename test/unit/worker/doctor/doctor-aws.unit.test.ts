@@ -118,7 +118,7 @@ describe('the Velero bucket check', () => {
   const store = { bucket: 'velero', prefix: 'eks', region: 'us-west-2' };
 
   it.each([
-    ['a backup can be read', s3, store, 'ok', /1 backups/],
+    ['a backup can be read', s3, store, 'ok', /1 backup,/],
     ['the prefix is missing', s3, { ...store, prefix: undefined }, 'warn', /no backup/],
     ['the bucket is in another region', s3, { ...store, region: 'eu-west-1' }, 'warn', /in us-west-2/],
     ['its key denies the read', { ...s3, getText: rejects('forbidden') }, store, 'fail', /forbidden/],

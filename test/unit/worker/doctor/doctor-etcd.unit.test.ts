@@ -29,12 +29,12 @@ function witness(result: RecoveryResult | null = recovered, endedAt = yesterday,
 
 describe('the doctor on the etcd of a cluster', () => {
   it.each([
-    ['no backup was ever taken', witness(null), 'backup of etcd', /there is none/],
+    ['no backup was ever taken', witness(null), 'backup of etcd', /no backup/],
     ['the last backup is old', witness(recovered, new Date(0)), 'backup of etcd', /1970/],
     ['the last backup found a host unfit for a restore', witness(partial), 'backup of etcd', /prod-2: no etcdutl/],
     ['the last backup was refused', witness(refused), 'backup of etcd', /refused .* none/],
     ['a host has no agent', witness(recovered, yesterday, ['prod-1']), 'host agents', /none on prod-2/],
-    ['an instance is not named', witness(), 'instances of hosts', /not named: prod-2/],
+    ['an instance is not named', witness(), 'instances of hosts', /no instanceId: prod-2/],
   ] as const)('warns when %s', async (_what, asked, check, found) => {
     const finding = (await checkEtcd('prod', cluster, asked, now)).find(
       (one) => one.check === `cluster prod: ${check}`,

@@ -29,9 +29,9 @@ const denied = (call: string) => async () => {
 
 describe('the doctor on Auto Scaling groups', () => {
   it.each([
-    ['all is well', ['workers'], region(), 'ok', /1 with 1 instances/],
-    ['none is named', [], region(), 'warn', /none are named/],
-    ['one is unknown', ['workers', 'gone'], region(), 'fail', /unknown here: gone/],
+    ['all is well', ['workers'], region(), 'ok', /1 group with 1 instance;/],
+    ['none is named', [], region(), 'warn', /none configured/],
+    ['one is unknown', ['workers', 'gone'], region(), 'fail', /not found: gone/],
     ['launches are suspended', ['workers'], region({ groups: async () => [group(['Launch'])] }), 'warn', /\(Launch\)/],
     [
       'the tag has the inventory name',
@@ -55,7 +55,7 @@ describe('the doctor on Auto Scaling groups', () => {
   });
 
   it.each([
-    [['workers'], /1 with 1 instances/],
+    [['workers'], /1 group with 1 instance;/],
     [[], /no managed node group/],
   ])('includes the managed node groups %j', async (autoScalingGroups, found) => {
     const eks = { listNodeGroups: async () => autoScalingGroups.map((name) => ({ autoScalingGroups: [name] })) };

@@ -10,12 +10,8 @@ const current = (buildId: string) => ({
 });
 
 it.each([
-  ['there is no worker', { pollers: [] }, 'nobody polls the task queue q'],
-  [
-    'workers have a version, and none is current',
-    { pollers: [of('2')] },
-    'none of the current version (there is none)',
-  ],
+  ['there is no worker', { pollers: [] }, 'no worker is polling the task queue q'],
+  ['workers have a version, and none is current', { pollers: [of('2')] }, 'none of the current version (not set)'],
   ['the workers of the current version are gone', { pollers: [of('2')], ...current('1') }, '(rekindle 1)'],
   ['a version is current, and the workers have none', { pollers: [plain], ...current('1') }, '(rekindle 1)'],
 ])('new recoveries would wait where %s', (_when, polled, found) => {

@@ -8,7 +8,7 @@ const now = Date.parse('2026-01-01T00:10:00Z');
 
 it.each([
   ['it is not installed', null, 'warn', /not installed/, /velero install/],
-  ['its bucket is unusable', { phase: 'Unavailable' }, 'warn', /default is Unavailable/, /storage location/],
+  ['its bucket is unusable', { phase: 'Unavailable' }, 'warn', /default is Unavailable/, /storage ?location/i],
   [
     'its server stopped to look',
     { phase: 'Available', lastValidationTime: '2026-01-01T00:00:00Z' },

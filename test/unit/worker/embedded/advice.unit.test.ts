@@ -46,7 +46,7 @@ it.each([
   ['awaiting-approval', {}, /^run the same command in a terminal to approve/],
   ['awaiting-approval', { fourEyes: true }, /second operator .* --actor/],
   ['awaiting-approval', { fourEyes: true, requireProof: true }, /cannot approve .*approval\.requireProof/],
-  ['needs-operator', { requireProof: true }, /in a terminal to decide/],
+  ['needs-operator', { requireProof: true }, /in a terminal to retry, skip or abort/],
   ['paused', {}, /in a terminal to resume/],
 ] as const)('the next step for %s under the policy %j', (standstill, policy, expected) => {
   expect(describeNextStep(standstill, { fourEyes: false, requireProof: false, ...policy })).toMatch(expected);

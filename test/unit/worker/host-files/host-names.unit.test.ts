@@ -22,6 +22,6 @@ it.each(['cp-1', 'ip-10-0-0-11.ec2.internal', 'Master_1', `${'a.'.repeat(126)}a`
 it.each(['', '.', '..', 'a/b', 'a b', 'a,b=c', '$(id)', '-a', 'a'.repeat(254)])(
   'the host name %j is rejected',
   (name) => {
-    expect(() => parseHost(name)).toThrow('the name of a host');
+    expect(() => parseHost(name)).toThrow('a host name');
   },
 );

@@ -158,7 +158,7 @@ describe('other tools', () => {
     cluster.unserved.add('restorepoints');
     const { tools, unread } = await find();
     expect(tools.map(({ tool, healthy, detail }) => `${tool} ${healthy}: ${detail}`)).toEqual([
-      'volume-snapshots null: classes for rbd.csi.ceph.com',
+      'volume-snapshots null: VolumeSnapshotClasses for rbd.csi.ceph.com',
       'rook-ceph false: rook-ceph/rook is HEALTH_ERR',
       'kasten-k10 false: its API is not registered',
     ]);
@@ -172,7 +172,7 @@ describe('other tools', () => {
       return list(kind, selection);
     };
     const { tools, unread } = await find();
-    expect(unread).toEqual([expect.stringMatching(/^Rook Ceph: this worker may not look for it/)]);
+    expect(unread).toEqual([expect.stringMatching(/^Rook Ceph: .*permission.*cephclusters/)]);
     expect(tools.map(({ tool }) => tool)).toContain('snapscheduler');
   });
 });
@@ -201,8 +201,8 @@ it('a person reads what is exposed before the restore points, and why one cannot
     },
     plain,
   );
-  expect(lines[0]).toBe('prod/shop: 1 restore points, 0 usable');
+  expect(lines[0]).toBe('prod/shop: 1 restore point, 0 usable');
   expect(lines.join('\n')).toMatch(
-    /claim shop\/data: it has none\n[\s\S]*EBS snapshot \(AWS Backup\) +shop\/data +snap-1 +us-east-1 1 +10 GiB +NO +never\nand 2 older ones\nsnap-1: archived/,
+    /PVC shop\/data: it has none\n[\s\S]*EBS snapshot \(AWS Backup\) +shop\/data +snap-1 +us-east-1 1 +10 GiB +NO +never\nand 2 older\nsnap-1: archived/,
   );
 });

@@ -66,7 +66,7 @@ describe('duration', () => {
   it.each([
     [0, '0 s'],
     [59.4, '59 s'],
-    [59.6, '1 min 00 s'],
+    [59.6, '1 min'],
     [185, '3 min 05 s'],
     [7620, '2 h 07 min'],
     [-3, '0 s'],
@@ -88,7 +88,7 @@ describe('columns', () => {
 
 describe('progress', () => {
   it('counts the elapsed time from now while it runs', () => {
-    expect(headline(running, 22_000, plain)).toBe('volume-rebind claim a/b: executing, 12 s, about 1 min 00 s left');
+    expect(headline(running, 22_000, plain)).toBe('volume-rebind claim a/b: executing, 12 s, about 1 min left');
   });
 
   it('shows the running step with its time and detail', () => {
@@ -119,7 +119,7 @@ describe('progress', () => {
     ]);
     expect(renderNextActions({ ...running, standstill: 'needs-operator', operatorRequest }, plain, false)).toEqual([
       '',
-      'Go stopped: forbidden: may not',
+      'Go is blocked: forbidden: may not',
       'Grant it.',
     ]);
   });
@@ -148,19 +148,37 @@ describe('progress', () => {
 });
 
 describe('result', () => {
+  it.each([
+    ['volume-rebind', 'recovered'],
+    ['etcd-backup', 'backed up'],
+    ['recovery-drill', 'passed'],
+  ])('of a successful %s is labelled "%s"', (slug, label) => {
+    const result = { status: 'recovered', summary: 'done' } as const;
+    expect(renderResult(result, plain, { slug, plan: null })).toEqual([`${label}: done`]);
+    expect(headline({ ...running, slug, result }, 22_000, plain)).toContain(`: ${label}, `);
+  });
+
   it('of a cancel lists what was undone and what was left', () => {
-    const lines = renderResult({ status: 'cancelled', reason: 'by jo', undone: ['one'], left: ['two'] }, plain);
-    expect(lines).toEqual(['cancelled: by jo', '  undone  one', '  left    two']);
+    const lines = renderResult(
+      { status: 'cancelled', reason: 'by jo', undone: ['one'], left: ['two'] },
+      plain,
+      running,
+    );
+    expect(lines).toEqual(['cancelled: by jo', '  rolled back    one', '  left in place  two']);
   });
 
   it('of a refusal says why and what to do next', () => {
-    const lines = renderResult({ status: 'refused', reason: 'no-snapshot', message: 'none', next: 'Make one.' }, plain);
+    const lines = renderResult(
+      { status: 'refused', reason: 'no-snapshot', message: 'none', next: 'Make one.' },
+      plain,
+      running,
+    );
     expect(lines).toEqual(['refused (no-snapshot): none', 'next: Make one.']);
   });
 
   it('of a run with nothing to do reads like a success, as its exit code is', () => {
     const result = { status: 'nothing-to-do', reason: 'etcd-healthy', message: 'all agree', next: 'Rest.' } as const;
-    expect(renderResult(result, plain)).toEqual(['nothing to do (etcd-healthy): all agree', 'Rest.']);
+    expect(renderResult(result, plain, running)).toEqual(['nothing to do (etcd-healthy): all agree', 'Rest.']);
     expect(exitCodes[result.status]).toBe(0);
   });
 });

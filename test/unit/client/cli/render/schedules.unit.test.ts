@@ -85,7 +85,7 @@ describe('the schedules of an inventory', () => {
     ['{etcd-backup: {every: 6 hours}}', 'such as 30m, 6h or 1d'],
     ['{etcd-backup: {cron: often}}', 'five cron fields'],
     ['{etcd-backup: {cron: "@daily", timeZone: Mars/Olympus}}', 'an IANA time zone'],
-    ['{etcd-backup: {every: 6h, timeZone: Europe/Berlin}}', 'a time zone only beside cron'],
+    ['{etcd-backup: {every: 6h, timeZone: Europe/Berlin}}', 'timeZone only together with cron'],
     ['{etcd-backups: {every: 6h}}', 'Did you mean etcd-backup?'],
   ])('are written wrongly as %s', (text, expected) => {
     expect(() => inventory(text)).toThrow(expected);

@@ -50,7 +50,7 @@ describe('changes between two looks', () => {
       etaSeconds: 40,
     });
     expect(renderChanges(before, after, plain)).toEqual([
-      '00:00:02 Two (claim a/b), about 40 s left in all',
+      '00:00:02 Two (claim a/b), about 40 s left in total',
       '00:00:03 One: done',
     ]);
   });

@@ -39,5 +39,5 @@ it('an unreadable run is not shown as waiting for an approval, and an ended one 
   expect(stateOf({ ...run, status: 'completed', result: 'recovered' })).toBe('recovered, unreadable (nondeterminism)');
   const page = recoveriesPage([run]).text;
   expect(page).toMatch(/Unreadable \(nondeterminism\).*<code>volume-rebind\/prod\/shop\/data<\/code>/s);
-  expect(page).not.toContain('Waits for an approval');
+  expect(page).not.toContain('Awaiting approval');
 });
