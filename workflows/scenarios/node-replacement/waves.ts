@@ -64,7 +64,7 @@ export function planWaves(
       const own = nodes.filter((one) => one.group === name);
       const before = gained.get(name) ?? 0;
       gained.set(name, before + own.filter(({ ready }) => !ready).length);
-      // A group replaces by itself a dead instance that has already left it.
+      // Auto Scaling is already replacing a dead instance that has left its group.
       const launched = own.filter(({ instanceId }) => group.members.includes(instanceId)).length;
       // Live nodes count until they are terminated, so all launches add to the total.
       const most = kind === 'dead' ? group.desired : group.desired + launched;
