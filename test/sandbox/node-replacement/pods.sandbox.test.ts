@@ -83,7 +83,7 @@ describe('pods of a dead node and of a living node that is drained', () => {
       message: expect.stringContaining(`${namespace}/web-`),
     });
     expect(parked.plan?.warnings).toContain(
-      `cluster-autoscaler ${namespace}/cluster-autoscaler replaces nodes too: pause it while this runs`,
+      `cluster-autoscaler ${namespace}/cluster-autoscaler also replaces nodes`,
     );
     const kept = await readyPods(api, namespace, 'web', 2);
     expect(kept.map(({ spec }) => spec?.nodeName)).toEqual([world.nodeOf(drained), world.nodeOf(drained)]);

@@ -179,7 +179,7 @@ describe('dead nodes', () => {
     expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
     const { plan } = await handle.query(progressQuery);
     expect(plan?.warnings.join()).toMatch(
-      new RegExp(`left alone: .*${stuck}, stopping, not Ready since .*force the stop`),
+      new RegExp(`not replaced: .*${stuck}, stopping, NotReady since .*force the stop`),
     );
     expect(await wronglyEnded(access, hanging.group, after, [dead])).toEqual([]);
     expect((await hanging.nodes()).filter(isReady)).toHaveLength(2);

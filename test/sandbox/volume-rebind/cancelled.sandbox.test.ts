@@ -116,8 +116,8 @@ describe('a recovery that is cancelled', () => {
 
     expect(result.status).toBe('cancelled');
     const left = result.status === 'cancelled' ? result.left.join('\n') : '';
-    expect(left).toContain('Delete the new volume: not done, the workload writes to the new volume');
-    expect(left).toContain('Put the old PersistentVolume back: not done');
+    expect(left).toContain('Delete the new EBS volume: not done, the workload writes to the recovered volume');
+    expect(left).toContain('Restore the old PV: not done');
     expect(await ground.volumesOf(recoveryId)).toEqual([await ground.handleOf(app.volumeName)]);
     const deployment = await ground.deployment(app.namespace, app.name);
     expect(deployment.spec?.replicas).toBe(1);
@@ -134,7 +134,7 @@ describe('a recovery that was terminated, and so put nothing back', () => {
     const { result, report } = await ground.recover({ namespace: app.namespace, pvc: app.name });
     expect(result.status).toBe('recovered');
     const hold = report.steps.find(({ id }) => id === 'hold-deployment-light-000');
-    expect(hold?.detail).toContain(`taken over from ${handle.workflowId}, which ended without letting go`);
+    expect(hold?.detail).toContain(`taken over from ${handle.workflowId}, which ended without releasing it`);
     const deployment = await ground.deployment(app.namespace, app.name);
     expect(deployment.spec?.replicas).toBe(1);
     expect(isHeld(deployment)).toBe(false);

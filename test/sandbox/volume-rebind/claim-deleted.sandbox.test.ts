@@ -33,7 +33,7 @@ describe('a claim that was deleted', () => {
 
     expect(ended.result.status).toBe('recovered');
     expect(provedClaims(ended)).toEqual(allProved);
-    expect(ended.report.plan?.warnings.join('\n')).toContain('the claim is recreated');
+    expect(ended.report.plan?.warnings.join('\n')).toContain('the PVC is recreated');
     expect(await ground.volumesOf(ended.recoveryId)).toHaveLength(1);
     expect(await ground.rows(database)).toEqual(database.table);
   });
@@ -92,7 +92,7 @@ describe('a claim that was deleted', () => {
     expect(refused.result).toMatchObject({
       status: 'refused',
       reason: 'claim-perhaps-emptied',
-      message: expect.stringContaining(`start again with force and snapshotId ${claim.snapshot}`),
+      message: expect.stringContaining(`re-run with force and snapshotId ${claim.snapshot}`),
     });
     const ended = await ground.recover({ namespace, pvc: claim.name, force: true, snapshotId: claim.snapshot ?? '' });
 
@@ -104,8 +104,8 @@ describe('a claim that was deleted', () => {
     await ground.loseVolume(namespace, claim.name);
     const { result, report } = await ground.recover({ namespace, pvc: claim.name, dryRun: true });
     expect(result.status).toBe('planned');
-    expect(report.plan?.approvalBecause).toContain(`${claim.snapshot} was begun at`);
-    expect(report.plan?.approvalBecause).toContain('of an earlier claim of this name');
+    expect(report.plan?.approvalBecause).toContain(`${claim.snapshot} was started at`);
+    expect(report.plan?.approvalBecause).toContain('an earlier PVC of this name');
   });
 
   it('is bound to its own volume again when nothing in the cluster names that any more', async () => {

@@ -76,7 +76,7 @@ describe('the new volume', () => {
     const { result, report } = await ground.recover({ namespace: app.namespace, pvc: app.name });
 
     expect(report.plan?.summary).toContain(byPolicy);
-    const passed = report.plan?.preconditions.find(({ name }) => name === 'no newer snapshot was passed over');
+    const passed = report.plan?.preconditions.find(({ name }) => name === 'no newer snapshot was skipped');
     expect(passed).toMatchObject({ met: false, detail: expect.stringContaining('restore-snapshot-tier') });
     expect(passed?.detail).toContain(archived);
     expect(result.status).toBe('recovered');

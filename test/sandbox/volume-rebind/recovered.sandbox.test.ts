@@ -60,7 +60,7 @@ describe('a lost volume', () => {
     const ended = await ground.recover({ namespace, pvc: claim.name });
 
     expect(ended.result.status).toBe('recovered');
-    expect(ended.report.plan?.warnings.join('\n')).toContain('autoscaler db of Deployment db rests');
+    expect(ended.report.plan?.warnings.join('\n')).toContain('autoscaler db of Deployment db is inactive');
     expect((await read()).spec).toEqual(before.spec);
     expect((await ground.deployment(namespace)).spec?.replicas).toBe(1);
     expect(await ground.rows(database)).toEqual(database.table);

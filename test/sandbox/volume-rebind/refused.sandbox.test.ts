@@ -231,7 +231,7 @@ describe('volume-rebind refuses, with its reason and nothing changed,', () => {
       expect(result).toMatchObject({ status: 'refused', reason: 'precondition-unmet' });
       const { message } = result as { message: string };
       const created = `create PersistentVolume ${app.volumeName}`;
-      expect(message).toContain(`${created}; ${created}, to undo it: 422: `);
+      expect(message).toContain(`${created}; ${created} (for the rollback): 422: `);
       expect(message).toContain('every volume needs the label owner');
     } finally {
       await ground.access.api.delete(admissionPolicyBindings, { name: app.namespace });
@@ -267,7 +267,7 @@ describe('volume-rebind refuses, with its reason and nothing changed,', () => {
       expect(await refusal(app)).toMatchObject({
         status: 'refused',
         reason: 'precondition-unmet',
-        message: expect.stringContaining(`the old claim carries ${finalizer} (a snapshot of the claim is not ready`),
+        message: expect.stringContaining(`the old PVC has finalizer ${finalizer} (a snapshot of the PVC is not ready`),
       });
     } finally {
       const left = await ground.claim(app.namespace, app.name);
@@ -294,7 +294,7 @@ describe('volume-rebind refuses, with its reason and nothing changed,', () => {
       dryRun: true,
     });
     expect(result.status).toBe('planned');
-    expect(report.plan?.warnings.join()).toContain('no node in us-east-1a takes the pods now');
+    expect(report.plan?.warnings.join()).toContain('no node in us-east-1a can run the pods now');
   });
 });
 

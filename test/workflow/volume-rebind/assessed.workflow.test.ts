@@ -96,7 +96,7 @@ it('every record is asked for the volume of a claim without objects, and who use
       return { ...searched().volumeUsers, nodes: [{ instanceId: 'i-1', name: 'node-1' }] };
     },
   });
-  expect(plan?.summary).toContain('to its own volume vol-1 again');
+  expect(plan?.summary).toContain('to its existing EBS volume vol-1');
   expect(asked).toMatchObject([
     { claim: { namespace: 'production', name: 'data-db-0' }, volumeIds: [snapshot.volumeId] },
     { volumeIds: ['vol-1'], instanceIds: ['i-1'] },
@@ -114,8 +114,8 @@ it('a source that refuses to answer is done without, and named in the plan', asy
   });
   expect(plan?.warnings).toEqual(
     expect.arrayContaining([
-      'left out, because it cannot be read: saved definitions (forbidden)',
-      'left out, because it cannot be read: VolumeSnapshots (forbidden)',
+      'skipped because it could not be read: saved definitions (forbidden)',
+      'skipped because it could not be read: VolumeSnapshots (forbidden)',
     ]),
   );
 });

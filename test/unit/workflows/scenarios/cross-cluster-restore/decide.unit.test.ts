@@ -109,8 +109,8 @@ describe('a restore into another cluster', () => {
         countedIn: { cluster: 'prod', region: 'us-east-1', bucket: 'of-prod' },
       },
     });
-    expect(draft.warnings.join('\n')).toMatch(/1 objects are neutralised until they are promoted: CronJob shop\/mail/);
-    expect(draft.preconditions.at(-2)).toMatchObject({ name: 'the target is no older than the source', met: true });
+    expect(draft.warnings.join('\n')).toMatch(/1 object will be neutralised.*promoted: CronJob shop\/mail/);
+    expect(draft.preconditions.at(-2)).toMatchObject({ name: 'the target Kubernetes version is not older than the source', met: true });
   });
 
   it.each([
@@ -135,14 +135,14 @@ describe('a restore into another cluster', () => {
       found: { backup, others: [], sourceVersion },
       target: { version, backupFrom: null },
     });
-    const detail = `the source is ${sourceVersion ?? 'of unknown version'}, the target ${version ?? 'of unknown version'}`;
+    const detail = `source version ${sourceVersion ?? 'unknown'}, target version ${version ?? 'unknown'}`;
     expect(draft.preconditions.at(-2)).toMatchObject({ met, detail });
   });
 
   it('says of the volumes of the source that none is bound a second time', () => {
     expect(proceeding().draft.preconditions.at(-1)).toMatchObject({
       ...{ met: true, blocking: true },
-      detail: 'each kept volume has its data in the backup',
+      detail: 'the backup has data for every retained volume',
     });
   });
 
@@ -172,10 +172,10 @@ describe('a restore into another cluster', () => {
     };
     const { warnings, preconditions } = proceeding({ survey: many }).draft;
     expect(warnings.slice(-2)).toEqual([
-      expect.stringMatching(/^3 objects are neutralised.*suspended; \.\.\.$/),
-      'Sent to another zone: Deployment shop/web',
+      expect.stringMatching(/^3 objects will be neutralised.*suspended; \.\.\.$/),
+      'Workloads moved to another zone: Deployment shop/web',
     ]);
-    const placed = ({ name }: { name: string }) => name.startsWith('nodes are in the zones that workloads');
+    const placed = ({ name }: { name: string }) => name.startsWith('nodes exist in the zones that workloads');
     expect(preconditions.find(placed)).toMatchObject({
       met: false,
       blocking: false,
@@ -183,11 +183,11 @@ describe('a restore into another cluster', () => {
     });
     const plain = proceeding().draft;
     expect(plain.warnings.at(-1)).toMatch(/suspended$/);
-    expect(plain.preconditions.find(placed)).toMatchObject({ met: true, detail: 'no workload asks for another' });
+    expect(plain.preconditions.find(placed)).toMatchObject({ met: true, detail: 'no workload requires a zone without nodes' });
   });
 
   it('says so when nothing is neutralised', () => {
-    expect(proceeding({}, { neutralise: false }).draft.warnings.at(-1)).toMatch(/acts in prod acts in dr as well/);
+    expect(proceeding({}, { neutralise: false }).draft.warnings.at(-1)).toMatch(/of prod become active in dr/);
   });
 
   it('makes volumes in the zone of the mapping by itself, bound to their claims before Velero begins', () => {
@@ -211,7 +211,7 @@ describe('a restore into another cluster', () => {
         },
       },
     ]);
-    expect(draft.warnings.join()).toMatch(/another zone.*claim shop\/data in us-west-2a, from snap-1/);
+    expect(draft.warnings.join()).toMatch(/another zone.*PVC shop\/data in us-west-2a, from snap-1/);
     expect(unmet(draft)).toEqual([]);
   });
 
@@ -219,7 +219,7 @@ describe('a restore into another cluster', () => {
     ['its snapshot is not there', { snapshots: [{ ...asked, candidates: [] }] }, {}, /no completed snapshot snap-1/],
     ['its snapshot is archived', { snapshots: [archived] }, {}, /no completed snapshot snap-1/],
     ['its namespace is mapped', {}, { namespaceMapping: { shop: 'copy' } }, /second volume/],
-    ['there are too many', { survey: { ...moving().survey, movedVolumeCount: 51 } }, {}, /51 volumes are too many/],
+    ['there are too many', { survey: { ...moving().survey, movedVolumeCount: 51 } }, {}, /51 volumes exceed/],
   ])('moves no volume when %s', (_title, changes, input, detail) => {
     const { draft } = proceeding({ ...moving(), ...changes }, input);
     expect(unmet(draft)).toEqual([expect.stringMatching(detail)]);

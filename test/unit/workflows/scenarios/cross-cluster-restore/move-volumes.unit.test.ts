@@ -83,7 +83,7 @@ describe('a volume in the zone of the mapping', () => {
     const snapshots = [first, found('snap-2')] as SnapshotSearchResult[];
     expect(planVolumeMoves('dr', moved, snapshots).map(({ volume }) => volume.snapshotId)).toEqual(['snap-2']);
     const [made] = movePreconditions({ moved, count: 2, snapshots, remapped: false });
-    const detail = 'EC2 has no completed snapshot snap-1 of shop/claim-of-snap-1 here';
+    const detail = 'EC2 has no completed snapshot snap-1 of shop/claim-of-snap-1 in this account and region';
     expect(made).toMatchObject({ met: false, blocking: true, detail });
   });
 });

@@ -108,13 +108,13 @@ describe('the verdict', () => {
       'which is not there',
       factsOf(null, { found: { backup: null, others: [] } }),
       {},
-      /has no completed backup; there is none at all$/,
+      /has no completed backup; no other backups were found$/,
     ],
     [
       'that holds the namespaces',
       factsOf(null, { found: { backup: null, others: ['a: Failed', 'b: New'] } }),
       { namespaces: ['shop', 'web'] },
-      /has no completed backup with shop, web; there is: a: Failed; b: New$/,
+      /has no completed backup with shop, web; other backups: a: Failed; b: New$/,
     ],
     [
       'of that name',
@@ -139,8 +139,8 @@ describe('the verdict', () => {
   });
 
   it.each([
-    [['a is held', 'b as well'], /production does not end: a is held; b as well$/],
-    [[], /production does not end: the API does not say why$/],
+    [['a is held', 'b as well'], /production is stuck in Terminating: a is held; b as well$/],
+    [[], /production is stuck in Terminating: .*no reason$/],
   ])('says what holds a namespace that does not end: %j', (held, message) => {
     const state = { from: 'production', name: 'production', state: 'terminating', held, changes: 1 } as const;
     const verdict = judged(factsOf(surveyOf({ create: 1 }, { namespaces: [state] })));
@@ -150,11 +150,11 @@ describe('the verdict', () => {
   it('names three of many objects that cannot be restored, those that nothing serves first', () => {
     const named = { ...samples, keep: ['k'], conflict: ['c', 'd'], unserved: ['u'] } as unknown as typeof samples;
     const verdict = judged(factsOf(surveyOf({ unserved: 1, conflict: 2, keep: 1 }, { samples: named })));
-    expect(verdict).toMatchObject({ message: expect.stringMatching(/^3 objects .*: u, c, d$/) });
+    expect(verdict).toMatchObject({ message: expect.stringMatching(/^cannot restore 3 .*: u, c, d$/) });
   });
 
   it('says no more than that where all is as saved', () => {
-    expect(judged(factsOf(surveyOf({ same: 2 })))).toMatchObject({ message: '2 objects are as in backup nightly' });
+    expect(judged(factsOf(surveyOf({ same: 2 })))).toMatchObject({ message: '2 objects match backup nightly' });
   });
 
   it('keeps no node ports where no Service has one', () => {
@@ -328,7 +328,7 @@ describe('the latest backup', () => {
     expect(askedBecause({ olderHoldsMore: true, lacks: 'only the kinds configmaps' })).toMatch(
       /covers more.*configmaps/,
     );
-    expect(askedBecause({ olderHoldsMore: false }, empty)).toMatch(/no data of production\/data/);
+    expect(askedBecause({ olderHoldsMore: false }, empty)).toMatch(/no data for production\/data/);
     expect(askedBecause({ lacks: 'only the kinds configmaps' }, empty)).toBeUndefined();
   });
 });

@@ -41,7 +41,7 @@ function draftOf(...args: Parameters<typeof verdictOf>) {
   return verdict.draft;
 }
 const warningsOf = (...args: Parameters<typeof verdictOf>) => draftOf(...args).warnings;
-const list = 'Every object with what is done with it: s3://artefacts/reports/plan.json';
+const list = 'Full list of objects and actions: s3://artefacts/reports/plan.json';
 
 describe('the plan of a restore tells', () => {
   it('that the version of Velero is not supported', () => {
@@ -54,17 +54,17 @@ describe('the plan of a restore tells', () => {
       { accepted: 2 },
       [
         [true, true, /^2 accepted in a dry run$/],
-        [false, true, /^2 were tried/],
+        [false, true, /^2 validated/],
       ],
     ],
     [
       { accepted: 1, refused: 1, refusals: ['Pod a/b'] },
       [
-        [true, false, /1 refused: Pod a\/b/],
-        [false, true, /^2 were/],
+        [true, false, /1 rejected: Pod a\/b/],
+        [false, true, /^2 validated/],
       ],
     ],
-    [{ untried: ['2 that Velero restores'] }, [[false, false, /^not tried: 2 that/]]],
+    [{ untried: ['2 that Velero restores'] }, [[false, false, /^not validated: 2 that/]]],
   ] as const)('what dry runs have shown, and no more: %j', (found, wanted) => {
     const dryRuns = { accepted: 0, refused: 0, refusals: [], untried: [], ...found };
     const { preconditions } = draftOf(surveyOf({ create: 2 }, { dryRuns }));
@@ -84,9 +84,9 @@ describe('the plan of a restore tells', () => {
     );
     expect(warnings).toEqual([
       expect.stringMatching(/^1 .*: ConfigMap a\/b$/),
-      expect.stringMatching(/^5 differing and kept: Secret a\/c, Secret a\/d, \.\.\.$/),
+      expect.stringMatching(/^5 objects kept .*: Secret a\/c, Secret a\/d, \.\.\.$/),
       list,
-      expect.stringContaining('Velero knows no cancel'),
+      expect.stringContaining('cannot be cancelled'),
     ]);
     const all: readonly PlannedAction[] = ['create', 'update', 'recreate', 'keep', 'conflict', 'unserved', 'leave'];
     const each = surveyOf(Object.fromEntries(all.map((action) => [action, 1])));
@@ -98,11 +98,11 @@ describe('the plan of a restore tells', () => {
     const namespaces = [state('production'), state('ingress'), state('web'), state('blog')];
     const ordered = (wanted: object) => warningsOf(surveyOf({ create: 5 }, { namespaces }), {}, wanted).join('\n');
     expect(ordered({ namespaces: ['production', 'ingress', 'web', 'blog'] })).toContain(
-      'In this order: ingress, then production, then blog + web',
+      'Restore order: ingress, then production, then blog + web',
     );
     expect(ordered({})).toContain('ingress, then production, then everything else');
     expect(warningsOf(surveyOf({ create: 1 }), {}, { namespaces: ['production'] }).join()).not.toContain(
-      'In this order',
+      'Restore order',
     );
   });
 
@@ -114,14 +114,14 @@ describe('the plan of a restore tells', () => {
       'The backup itself is PartiallyFailed: no token',
     ],
     ['what of it is damaged', { backupErrors: ['x.json is damaged'] }, {}, 'is Completed: x.json is damaged'],
-    ['what the backup lacks', {}, { lacks: 'no Secrets' }, 'nightly does not cover all that is wanted: no Secrets'],
-    ['which newer ones were passed over', {}, { others: ['b: Failed', 'c: New'] }, 'passed over: b: Failed; c: New'],
-    ['what did not answer', { silences: ['metrics.k8s.io'] }, {}, 'Passed over: metrics.k8s.io'],
+    ['what the backup lacks', {}, { lacks: 'no Secrets' }, 'nightly does not cover the whole selection: no Secrets'],
+    ['which newer ones were passed over', {}, { others: ['b: Failed', 'c: New'] }, 'skipped: b: Failed; c: New'],
+    ['what did not answer', { silences: ['metrics.k8s.io'] }, {}, 'Skipped: metrics.k8s.io'],
     [
       'which claims come back empty',
       { claims: [{ claim: 'a/b', code: 'no-data', detail: 'the backup has no data' }] },
       {},
-      'Claim a/b: the backup has no data',
+      'PVC a/b: the backup has no data',
     ],
   ])('%s, and nothing of it otherwise', (_what, survey, found, told) => {
     const plain = warningsOf(surveyOf({ create: 1 }));
@@ -133,12 +133,12 @@ describe('the plan of a restore tells', () => {
   it('how old the backup is, where it says so', () => {
     expect(draftOf(surveyOf({ create: 1 })).recoveryPoint).toEqual({
       seconds: 86_400,
-      basis: expect.stringContaining('nightly was taken at 2026-01-01T00:00:00Z'),
+      basis: expect.stringContaining('nightly was taken at 2026-01-01 00:00:00 UTC'),
     });
     const backup = { ...nightlyBackup, startedAt: null };
     expect(draftOf(surveyOf({ create: 1 }, { backup })).recoveryPoint).toEqual({
       seconds: null,
-      basis: expect.stringContaining('does not say'),
+      basis: expect.stringContaining('no start time'),
     });
   });
 
@@ -147,7 +147,7 @@ describe('the plan of a restore tells', () => {
     const codes = ['no-storage-class', 'zone-without-nodes', 'no-data'] as const;
     const draft = draftOf(surveyOf({ create: 1 }, { claims: codes.map(finding), claimsWithData: 4 }));
     expect(draft.preconditions.map(({ met, blocking, detail }) => [met, blocking, detail])).toEqual([
-      [true, true, expect.stringContaining('none of 5 new claims')],
+      [true, true, expect.stringContaining('5 new PVCs')],
       [false, false, 'a/no-storage-class: so'],
       [false, false, 'a/zone-without-nodes: so'],
     ]);
@@ -168,16 +168,16 @@ it('a mapped namespace has the priority of the name that it gets, else of the on
 it('the evidence of a restore says what was not compared, not looked at, and runs nothing', () => {
   const judgement = { restored: 2, asSaved: 1, left: 1, failed: 0, failures: [], otherMessages: [], list: null };
   expect(evaluateObjects({ ...judgement, notCompared: ['2 Pods'] }, 4).detail).toMatch(/with the backup: 2 Pods$/);
-  expect(evaluateObjects(judgement, 9).detail).toContain('5 of 9 objects were not looked at');
+  expect(evaluateObjects(judgement, 9).detail).toContain('5 of 9 objects were not checked');
   const said = evaluateObjects({ ...judgement, otherMessages: ['the plugin has crashed', 'x'] }, 4);
   expect(said).toMatchObject({
     outcome: 'disproved',
-    detail: expect.stringMatching(/also said: the plugin has crashed; x$/),
+    detail: expect.stringMatching(/also reported: the plugin has crashed; x$/),
   });
   expect(evaluateObjects(judgement, 4).detail).toMatch(/0 failed$/);
   const resting = evaluateReady({ ready: 1, missing: [], idle: ['a: no replicas'], idleCount: 1 }, 2);
   expect(resting).toEqual({
     outcome: 'proved',
-    detail: expect.stringMatching(/^1 of 2 ready; .*run nothing.*: a: no replicas$/),
+    detail: expect.stringMatching(/^1 of 2 ready; .*run no pods.*: a: no replicas$/),
   });
 });

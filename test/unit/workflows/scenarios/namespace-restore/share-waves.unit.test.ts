@@ -77,6 +77,6 @@ it('the time that is left follows from the rate until now, also after a new star
     '4000 of 10000 objects, about 12 s left',
   );
   expect(describeProgress({ position: 10_000, failed: 3 }, 10_000, began, 14_000)).toBe(
-    '10000 of 10000 objects, 3 refused',
+    '10000 of 10000 objects, 3 rejected',
   );
 });

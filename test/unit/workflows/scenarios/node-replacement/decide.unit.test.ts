@@ -56,7 +56,7 @@ describe('the verdict on a node', () => {
     const control: NodeSketch = { ...deadNode('i-1'), node: { ...silentNode, controlPlane: true } };
     expect(decide(admitted(), factsOf([control, ...livingNodes(5)]))).toMatchObject({
       code: 'nodes-unhealthy',
-      message: expect.stringContaining('of the control plane: node-i-1'),
+      message: expect.stringContaining('control-plane node: node-i-1'),
     });
   });
 });
@@ -165,7 +165,7 @@ describe('the plan', () => {
       ['dead', [{ name: 'workers-b', desired: 10, ready: 9 }]],
       ['drained', [{ name: 'workers-b', desired: 10, ready: 10 }]],
     ]);
-    expect(draft.summary).toBe('Replace 1 dead and 1 living nodes in 2 waves');
+    expect(draft.summary).toBe('Terminate and replace 1 dead and 1 live nodes in 2 waves');
   });
 
   it.each([

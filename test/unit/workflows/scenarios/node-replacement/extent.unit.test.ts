@@ -10,7 +10,7 @@ import { deadNode, factsOf, livingNodes, type NodeSketch, silentNode } from './f
 
 const ill: Partial<NodeSketch['node']> = { ready: 'False', leaseAgeSeconds: 8 };
 const partitioned = (id: string): NodeSketch => ({ id, node: silentNode });
-const since = 'not Ready since 2026-01-01 00:00 UTC';
+const since = 'NotReady since 2026-01-01 00:00 UTC';
 const extentOf = (...sketches: readonly NodeSketch[]) => classifyExtent(classifyNodes(factsOf(sketches)));
 
 describe('the extent of a failure', () => {
@@ -18,17 +18,17 @@ describe('the extent of a failure', () => {
     [
       'is doubted where no node is Ready',
       [deadNode('i-1'), deadNode('i-2'), partitioned('i-3'), { id: 'i-4', node: ill }],
-      { kind: 'observer', reason: 'none of 4 nodes is Ready, and EC2 finds 2 of their instances well' },
+      { kind: 'observer', reason: 'none of the 4 nodes is Ready, and EC2 reports 2 of their instances as healthy' },
     ],
     [
       'is one node where there is but one',
       [deadNode('i-1')],
-      { kind: 'isolated', reason: '1 of 1 nodes are dead by Kubernetes and by EC2' },
+      { kind: 'isolated', reason: '1 of 1 node dead according to both Kubernetes and EC2' },
     ],
     [
       'is that of cut-off nodes',
       [partitioned('i-1'), ...livingNodes(2)],
-      { kind: 'partition', reason: `NotReady, but EC2 finds the instances well: node-i-1 (i-1, running, ${since})` },
+      { kind: 'partition', reason: `NotReady, but EC2 reports the instances as healthy: node-i-1 (i-1, running, ${since})` },
     ],
     [
       'is open while a Ready node has lost its machine',
@@ -45,7 +45,7 @@ describe('the extent of a failure', () => {
       ],
       {
         kind: 'zone-outage',
-        reason: '5 of 7 nodes are dead by Kubernetes and by EC2; none lives in us-east-1a, us-east-1d',
+        reason: '5 of 7 nodes dead according to both Kubernetes and EC2; no node is alive in us-east-1a, us-east-1d',
       },
     ],
     [

@@ -109,7 +109,7 @@ describe('a dead node that is not replaced', () => {
       'hold-groups launch-1 fence-1 retire-1 empty-1 fence-unreplaced launch-2 drain-2 retire-2 wait-rescheduled',
     );
     expect(draft.summary).toMatch(
-      /^Replace 1 dead and 1 living nodes in 2 waves\. Fence node-i-1 and reschedule 1 pod\./,
+      /^Terminate and replace 1 dead and 1 live nodes in 2 waves\. Fence node-i-1: force-delete and reschedule 1 pod\./,
     );
   });
 });

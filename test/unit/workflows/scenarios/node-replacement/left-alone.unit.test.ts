@@ -9,30 +9,30 @@ const noInstance = { ...silentNode, instanceId: null };
 
 /** What is not well, what a run that finds nothing else calls it, and the words in which it and its remedy are told. */
 const cases: readonly (readonly [string, NodeSketch, string, RegExp])[] = [
-  ['cut off', { id: 'i-2', node: silentNode }, 'nodes-partitioned', /EC2 finds the instance well: node-i-2.*repair/],
+  ['cut off', { id: 'i-2', node: silentNode }, 'nodes-partitioned', /as healthy: node-i-2.*kubelet/],
   [
     'silent on an instance without status checks',
     { id: 'i-2', node: silentNode, machine: { checks: 'unknown' } },
     'nodes-partitioned',
-    /no status checks of the instance: node-i-2/,
+    /no status checks for the instance: node-i-2/,
   ],
   [
     'on an instance that has been stopping for an hour',
     { id: 'i-2', node: silentNode, machine: { state: 'stopping', checks: 'unknown' } },
     'nodes-settling',
-    /instance is stopping: node-i-2 \(i-2, stopping, not Ready since 2026-01-01 00:00 UTC\); force the stop/,
+    /instance is stopping: node-i-2 \(i-2, stopping, NotReady since 2026-01-01 00:00 UTC\); force the stop/,
   ],
   [
     'on an instance that AWS is ending',
     { id: 'i-2', node: silentNode, machine: { state: 'shutting-down', checks: 'unknown' } },
     'nodes-settling',
-    /shutting-down: node-i-2.*AWS is ending it/,
+    /shutting-down: node-i-2.*being terminated/,
   ],
   [
     'heard although its instance is gone',
     { id: 'i-2', node: unwell, machine: { state: 'terminated', checks: 'unknown' } },
     'nodes-settling',
-    /still reports although EC2.*node-i-2.*providerID/,
+    /live kubelet, but EC2.*node-i-2.*providerID/,
   ],
   [
     'on an instance that starts',
@@ -52,7 +52,7 @@ const cases: readonly (readonly [string, NodeSketch, string, RegExp])[] = [
     'dead in the control plane',
     { ...deadNode('i-2'), node: { ...silentNode, controlPlane: true } },
     'nodes-unhealthy',
-    /control plane: node-i-2.*etcd-restore/,
+    /control-plane node: node-i-2.*etcd-restore/,
   ],
 ];
 
@@ -71,7 +71,7 @@ describe('a node that is not replaced', () => {
       const verdict = decide(admittedOf(), factsOf([sketch, deadNode('i-1'), ...livingNodes(8)]));
       if (verdict.kind !== 'proceed') throw new Error(verdict.message);
       expect(verdict.work.waves.flatMap(({ nodes }) => nodes.map(({ instanceId }) => instanceId))).toEqual(['i-1']);
-      expect(verdict.draft.warnings.filter((line) => line.startsWith('left alone:'))).toEqual([
+      expect(verdict.draft.warnings.filter((line) => line.startsWith('not replaced:'))).toEqual([
         expect.stringMatching(words),
       ]);
     },
@@ -139,7 +139,7 @@ describe('the account of what was seen', () => {
     expect(decide(admittedOf(), { ...facts, cloud: { ...facts.cloud, groups } })).toMatchObject({
       code: 'nodes-unhealthy',
       message: expect.stringMatching(
-        /no node has joined from i-lost.*4 of 5 members: no capacity.*3 nodes seen: 3 Ready/,
+        /no node has joined from i-lost.*4 of 5 members: no capacity.*3 nodes checked: 3 Ready/,
       ),
     });
   });
@@ -186,7 +186,7 @@ describe('the account of what was seen', () => {
       ...livingNodes(8),
     ]);
     expect(decide(admittedOf(), facts)).toMatchObject({
-      reason: expect.stringContaining('11 nodes seen: 8 Ready, 1 dead, 1 cut off, 1 not Ready by their own report'),
+      reason: expect.stringContaining('11 nodes checked: 8 Ready, 1 dead, 1 unreachable with a healthy instance, 1 NotReady'),
     });
   });
 

@@ -96,7 +96,7 @@ describe('dead Karpenter nodes', () => {
     const facts = createFacts([...dead, ...healthy]);
     const listUnmet = (approval: 'automatic' | 'required') =>
       plan(facts, { approval }).draft.preconditions.filter(({ met }) => !met);
-    expect(listUnmet('automatic')).toMatchObject([{ detail: expect.stringContaining('33 %') }]);
+    expect(listUnmet('automatic')).toMatchObject([{ detail: expect.stringContaining('33%') }]);
     expect(listUnmet('required')).toEqual([]);
     expect(plan(facts).draft.warnings.join()).not.toContain('pause it');
   });

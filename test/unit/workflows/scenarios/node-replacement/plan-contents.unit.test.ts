@@ -28,8 +28,8 @@ describe('the plan warns', () => {
     ];
     const { warnings } = draftOf(factsOf([...nodes, ...livingNodes(20)]));
     expect(warnings).toEqual([
-      expect.stringMatching(/^node-i-1: 1 StatefulSet pods, 0 attached/),
-      expect.stringMatching(/^node-i-2: 0 StatefulSet pods, 2 attached/),
+      expect.stringMatching(/^node-i-1 has 1 StatefulSet pod and 0 attached/),
+      expect.stringMatching(/^node-i-2 has 0 StatefulSet pods and 2 attached/),
     ]);
   });
 
@@ -49,9 +49,9 @@ describe('the plan warns', () => {
       repairers: ['Karpenter'],
     });
     expect(draftOf(facts).warnings).toEqual([
-      expect.stringMatching(/^Karpenter replaces nodes too/),
+      expect.stringMatching(/^Karpenter also replaces nodes/),
       expect.stringMatching(/workers-a: launches wait for lifecycle hook bootstrap/),
-      expect.stringMatching(/workers-a: a launch failed lately: no capacity/),
+      expect.stringMatching(/workers-a: a launch failed recently: no capacity/),
       expect.stringMatching(/workers-a has a warm pool/),
     ]);
     expect(draftOf(one).warnings).toEqual([]);
@@ -61,14 +61,14 @@ describe('the plan warns', () => {
 describe('the plan is summed up', () => {
   const dead = [deadNode('i-1'), deadNode('i-2')];
   it.each<[string, NodeFacts, Parameters<typeof admittedOf>[0], string]>([
-    ['dead nodes', factsOf([...dead, ...livingNodes(9)]), {}, 'Replace 2 dead nodes in 1 wave'],
-    ['in waves', factsOf([...dead, ...livingNodes(9)]), { maxParallel: 1 }, 'Replace 2 dead nodes in 2 waves'],
-    ['living nodes', factsOf(livingNodes(3)), { drainNodes: ['node-i-b0'] }, 'Replace 1 living nodes in 1 wave'],
+    ['dead nodes', factsOf([...dead, ...livingNodes(9)]), {}, 'Terminate and replace 2 dead nodes in 1 wave'],
+    ['in waves', factsOf([...dead, ...livingNodes(9)]), { maxParallel: 1 }, 'Terminate and replace 2 dead nodes in 2 waves'],
+    ['living nodes', factsOf(livingNodes(3)), { drainNodes: ['node-i-b0'] }, 'Terminate and replace 1 live node in 1 wave'],
     [
       'both, and growth',
       factsOf([...dead, ...livingNodes(9)]),
       { drainNodes: ['node-i-b0'], autoScalingGroups: ['workers-a', 'workers-b'], desiredCapacity: 10 },
-      'Replace 2 dead and 1 living nodes in 2 waves, then add nodes: workers-a from 2 to 10, workers-b from 9 to 10',
+      'Terminate and replace 2 dead and 1 live nodes in 2 waves, then add nodes: workers-a from 2 to 10, workers-b from 9 to 10',
     ],
     [
       'growth alone',

@@ -24,7 +24,7 @@ const known = (used: number, limit: number, vcpus: number | null = 2): VcpuQuota
 
 describe('the vCPU quota in the plan', () => {
   it.each([
-    ['covers all waves', known(4, 10), {}, false, { met: true, blocking: false, detail: '4 of 10 vCPUs run' }],
+    ['covers all waves', known(4, 10), {}, false, { met: true, blocking: false, detail: '4 of 10 vCPUs in use' }],
     [
       'ends in the second wave',
       known(4, 7),
@@ -37,7 +37,7 @@ describe('the vCPU quota in the plan', () => {
       known(4, 5),
       {},
       false,
-      { met: false, blocking: true, detail: /wave 1 of 3 .*lower/ },
+      { met: false, blocking: true, detail: /wave 1 of 3 would need 6/ },
     ],
     [
       'is asked for a wave at once',
@@ -65,14 +65,14 @@ describe('the vCPU quota in the plan', () => {
       known(4, 5, null),
       {},
       false,
-      { met: true, blocking: false, detail: /not known of workers-a/ },
+      { met: true, blocking: false, detail: /no estimate for workers-a/ },
     ],
     [
       'could not be read',
       { unread: 'AccessDeniedException' },
       {},
       false,
-      { met: false, blocking: false, detail: 'not read: AccessDeniedException' },
+      { met: false, blocking: false, detail: 'the quota could not be read: AccessDeniedException' },
     ],
   ] as const)('%s', (_what, quota, input, impaired, { met, blocking, detail }) => {
     const said = typeof detail === 'string' ? detail : expect.stringMatching(detail);

@@ -146,9 +146,9 @@ it('the warnings name everything that an operator should know before approving',
   const cluster = { ...facts.cluster, controlPlane: { members: 3, ready: 1 }, repairers: ['karpenter'] };
   const { warnings } = proceed({ ...facts, cluster }, { drainNodes: ['node-i-b0'] }).draft;
   const told = [
-    /dead, but of the control plane: node-i-0/,
-    /^node-i-1: 2 StatefulSet pods, 1 attached volumes/,
-    /living nodes are drained .*node-i-b0/,
+    /dead control-plane node: node-i-0/,
+    /^node-i-1 has 2 StatefulSet pods and 1 attached volume/,
+    /live nodes are drained .*node-i-b0/,
     /1 of 3 control-plane nodes/,
     /karpenter/,
     /lifecycle hook h/,

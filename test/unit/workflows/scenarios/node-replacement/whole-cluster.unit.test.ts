@@ -89,7 +89,7 @@ describe('a group that Auto Scaling does not know', () => {
   it('keeps nobody from repairing the others of the inventory', () => {
     const verdict = decide(admittedOf(), without);
     expect(verdict).toMatchObject({ kind: 'proceed', work: { waves: [{ nodes: [{ instanceId: 'i-1' }] }] } });
-    expect(verdict.kind === 'proceed' && verdict.draft.warnings.join()).toContain('no group workers-x');
+    expect(verdict.kind === 'proceed' && verdict.draft.warnings.join()).toContain('group workers-x was not found');
   });
 });
 

@@ -71,7 +71,7 @@ describe('a volume of another driver comes back', () => {
       const facts = plan([clusterSnapshot('good')], { claim: { ...claim, definition } });
       return proceeding(facts, { force: true }).draft.warnings.join('\n');
     };
-    expect(owned([set, owner])).toContain('without its owner Cluster db:');
+    expect(owned([set, owner])).toContain('without its ownerReference to Cluster db:');
     expect(owned([set])).not.toContain('without its owner');
   });
 });

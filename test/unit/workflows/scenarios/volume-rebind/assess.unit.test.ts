@@ -39,5 +39,5 @@ it('a recovery goes on where nobody says what other accounts share: its own snap
   };
   const facts = await withActivities(activities, () => assess(admitted, context));
   expect(facts.ec2Snapshots?.candidates).toHaveLength(1);
-  expect(facts.unread).toEqual(['snapshots that other accounts share (unavailable)']);
+  expect(facts.unread).toEqual(['snapshots shared by other accounts (unavailable)']);
 });

@@ -96,9 +96,9 @@ describe('the snapshot of a volume that EC2 does not know is', () => {
   });
 
   it.each([
-    ['unknown', [snapshotOf('known')], 'the cluster has no snapshot it, but known'],
+    ['unknown', [snapshotOf('known')], 'the cluster has no snapshot it, but it has known'],
     ['failed', [snapshotOf('it', { error: 'no space' }, named)], 'it failed: no space'],
-    ['of another driver', [snapshotOf('it', { driver: 'x.csi' }, named)], `it is of driver x.csi, not of ${driver}`],
+    ['of another driver', [snapshotOf('it', { driver: 'x.csi' }, named)], `it belongs to driver x.csi, not ${driver}`],
   ])('refused with what is the matter when the named one is %s', (_title, snapshots, words) => {
     expect(verdict(...facts([snapshots, { snapshotId: 'it' }]))).toMatchObject({
       message: expect.stringContaining(words),
@@ -111,8 +111,8 @@ describe('the snapshot of a volume that EC2 does not know is', () => {
       (verdict(...facts([snapshots, input])) as { readonly message?: string }).message;
     expect(message(all)).toMatch(/driver rbd\.csi\.ceph\.com: a failed: no space; b is not ready yet$/);
     expect(message([])).toMatch(/driver rbd\.csi\.ceph\.com$/);
-    expect(message([...all, snapshotOf('c')], { snapshotId: 'it' })).toMatch(/no snapshot it, but c$/);
-    expect(message(all, { snapshotId: 'it' })).toMatch(/no snapshot it, and no other of the claim$/);
+    expect(message([...all, snapshotOf('c')], { snapshotId: 'it' })).toMatch(/no snapshot it, but it has c$/);
+    expect(message(all, { snapshotId: 'it' })).toMatch(/no snapshot it, and the PVC has no other snapshot$/);
   });
 
   it('not doubted by a volume that it does not name, or that nobody knows the claim had', () => {
@@ -133,8 +133,8 @@ describe('the snapshot of a volume that EC2 does not know is', () => {
     const seen = { claim: { ...claim, createdAt: '2026-01-15T00:00:00Z' } };
     const { draft } = proceeding(...facts([[earlier], { snapshotId: 'it' }, seen]));
     expect(draft.approvalBecause).toBeUndefined();
-    expect(draft.warnings.join()).toContain('an earlier claim of this name');
-    expect(proceeding(...facts([[earlier], {}, seen])).draft.warnings.join()).not.toContain('an earlier claim');
+    expect(draft.warnings.join()).toContain('an earlier PVC of this name');
+    expect(proceeding(...facts([[earlier], {}, seen])).draft.warnings.join()).not.toContain('an earlier PVC');
   });
 
   it('refused with five of many, each in short', () => {
@@ -143,7 +143,7 @@ describe('the snapshot of a volume that EC2 does not know is', () => {
     const message = (snapshots: readonly ClusterSnapshot[], input = {}) =>
       (verdict(...facts([snapshots, input])) as { readonly message: string }).message;
     expect(message(many({ readyToUse: false }))).toMatch(/; e is not ready yet$/);
-    expect(message(many({}), { snapshotId: 'it' })).toMatch(/but a, b, c, d, e$/);
+    expect(message(many({}), { snapshotId: 'it' })).toMatch(/but it has a, b, c, d, e$/);
     expect(message([snapshotOf('a', { error: 'x'.repeat(900) })]).length).toBeLessThan(400);
   });
 
@@ -151,10 +151,10 @@ describe('the snapshot of a volume that EC2 does not know is', () => {
     const earlier = snapshotOf('earlier', { volumeHandle: 'x' }, byName);
     const seen = { claim: { ...claim, createdAt: '2026-01-15T00:00:00Z' } };
     expect(proceeding(...facts([[earlier], {}, seen])).draft.approvalBecause).toContain(
-      'an earlier claim of this name',
+      'an earlier PVC of this name',
     );
     expect(proceeding(...facts([[earlier], {}, { claim: null }])).draft.approvalBecause).toContain(
-      'the claim had image',
+      'the PVC had image',
     );
     expect(proceeding(...facts([[earlier]])).draft.approvalBecause).toBeUndefined();
   });
@@ -209,16 +209,16 @@ describe('the new claim of such a volume', () => {
     expect(draft.recoveryPoint.seconds).toBe(3600);
     const storageClass = { ...cluster.storageClass, provisioner: driver } as ClaimFacts['storageClass'];
     const objectless = facts([[snapshotOf('it')], { force: false }, { claim: null, volume: null, storageClass }]);
-    expect(proceeding(...objectless).draft.warnings.join()).toContain(`driver ${driver} cannot be asked`);
+    expect(proceeding(...objectless).draft.warnings.join()).toContain(`cannot check whether the old volume of driver ${driver}`);
   });
 
   it('is warned of as a guess only where no PersistentVolume is left and nobody gave his word', () => {
     const storageClass = { ...cluster.storageClass, provisioner: driver } as ClaimFacts['storageClass'];
     const warned = (force: boolean, seen: Partial<ClaimFacts>) =>
       proceeding(...facts([[snapshotOf('it')], { force }, { storageClass, ...seen }])).draft.warnings.join();
-    expect(warned(true, {})).not.toContain('cannot be asked');
-    expect(warned(true, { volume: null })).not.toContain('cannot be asked');
-    expect(warned(false, { volume: null })).toContain('cannot be asked');
+    expect(warned(true, {})).not.toContain('cannot check');
+    expect(warned(true, { volume: null })).not.toContain('cannot check');
+    expect(warned(false, { volume: null })).toContain('cannot check');
   });
 
   it('can be undone only to a claim that stood whole', () => {

@@ -74,7 +74,7 @@ describe('volume-rebind refuses', () => {
     const refused = verdict({ ec2Volume: alive, seen: { consumers: [held] } });
     expect(refused).toMatchObject({ kind: 'refuse', code: 'workload-still-held' });
     const { message } = refused as { message: string };
-    expect(message).toContain('StatefulSet production/db is still held by volume-rebind/prod/production/data-db-0');
+    expect(message).toContain('StatefulSet production/db is still stopped by volume-rebind/prod/production/data-db-0');
     const patch = `{"metadata":{"annotations":{"rekindle.io/hold":null}},"spec":{"replicas":3}}`;
     expect(message).toContain(`kubectl -n production patch statefulset db --type merge -p '${patch}'`);
   });
@@ -93,10 +93,10 @@ describe('volume-rebind plans', () => {
     });
     expect(draft.recoveryPoint).toMatchObject({
       seconds: 3600,
-      basis: expect.stringContaining('2026-01-01T00:00:00Z'),
+      basis: expect.stringContaining('2026-01-01 00:00:00 UTC'),
     });
     expect(draft.preconditions).toContainEqual(
-      expect.objectContaining({ name: 'recovery point within the target', met: false, blocking: false }),
+      expect.objectContaining({ name: 'data loss is within the RPO target', met: false, blocking: false }),
     );
   });
 
@@ -110,7 +110,7 @@ describe('volume-rebind plans', () => {
   it('the volume by the word of the operator, though EC2 says that it is alive, and leaves the old one', () => {
     const { draft, work } = proceeding({ ec2Volume: alive }, { force: true });
     expect(work.source.kind).toBe('ebs-snapshot');
-    expect(draft.warnings.join('\n')).toContain('is left as it is');
+    expect(draft.warnings.join('\n')).toContain('is not changed');
   });
 
   it.each<[string, Partial<ClaimFacts>]>([
@@ -184,13 +184,13 @@ describe('volume-rebind plans', () => {
       'somebody unknown who guards the PersistentVolume',
       [{ seen: { volume: { ...volume, finalizers: ['example.com/mine'] } } }],
       false,
-      'the old PersistentVolume carries example.com/mine (find out who',
+      'the old PV has finalizer example.com/mine (find the controller',
     ],
     [
       'a snapshot that keeps the claim from going',
       [{ seen: { claim: { ...claim, terminating: true, finalizers: snapshotting } }, ec2Volume: alive }],
       false,
-      'the old claim carries snapshot.storage.kubernetes.io/pvc-as-source-protection (a snapshot of the claim',
+      'the old PVC has finalizer snapshot.storage.kubernetes.io/pvc-as-source-protection (a snapshot of the PVC',
     ],
     [
       'a snapshot of a claim that another driver must replace',
@@ -199,7 +199,7 @@ describe('volume-rebind plans', () => {
         { force: true },
       ],
       false,
-      'the old claim carries snapshot.storage',
+      'the old PVC has finalizer snapshot.storage',
     ],
     [
       'a snapshot of a claim that stays',

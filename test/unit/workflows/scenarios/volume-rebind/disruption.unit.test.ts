@@ -111,7 +111,7 @@ describe('the plan for one member of a StatefulSet', () => {
     const member = { pod: 'db-0', readyPeers: 2, unreadyPredecessor: null, heldBy: [], refusal: 'forbidden' };
     const { work, draft } = proceeding({ seen: { consumers: [{ ...consumer, member }] } });
     expect(work.workloads[0]?.pod).toBeUndefined();
-    expect(draft.approvalBecause).toContain('2 healthy pods of StatefulSet production/db are stopped too');
+    expect(draft.approvalBecause).toContain('2 healthy pods of StatefulSet production/db will be stopped too');
   });
 
   it('gives the command for a pod that a terminated recovery left stopped', () => {
@@ -173,7 +173,7 @@ describe('stopping one member', () => {
     await holdWorkload(api, hold(), new TestPace());
     await expect(wait()).rejects.toThrow('pod production/db-1 has not terminated yet');
     api.edit(kinds.pod, pod, { status: { phase: 'Failed' } });
-    await expect(wait()).resolves.toContain('no pod uses the claim');
+    await expect(wait()).resolves.toContain('no pod uses the PVC');
   });
 });
 

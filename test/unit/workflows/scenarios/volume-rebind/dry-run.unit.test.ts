@@ -115,7 +115,7 @@ describe('the dry run of a plan', () => {
       {
         refused: [
           expect.objectContaining({ change: 'create PersistentVolume pvc-1', code: 'admission-refused' }),
-          expect.objectContaining({ change: 'create PersistentVolume pvc-1, to undo it' }),
+          expect.objectContaining({ change: 'create PersistentVolume pvc-1 (for the rollback)' }),
         ],
       },
     ],
@@ -174,7 +174,7 @@ describe('the plan says of its dry run', () => {
     [
       'that all is accepted, and what was not tried',
       {},
-      [{ blocking: true, met: true, detail: expect.stringMatching(/accepts 5 changes.*starts again is not tried/) }],
+      [{ blocking: true, met: true, detail: expect.stringMatching(/^5 changes passed.*not tested/) }],
     ],
     [
       'what to do about a quota',
@@ -184,14 +184,14 @@ describe('the plan says of its dry run', () => {
           blocking: true,
           met: false,
           detail:
-            'create PersistentVolumeClaim a/b: no. Raise the quota that the message names, or free what counts against it.',
+            'create PersistentVolumeClaim a/b: no. Raise the quota that the message names, or free up resources.',
         },
       ],
     ],
     [
       'what to do about a policy',
       { refused: [refused('admission-refused')] },
-      [{ met: false, detail: expect.stringContaining('satisfy it or make an exception.') }],
+      [{ met: false, detail: expect.stringContaining('or add an exception.') }],
     ],
     [
       'what to do about a missing right',
@@ -213,7 +213,7 @@ describe('the plan says of its dry run', () => {
       { unanswered: ['create PersistentVolume a: webhook'] },
       [
         { met: true },
-        { blocking: false, met: false, detail: expect.stringContaining('webhook. Whether it is accepted') },
+        { blocking: false, met: false, detail: expect.stringContaining('webhook. It may still be rejected') },
       ],
     ],
   ])('%s', (_title, outcome, expected) => {

@@ -21,7 +21,7 @@ const shape = { type: 'gp3', iops: 3000, throughputMiBps: 125, sizeGiB: 10, encr
 
 describe('restored is', () => {
   it.each<[string, VolumeFacts, string, string]>([
-    ['proved by the planned volume from the snapshot', made, 'proved', 'what is on it was not compared'],
+    ['proved by the planned volume from the snapshot', made, 'proved', 'contents not compared'],
     ['proved while it is attached', { ...made, state: 'in-use' }, 'proved', 'in-use'],
     ['disproved by another snapshot', { ...made, sourceSnapshotId: 'snap-9' }, 'disproved', 'snap-9'],
     ['disproved by no snapshot', { ...made, sourceSnapshotId: null }, 'disproved', 'from null'],
@@ -70,7 +70,7 @@ describe('restored is', () => {
 
   it('told with what EC2 says of the volume, as far as it does', () => {
     const told = (volume: VolumeFacts) => evaluateEbsRestore(sourceOf('ebs-snapshot'), volume).detail;
-    const rest = 'from snap-1; blocks unknown; what is on it was not compared';
+    const rest = 'from snap-1; blocks unknown; contents not compared';
     expect(told(made)).toBe(`available, gp3, 10 GiB in us-east-1a, ${rest}`);
     expect(told({ ...made, state: 'missing', shape: null })).toBe(`missing, ?, ? GiB in us-east-1a, ${rest}`);
   });
@@ -125,7 +125,7 @@ describe('bound is', () => {
   });
 
   it('said with what was not looked for where the claim is another one', () => {
-    expect(evaluateBinding(binding, 'vol-2', true).detail).toContain('what refers to its old uid was not looked for');
+    expect(evaluateBinding(binding, 'vol-2', true).detail).toContain('old uid were not checked');
   });
 });
 
@@ -133,7 +133,7 @@ describe('ready is', () => {
   it.each([
     ['proved by a pod that is ready', { missing: null, pods: ['db-0'], detail: '1 of 1' }, 1, 'proved', '1 of 1'],
     ['disproved by one that is not', { missing: '0 of 1', pods: [], detail: '' }, 1, 'disproved', '0 of 1'],
-    ['not checked at 0 replicas', { missing: null, pods: [], detail: 'none' }, 1, 'unknown', 'wants no pod now'],
+    ['not checked at 0 replicas', { missing: null, pods: [], detail: 'none' }, 1, 'unknown', 'no desired pods'],
     ['not checked without a workload', { missing: null, pods: [], detail: 'none' }, 0, 'unknown', 'no workload uses'],
   ])('%s', (_title, readiness, workloads, outcome, detail) => {
     expect(evaluateReadiness(readiness, workloads)).toMatchObject({ outcome, detail: expect.stringContaining(detail) });

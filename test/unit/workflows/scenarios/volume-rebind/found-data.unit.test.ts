@@ -111,9 +111,9 @@ describe('the living volume', () => {
     const other = searched(living('vol-01', { tags: { CSIVolumeName: 'pvc-2' } }));
     const change: Change = { ...withoutPv(generated), ...other, ec2Volume: alive, volumeIdBasis: 'saved definition' };
     const { reason, draft } = proceeding(change);
-    expect(reason).toMatch(/^there is no record of which volume it was; snap-1/);
+    expect(reason).toMatch(/^the id of the old volume is unknown; snap-1/);
     expect(draft.warnings.join()).toContain('vol-01 (created');
-    expect(proceeding(change, { force: true }).reason).toMatch(/^EC2 says that vol-01 is available/);
+    expect(proceeding(change, { force: true }).reason).toMatch(/^EC2 reports vol-01 as available/);
   });
 
   it('that is named is judged by its own tags alone', () => {
@@ -167,22 +167,22 @@ describe('a snapshot', () => {
   });
 
   it.each<[string, Change, RegExp]>([
-    ['the PersistentVolume', {}, /^EC2 does not know vol-01 \([^)]*\); snap-1/],
+    ['the PersistentVolume', {}, /^vol-01 was not found in EC2 \([^)]*\); snap-1/],
     [
       'a saved definition',
       { volumeIdBasis: 'saved definition', savedAt: 'yesterday' },
-      /, which the definition saved yesterday names; snap-1/,
+      /, identified by the definition saved yesterday; snap-1/,
     ],
     [
       'one saved at an unknown time',
       { volumeIdBasis: 'saved definition' },
-      /, which the definition saved earlier names; snap-1/,
+      /, identified by the definition saved earlier; snap-1/,
     ],
-    ['another snapshot', { volumeIdBasis: 'snapshot' }, /, which a snapshot of the claim names; snap-1/],
+    ['another snapshot', { volumeIdBasis: 'snapshot' }, /, identified by a snapshot of the PVC; snap-1/],
     [
       'nothing',
       { ec2Volume: null, volumeIdBasis: null, seen: gone },
-      /^there is no record of which volume it was; snap-1/,
+      /^the id of the old volume is unknown; snap-1/,
     ],
   ])('is restored for a lost volume that %s names, and the reason says so', (_what, change, reason) => {
     expect(proceeding(change).reason).toMatch(reason);
@@ -196,7 +196,7 @@ describe('a snapshot', () => {
 describe('nothing but what a person must know is in the warnings', () => {
   const scaled = expect.stringContaining('is scaled to 0 and back to 1');
   it('of a new volume: the workload, the policy, the first reads', () => {
-    const all = [scaled, expect.stringContaining('is Retain'), expect.stringContaining('first reads')];
+    const all = [scaled, expect.stringContaining('reclaim policy Retain'), expect.stringContaining('first reads')];
     expect(proceeding().draft.warnings).toEqual(all);
     expect(proceeding({ ec2Volume: lost }, { force: true }).draft.warnings).toEqual(all);
   });

@@ -13,7 +13,7 @@ const seen = (candidates: readonly SnapshotCandidate[], over: object = {}) => ({
 });
 
 function condition(facts: Parameters<typeof proceeding>[0]) {
-  const found = proceeding(facts).draft.preconditions.find(({ name }) => name === 'no newer snapshot was passed over');
+  const found = proceeding(facts).draft.preconditions.find(({ name }) => name === 'no newer snapshot was skipped');
   return [found?.met, found?.detail];
 }
 
@@ -27,20 +27,20 @@ describe('the plan names newer snapshots that were not taken, with what to do', 
     ],
     ['of another account', { ownerAccountId: '999988887777' }, false, /999988887777.*aws ec2 copy-snapshot/],
     ['that failed', { state: 'error' }, false, /snap-2 is error/],
-    ['that may be of another cluster', { matches: ['created-for-claim'] }, false, /nothing proves whose snap-2 is/],
-    ['that EC2 still makes, which is no fault', { state: 'pending', progressPercent: 30 }, true, /30 % done/],
+    ['that may be of another cluster', { matches: ['created-for-claim'] }, false, /nothing confirms that snap-2 belongs/],
+    ['that EC2 still makes, which is no fault', { state: 'pending', progressPercent: 30 }, true, /30% done/],
   ])('%s', (_what, change, met, detail) => {
     expect(condition(seen([newer(change), snapshot]))).toEqual([met, expect.stringMatching(detail)]);
   });
 
   it('none where the chosen one is the newest', () => {
-    expect(condition({})).toEqual([true, 'there is none']);
+    expect(condition({})).toEqual([true, 'none found']);
   });
 
   it('none of another cluster, here or in another region: nobody is to restore its data by following the plan', () => {
     const theirs = newer({ matches: ['created-for-claim'], clusters: ['staging'] });
     const copies = [{ vantage, candidates: [{ ...theirs, region: 'eu-west-1' }], missing: [] }];
-    expect(condition({ ...seen([theirs, snapshot]), copies })).toEqual([true, 'there is none']);
+    expect(condition({ ...seen([theirs, snapshot]), copies })).toEqual([true, 'none found']);
     expect(verdict({ ...usual, ...seen([]), copies })).toMatchObject({
       message: expect.not.stringContaining('snap-2'),
     });
@@ -49,7 +49,7 @@ describe('the plan names newer snapshots that were not taken, with what to do', 
   it('and a person must approve one of another cluster that is named all the same', () => {
     const theirs = newer({ matches: ['named', 'created-for-claim'], clusters: ['staging'] });
     const { draft } = proceeding(seen([theirs, snapshot]), { snapshotId: 'snap-2' });
-    expect(draft.approvalBecause).toBe('snap-2 carries the name of cluster staging');
+    expect(draft.approvalBecause).toBe('snap-2 is tagged for cluster staging');
   });
 
   it('in another region, and of an account that shares it', () => {
@@ -59,7 +59,7 @@ describe('the plan names newer snapshots that were not taken, with what to do', 
     const [met, detail] = condition({ ...seen([snapshot], { shared }), copies });
     expect(met).toBe(true);
     expect(detail).toMatch(
-      /snap-2 lies in eu-west-1, copied 2026.*--region us-east-1 --source-region eu-west-1 --source-snapshot-id snap-2/,
+      /snap-2 is in eu-west-1, copied 2026.*--region us-east-1 --source-region eu-west-1 --source-snapshot-id snap-2/,
     );
     expect(detail).toMatch(/--completion-duration-minutes 45 .*account 999988887777 shares snap-3/);
   });
@@ -69,7 +69,7 @@ describe('where no snapshot can be taken', () => {
   it('the refusal says how one can be made usable', () => {
     expect(verdict(seen([newer({ storageTier: 'archive' })]))).toMatchObject({
       ...{ kind: 'refuse', code: 'snapshot-archived' },
-      message: expect.stringMatching(/lies in the archive tier\. Bring it back, .*restore-snapshot-tier/),
+      message: expect.stringMatching(/is in the archive tier\. Restore it .*restore-snapshot-tier/),
     });
   });
 
@@ -77,7 +77,7 @@ describe('where no snapshot can be taken', () => {
     const copies = [{ vantage, candidates: [newer({ region: 'eu-west-1' })], missing: [] }];
     expect(verdict({ ...usual, ...seen([]), copies })).toMatchObject({
       ...{ kind: 'refuse', code: 'no-snapshot' },
-      message: expect.stringMatching(/snap-2 lies in eu-west-1.*copy-snapshot/),
+      message: expect.stringMatching(/snap-2 is in eu-west-1.*copy-snapshot/),
     });
   });
 });
@@ -87,7 +87,7 @@ describe('snapshots of AWS Backup and Data Lifecycle Manager', () => {
 
   it('are chosen like any other, and the plan says who made them', () => {
     const found = proceeding(seen([newer({ tags: { 'aws:dlm:lifecycle-policy-id': 'policy-1' } }), snapshot]));
-    expect(found.reason).toMatch(/snap-2: newest completed of 2; .*made by Data Lifecycle Manager/);
+    expect(found.reason).toMatch(/snap-2: newest of 2 completed snapshots; .*created by Data Lifecycle Manager/);
   });
 
   it('a copy is of the volume that AWS Backup names, and its data is older than the copy', () => {
@@ -101,7 +101,7 @@ describe('snapshots of AWS Backup and Data Lifecycle Manager', () => {
   it('a copy comes after all originals, whenever it was made, and the plan names it', () => {
     const copy = newer({ volumeId: 'vol-ffffffff', tags: source, matches: ['backed-up-volume'] });
     expect(proceeding(seen([copy, snapshot])).draft.summary).toContain('from snap-1');
-    expect(condition(seen([copy, snapshot]))).toEqual([true, expect.stringMatching(/^snap-2 is a copy, .* may still/)]);
+    expect(condition(seen([copy, snapshot]))).toEqual([true, expect.stringMatching(/^snap-2 is a copy, .* may be newer/)]);
     // What cannot be used may be newer than the data of a copy, also where it was taken before the copy was made.
     const archived = { ...snapshot, storageTier: 'archive' } as const;
     expect(condition(seen([copy, archived]))).toEqual([true, expect.stringContaining('restore-snapshot-tier')]);
@@ -109,6 +109,6 @@ describe('snapshots of AWS Backup and Data Lifecycle Manager', () => {
 
   it('say when the commands that quiesce the data failed', () => {
     const found = proceeding(seen([newer({ tags: { 'aws:dlm:pre-script': 'FAILED' } })]));
-    expect(found.draft.warnings.join('\n')).toMatch(/as after a power cut/);
+    expect(found.draft.warnings.join('\n')).toMatch(/crash-consistent/);
   });
 });

@@ -25,13 +25,13 @@ const conditions = (change: Partial<DraftParts>) => draftPlan({ ...parts, ...cha
 
 describe('the age of the data is within the target', () => {
   it.each<[string, number | null, number | null, boolean, string]>([
-    ['when it is no older', 900, 900, true, '900 s of 900 s'],
-    ['not when it is older', 901, 900, false, '901 s of 900 s'],
-    ['not when nothing tells how old it is', null, 900, false, '? s of 900 s'],
-    ['when there is no target', null, null, true, 'the inventory names no target'],
+    ['when it is no older', 900, 900, true, '15 min (target: 15 min)'],
+    ['not when it is older', 901, 900, false, '15 min 01 s (target: 15 min)'],
+    ['not when nothing tells how old it is', null, 900, false, 'unknown (target: 15 min)'],
+    ['when there is no target', null, null, true, 'the inventory sets no RPO target'],
   ])('%s', (_when, seconds, targetSeconds, met, detail) => {
     const [age] = conditions({ recoveryPoint: { seconds, basis: '' }, targetSeconds });
-    expect(age).toMatchObject({ name: 'recovery point within the target', blocking: false, met, detail });
+    expect(age).toMatchObject({ name: 'data loss is within the RPO target', blocking: false, met, detail });
   });
 
   it('is never that of a clock that goes wrong', () => {
@@ -48,7 +48,7 @@ it('a missing driver blocks nothing: it may come before the pods do', () => {
 
 it('nothing is begun where EC2 refuses to make the volume, and the plan says what to do', () => {
   const [, accepted] = conditions({ rehearsal: { outcome: 'accepted' } });
-  expect(accepted).toMatchObject({ name: 'EC2 would make the volume', blocking: true, met: true });
+  expect(accepted).toMatchObject({ name: 'EC2 allows creating the volume', blocking: true, met: true });
   const [, refused] = conditions({ rehearsal: { outcome: 'refused', code: 'forbidden', message: 'no right' } });
   expect(refused).toMatchObject({
     blocking: true,
@@ -59,12 +59,12 @@ it('nothing is begun where EC2 refuses to make the volume, and the plan says wha
 
 it('other recoveries that hold a workload are named, and those workloads alone', () => {
   const last = (...consumers: DraftParts['consumers']) => conditions({ consumers }).at(-1);
-  const name = 'no other recovery holds the workload';
-  expect(last(consumer)).toMatchObject({ name, blocking: false, met: true, detail: 'not held' });
+  const name = 'no other recovery has stopped the workload';
+  expect(last(consumer)).toMatchObject({ name, blocking: false, met: true, detail: 'none found' });
   expect(last({ ...consumer, name: 'web' }, { ...consumer, heldBy: ['a', 'b'] })).toMatchObject({
     blocking: false,
     met: false,
-    detail: expect.stringMatching(/^held by StatefulSet db: a, b: it starts/),
+    detail: expect.stringMatching(/StatefulSet db: a, b; it starts/),
   });
 });
 
@@ -83,6 +83,6 @@ describe('what the cluster refuses is told', () => {
   it('by the first three reasons', () => {
     const many = ['1', '2', '3', '4'].map((reason) => refusal(`create ${reason}`, `no ${reason}`));
     expect(told(...many.slice(0, 3))).toMatch(/create 3: no 3\. [^;]*$/);
-    expect(told(...many)).toMatch(/create 3: no 3\. [^;]*; and 1 more reasons$/);
+    expect(told(...many)).toMatch(/create 3: no 3\. [^;]*; and 1 more reason$/);
   });
 });

@@ -56,7 +56,7 @@ describe('the operator decides', () => {
     for (const seen of [{}, gone, withoutPv]) {
       const { work, draft } = proceeding({ seen, ec2Volume: alive }, { force: true });
       expect(work.source.kind).toBe('ebs-snapshot');
-      expect(draft.warnings.join()).toContain('is left as it is');
+      expect(draft.warnings.join()).toContain('is not changed');
     }
   });
 
@@ -172,7 +172,7 @@ describe('the plan', () => {
 
   it('says what it was made without', () => {
     const { draft } = proceeding({ unread: ['VolumeSnapshotContent x: no spec'] });
-    expect(draft.warnings).toContain('left out, because it cannot be read: VolumeSnapshotContent x: no spec');
+    expect(draft.warnings).toContain('skipped because it could not be read: VolumeSnapshotContent x: no spec');
   });
 });
 

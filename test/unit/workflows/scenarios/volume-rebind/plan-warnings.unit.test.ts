@@ -15,14 +15,14 @@ describe('the workload of the claim', () => {
     [
       'is left alone by GitOps meanwhile',
       { reconcilers: [{ kind: 'Application', namespace: 'argocd', name: 'shop' }] as never },
-      /back to 1; Application shop paused meanwhile$/,
+      /back to 1; Application shop paused during the recovery$/,
     ],
   ])('%s', (_what, change, told) => {
     expect(warningsOf(of(change))[0]).toMatch(told);
   });
 
   it('has an autoscaler that rests, where it is scaled', () => {
-    const rests = /^autoscaler hpa of StatefulSet db rests/;
+    const rests = /^autoscaler hpa of StatefulSet db is inactive/;
     expect(warningsOf(of({ idleAutoscalers: ['hpa'] }))[1]).toMatch(rests);
     const suspended = of({ idleAutoscalers: ['hpa'], means: { kind: 'suspend' } as never });
     for (const change of [of({}), suspended]) {
@@ -33,17 +33,17 @@ describe('the workload of the claim', () => {
 
 describe('what is not checked afterwards', () => {
   const told = (...consumers: readonly Partial<Consumer>[]) =>
-    warningsOf(of(...consumers)).filter((line) => /checked/.test(line));
+    warningsOf(of(...consumers)).filter((line) => /verified/.test(line));
 
   it.each<[string, readonly Partial<Consumer>[], readonly RegExp[]]>([
     ['is nothing where the only database is', [{}], []],
-    ['is everything where no pod will run', [{ replicas: 0 }, { replicas: 0, name: 'b' }], [/no pod will run/]],
+    ['is everything where no pod will run', [{ replicas: 0 }, { replicas: 0, name: 'b' }], [/no pod will use the PVC/]],
     ['is the data where no database is known', [{ database: null }], [/no database was recognised/]],
     ['is nothing where one of two has a database', [{}, { name: 'web', database: null }], []],
     [
       'are the databases beside the first',
       [{}, { name: 'b' }, { name: 'c' }],
-      [/only the database of StatefulSet db is checked, not of StatefulSet b, StatefulSet c$/],
+      [/only the database in StatefulSet db is verified, not in StatefulSet b, StatefulSet c$/],
     ],
     ['is not everything where one of two runs', [{ replicas: 0 }, { name: 'b' }], [/only the database/]],
   ])('%s', (_what, consumers, lines) => {
@@ -53,13 +53,13 @@ describe('what is not checked afterwards', () => {
 
 it('the reclaim policy is put back by hand, where it was another', () => {
   const policy = (reclaimPolicy: string) =>
-    warningsOf({ seen: { volume: { ...volume, reclaimPolicy } } }).filter((line) => line.includes('is Retain'));
-  expect(policy('Delete')).toEqual([expect.stringContaining('the old one was Delete')]);
+    warningsOf({ seen: { volume: { ...volume, reclaimPolicy } } }).filter((line) => line.includes('reclaim policy Retain'));
+  expect(policy('Delete')).toEqual([expect.stringContaining('back to Delete')]);
   expect(policy('Retain')).toEqual([]);
-  expect(warningsOf({ seen: { volume: null, claim: { ...claim, phase: 'Lost' } } }).join()).not.toContain('is Retain');
+  expect(warningsOf({ seen: { volume: null, claim: { ...claim, phase: 'Lost' } } }).join()).not.toContain('reclaim policy Retain');
 });
 
 it('a recovery point is held against the target of the inventory', () => {
   const [point] = proceeding().draft.preconditions;
-  expect(point).toMatchObject({ met: false, blocking: false, detail: '3600 s of 900 s' });
+  expect(point).toMatchObject({ met: false, blocking: false, detail: '1 h (target: 15 min)' });
 });

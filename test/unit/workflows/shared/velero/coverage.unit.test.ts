@@ -39,14 +39,14 @@ const production = (
 it('names a claim without any snapshot, with the age of the backup against its schedule', () => {
   const found = production({ backups: [backup('new')], schedules: [schedule] }, [saved('data')]);
   expect(found).toMatchObject({ backup: 'new', ageSeconds: 10_800, overdueSince: null, claims: 2 });
-  expect(found.unprotected).toEqual([{ claim: 'scratch', why: 'new does not hold its volume' }]);
+  expect(found.unprotected).toEqual([{ claim: 'scratch', why: 'new does not contain its volume' }]);
   expect(describeCoverage(found)).toBe(
-    'backup new, 3 h 0 min old; schedule nightly (17 2 * * *), in time; 2 claims, 1 unprotected: scratch (new does not hold its volume)',
+    'backup new, 3 h 0 min old; schedule nightly (17 2 * * *), on time; 2 PVCs, 1 unprotected: scratch (new does not contain its volume)',
   );
 });
 
 it.each<[string, readonly SavedVolume[] | null, string[], RegExp]>([
-  ['a snapshot that EC2 lacks', [saved('data')], [], /names snapshot snap-1, which EC2 does not have/],
+  ['a snapshot that EC2 lacks', [saved('data')], [], /snapshot snap-1, which is missing/],
   ['a snapshot that failed', [saved('data', { succeeded: false, reason: 'limit' })], [], /no snapshot in new: limit/],
   ['an account that cannot be read', null, [], /could not be read/],
 ])('does not take %s for a copy', (_title, volumes, completed, why) => {
@@ -62,13 +62,13 @@ it.each([
 ])('does not count a backup %s', (_title, found) => {
   expect(production({ backups: [found] })).toMatchObject({ backup: null, ageSeconds: null });
   expect(describeCoverage(production({ backups: [found] }))).toMatch(
-    /no completed backup: everything in it would be lost/,
+    /no completed backup, so the whole namespace would be lost/,
   );
 });
 
 it('says since when a backup is overdue, and counts no paused schedule', () => {
   const late = { ...schedule, overdueSince: '2026-01-01T02:17:00.000Z' };
-  expect(describeCoverage(production({ schedules: [late] }))).toMatch(/overdue since 2026-01-01T02:17/);
+  expect(describeCoverage(production({ schedules: [late] }))).toMatch(/overdue since 2026-01-01 02:17/);
   expect(describeCoverage(production({ schedules: [{ ...late, paused: true }] }))).toMatch(/no schedule/);
 });
 
@@ -96,8 +96,8 @@ it('is overdue since the first of its schedules was', () => {
 it('says of a namespace without claims, or with all of them saved, no more than that', () => {
   const line = (claims: (typeof standing)['claims']) =>
     describeCoverage(production({ backups: [backup('new')], claims }, [saved('data')]));
-  expect(line([])).toMatch(/; no schedule; no claims$/);
-  expect(line([claim('data')])).toMatch(/; 1 claims, 0 unprotected$/);
+  expect(line([])).toMatch(/; no schedule; no PVCs$/);
+  expect(line([claim('data')])).toMatch(/; 1 PVC, 0 unprotected$/);
 });
 
 it('a claim of the same name in another namespace is no copy', () => {

@@ -27,15 +27,15 @@ it.each<[string, string, RegExp, ReturnType<typeof judge>]>([
   [
     'no installation',
     'velero-not-installed',
-    /has no Velero: it has no namespace velero/,
+    /not installed in prod: it has no namespace velero/,
     judge({ server: null, locations: [], absent: 'it has no namespace velero' }),
   ],
-  ['no server', 'velero-down', /did not answer/, judge({ server: null })],
-  ['no location', 'backup-location-unusable', /no default storage location; there is: none/, judge({ locations: [] })],
+  ['no server', 'velero-down', /did not respond/, judge({ server: null })],
+  ['no location', 'backup-location-unusable', /no default storage location; existing locations: none/, judge({ locations: [] })],
   [
     'another location',
     'backup-location-unusable',
-    /no storage location west; there is: default/,
+    /no storage location west; existing locations: default/,
     judge({}, 'read', 'west'),
   ],
   [
@@ -47,7 +47,7 @@ it.each<[string, string, RegExp, ReturnType<typeof judge>]>([
   [
     'a location that is Available and stale',
     'backup-location-unusable',
-    /Available, last looked at 400 s ago/,
+    /Available, last validated 6 min 40 s ago/,
     judge({ locations: [{ ...location, validatedSecondsAgo: 400, usable: false }] }),
   ],
   [
@@ -59,13 +59,13 @@ it.each<[string, string, RegExp, ReturnType<typeof judge>]>([
   [
     'a location that nobody looked at yet',
     'backup-location-unusable',
-    /is without a phase, never looked at$/,
+    /unknown phase, never validated$/,
     judge({ locations: [{ ...location, phase: '', validatedSecondsAgo: null, usable: false }] }),
   ],
   [
     'a location with an empty message',
     'backup-location-unusable',
-    /is Unavailable, last looked at 3 s ago$/,
+    /is Unavailable, last validated 3 s ago$/,
     judge({ locations: [{ ...location, phase: 'Unavailable', usable: false, message: '' }] }),
   ],
   [
@@ -77,7 +77,7 @@ it.each<[string, string, RegExp, ReturnType<typeof judge>]>([
   [
     'a location of a provider with a prefix of its own',
     'velero-plugin-missing',
-    /no plugin ObjectStore example\.com\/store, which default needs/,
+    /lacks the plugin ObjectStore example\.com\/store, which default needs/,
     judge({ locations: [{ ...location, provider: 'example.com/store' }] }),
   ],
   [

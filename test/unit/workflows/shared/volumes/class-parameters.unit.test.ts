@@ -56,7 +56,7 @@ it('warns of what is on, not of what is off or known', () => {
   const on = { blockAttachUntilInitialized: 'true', constructor: 'x', tagSpecification_1: 'a={{ .Other }}' };
   expect(classWarnings(classOf(on), made)).toEqual([
     expect.stringMatching(/^StorageClass fast, blockAttachUntilInitialized: .*hours$/),
-    'StorageClass fast: parameter constructor is not known here and has no effect on the new volume',
-    'StorageClass fast: the template of tag a is not understood; add the tag to the new volume by hand',
+    'StorageClass fast: Rekindle does not support parameter constructor, so it has no effect on the new volume',
+    'StorageClass fast: the template of tag a is not supported; add the tag to the new volume manually',
   ]);
 });

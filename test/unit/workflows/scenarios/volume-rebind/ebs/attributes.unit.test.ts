@@ -182,7 +182,7 @@ describe('a volume that exists', () => {
   const unreadable = { ...alive, health: { status: 'unreadable', isIoDisabled: false, detail: 'denied' } } as const;
 
   it.each<[string, VolumeFacts, string]>([
-    ['volume-not-lost', withStatus('ok', 'passed', 'normal'), 'is available'],
+    ['volume-not-lost', withStatus('ok', 'passed', 'normal'), 'as available'],
     ['volume-not-lost', withStatus('warning', 'passed', 'degraded'), 'io-performance: degraded'],
     ['volume-impaired', withStatus('impaired', 'passed', 'stalled'), 'io-performance: stalled'],
     ['volume-impaired', disabled, 'EC2 has disabled its I/O'],

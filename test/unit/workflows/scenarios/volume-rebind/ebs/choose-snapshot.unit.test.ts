@@ -205,7 +205,7 @@ describe('the snapshot is', () => {
     });
 
     it('one of another claim only with a doubt for a person to judge', () => {
-      expect(chosen(earlier)).toMatchObject({ doubt: expect.stringContaining(`but the claim had ${generated}`) });
+      expect(chosen(earlier)).toMatchObject({ doubt: expect.stringContaining(`but the PVC had ${generated}`) });
     });
   });
 
@@ -216,21 +216,21 @@ describe('the snapshot is', () => {
   });
 
   it.each<[string, readonly SnapshotCandidate[], string]>([
-    ['how many there were and how it is known', [candidate('a'), candidate('b')], 'newest completed of 2; taken of'],
+    ['how many there were and how it is known', [candidate('a'), candidate('b')], 'newest of 2 completed snapshots; taken of'],
     [
       'what is wrong with its own, not with a newer one of another cluster',
       [
         candidate('own', { storageTier: 'archive' }),
         candidate('theirs', { ...tagged, clusters: ['x'], storageTier: 'archive', startedAt: '2026-02-01T00:00:00Z' }),
       ],
-      'own lies in the archive tier',
+      'own is in the archive tier',
     ],
-    ['how far one is', [candidate('a', { state: 'pending', progressPercent: 40 })], 'a is pending, 40 % done'],
+    ['how far one is', [candidate('a', { state: 'pending', progressPercent: 40 })], 'a is pending, 40% done'],
     ['that one has failed', [candidate('a', { state: 'error', progressPercent: null })], 'a is error'],
     [
       'whose the equally good ones are',
       [candidate('a', tagged), candidate('b', { ...tagged, clusters: ['x', 'y'] })],
-      'a (no cluster named), b (x, y)',
+      'a (no cluster tag), b (x, y)',
     ],
   ])('told with %s', (_what, candidates, words) => {
     const context = { claim: 'production/data', snapshotId: null, clusterNames: ['prod'], life: unknownLife };
@@ -259,7 +259,7 @@ describe('the snapshot is', () => {
       { candidates: [candidate('named', { matches: ['named'] })], vantage, missing: [] },
       { claim: 'production/data', snapshotId: 'named', clusterNames: [], life: unknownLife },
     );
-    expect(choice).toMatchObject({ kind: 'chosen', warning: expect.stringContaining('operator') });
+    expect(choice).toMatchObject({ kind: 'chosen', warning: expect.stringContaining('no tag or record confirms') });
   });
 
   it('not warned of when the operator names one that is known by its volume as well', () => {

@@ -34,7 +34,7 @@ describe('the zone of the new volume is', () => {
     ],
     ['refused when no zone takes the pods', [zoneWith('a', 0, { reasons: ['cordoned'] })], 'a', null, 'refused'],
     ['the one that was asked for, although it has no node now', [zoneWith('a', 2)], 'a', 'b', 'b'],
-    ['the one that was asked for, although no node there takes the pods now', [zoneWith('b', 0)], 'a', 'b', 'b'],
+    ['the one that was asked for, although no node there can run the pods now', [zoneWith('b', 0)], 'a', 'b', 'b'],
     ['refused without any node', [], 'a', null, 'refused'],
   ])('%s', (_title, fits, original, asked, expected) => {
     const choice = chooseZone(fits, original, asked);
@@ -45,13 +45,13 @@ describe('the zone of the new volume is', () => {
     const choice = chooseZone([zoneWith('a', 0, { reasons: ['cordoned', 'taint spot'] }), zoneWith('b', 1)], 'a', null);
     expect(choice).toMatchObject({
       moved: true,
-      reason: '1 nodes there take the pods, none in a: cordoned, taint spot',
+      reason: '1 node there can run the pods, none in a: cordoned, taint spot',
     });
   });
 
   it.each<[string, readonly ZoneFit[], string | null]>([
     ['takes the pods', [zoneWith('b', 1)], null],
-    ['has no node', [], 'no node in b takes the pods now (it has none)'],
+    ['has no node', [], 'no node in b can run the pods now (it has no nodes)'],
     ['has a node pool that is scaled to zero', [zoneWith('b', 0, { reasons: ['node selector pool=db'] })], 'pool=db'],
   ])('told with a warning where the one that was asked for %s', (_title, fits, warning) => {
     const expected = warning === null ? null : expect.stringContaining(warning);
@@ -78,7 +78,7 @@ describe('the zone of the new volume is', () => {
       zoneWith('b', 0, { nodes: 3, reasons: ['taint x', 'full'] }),
     ];
     expect(told(...full)).toMatchObject({
-      message: expect.stringMatching(/; a: none of 2 nodes \(cordoned\); b: none of 3 nodes \(taint x, full\)$/),
+      message: expect.stringMatching(/; a: 0 of 2 nodes \(cordoned\); b: 0 of 3 nodes \(taint x, full\)$/),
     });
   });
 
@@ -90,7 +90,7 @@ describe('the zone of the new volume is', () => {
     });
     expect(keepVolumeZone([zoneWith('a', 1)], 'a', 'a')).toMatchObject({ warning: null });
     expect(keepVolumeZone([zoneWith('b', 1)], 'a', null)).toMatchObject({
-      warning: expect.stringContaining('in a takes'),
+      warning: expect.stringContaining('no node in a '),
     });
   });
 });

@@ -17,7 +17,7 @@ const gone: ClaimIdentity = { ...young, claimCreatedAt: null };
 
 describe('a snapshot is of an earlier claim of the same name', () => {
   it.each<[string, Partial<SnapshotCandidate>, ClaimIdentity, string | null]>([
-    ['when it is older than the claim', {}, young, 'before the claim was created'],
+    ['when it is older than the claim', {}, young, 'before the PVC was created'],
     [
       'when it is older by the fraction of a second that one side tells',
       { startedAt: '2026-01-01T00:29:59.999Z' },
@@ -44,11 +44,11 @@ describe('a snapshot is of an earlier claim of the same name', () => {
       young,
       'before',
     ],
-    ['when it names another PersistentVolume than the claim had', madeFor(other), gone, `of PersistentVolume ${other}`],
+    ['when it names another PersistentVolume than the claim had', madeFor(other), gone, `of PV ${other}`],
     ['not when it names the one that the claim had', madeFor(generated), gone, null],
-    ['when it is of another volume than the claim had', {}, gone, 'of volume vol-0a, but the claim had vol-01'],
+    ['when it is of another volume than the claim had', {}, gone, 'of volume vol-0a, but the PVC had vol-01'],
     ['not when it is a copy, whose volume means nothing', { volumeId: 'vol-ffffffff' }, gone, null],
-    ['when Velero tagged it with another one', { tags: { 'velero.io/pv': other } }, gone, `PersistentVolume ${other}`],
+    ['when Velero tagged it with another one', { tags: { 'velero.io/pv': other } }, gone, `PV ${other}`],
     [
       'not when nobody knows which PersistentVolume the claim had',
       madeFor(other),
@@ -72,7 +72,7 @@ describe('a snapshot of an earlier claim', () => {
 
   it('is taken only with an approval, whatever the policy says', () => {
     expect(proceeding({ seen, ec2Snapshots: only }).draft.approvalBecause).toContain(
-      'of an earlier claim of this name',
+      'an earlier PVC of this name',
     );
   });
 
@@ -86,18 +86,18 @@ describe('a snapshot of an earlier claim', () => {
   it('is taken at the word of whoever names it, with a warning', () => {
     const { draft } = proceeding({ seen, ec2Snapshots: only }, { snapshotId: tagged.snapshotId });
     expect(draft.approvalBecause).toBeUndefined();
-    expect(draft.warnings.join()).toContain('of an earlier claim of this name');
+    expect(draft.warnings.join()).toContain('an earlier PVC of this name');
   });
 
   it('needs an approval also by the volume that a PersistentVolume without a claim names', () => {
     const released = { claim: null, volume: { ...volume, phase: 'Released' } };
     const { draft } = proceeding({ seen: released, ec2Volume: lost, ec2Snapshots: only });
-    expect(draft.approvalBecause).toContain('but the claim had vol-01');
+    expect(draft.approvalBecause).toContain('but the PVC had vol-01');
   });
 
   it('needs an approval while a younger volume lives that carries the name of the claim', () => {
     const younger = searched(living('vol-9', { createdAt: '2026-01-01T00:10:00Z' }));
-    expect(proceeding(younger).draft.approvalBecause).toContain('vol-9 (created 2026-01-01T00:10:00Z');
+    expect(proceeding(younger).draft.approvalBecause).toContain('vol-9 (created 2026-01-01 00:10:00 UTC');
     const copy = searched(living('vol-9', { createdAt: '2026-01-01T00:10:00Z', sourceSnapshotId: 'snap-1' }));
     expect(proceeding(copy).draft.approvalBecause).toBeUndefined();
   });

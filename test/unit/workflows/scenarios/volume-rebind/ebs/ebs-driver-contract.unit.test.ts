@@ -172,19 +172,19 @@ describe('a volume that is made in place of the EBS driver', () => {
     [
       'IOPS that EC2 does not give',
       { type: 'io1', iopsPerGB: '10' },
-      'asks for 40 IOPS; the nearest that io1 volumes of 4 GiB take is 100',
+      'requests 40 IOPS; the nearest that io1 volumes of 4 GiB support is 100',
     ],
-    ['IOPS that nothing tells', { type: 'io2' }, 'it gets the least, 100'],
-    ['a type that one node alone may attach', { type: 'gp3' }, 'for several nodes at once', { claim: block }],
+    ['IOPS that nothing tells', { type: 'io2' }, 'the minimum, 100'],
+    ['a type that one node alone may attach', { type: 'gp3' }, 'multi-node access', { claim: block }],
     ['an attachment that waits for every block', { blockAttachUntilInitialized: 'true' }, 'may take hours'],
-    ['a parameter of a later driver', { quantumMode: 'on' }, 'parameter quantumMode is not known here'],
+    ['a parameter of a later driver', { quantumMode: 'on' }, 'does not support parameter quantumMode'],
     [
       'a tag whose template is not understood',
       { tagSpecification_1: 'id={{ .PVCName | toUpper }}' },
       'the template of tag id',
     ],
-    ['a guessed name of the cluster of Auto Mode', {}, 'it becomes prod', { driver: autoModeDriver }],
-    ['slow first reads', {}, 'first reads of the new volume are slow'],
+    ['a guessed name of the cluster of Auto Mode', {}, 'it is set to prod', { driver: autoModeDriver }],
+    ['slow first reads', {}, 'first reads from the new volume are slow'],
   ])('warns of %s', (_title, parameters, expected, change) => {
     expect(planNewVolume(facts(parameters, change)).warnings.join('\n')).toContain(expected);
   });

@@ -152,7 +152,7 @@ describe('the workload', () => {
     const bare = consumer({ kind: 'Pod', name: 'lonely', means: { kind: 'impossible', why: 'nobody brings it back' } });
     expect(quiesce([consumer({}), bare], [], false)).toEqual({
       kind: 'impossible',
-      message: 'Pod production/lonely uses the claim and cannot be stopped: nobody brings it back',
+      message: 'Pod production/lonely uses the PVC and cannot be stopped: nobody brings it back',
     });
   });
 

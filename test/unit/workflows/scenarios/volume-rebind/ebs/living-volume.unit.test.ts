@@ -159,7 +159,7 @@ describe('a claim that names a PersistentVolume', () => {
     const foreign = { ...volume, claimUid: 'other', definition };
     expect(verdict({ seen: { volume: foreign } })).toMatchObject({
       code: 'claim-names-foreign-volume',
-      message: expect.stringContaining('belongs to claim staging/data-db-0'),
+      message: expect.stringContaining('belongs to PVC staging/data-db-0'),
     });
     expect(verdict({ seen: { volume: foreign, claim: null } }).kind).toBe('proceed');
   });
@@ -185,7 +185,7 @@ describe('a living volume is bound again only if nobody else uses it:', () => {
   const attached = searched(living('vol-1', { state: 'in-use', attachments: [attachment] }));
 
   it.each<[string, Change, string, string]>([
-    ['another claim', { volumeUsers: users({ objects: [object] }) }, 'volume-shared', 'claim production/rescued'],
+    ['another claim', { volumeUsers: users({ objects: [object] }) }, 'volume-shared', 'PVC production/rescued'],
     [
       'a PersistentVolume that would take the volume along',
       { volumeUsers: users({ objects: [{ ...object, phase: 'Released', reclaimPolicy: 'Delete' }] }) },
@@ -203,7 +203,7 @@ describe('a living volume is bound again only if nobody else uses it:', () => {
       'an instance that may be a node',
       { ...attached, volumeUsers: users({ nodesWithoutInstance: ['node-7'] }) },
       'vol-1?',
-      'no provider id: node-7',
+      'without a providerID: node-7',
     ],
   ])('%s', (_title, change, expected, words) => {
     const whole = { ...withoutObjects, ...searched(living('vol-1')), ...change };
@@ -243,14 +243,14 @@ describe('a volume that the operator names is', () => {
     const change = { ec2Volume: alive, ...searched(living('vol-1', { matches: ['named'] })) };
     const { work, draft } = proceeding(change, { volumeId: 'vol-1', force: true });
     expect(work.source).toEqual({ kind: 'ebs-volume', volumeId: 'vol-1' });
-    expect(draft.warnings.join()).toContain('only the operator says');
+    expect(draft.warnings.join()).toContain('no tag or record confirms');
   });
 });
 
 describe('living data is named', () => {
   const before = living('vol-9', { createdAt: '2025-11-01T00:00:00Z' });
   it.each<[string, Change, string]>([
-    ['where the claim came back empty', { ec2Volume: alive }, 'start again with force and volumeId vol-9'],
+    ['where the claim came back empty', { ec2Volume: alive }, 're-run with force and volumeId vol-9'],
     [
       'where the claim never had a volume',
       { seen: { claim: { ...claim, volumeName: null }, volume: null } },
@@ -290,7 +290,7 @@ describe('of a living volume the plan tells', () => {
 
   it('that a named one carries the name of another cluster', () => {
     const input = { volumeId: 'vol-1' };
-    expect(draftOf({ clusters: ['south', 'west'] }, input).approvalBecause).toContain('of cluster south or west');
+    expect(draftOf({ clusters: ['south', 'west'] }, input).approvalBecause).toContain('for cluster south or west');
     expect(draftOf({ clusters: ['south', 'prod'] }, input).approvalBecause).toBeUndefined();
   });
 
@@ -302,7 +302,7 @@ describe('of a living volume the plan tells', () => {
     expect(verdict({ ...withoutObjects, ...several })).toMatchObject({
       code: 'volume-ambiguous',
       message: expect.stringMatching(
-        /vol-1 \(created 2025-12-01T00:00:00Z, 10 GiB in us-east-1a, of cluster prod\); vol-2 \(created at an unknown time in us-east-1b\)$/,
+        /vol-1 \(created 2025-12-01 00:00:00 UTC, 10 GiB in us-east-1a, tagged for cluster prod\); vol-2 \(created at an unknown time in us-east-1b\)$/,
       ),
     });
   });

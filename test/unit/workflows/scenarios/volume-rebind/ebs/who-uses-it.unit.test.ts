@@ -49,7 +49,7 @@ describe('a volume', () => {
       'is free but for a doubt where a PersistentVolume could not be read',
       alive,
       { ...nobody, skipped: ['pv-x: no spec'] },
-      free(expect.stringMatching(/may stand for vol-01: pv-x: no spec$/)),
+      free(expect.stringMatching(/may refer to vol-01: pv-x: no spec$/)),
     ],
     [
       'is free but for a doubt that names three of many unclear nodes',
@@ -64,9 +64,9 @@ describe('a volume', () => {
   it.each([
     [
       'Delete',
-      /^PersistentVolume rescued, which is Released; .*: kubectl patch pv rescued .*Retain.* && kubectl delete pv rescued$/,
+      /^PV rescued, which is Released; .*: kubectl patch pv rescued .*Retain.* && kubectl delete pv rescued$/,
     ],
-    ['Retain', /^PersistentVolume rescued, which is Released; .*: kubectl delete pv rescued$/],
+    ['Retain', /^PV rescued, which is Released; .*: kubectl delete pv rescued$/],
   ])('that a released object of policy %s stands for is freed without being deleted', (reclaimPolicy, by) => {
     const objects = [{ ...user, phase: 'Released', reclaimPolicy }];
     expect(checkExclusivity(alive, { ...nobody, objects }, null)).toEqual({
@@ -87,7 +87,7 @@ describe('a workload that an ended recovery left', () => {
     const application = { kind: 'Application', namespace: 'argocd', name: 'shop' };
     const job = { ...consumer, kind: 'CronJob', name: 'nightly', replicas: null, heldBy };
     const set = { ...consumer, heldBy, reconcilers: [application] } as unknown as typeof consumer;
-    const [, first, second] = describeHeldWorkloads([set, consumer, job as typeof consumer]).split('. But ');
+    const [, first, second] = describeHeldWorkloads([set, consumer, job as typeof consumer]).split('. However, ');
     expect(first).toMatch(
       /^StatefulSet production\/db .*"spec":\{"replicas":1\}\}', then resume Application argocd\/shop$/,
     );
@@ -110,10 +110,10 @@ describe('other volumes with the name of the claim', () => {
   it('are offered with a refusal, as what they are', () => {
     expect(suggestOtherVolumes(found(), null)).toBe('');
     expect(suggestOtherVolumes(found(living('vol-2')), null)).toMatch(
-      /^\. But vol-2 \(.*\) exists and carries the name/,
+      /^\. However, vol-2 \(.*\) exists and is linked/,
     );
     expect(suggestOtherVolumes(found(living('vol-2'), living('vol-3')), null)).toMatch(
-      /\), vol-3 \(.*\) exist and carry/,
+      /\), vol-3 \(.*\) exist and are linked/,
     );
   });
 });
