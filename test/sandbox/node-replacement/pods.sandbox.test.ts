@@ -82,9 +82,7 @@ describe('pods of a dead node and of a living node that is drained', () => {
       code: 'budget-blocks-eviction',
       message: expect.stringContaining(`${namespace}/web-`),
     });
-    expect(parked.plan?.warnings).toContain(
-      `cluster-autoscaler ${namespace}/cluster-autoscaler also replaces nodes`,
-    );
+    expect(parked.plan?.warnings).toContain(`cluster-autoscaler ${namespace}/cluster-autoscaler also replaces nodes`);
     const kept = await readyPods(api, namespace, 'web', 2);
     expect(kept.map(({ spec }) => spec?.nodeName)).toEqual([world.nodeOf(drained), world.nodeOf(drained)]);
     await api.patch(resources.budgets, { namespace, name: 'web' }, { spec: { minAvailable: 1 } });

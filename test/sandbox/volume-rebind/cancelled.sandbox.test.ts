@@ -116,8 +116,8 @@ describe('a recovery that is cancelled', () => {
 
     expect(result.status).toBe('cancelled');
     const left = result.status === 'cancelled' ? result.left.join('\n') : '';
-    expect(left).toContain('Delete the new EBS volume: not done, the workload writes to the recovered volume');
-    expect(left).toContain('Restore the old PV: not done');
+    expect(left).toContain('Delete the new EBS volume: skipped, the workload writes to the recovered volume');
+    expect(left).toContain('Restore the old PV: skipped');
     expect(await ground.volumesOf(recoveryId)).toEqual([await ground.handleOf(app.volumeName)]);
     const deployment = await ground.deployment(app.namespace, app.name);
     expect(deployment.spec?.replicas).toBe(1);

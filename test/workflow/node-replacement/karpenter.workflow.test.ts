@@ -77,7 +77,10 @@ it.concurrent('pauses consolidation, then fences, saves and deletes wave by wave
     },
     { maxParallel: 1 },
   );
-  expect(result).toMatchObject({ status: 'recovered', summary: expect.stringContaining('2 dead Karpenter nodes in 2 waves') });
+  expect(result).toMatchObject({
+    status: 'recovered',
+    summary: expect.stringContaining('2 dead Karpenter nodes in 2 waves'),
+  });
   const wave = ['patch nodes', 'save NodeClaim', 'delete nodeclaims'];
   expect(kubernetes.calls.effects).toEqual([
     ...['patch nodepools', ...wave, ...wave],

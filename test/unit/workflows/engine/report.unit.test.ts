@@ -24,6 +24,16 @@ function journal(drill: DrillRecord, more: Partial<JournalState>): JournalState 
 }
 
 describe('a problem of a drill', () => {
+  it.each([
+    ['bound', 'claims of dr', 'PVCs of dr'],
+    ['consistent', 'claim shop/data', 'PVC shop/data'],
+  ] as const)('keeps the id that stored reports have for "%s %s"', (claim, stored, current) => {
+    const idOf = (target: string) =>
+      drillReport({ contacts }, journal(record([]), { evidence: [{ ...evidence(target), claim }] }))?.problems[0]?.id;
+    expect(idOf(stored)).toMatch(/^[0-9a-f]{12}$/);
+    expect(idOf(current)).toBe(idOf(stored));
+  });
+
   it('is the same in the next one, from another backup and with another count, and open since the first', () => {
     const [first] =
       drillReport({ contacts }, journal(record([]), { evidence: [evidence('12 objects of backup nightly-1')] }))

@@ -110,7 +110,10 @@ describe('a restore into another cluster', () => {
       },
     });
     expect(draft.warnings.join('\n')).toMatch(/1 object will be neutralised.*promoted: CronJob shop\/mail/);
-    expect(draft.preconditions.at(-2)).toMatchObject({ name: 'the target Kubernetes version is not older than the source', met: true });
+    expect(draft.preconditions.at(-2)).toMatchObject({
+      name: 'the target Kubernetes version is not older than the source',
+      met: true,
+    });
   });
 
   it.each([
@@ -183,7 +186,10 @@ describe('a restore into another cluster', () => {
     });
     const plain = proceeding().draft;
     expect(plain.warnings.at(-1)).toMatch(/suspended$/);
-    expect(plain.preconditions.find(placed)).toMatchObject({ met: true, detail: 'no workload requires a zone without nodes' });
+    expect(plain.preconditions.find(placed)).toMatchObject({
+      met: true,
+      detail: 'no workload requires a zone without nodes',
+    });
   });
 
   it('says so when nothing is neutralised', () => {

@@ -28,7 +28,10 @@ describe('the extent of a failure', () => {
     [
       'is that of cut-off nodes',
       [partitioned('i-1'), ...livingNodes(2)],
-      { kind: 'partition', reason: `NotReady, but EC2 reports the instances as healthy: node-i-1 (i-1, running, ${since})` },
+      {
+        kind: 'partition',
+        reason: `NotReady, but EC2 reports the instances as healthy: node-i-1 (i-1, running, ${since})`,
+      },
     ],
     [
       'is open while a Ready node has lost its machine',

@@ -186,7 +186,9 @@ describe('the account of what was seen', () => {
       ...livingNodes(8),
     ]);
     expect(decide(admittedOf(), facts)).toMatchObject({
-      reason: expect.stringContaining('11 nodes checked: 8 Ready, 1 dead, 1 unreachable with a healthy instance, 1 NotReady'),
+      reason: expect.stringContaining(
+        '11 nodes checked: 8 Ready, 1 dead, 1 unreachable with a healthy instance, 1 NotReady',
+      ),
     });
   });
 

@@ -62,8 +62,18 @@ describe('the plan is summed up', () => {
   const dead = [deadNode('i-1'), deadNode('i-2')];
   it.each<[string, NodeFacts, Parameters<typeof admittedOf>[0], string]>([
     ['dead nodes', factsOf([...dead, ...livingNodes(9)]), {}, 'Terminate and replace 2 dead nodes in 1 wave'],
-    ['in waves', factsOf([...dead, ...livingNodes(9)]), { maxParallel: 1 }, 'Terminate and replace 2 dead nodes in 2 waves'],
-    ['living nodes', factsOf(livingNodes(3)), { drainNodes: ['node-i-b0'] }, 'Terminate and replace 1 live node in 1 wave'],
+    [
+      'in waves',
+      factsOf([...dead, ...livingNodes(9)]),
+      { maxParallel: 1 },
+      'Terminate and replace 2 dead nodes in 2 waves',
+    ],
+    [
+      'living nodes',
+      factsOf(livingNodes(3)),
+      { drainNodes: ['node-i-b0'] },
+      'Terminate and replace 1 live node in 1 wave',
+    ],
     [
       'both, and growth',
       factsOf([...dead, ...livingNodes(9)]),

@@ -78,4 +78,8 @@ describe('the vCPU quota in the plan', () => {
     const said = typeof detail === 'string' ? detail : expect.stringMatching(detail);
     expect(quotaLine(quota, input, impaired)).toMatchObject({ met, blocking, detail: said });
   });
+
+  it('suggests a smaller wave if the first one does not fit', () => {
+    expect(quotaLine(known(4, 5))?.fix).toMatch(/L-1216C47A to 6.*lower maxParallel/);
+  });
 });

@@ -150,12 +150,8 @@ describe('the snapshot of a volume that EC2 does not know is', () => {
   it('taken only with an approval when it is of an earlier claim of the same name', () => {
     const earlier = snapshotOf('earlier', { volumeHandle: 'x' }, byName);
     const seen = { claim: { ...claim, createdAt: '2026-01-15T00:00:00Z' } };
-    expect(proceeding(...facts([[earlier], {}, seen])).draft.approvalBecause).toContain(
-      'an earlier PVC of this name',
-    );
-    expect(proceeding(...facts([[earlier], {}, { claim: null }])).draft.approvalBecause).toContain(
-      'the PVC had image',
-    );
+    expect(proceeding(...facts([[earlier], {}, seen])).draft.approvalBecause).toContain('an earlier PVC of this name');
+    expect(proceeding(...facts([[earlier], {}, { claim: null }])).draft.approvalBecause).toContain('the PVC had image');
     expect(proceeding(...facts([[earlier]])).draft.approvalBecause).toBeUndefined();
   });
 });
@@ -209,7 +205,9 @@ describe('the new claim of such a volume', () => {
     expect(draft.recoveryPoint.seconds).toBe(3600);
     const storageClass = { ...cluster.storageClass, provisioner: driver } as ClaimFacts['storageClass'];
     const objectless = facts([[snapshotOf('it')], { force: false }, { claim: null, volume: null, storageClass }]);
-    expect(proceeding(...objectless).draft.warnings.join()).toContain(`cannot check whether the old volume of driver ${driver}`);
+    expect(proceeding(...objectless).draft.warnings.join()).toContain(
+      `cannot check whether the old volume of driver ${driver}`,
+    );
   });
 
   it('is warned of as a guess only where no PersistentVolume is left and nobody gave his word', () => {

@@ -24,9 +24,7 @@ it('what else needs an approval is told before', () => {
     );
     return verdict.kind === 'proceed' ? verdict.draft.approvalBecause : verdict.kind;
   };
-  expect(because('its volume may be another one')).toMatch(
-    /^its volume may be another one; .* s3:\/\/x are unsigned/,
-  );
+  expect(because('its volume may be another one')).toMatch(/^its volume may be another one; .* s3:\/\/x are unsigned/);
   expect(requireApprovalIfUnsigned(proceed, { savedByAnybody: 's3://x' })).toMatchObject({
     draft: { approvalBecause: expect.stringMatching(/^the saved definitions .* unsigned/) },
   });

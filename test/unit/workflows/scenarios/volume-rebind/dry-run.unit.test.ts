@@ -183,8 +183,7 @@ describe('the plan says of its dry run', () => {
         {
           blocking: true,
           met: false,
-          detail:
-            'create PersistentVolumeClaim a/b: no. Raise the quota that the message names, or free up resources.',
+          detail: 'create PersistentVolumeClaim a/b: no. Raise the quota that the message names, or free up resources.',
         },
       ],
     ],

@@ -123,7 +123,7 @@ describe('the living volume', () => {
     );
     const { draft } = proceeding({ ...objectless, ...both }, { volumeId: 'vol-1' });
     expect(draft.approvalBecause).toBeUndefined();
-    expect(draft.warnings.join()).not.toContain("operator's word");
+    expect(draft.warnings.join()).not.toContain('no tag or record confirms');
   });
 });
 
@@ -179,11 +179,7 @@ describe('a snapshot', () => {
       /, identified by the definition saved earlier; snap-1/,
     ],
     ['another snapshot', { volumeIdBasis: 'snapshot' }, /, identified by a snapshot of the PVC; snap-1/],
-    [
-      'nothing',
-      { ec2Volume: null, volumeIdBasis: null, seen: gone },
-      /^the id of the old volume is unknown; snap-1/,
-    ],
+    ['nothing', { ec2Volume: null, volumeIdBasis: null, seen: gone }, /^the id of the old volume is unknown; snap-1/],
   ])('is restored for a lost volume that %s names, and the reason says so', (_what, change, reason) => {
     expect(proceeding(change).reason).toMatch(reason);
   });

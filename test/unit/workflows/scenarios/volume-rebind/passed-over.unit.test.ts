@@ -27,7 +27,12 @@ describe('the plan names newer snapshots that were not taken, with what to do', 
     ],
     ['of another account', { ownerAccountId: '999988887777' }, false, /999988887777.*aws ec2 copy-snapshot/],
     ['that failed', { state: 'error' }, false, /snap-2 is error/],
-    ['that may be of another cluster', { matches: ['created-for-claim'] }, false, /nothing confirms that snap-2 belongs/],
+    [
+      'that may be of another cluster',
+      { matches: ['created-for-claim'] },
+      false,
+      /nothing confirms that snap-2 belongs/,
+    ],
     ['that EC2 still makes, which is no fault', { state: 'pending', progressPercent: 30 }, true, /30% done/],
   ])('%s', (_what, change, met, detail) => {
     expect(condition(seen([newer(change), snapshot]))).toEqual([met, expect.stringMatching(detail)]);
@@ -101,7 +106,10 @@ describe('snapshots of AWS Backup and Data Lifecycle Manager', () => {
   it('a copy comes after all originals, whenever it was made, and the plan names it', () => {
     const copy = newer({ volumeId: 'vol-ffffffff', tags: source, matches: ['backed-up-volume'] });
     expect(proceeding(seen([copy, snapshot])).draft.summary).toContain('from snap-1');
-    expect(condition(seen([copy, snapshot]))).toEqual([true, expect.stringMatching(/^snap-2 is a copy, .* may be newer/)]);
+    expect(condition(seen([copy, snapshot]))).toEqual([
+      true,
+      expect.stringMatching(/^snap-2 is a copy, .* may be newer/),
+    ]);
     // What cannot be used may be newer than the data of a copy, also where it was taken before the copy was made.
     const archived = { ...snapshot, storageTier: 'archive' } as const;
     expect(condition(seen([copy, archived]))).toEqual([true, expect.stringContaining('restore-snapshot-tier')]);

@@ -53,10 +53,14 @@ describe('what is not checked afterwards', () => {
 
 it('the reclaim policy is put back by hand, where it was another', () => {
   const policy = (reclaimPolicy: string) =>
-    warningsOf({ seen: { volume: { ...volume, reclaimPolicy } } }).filter((line) => line.includes('reclaim policy Retain'));
+    warningsOf({ seen: { volume: { ...volume, reclaimPolicy } } }).filter((line) =>
+      line.includes('reclaim policy Retain'),
+    );
   expect(policy('Delete')).toEqual([expect.stringContaining('back to Delete')]);
   expect(policy('Retain')).toEqual([]);
-  expect(warningsOf({ seen: { volume: null, claim: { ...claim, phase: 'Lost' } } }).join()).not.toContain('reclaim policy Retain');
+  expect(warningsOf({ seen: { volume: null, claim: { ...claim, phase: 'Lost' } } }).join()).not.toContain(
+    'reclaim policy Retain',
+  );
 });
 
 it('a recovery point is held against the target of the inventory', () => {

@@ -31,7 +31,12 @@ it.each<[string, string, RegExp, ReturnType<typeof judge>]>([
     judge({ server: null, locations: [], absent: 'it has no namespace velero' }),
   ],
   ['no server', 'velero-down', /did not respond/, judge({ server: null })],
-  ['no location', 'backup-location-unusable', /no default storage location; existing locations: none/, judge({ locations: [] })],
+  [
+    'no location',
+    'backup-location-unusable',
+    /no default storage location; existing locations: none/,
+    judge({ locations: [] }),
+  ],
   [
     'another location',
     'backup-location-unusable',

@@ -118,7 +118,9 @@ describe('latest over both tools', () => {
     const existing = 'update';
     expect(judged({ velero, kasten: point(newer) }, { existing })).toEqual({
       choice: 'Velero',
-      words: expect.stringContaining(`K10 restore point p (2026-01-01 12:00:00 UTC): \`existing: update\` needs Velero`),
+      words: expect.stringContaining(
+        `K10 restore point p (2026-01-01 12:00:00 UTC): \`existing: update\` needs Velero`,
+      ),
     });
     expect(judged({ velero: empty, kasten: point(newer) }, { existing }).choice).toBe('option-not-supported');
     expect(judged({}, { existing, profile: 's3' }).words).toBe(

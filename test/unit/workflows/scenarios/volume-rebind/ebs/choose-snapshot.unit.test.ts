@@ -216,7 +216,11 @@ describe('the snapshot is', () => {
   });
 
   it.each<[string, readonly SnapshotCandidate[], string]>([
-    ['how many there were and how it is known', [candidate('a'), candidate('b')], 'newest of 2 completed snapshots; taken of'],
+    [
+      'how many there were and how it is known',
+      [candidate('a'), candidate('b')],
+      'newest of 2 completed snapshots; taken of',
+    ],
     [
       'what is wrong with its own, not with a newer one of another cluster',
       [

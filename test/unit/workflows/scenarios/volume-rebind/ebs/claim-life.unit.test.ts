@@ -71,9 +71,7 @@ describe('a snapshot of an earlier claim', () => {
   const only = { ...none, candidates: [tagged] };
 
   it('is taken only with an approval, whatever the policy says', () => {
-    expect(proceeding({ seen, ec2Snapshots: only }).draft.approvalBecause).toContain(
-      'an earlier PVC of this name',
-    );
+    expect(proceeding({ seen, ec2Snapshots: only }).draft.approvalBecause).toContain('an earlier PVC of this name');
   });
 
   it('is never taken while there is one of this claim, however much older', () => {

@@ -62,10 +62,7 @@ describe('a volume', () => {
   });
 
   it.each([
-    [
-      'Delete',
-      /^PV rescued, which is Released; .*: kubectl patch pv rescued .*Retain.* && kubectl delete pv rescued$/,
-    ],
+    ['Delete', /^PV rescued, which is Released; .*: kubectl patch pv rescued .*Retain.* && kubectl delete pv rescued$/],
     ['Retain', /^PV rescued, which is Released; .*: kubectl delete pv rescued$/],
   ])('that a released object of policy %s stands for is freed without being deleted', (reclaimPolicy, by) => {
     const objects = [{ ...user, phase: 'Released', reclaimPolicy }];
@@ -109,9 +106,7 @@ describe('other volumes with the name of the claim', () => {
 
   it('are offered with a refusal, as what they are', () => {
     expect(suggestOtherVolumes(found(), null)).toBe('');
-    expect(suggestOtherVolumes(found(living('vol-2')), null)).toMatch(
-      /^\. However, vol-2 \(.*\) exists and is linked/,
-    );
+    expect(suggestOtherVolumes(found(living('vol-2')), null)).toMatch(/^\. However, vol-2 \(.*\) exists and is linked/);
     expect(suggestOtherVolumes(found(living('vol-2'), living('vol-3')), null)).toMatch(
       /\), vol-3 \(.*\) exist and are linked/,
     );
