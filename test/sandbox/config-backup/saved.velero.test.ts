@@ -96,7 +96,7 @@ it('saves an unchanged cluster to the same digest, and names what has changed si
   expect(first.result).toMatchObject({ status: 'recovered' });
   expect(first.report.plan?.warnings.join()).toContain('GlobalNetworkPolicy (Calico), NetworkPolicy (Calico)');
   const second = await run();
-  expect(lineOf(second)).toContain('as in the last archive');
+  expect(lineOf(second)).toContain('unchanged');
   const digest = /digest ([0-9a-f]{16})/;
   expect(digest.exec(lineOf(second))?.[1]).toBe(digest.exec(lineOf(first))?.[1]);
   expect(keyOf(lineOf(second))).not.toBe(keyOf(lineOf(first)));
@@ -140,7 +140,7 @@ it('saves an unchanged cluster to the same digest, and names what has changed si
   await port.remove(bindingKind, role);
   const input = { restore: { archive: keyOf(lineOf(third)), kinds: ['ClusterRoleBinding'] } };
   const dry = await run({ ...input, dryRun: true });
-  expect(dry.report.plan?.warnings[0]).toBe(`To be written: ClusterRoleBinding ${role.name}`);
+  expect(dry.report.plan?.warnings[0]).toMatch(new RegExp(`write: ClusterRoleBinding ${role.name}$`));
   expect(await port.read(bindingKind, role)).toBeNull();
   const back = await run(input);
   expect(back.result).toMatchObject({ status: 'recovered' });

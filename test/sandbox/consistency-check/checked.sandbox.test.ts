@@ -100,7 +100,7 @@ it('damage, missing rows and lost keys are named by table and key space', async 
   expect(evidence).toMatchObject({
     mariadb: { outcome: 'disproved', detail: expect.stringContaining('shop.orders') },
     postgresql: { outcome: 'disproved', detail: expect.stringContaining('public.orders has 900 of 1000 rows') },
-    redis: { outcome: 'disproved', detail: expect.stringContaining('db0 is not there') },
+    redis: { outcome: 'disproved', detail: expect.stringContaining('db0 is missing') },
   });
   const { processes, leaks } = seen.stop();
   expect([leaks, processes > 0]).toEqual([[], true]);

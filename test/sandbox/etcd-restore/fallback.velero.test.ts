@@ -93,11 +93,11 @@ it('on EKS deleted namespaces come back by Velero, with their database, and the 
   expect(ended, JSON.stringify(ended)).toMatchObject({ status: 'recovered' });
   const report = await handle.query(reportQuery);
   expect(report.plan?.summary).toBe(
-    `the critical namespaces of prod come back by Velero: production from ${backup}; ${shop} from ${backup}`,
+    `Restore the critical namespaces of prod from Velero: production from ${backup}; ${shop} from ${backup}`,
   );
   expect(report.plan?.warnings.join()).toContain('etcd is not restored');
   expect(report.times.recoveryPointSeconds).toBeGreaterThan(0);
-  expect(report.timeline.map(({ what }) => what)).toContain("Reason: the control plane of prod is EKS's own");
+  expect(report.timeline.map(({ what }) => what).join()).toContain('Reason: prod is an EKS cluster');
   expect(report.evidence.map(({ target, outcome }) => `${target} ${outcome}`)).toEqual(
     [
       `production (restore-first-1)`,
@@ -122,5 +122,5 @@ it('on EKS deleted namespaces come back by Velero, with their database, and the 
   const planned = await resultOf(silent);
   expect(planned).toMatchObject({ status: 'planned', summary: expect.stringContaining(`production from ${backup}`) });
   const { timeline } = await silent.query(progressQuery);
-  expect(timeline.map(({ what }) => what).join()).toContain('no agent of any control-plane host of prod answers');
+  expect(timeline.map(({ what }) => what).join()).toContain('no control-plane agent of prod responds');
 });

@@ -10,9 +10,9 @@ it('an agent that is away for half a minute is waited for, and the wait is told'
   const end = await onCluster(`away-${randomUUID()}`, {}, async (handle, startAgent) => {
     for (const name of names.slice(0, 2)) await startAgent(name);
     const { timeline } = await progressUntil(handle, 'the wait', ({ timeline: told }) =>
-      told.some(({ what }) => what.startsWith('No answer from the agent of host-three')),
+      told.some(({ what }) => what.startsWith('No response from the agent on host-three')),
     );
-    expect(timeline.at(-1)?.what).toContain('60 s more');
+    expect(timeline.at(-1)?.what).toContain('another 60 s');
     await startAgent('three');
     return handle.result();
   });
@@ -26,7 +26,7 @@ it('an instance that EC2 calls stopped is not waited for', async () => {
     for (const name of names.slice(0, 2)) await startAgent(name);
     await handle.result();
     const { timeline } = await handle.query(progressQuery);
-    expect(timeline.map(({ what }) => what).filter((what) => what.includes('No answer'))).toEqual([]);
+    expect(timeline.map(({ what }) => what).filter((what) => what.includes('No response'))).toEqual([]);
   });
 });
 
@@ -131,7 +131,7 @@ it('an agent that answers that it cannot read its host is not reported as silent
   expect(end).toMatchObject({
     status: 'refused',
     reason: 'host-not-ready',
-    message: expect.stringMatching(/the agent of host-three answers.*etcd\.yaml cannot be read/),
-    next: expect.stringContaining('Correct on host-three'),
+    message: expect.stringMatching(/the agent on host-three responds.*etcd\.yaml cannot be read/),
+    next: expect.stringContaining('reports on host-three'),
   });
 });

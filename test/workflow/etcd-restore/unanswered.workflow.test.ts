@@ -181,7 +181,7 @@ function restored(
 }
 
 /** What a part of the answers is enough for. */
-const enough = ['a canary'];
+const enough = ['a canary ConfigMap'];
 
 describe.each(Object.entries(subjects))('%s', (_subject, verify) => {
   it.each(['fails', 'nothing', 'a part'] as const)('is not proved when every question gives %s', async (kind) => {

@@ -68,9 +68,9 @@ it('tells every channel once that a plan waits, that it was approved, and how it
 
   const page = `https://rekindle.example.com/recoveries/${encodeURIComponent(workflowId)}`;
   expect(chat.told.map(({ text }) => text)).toEqual([
-    expect.stringMatching(/a plan waits for an approval\*\nclimb\nData loss: a minute\n/),
+    expect.stringMatching(/a plan needs approval\*\nclimb\nData loss: a minute\n/),
     expect.stringContaining('answered by jo@example.com'),
-    expect.stringContaining(`recovered*\nclimb\n<${page}|`),
+    expect.stringContaining(`Recovered*\nclimb\n<${page}|`),
   ]);
   expect(pager.told[0]).toMatchObject({ routing_key: routingKey, dedup_key: expect.stringContaining(recoveryId) });
   expect(readService(pager)).toMatchObject({ pages: ['approval'], open: [] });
@@ -117,7 +117,7 @@ it('receivers that are slow, down or failing delay nothing, lose nothing and get
   expect(new Set(failing.requests.map(({ headers }) => headers['webhook-id'])).size).toBe(1);
   expect(slow.requests).toHaveLength(1);
   const [report] = world.reports;
-  expect(report?.markdown).toMatch(/not every channel had answered/);
+  expect(report?.markdown).toMatch(/some channels had not responded/);
 });
 
 it('a channel that is down is named in the report, with the reason and without its address', async () => {
@@ -131,7 +131,7 @@ it('a channel that is down is named in the report, with the reason and without i
     await afterwards(handle);
   });
   const [report] = world.reports;
-  expect(report?.markdown).toContain('chat is down (it answered 503)');
+  expect(report?.markdown).toContain('chat is down (the receiver returned HTTP 503)');
   expect(JSON.stringify(report)).not.toContain('secret-part');
   expect(chat.told).toHaveLength(3);
 });
@@ -164,10 +164,10 @@ it('calls one contact after another while a stopped step waits for a decision, a
     await afterwards(handle);
   });
   expect(chat.told.map(({ text }) => text)).toEqual([
-    expect.stringContaining('"Climb two" stopped and waits for a decision*\nforbidden: no grip'),
+    expect.stringContaining('"Climb two" failed and needs a decision*\nforbidden: no grip'),
     expect.stringContaining('Call Jo: +1 555 0100'),
     expect.stringContaining('answered by kim'),
-    expect.stringContaining('recovered'),
+    expect.stringContaining('Recovered'),
   ]);
   expect(readService(pager)).toEqual({ pages: ['escalation'], open: [] });
 });

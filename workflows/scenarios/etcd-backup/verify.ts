@@ -39,7 +39,7 @@ export function evaluateRestorable(hosts: readonly Precondition[]): Judgement {
     };
   return {
     outcome: 'disproved',
-    detail: unmet.map(({ name, detail }) => `not met: ${name} (${detail})`).join('; '),
+    detail: unmet.map(({ name, detail }) => `not met: ${name}: ${detail}`).join('; '),
     next: 'The snapshot is stored, but etcd-restore would refuse to restore it. Fix the listed problems now.',
   };
 }

@@ -71,7 +71,7 @@ describe('admission', () => {
     ['a misspelt field', { cluster: 'prod', namespace: 'a', pcv: 'b' }, /Did you mean pvc\?/],
     ['a wrong type', { cluster: 'prod', ...claim, dryRun: 'yes' }, /^dryRun: got "yes", expected true or false/],
     ['an empty text', { cluster: 'prod', ...claim, namespace: '' }, /^namespace: got "", expected a namespace/],
-    ['a missing field', { cluster: 'prod', namespace: 'a' }, /^pvc: got nothing, expected a text. Add the field./],
+    ['a missing field', { cluster: 'prod', namespace: 'a' }, /^pvc: got nothing, expected a string/],
     ['nothing at all', {}, /cluster: got nothing.*namespace: got nothing.*pvc: got nothing/],
     ['a wrong approval', { cluster: 'prod', ...claim, approval: 'auto' }, /"automatic" or "required"/],
   ])('refuses %s and names the field', async (_what, input, message) => {

@@ -105,7 +105,7 @@ describe('errors of the Temporal client', () => {
 
   it('name why the lease refused', () => {
     const error = new WorkflowUpdateFailedError('failed', new Error('scopes: expected a list of paths'));
-    expect(translateTemporalError(error, false).message).toBe('the lease refused: scopes: expected a list of paths');
+    expect(translateTemporalError(error, false).message).toMatch(/lease.*: scopes: expected a list of paths$/);
   });
 });
 

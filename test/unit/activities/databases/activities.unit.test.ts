@@ -96,8 +96,8 @@ describe('a check in a pod', () => {
 });
 
 it.each([
-  [{ namespaces: null, checks: ['other'] }, /no check other; it has: newest-order/],
-  [{ namespaces: ['staging'], checks: ['newest-order'] }, /is a check of namespace shop/],
+  [{ namespaces: null, checks: ['other'] }, /no check other; .*: newest-order/],
+  [{ namespaces: ['staging'], checks: ['newest-order'] }, /belongs to namespace shop/],
 ])('names that fit no check are refused: %j', async (asked, message) => {
   await expect(activities.locateChecks({ cluster: 'prod', ...asked })).rejects.toThrow(message);
 });

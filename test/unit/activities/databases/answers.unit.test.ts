@@ -65,13 +65,13 @@ describe('a PostgreSQL', () => {
     ['tables', 'tables | shop | 1', 'tables | shop | 2', 'unknown', 'tables of shop'],
     ['tables', 'listed | shop', 'listed | shop\nlisted | closed', 'unknown', 'tables of closed'],
     ['contents', '| user |', '| extension |', 'unknown', 'empty'],
-    ['checksums', 'failures-after | 2', 'failures-after | 3', 'disproved', '1 pages'],
+    ['checksums', 'failures-after | 2', 'failures-after | 3', 'disproved', '1 page failed'],
     ['checksums', 'failures-after | 2', '', 'unknown', 'not reported'],
     ['amcheck', 'shop | 0', 'shop | 2\ndamaged | btree index "shop.public.orders_pkey":', 'disproved', 'orders_pkey'],
-    ['amcheck', 'shop | 0', 'shop | 1', 'unknown', 'ended with 1'],
+    ['amcheck', 'shop | 0', 'shop | 1', 'unknown', 'code 1'],
     ['amcheck', 'shop | 0', 'shop | absent', 'not-available', 'not installed'],
     ['invalid-indexes', 'counted | shop', 'counted | shop\ninvalid-index | shop.orders_new', 'unknown', 'orders_new'],
-    ['collations', 'counted | shop', 'counted | shop\ncollation | shop', 'disproved', 'another version'],
+    ['collations', 'counted | shop', 'counted | shop\ncollation | shop', 'disproved', 'collation version'],
     ['figures', 'newest | 5000', 'newest | ', 'unknown', 'newest'],
   ])('%s: %s -> %s is %s', (question, line, instead, outcome, detail) => {
     const answer = evaluatePostgresql(told(postgresql.replace(line, instead)));
@@ -109,10 +109,10 @@ describe('a MariaDB or MySQL', () => {
     answer | shop.cache | check | note | The storage engine for the table doesn't support check`;
   it.each([
     ['a damaged table', damaged, 'disproved', 'shop.orders: InnoDB: Index customer'],
-    ['a table without an answer', 'check | 0 | 3 | 2 | shop.visits', 'unknown', '1 of 3 tables had no answer'],
+    ['a table without an answer', 'check | 0 | 3 | 2 | shop.visits', 'unknown', '1 of 3 tables'],
     ['an engine without a check', memory, 'proved', 'shop.cache'],
-    ['a server that went away', 'check | 1 | 2 | 1 | shop.orders', 'disproved', 'while it checked shop.orders'],
-    ['too little time', 'check | 124 | 2 | 1 | shop.orders', 'unknown', 'time budget'],
+    ['a server that went away', 'check | 1 | 2 | 1 | shop.orders', 'disproved', 'while checking shop.orders'],
+    ['too little time', 'check | 124 | 2 | 1 | shop.orders', 'unknown', 'timed out'],
     ['no table', 'check | 0 | 0 | 0 | ', 'unknown', 'no table was checked'],
     ['no answer at all', '', 'unknown', 'no table was checked'],
   ])('with %s', (_title, instead, outcome, detail) => {

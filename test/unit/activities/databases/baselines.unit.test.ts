@@ -31,7 +31,7 @@ it('the last baseline before the recovery point is found, and none that somebody
   });
   const found = await find(null);
   expect(found.baseline?.recordedAt).toBe('2026-01-03T00:00:00.000Z');
-  expect(found.skipped).toEqual([expect.stringContaining('no code of ours')]);
+  expect(found.skipped).toEqual([expect.stringContaining('HMAC')]);
 });
 
 it('each check is measured by the newest baseline that has it, whatever was recorded of others since', async () => {

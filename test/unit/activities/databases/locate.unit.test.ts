@@ -52,7 +52,7 @@ describe('checks of the inventory', () => {
       [pod('web-0', 'nginx', { ready: false })],
       { pod: null, because: expect.stringContaining('no ready pod') },
     ],
-    [null, [], { pod: null, because: 'there is no Service shop/web' }],
+    [null, [], { pod: null, because: 'Service shop/web does not exist' }],
     [{ ...service, spec: {} }, [], { pod: null, because: 'Service web has no port 80' }],
   ] as const)('of a Service lead to the port of a ready pod: %#', (given, pods, expected) => {
     expect(assignChecks([page], pods, new Map([[page, given]]), false).checks).toMatchObject([expected]);

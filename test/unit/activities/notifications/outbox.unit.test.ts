@@ -46,7 +46,7 @@ describe('what leaves the worker', () => {
     expect(mailbox.letters).toMatchObject([
       { to: ['jo@example.com'], text: expect.stringMatching(/Message-ID: <n-1@x>/i) },
     ]);
-    await expect(outbox.mail({ ...server, tls: 'starttls' }, letter, signal)).rejects.toThrow('it answered 500');
+    await expect(outbox.mail({ ...server, tls: 'starttls' }, letter, signal)).rejects.toThrow('returned 500');
   });
 
   it('says why a receiver took nothing, and never where it is', async () => {
@@ -55,9 +55,9 @@ describe('what leaves the worker', () => {
     expect(await outbox.post({ url: address, headers: {}, body: '{}' }, signal)).toBe(302);
     await receiver.stop();
     const refused = outbox.post({ url: `${address}secret`, headers: {}, body: '{}' }, signal);
-    await expect(refused).rejects.toThrow(/^no answer, ECONNREFUSED$/);
-    await expect(outbox.post({ url: 'https://169.254.169.254/', headers: {}, body: '' }, signal)).rejects.toThrow(
-      'may be called',
-    );
+    await expect(refused).rejects.toThrow(/^no response \(ECONNREFUSED\)$/);
+    await expect(
+      outbox.post({ url: address.replace('//', '//user:password@'), headers: {}, body: '' }, signal),
+    ).rejects.toThrow('not allowed');
   });
 });

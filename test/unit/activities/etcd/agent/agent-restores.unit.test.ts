@@ -39,7 +39,7 @@ describe('an agent', () => {
     expect(await agent.proveStopped(etcd)).toMatchObject([{ pod: 'etcd' }]);
     expect(await agent.setAsideEtcdData({ recoveryId })).toMatchObject({ bytes: 3 });
     expect(existsSync(here.at('etcd', 'member'))).toBe(false);
-    expect(await agent.joinEtcdCluster({ recoveryId, initialCluster })).toContain('etcd joins 2 members');
+    expect(await agent.joinEtcdCluster({ recoveryId, initialCluster })).toContain('2 members');
     await agent.joinEtcdCluster({ recoveryId, initialCluster });
     expect(flagsOf('parked/etcd.yaml').filter((flag) => flag.startsWith('--initial-cluster'))).toEqual([
       '--initial-cluster-state=existing',
@@ -48,7 +48,7 @@ describe('an agent', () => {
     expect(here.read(`parked/etcd.yaml.before-${recoveryId}`)).toBe(etcdManifest(here));
     expect(await agent.putBackEtcdData({ recoveryId })).toContain('the old data is in place');
     expect(await agent.startStaticPods({ ...etcd, limitSeconds: 5, untilListening: false })).toBe(
-      'prod-1: manifests in place: etcd',
+      'prod-1: manifests restored: etcd',
     );
     expect(here.has('manifests/etcd.yaml')).toBe(true);
   });

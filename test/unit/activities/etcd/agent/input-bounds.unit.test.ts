@@ -49,8 +49,8 @@ it('a refusal names the field and what is allowed', () => {
       .safeParse(input)
       .error?.issues.map(({ path, message }) => `${path}: ${message}`)
       .join();
-  expect(refusal('checkEtcdSnapshot', { ...snapshot, bucket: 'other' })).toMatch(/^bucket: .* knows snapshots$/);
-  expect(refusal('takeEtcdSnapshot', { ...identity, ...place, lockDays: 0 })).toMatch(/knows no bucket$/);
+  expect(refusal('checkEtcdSnapshot', { ...snapshot, bucket: 'other' })).toMatch(/^bucket: .* inventory: snapshots$/);
+  expect(refusal('takeEtcdSnapshot', { ...identity, ...place, lockDays: 0 })).toMatch(/inventory: none$/);
   expect(
     refusal('prepareEtcdData', {
       ...identity,

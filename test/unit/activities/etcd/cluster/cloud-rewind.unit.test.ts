@@ -52,12 +52,12 @@ describe('what a rewind leaves in the cloud', () => {
   it('is volumes without an object, objects without a volume, and instances without a Node', async () => {
     const { around, input, volume } = await world();
     expect(await describeCloudImpact(around, input)).toEqual([
-      'volume vol-0123456789abcdef0 stays in EC2 without its PersistentVolume pvc-new',
-      `PersistentVolume pvc-old comes back; its volume ${volume.volumeId} is still in EC2`,
-      'PersistentVolume pvc-gone comes back, and no volume of EC2 bears its name',
-      'instance i-00000002 of workers has no Node afterwards: restart its kubelet',
-      'instance i-00000003 of workers has no Node afterwards: restart its kubelet',
-      'Node node-gone comes back; where its instance is gone, the cloud controller takes it away again',
+      expect.stringMatching(/vol-0123456789abcdef0 is orphaned.* pvc-new/),
+      expect.stringMatching(new RegExp(`pvc-old is recreated.* ${volume.volumeId} still exists`)),
+      expect.stringMatching(/pvc-gone is recreated.* no EBS volume/),
+      expect.stringContaining('i-00000002 of workers has no Node'),
+      expect.stringContaining('i-00000003 of workers has no Node'),
+      expect.stringContaining('Node node-gone is recreated'),
     ]);
   });
 
@@ -69,7 +69,7 @@ describe('what a rewind leaves in the cloud', () => {
       },
     });
     const lines = await describeCloudImpact({ ...around, kubernetes }, { ...input, lostVolumes: ['pvc-old'] });
-    expect(lines[0]).toMatch(/^volume vol-\w+ stays in EC2 without its PersistentVolume pvc-old$/);
-    expect(lines.join()).not.toMatch(/instance i-/);
+    expect(lines[0]).toMatch(/vol-\w+ is orphaned.* pvc-old/);
+    expect(lines.join()).not.toMatch(/instance i-/i);
   });
 });

@@ -60,7 +60,7 @@ describe('a host that is fenced', () => {
   it('is left alone, with its mark, when it was off already: another recovery may have stopped it', async () => {
     const { region, calls, machine } = world({ state: 'stopped', fencedBy: 'r0' });
     await fenceHosts(region, { ...order, offBefore: ['i-00000003'] }, new TestPace());
-    expect(await unfenceHosts(region, order, new TestPace())).toBe('nothing was stopped');
+    expect(await unfenceHosts(region, order, new TestPace())).toContain('no instance');
     expect(calls).toEqual([]);
     expect(machine).toEqual({ state: 'stopped', fencedBy: 'r0' });
   });
@@ -101,7 +101,7 @@ describe('the undo of a fence', () => {
 
   it('leaves an instance alone that somebody else stopped', async () => {
     const { region, calls } = world({ state: 'stopped' });
-    expect(await unfenceHosts(region, order, new TestPace())).toBe('nothing was stopped');
+    expect(await unfenceHosts(region, order, new TestPace())).toContain('no instance');
     expect(calls).toEqual([]);
   });
 });

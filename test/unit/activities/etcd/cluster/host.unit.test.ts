@@ -103,8 +103,8 @@ describe('members that should agree', () => {
   });
 
   it.each([
-    ['no answer from https://two:2379', etcdOf(['two']), 0],
-    ['is at revision 100, wanted 101', etcdOf(), 101],
+    ['no response from https://two:2379', etcdOf(['two']), 0],
+    ['is at revision 100, expected at least 101', etcdOf(), 101],
     ['the hashes at revision 100 differ', etcdOf([], { one: 8 }), 0],
     ['alarm CORRUPT of member 1', { ...etcdOf(), alarms: [{ memberId: '1', alarm: 'CORRUPT' }] }, 0],
   ] as const)('are told apart: %s', (complaint, facts, minimum) => {
@@ -119,11 +119,11 @@ describe('members that should agree', () => {
   it.each([
     ['etcd did not report its members and alarms', { ...told, unanswered: ['members', 'alarms'] as const }],
     ['two is a learner', { ...told, members: told.members.map((one) => ({ ...one, learner: one.name === 'two' })) }],
-    ['the members are of different clusters', saying({ clusterId: '7' })],
-    ['the members name different leaders', saying({ leaderId: '7' })],
+    ['different clusters', saying({ clusterId: '7' })],
+    ['different leaders', saying({ leaderId: '7' })],
     ['there is no leader', etcdOf([], {}, false)],
     ['etcdserver: unsynced', saying({ errors: ['etcdserver: unsynced'] })],
-    ['is at revision 5, wanted 100', saying({ revision: 5 })],
+    ['is at revision 5, expected at least 100', saying({ revision: 5 })],
     ['not every member reported its hash', { ...told, hashes: told.hashes.slice(1) }],
   ])('do not agree yet: %s', (complaint, facts) => {
     expect(findEtcdProblem(facts, [...names], 100)).toContain(complaint);
@@ -139,6 +139,6 @@ describe('files that were saved off a host', () => {
 
   it('cannot be opened with another key', () => {
     const sealed = seal(ringOf(7), 'hosts/prod/one/r.json', Buffer.from('anything'));
-    expect(() => unseal(ringOf(8), 'hosts/prod/one/r.json', sealed)).toThrow('was not sealed there');
+    expect(() => unseal(ringOf(8), 'hosts/prod/one/r.json', sealed)).toThrow('decryption');
   });
 });

@@ -25,7 +25,7 @@ describe('the record of a snapshot that an agent wrote', () => {
     ['a field more', changed({ tried: true, extra: 1 }), key],
     ['another place', text, 'etcd/prod/snapshots/other.db'],
   ])('is refused when it tells of %s', (_what, stored, at) => {
-    expect(() => readStoredRecord(keys, at, stored)).toThrow('was changed, or made for another snapshot');
+    expect(() => readStoredRecord(keys, at, stored)).toThrow('was modified');
   });
 
   it.each([
@@ -58,6 +58,6 @@ it('a restore from a snapshot that anybody could have recorded needs an approval
     const judged = verdict(factsOf({ snapshot: good(change) }));
     return judged.kind === 'proceed' ? (judged.draft.approvalBecause ?? '') : judged.kind;
   };
-  expect(reasons({ unsigned: true })).toContain('nothing proves that Rekindle took the snapshot');
-  expect(reasons({})).not.toContain('nothing proves that Rekindle');
+  expect(reasons({ unsigned: true })).toContain('HMAC');
+  expect(reasons({})).not.toContain('HMAC');
 });

@@ -133,7 +133,7 @@ describe('an archive of a configuration', () => {
     bucket.place(`b/${key}`, await forged(secret('production', 'Opaque'), secret('kube-system', token)));
     const { counts, refused } = await activitiesWith().planConfigRestore(restoring(key));
     expect(counts).toMatchObject({ create: 0, refused: 2 });
-    expect(refused.join()).toMatch(/restored in kube-system alone.*|a token or lock/);
+    expect(refused.join()).toMatch(/restored only in kube-system|locks are never restored/);
   });
 
   it('is not hidden by a record that cannot be read, nor pushed out by planted ones', async () => {

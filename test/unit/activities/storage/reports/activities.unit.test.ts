@@ -143,7 +143,7 @@ describe('reading definitions', () => {
       if (stored === undefined) throw new Error('not stored');
       const sha256 = createHash('sha256').update(evil).digest('hex');
       await s3.put({ ...stored, body: evil, metadata: { ...stored.metadata, sha256 } });
-      const refused = { found: null, skipped: [expect.stringContaining('was changed, or made for another claim')] };
+      const refused = { found: null, skipped: [expect.stringContaining('was modified, or belongs to another PVC')] };
       expect(await activities.readDefinitions(place)).toEqual(refused);
       await s3.put({ ...stored, key: stored.key.replace('data-db-0', 'other') });
       const other = { ...place, claim: { namespace: 'production', name: 'other' } };
@@ -160,7 +160,7 @@ describe('reading definitions', () => {
     s3.objects.set(key, { ...stored, body: stored.body.replace('10Gi', '99Gi') });
     const { found, skipped } = await activities.readDefinitions(place);
     expect(found).toMatchObject({ recoveryId: 'r0' });
-    expect(skipped).toEqual([expect.stringContaining(`${uri} differ from the digest`)]);
+    expect(skipped).toEqual([expect.stringContaining(`${uri} does not match its stored digest`)]);
   });
 });
 

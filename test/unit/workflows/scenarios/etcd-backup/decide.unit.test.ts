@@ -25,17 +25,14 @@ describe('the member to be saved', () => {
     const etcd = { ...etcdOf(), members: [member], statuses: [status], hashes: etcdOf().hashes.slice(0, 1) };
     const alone = verdict({ etcd, hosts: silent().slice(0, 1) });
     expect(alone).toMatchObject({ work: { host: 'host-one' }, reason: expect.stringContaining('is the leader') });
-    expect(verdict()).toMatchObject({ reason: expect.stringContaining('not the leader') });
+    expect(verdict()).toMatchObject({ reason: expect.stringContaining('follower') });
   });
 
   it('is told with who could not be asked, and with an alarm that keeps etcd from writing', () => {
     const alarms = [{ memberId: etcdOf().members[0]?.id ?? '', alarm: 'NOSPACE' }];
     const found = verdict({ hosts: silent('three'), etcd: { ...etcdOf(), alarms } });
     const warnings = found.kind === 'proceed' ? found.draft.warnings : [];
-    expect(warnings).toEqual([
-      expect.stringMatching(/agents of host-three/),
-      expect.stringContaining('NOSPACE of one'),
-    ]);
+    expect(warnings).toEqual([expect.stringMatching(/agent on host-three/), expect.stringContaining('NOSPACE of one')]);
     expect(verdict()).toMatchObject({ draft: { warnings: [] } });
   });
 
@@ -96,7 +93,7 @@ describe('no backup', () => {
 
   it('says what to do next by whom there is to ask', () => {
     const nobody = verdict({ hosts: silent('one', 'two', 'three'), etcd: null });
-    expect(nobody).toMatchObject({ next: expect.stringContaining('Bring the agent') });
+    expect(nobody).toMatchObject({ next: expect.stringContaining('Start the agent') });
     expect(verdict({ etcd: { ...split, statuses } })).toMatchObject({
       next: expect.stringContaining('Run etcd-restore'),
     });
@@ -106,7 +103,7 @@ describe('no backup', () => {
 
   it('is kept from a healthy member by one bad certificate', () => {
     expect(verdict({ hosts })).toMatchObject({
-      draft: { warnings: ['The certificate peer.crt of host-one ran out.'] },
+      draft: { warnings: ['The certificate peer.crt on host-one ran out.'] },
     });
   });
 });

@@ -21,16 +21,20 @@ const seen = (facts: HostFacts): HostReading => ({ host: 'host-three', facts });
 
 describe('what a restore needs is looked at by each backup', () => {
   it.each([
-    ['the image of etcd is pinned by its digest', withEtcd({ version: null }), /image of etcd is pinned/],
-    ['that of the API server is', hostOf('three', { kubernetesVersion: null }), /image of the API server is pinned/],
+    ['the image of etcd is pinned by its digest', withEtcd({ version: null }), /etcd image is pinned/],
+    ['that of the API server is', hostOf('three', { kubernetesVersion: null }), /API server image is pinned/],
     ['etcdutl is missing', withEtcd({ toolVersion: '' }), /etcdutl is missing/],
-    ['etcdutl is of another minor', withEtcd({ toolVersion: '3.5.9' }), /etcdutl is 3\.5\.9, the member runs 3\.6\.16/],
+    ['etcdutl is of another minor', withEtcd({ toolVersion: '3.5.9' }), /etcdutl is 3\.5\.9, .*member runs 3\.6\.16/],
     ['etcdutl is older than 3.5.10', withEtcd({ missingRestoreFlags: ['--bump-revision'] }), /lacks --bump-revision/],
     ['the data directory is gone', withEtcd({ dataFound: false, dataDirectoryMissing: true }), /deleted or moved/],
     ['an encryption key is missing', hostOf('three', { encryptionKeys: [] }), /lacks the encryption key secretbox/],
-    ['the service-account key is another one', hostOf('three', { serviceAccountKey: 'bb' }), /not that of host-two/],
+    [
+      'the service-account key is another one',
+      hostOf('three', { serviceAccountKey: 'bb' }),
+      /differs from that of host-two/,
+    ],
     ['no service-account key can be read', hostOf('three', { serviceAccountKey: null }), /cannot be read/],
-    ['there is no room', withEtcd({ freeBytes: 10 }), /0 MiB are free/],
+    ['there is no room', withEtcd({ freeBytes: 10 }), /0 MiB free/],
     ['its configuration cannot be read', hostOf('three', { problems: ['no configuration'] }), /no configuration/],
   ])('and told when %s', (_what, facts, expected) => {
     const preconditions = told(seen(facts));
@@ -50,12 +54,12 @@ describe('what a restore needs is looked at by each backup', () => {
 
   it('and a service-account key that cannot be read is told once', () => {
     const [, , third] = told(seen(hostOf('three', { serviceAccountKey: null })));
-    expect(third?.detail).toBe('its service-account key cannot be read');
+    expect(third?.detail).toBe('its service account key cannot be read');
   });
 
   it('and not known of a host whose agent does not answer', () => {
     const preconditions = told({ host: 'host-three', facts: null, why: 'unavailable: no answer' });
-    expect(preconditions[2]).toMatchObject({ met: false, detail: expect.stringContaining('could not be asked') });
+    expect(preconditions[2]).toMatchObject({ met: false, detail: expect.stringContaining('could not be queried') });
   });
 
   it('and proved only when every host was looked at', () => {

@@ -124,7 +124,7 @@ const table: readonly Advice[] = [
       options: { fence: true },
     },
     code: 'host-unreachable',
-    says: /name its `instanceId` in the inventory/,
+    says: /set its `instanceId` in the inventory/,
     followed: { facts: factsOf({ hosts: silent('two'), machines: [machine('i-00000002')] }), options: { fence: true } },
     leadsTo: 'restore-all',
   },
@@ -135,7 +135,7 @@ const table: readonly Advice[] = [
       options: { fence: true },
     },
     code: 'host-unreachable',
-    says: /take host-two out of the inventory/,
+    says: /remove host-two from the inventory/,
     followed: { facts: factsOf({ hosts: silent('two').filter(({ host }) => host !== 'host-two') }) },
     leadsTo: 'hosts-missing',
   },
@@ -146,7 +146,7 @@ const table: readonly Advice[] = [
       options: { fence: true },
     },
     code: 'host-unreachable',
-    says: /take its member out of the list .* and the host out of the inventory/,
+    says: /remove its member .* remove the host from the inventory/,
     followed: {
       facts: factsOf({
         hosts: silent('two').filter(({ host }) => host !== 'host-two'),
@@ -167,7 +167,7 @@ const table: readonly Advice[] = [
       }),
     },
     code: 'host-not-ready',
-    says: /Correct on host-three what its agent names/,
+    says: /agent reports on host-three/,
     followed: { facts: lost },
     leadsTo: 'restore-all',
   },
@@ -175,7 +175,7 @@ const table: readonly Advice[] = [
     when: 'the image of etcd is pinned by its digest alone, and its member is down',
     given: { facts: factsOf({ hosts: etcdOn({ version: null }, false) }) },
     code: 'host-not-ready',
-    says: /Name the version beside the digest/,
+    says: /Add the version tag/,
     followed: { facts: lost },
     leadsTo: 'restore-all',
   },
@@ -224,7 +224,7 @@ const table: readonly Advice[] = [
     when: 'members follow leaders of two clusters',
     given: { facts: factsOf({ etcd: { ...healthy, statuses: split } }) },
     code: 'etcd-two-clusters',
-    says: /Stop etcd on the hosts whose cluster is the old one/,
+    says: /Stop etcd on the hosts of the old etcd cluster/,
     followed: { facts: factsOf({ etcd: etcdOf(['one']) }) },
     leadsTo: 'replace-members',
   },
@@ -248,7 +248,7 @@ const table: readonly Advice[] = [
     when: 'a disk is slow',
     given: { facts: factsOf({ etcd: healthy, disks: slow }) },
     code: 'etcd-disk-slow',
-    says: /another volume/,
+    says: /separate volume/,
     followed: { facts: factsOf({ etcd: healthy }) },
     leadsTo: 'etcd-healthy',
   },
@@ -256,7 +256,7 @@ const table: readonly Advice[] = [
     when: 'a quorum answers without a leader',
     given: { facts: factsOf({ etcd: etcdOf([], {}, false) }) },
     code: 'etcd-leaderless',
-    says: /`force` restores all the same/,
+    says: /`force` restores anyway/,
     followed: { facts: factsOf({ etcd: etcdOf([], {}, false) }), options: forced },
     leadsTo: 'restore-all',
   },
@@ -281,7 +281,7 @@ const table: readonly Advice[] = [
       }),
     },
     code: 'no-etcd-snapshot',
-    says: /name a bucket/,
+    says: /`buckets\.etcd`/,
     followed: {
       facts: factsOf({ snapshots: { records: [], unusable: [] }, snapshot: null, survivors: survivors('one') }),
     },
@@ -340,7 +340,7 @@ const table: readonly Advice[] = [
     when: 'the snapshot is of another minor of etcd',
     given: { facts: factsOf({ snapshot: good({ etcdVersion: '3.5.21' }) }) },
     code: 'snapshot-version-skew',
-    says: /Put etcd 3\.5 into the manifest of every host, and etcdutl 3\.5/,
+    says: /etcd 3\.5 in the manifest .* etcdutl 3\.5/,
     followed: {
       facts: factsOf({
         snapshot: good({ etcdVersion: '3.5.21' }),
@@ -353,7 +353,7 @@ const table: readonly Advice[] = [
     when: 'the snapshot is of a newer Kubernetes',
     given: { facts: factsOf({ snapshot: good({ kubernetesVersion: '1.37.0' }) }) },
     code: 'snapshot-version-skew',
-    says: /Put Kubernetes 1\.37 into the manifests/,
+    says: /Kubernetes 1\.37 in the manifests/,
     followed: {
       facts: factsOf({
         snapshot: good({ kubernetesVersion: '1.37.0' }),
@@ -366,7 +366,7 @@ const table: readonly Advice[] = [
     when: 'a key is missing that encrypts the Secrets of the snapshot',
     given: { facts: factsOf({ snapshot: good({ encryptionKeys: ['secretbox/key2/ffff'] }) }) },
     code: 'encryption-key-missing',
-    says: /Put secretbox\/key2\/ffff back/,
+    says: /Add secretbox\/key2\/ffff/,
     followed: {
       facts: factsOf({
         snapshot: good({ encryptionKeys: ['secretbox/key2/ffff'] }),

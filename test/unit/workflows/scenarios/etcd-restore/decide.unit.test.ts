@@ -50,10 +50,10 @@ describe('a minority rejoins, and the cluster is not restored', () => {
   );
   const learner = etcdOf();
   it.each([
-    ['does not answer', silent, 'two'],
-    ['has other data than the majority', etcdOf([], { three: 8 }), 'three'],
-    ['has the alarm CORRUPT', alarm, 'one'],
-    ['has the alarm CORRUPT by the word of the others alone', onlyTold, 'three'],
+    ['does not respond', silent, 'two'],
+    ['has data that differs from the majority', etcdOf([], { three: 8 }), 'three'],
+    ['has a CORRUPT alarm', alarm, 'one'],
+    ['has a CORRUPT alarm by the word of the others alone', onlyTold, 'three'],
     ['has the data of another cluster', { ...foreign, statuses: other }, 'one'],
     [
       'is a learner',
@@ -78,7 +78,7 @@ describe('a minority rejoins, and the cluster is not restored', () => {
     const members = etcdOf().members.filter(({ name }) => name !== 'three');
     const found = verdict(factsOf({ etcd: { ...etcdOf(), members } }));
     expect(found).toMatchObject({
-      reason: expect.stringContaining('three is not in the list of the members'),
+      reason: expect.stringContaining('three is not in the member list'),
       work: { broken: [{ member: 'three', memberId: null }] },
     });
   });
@@ -182,9 +182,7 @@ describe('a disk that is slow', () => {
     expect(needsSnapshot({ cluster: 'prod' }, facts)).toBe(false);
     const found = verdict(facts);
     expect(found).toMatchObject({ kind: 'refuse', code: 'etcd-disk-slow' });
-    expect(found.kind === 'refuse' && found.message).toMatch(
-      /slow on host-two \(99th percentile of the log's fsync \d+ ms of 6/,
-    );
+    expect(found.kind === 'refuse' && found.message).toMatch(/slow on host-two \(p99 WAL fsync \d+ ms over 6/);
     expect(found.kind === 'refuse' && found.message).not.toContain('host-one');
   });
 
@@ -199,11 +197,11 @@ describe('a disk that is slow', () => {
     const found = verdict(facts, options);
     expect(found).toMatchObject({ kind: 'proceed', work: { remedy } });
     if (found.kind !== 'proceed') return;
-    const [precondition] = found.draft.preconditions.filter(({ name }) => name === 'the disks of etcd are fast enough');
+    const [precondition] = found.draft.preconditions.filter(({ name }) => name === 'etcd disks are fast enough');
     expect(precondition).toMatchObject({
       met: false,
       blocking: false,
-      detail: expect.stringMatching(/^slow on host-two: /),
+      detail: expect.stringMatching(/slow on host-two, /),
     });
     const fine = verdict(factsOf({ etcd, disks: disks.slice(0, 1) }), options);
     if (fine.kind !== 'proceed') throw new Error(fine.kind);
@@ -220,7 +218,7 @@ describe('a disk that is slow', () => {
     const elsewhere = disks.map(({ disk }, index) => ({ host: ['host-one', 'host-three'][index] ?? '', disk }));
     expect(verdict(factsOf({ etcd: silentHash, disks: elsewhere }))).toMatchObject({
       work: { remedy: 'replace-members', broken: [{ member: 'two' }] },
-      draft: { approvalBecause: expect.stringContaining('the member on host-two answers') },
+      draft: { approvalBecause: expect.stringContaining('the member on host-two responds') },
     });
     const otherData = verdict(factsOf({ etcd: etcdOf([], { three: 8 }) }));
     expect(otherData.kind === 'proceed' && otherData.draft.approvalBecause).toBeUndefined();
@@ -229,7 +227,7 @@ describe('a disk that is slow', () => {
   it('can be why a member compacts later than the others: its hash is then no sign of other data', () => {
     expect(verdict(factsOf({ etcd: etcdCompacting('two'), disks }))).toMatchObject({ code: 'etcd-disk-slow' });
     const fine = verdict(factsOf({ etcd: etcdCompacting('two'), disks: [] }));
-    expect(fine).toMatchObject({ reason: expect.stringContaining('two has compacted up to 1, not to 50') });
+    expect(fine).toMatchObject({ reason: expect.stringContaining('two is compacted to revision 1, not 50') });
   });
 
   it('is not made up where nobody could measure it', () => {
@@ -247,7 +245,7 @@ it.each([
 ] as const)('a snapshot of Kubernetes %s is warned of: %s', (kubernetesVersion, warned) => {
   const found = verdict(factsOf({ snapshot: good({ kubernetesVersion }) }));
   expect(found.kind).toBe('proceed');
-  expect(found.kind === 'proceed' && found.draft.warnings.join().includes('not served any more')).toBe(warned);
+  expect(found.kind === 'proceed' && found.draft.warnings.join().includes('no longer served')).toBe(warned);
 });
 
 describe('data that is there', () => {
@@ -267,7 +265,7 @@ describe('data that is there', () => {
 
   it('of one member that does not answer is set aside only by a person: its host may just have booted', () => {
     const etcd = etcdOf(['two']);
-    expect(because(factsOf({ etcd, survivors: data('host-two') }))).toContain('data on host-two can be opened');
+    expect(because(factsOf({ etcd, survivors: data('host-two') }))).toContain('data on host-two is readable');
     expect(because(factsOf({ etcd }))).toBeUndefined();
     const taken = { ...etcd, members: etcd.members.filter(({ name }) => name !== 'two') };
     expect(because(factsOf({ etcd: taken, survivors: data('host-two') }))).toBeUndefined();
@@ -275,7 +273,7 @@ describe('data that is there', () => {
 
   it('of a quorum that does not answer is given up only by a person: it may be that nobody starts etcd', () => {
     expect(because(factsOf({ survivors: data('host-two', 'host-one') }))).toContain(
-      'data on host-one, host-two can be opened',
+      'data on host-one, host-two is readable',
     );
     expect(because(factsOf({ survivors: data('host-one') }))).toBeUndefined();
     expect(because(factsOf({ survivors: data('host-one', 'host-two', 'host-three') }), true)).toBeUndefined();
@@ -289,7 +287,7 @@ describe('an alarm', () => {
     [
       'CORRUPT that etcd could pin on nobody',
       [{ memberId: '0', alarm: 'CORRUPT' }],
-      'CORRUPT of a member that etcd does not name',
+      'CORRUPT of an unidentified member',
     ],
   ] as const)('%s is neither health nor a reason for a restore', (_alarm, alarms, told) => {
     for (const etcd of [etcdOf(), etcdOf(['three'])]) {
@@ -364,6 +362,6 @@ describe('a restore is refused', () => {
     const found = verdict(factsOf({ hosts: [{ host: 'host-one', facts }, ...others] }));
     expect(
       found.kind === 'proceed' && found.draft.preconditions.filter(({ met, blocking }) => blocking && !met),
-    ).toEqual([expect.objectContaining({ name: 'room on host-one' })]);
+    ).toEqual([expect.objectContaining({ name: 'disk space on host-one' })]);
   });
 });

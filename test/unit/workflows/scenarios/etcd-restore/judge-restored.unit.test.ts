@@ -87,10 +87,10 @@ describe('what a rewind took back', () => {
   it('is told by the data that goes furthest, and names at most thirty', () => {
     const many = Array.from({ length: 31 }, (_unused, index) => `pods p${index}`);
     const told = evaluateDataLoss([read(1, 'pods behind'), read(2, ...many), read(1)], 0, ['pods p0; pods p1']).detail;
-    expect(told).toContain('31 objects gone');
-    expect(told).toContain('gone pods p2');
-    expect(told).not.toMatch(/behind|gone pods p1;| more$/);
-    expect(evaluateDataLoss([read(2, ...many)], 0, []).detail).toMatch(/gone pods p29; and 1 more$/);
+    expect(told).toContain('deleted 31 objects');
+    expect(told).toContain('deleted pods p2');
+    expect(told).not.toMatch(/behind|deleted pods p1;| more$/);
+    expect(evaluateDataLoss([read(2, ...many)], 0, []).detail).toMatch(/deleted pods p29; and 1 more$/);
   });
 });
 

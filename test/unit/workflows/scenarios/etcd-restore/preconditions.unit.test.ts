@@ -64,11 +64,11 @@ describe.each([...new Set(all.map(kindOf))])('the precondition "%s"', (kind) => 
 });
 
 it.each([
-  ['another service-account key', 'host-two has another service-account key than the snapshot'],
-  ['a service-account key that cannot be read', 'the service-account key of host-two cannot be read'],
-  ['a record without the service-account key', 'has no service-account key'],
-  ['an API server without a version', 'host-two: not known'],
-  ['a full disk', '0 MiB are free beside the data of etcd, 3 MiB are needed'],
+  ['another service-account key', 'key of host-two differs'],
+  ['a service-account key that cannot be read', 'the service account key of host-two cannot be read'],
+  ['a record without the service-account key', 'has no service account key'],
+  ['an API server without a version', 'host-two: unknown'],
+  ['a full disk', '0 MiB free on the etcd file system, 3 MiB needed'],
 ])('%s is named', (state, detail) => {
   const unmet = preconditionsOf(states[state] ?? {}).filter(({ met }) => !met);
   expect(unmet.map((one) => one.detail).join()).toContain(detail);
@@ -77,19 +77,17 @@ it.each([
 describe('whether tokens stay valid and objects can be read', () => {
   const told = (hosts: Partial<RestoreFacts>, changed: Partial<typeof record> = {}) =>
     preconditionsOf({ ...hosts, snapshot: good(changed) })
-      .filter(({ name }) => /tokens|API servers know/.test(name))
+      .filter(({ name }) => /tokens|API servers can read/.test(name))
       .map(({ detail }) => detail);
 
   it('is told of every host alone by what it has', () => {
     expect(told({})).toEqual([
-      'the service-account key of every host is that of the snapshot',
-      'the snapshot is of Kubernetes 1.36.3, the API servers are 1.36.3',
+      expect.stringMatching(/^every host has .* key$/),
+      expect.stringMatching(/Kubernetes 1\.36\.3, .* run 1\.36\.3$/),
     ]);
-    expect(told({ hosts: hostsWith({ serviceAccountKey: 'bb' }) })[0]).toMatch(
-      /^host-two has another service-account key than the snapshot: [^;]*$/,
-    );
+    expect(told({ hosts: hostsWith({ serviceAccountKey: 'bb' }) })[0]).toMatch(/^[^;]*key of host-two differs[^;]*$/);
     expect(told({ hosts: hostsWith({ serviceAccountKey: null }) })[0]).toBe(
-      'the service-account key of host-two cannot be read',
+      'the service account key of host-two cannot be read',
     );
   });
 
@@ -98,11 +96,11 @@ describe('whether tokens stay valid and objects can be read', () => {
       host: 'host-three',
       facts: hostOf('three', { certificates: [file], serviceAccountKey: null }),
     });
-    expect(told({ hosts })[0]).toMatch(/^host-two has another .*; the service-account key of host-three cannot/);
+    expect(told({ hosts })[0]).toMatch(/host-two differs .*; the service account key of host-three cannot/);
   });
 
   it('cannot be compared with a snapshot of no known version, or of another major', () => {
-    expect(told({}, { kubernetesVersion: null })[1]).toContain('snapshot: not known, host-one: 1.36.3');
+    expect(told({}, { kubernetesVersion: null })[1]).toContain('snapshot: unknown, host-one: 1.36.3');
     expect(told({}, { kubernetesVersion: '2.36.3' })[1]).toContain('snapshot: 2.36.3, host-one: 1.36.3');
   });
 });
@@ -116,12 +114,17 @@ describe('a snapshot of another cluster that had the same name', () => {
   const oneLeft = { etcd: etcdOf(['two', 'three']) };
 
   it.each([
-    ['by its service-account key', { serviceAccountKey: 'bb' }, {}, /service-account key is not that of host-one/],
+    [
+      'by its service-account key',
+      { serviceAccountKey: 'bb' },
+      {},
+      /service account key differs from that of host-one/,
+    ],
     [
       'by its id and its members',
       { clusterId: '7', ...others },
       oneLeft,
-      /of cluster 7 with old-one, old-two, old-three, and now there is 14841639068965178418 without$/,
+      /cluster ID 7 and includes old-one, old-two, old-three, .* 14841639068965178418 does not$/,
     ],
     ['where nothing shows that it is of this one', { clusterId: '7', serviceAccountKey: null }, {}, /neither/],
   ])('asks for an approval %s', (_sign, changed, change, expected) => {
@@ -145,6 +148,6 @@ describe('a snapshot of another cluster that had the same name', () => {
   it('is not the reason when it has more members than there are hosts: they must be gone for good', () => {
     const members = [...record.members, { name: 'four', peerUrl: 'https://four:2380' }];
     const found = verdict(factsOf({ snapshot: good({ members }) }), { force: true });
-    expect(found).toMatchObject({ draft: { approvalBecause: expect.stringContaining('four) must be gone for good') } });
+    expect(found).toMatchObject({ draft: { approvalBecause: expect.stringMatching(/four\).* permanently lost/) } });
   });
 });

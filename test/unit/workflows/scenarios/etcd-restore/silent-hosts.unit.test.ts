@@ -19,12 +19,12 @@ const twoClusters = {
 describe('a host that does not answer', () => {
   const everywhere = { 'host-one': 'i-1', 'host-two': 'i-2', 'host-three': 'i-3' };
   it.each([
-    ['no fence was asked for', factsOf(two), false, /nothing proves that etcd is stopped there$/],
+    ['no fence was asked for', factsOf(two), false, /cannot be verified as stopped on that host$/],
     [
       'EC2 does not know one of the instances',
       factsOf({ ...two, machines: [machine('i-00000002', 'missing'), machine('i-00000003')] }),
       true,
-      /host-two .* EC2 does not know its instance i-00000002/,
+      /host-two .* instance i-00000002 was not found in EC2/,
     ],
     [
       'EC2 omits one of the instances',
@@ -36,7 +36,7 @@ describe('a host that does not answer', () => {
       'the inventory names no instance of it',
       factsOf({ ...two, controlPlane: { ...controlPlane, instances: {} } }),
       true,
-      /the inventory names no instance of it/,
+      /inventory has no instance id/,
     ],
     [
       'nobody is left, though EC2 knows every instance',
@@ -47,13 +47,13 @@ describe('a host that does not answer', () => {
         machines: ['i-1', 'i-2', 'i-3'].map((id) => machine(id)),
       }),
       true,
-      /none to restore on/,
+      /no host to restore/,
     ],
     [
       'the others hold the quorum',
       factsOf({ hosts: silent('two'), etcd: etcdOf(['two']), machines: [machine('i-00000002')] }),
       true,
-      /the others hold the quorum/,
+      /other members have a quorum/,
     ],
     [
       'another member is to rejoin meanwhile, and it still runs',
@@ -63,7 +63,7 @@ describe('a host that does not answer', () => {
         machines: [machine('i-00000003')],
       }),
       true,
-      /host-three does not answer; the others hold the quorum/,
+      /host-three does not respond; the other members have a quorum/,
     ],
   ] as const)('is a refusal when %s', (_reason, facts, fence, message) => {
     expect(verdict(facts, { fence })).toMatchObject({
@@ -80,8 +80,8 @@ describe('a host that does not answer', () => {
       );
       return found.kind === 'refuse' ? found.next : null;
     };
-    expect(next({})).toContain('with `fallback: velero`: it restores');
-    expect(next({ criticalNamespaces: [] })).toContain('once the inventory names `criticalNamespaces`: it restores');
+    expect(next({})).toContain('with `fallback: velero` to restore');
+    expect(next({ criticalNamespaces: [] })).toContain('set `criticalNamespaces`');
   });
 
   it('is fenced by its own instance, whose state alone counts', () => {
@@ -93,10 +93,10 @@ describe('a host that does not answer', () => {
     });
   });
 
-  it('asks for an approval as soon as one instance is stopped that nobody could look at', () => {
+  it('asks for an approval as soon as one instance is stopped that could not be inspected', () => {
     const machines = [machine('i-00000002'), machine('i-00000003', 'stopped')];
     expect(verdict(factsOf({ ...two, machines }), { fence: true })).toMatchObject({
-      draft: { approvalBecause: expect.stringContaining('nobody could look at') },
+      draft: { approvalBecause: expect.stringContaining('could not be inspected') },
     });
   });
 
@@ -176,7 +176,7 @@ describe('a restore', () => {
     const hosts = [{ host: 'host-one', facts: { ...rest, etcd: { ...etcd, dataFound: false } } }, ...silent().slice(1)];
     expect(verdict(factsOf({ hosts }))).toMatchObject({
       code: 'host-not-ready',
-      message: expect.stringContaining('no data where the manifest says'),
+      message: expect.stringContaining('data directory contains no data'),
     });
     const down = { ...rest, etcd: { ...etcd, dataFound: false, status: null } };
     expect(verdict(factsOf({ hosts: [{ host: 'host-one', facts: down }, ...silent().slice(1)] })).kind).toBe('proceed');

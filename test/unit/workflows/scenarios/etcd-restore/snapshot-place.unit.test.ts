@@ -40,7 +40,7 @@ describe('a snapshot is read from nowhere', () => {
 
 describe('the record beside a snapshot', () => {
   it.each([
-    ['another key', { key: 'etcd/prod/snapshots/b.db' }, /is that of etcd\/prod\/snapshots\/b\.db/],
+    ['another key', { key: 'etcd/prod/snapshots/b.db' }, /belongs to etcd\/prod\/snapshots\/b\.db/],
     ['another cluster', { cluster: 'staging' }, /is a snapshot of staging, not of prod/],
   ])('of %s is not its own, and nothing is restored by it', (_whose, change, message) => {
     expect(isRecordOf({ ...stored, ...change }, stored.key, 'prod')).toBe(false);

@@ -54,7 +54,7 @@ describe('namespaces that come back by Velero', () => {
     expect(recoveryPoint).toEqual({ seconds: 1_800, basis: expect.stringContaining('00:30:00') });
     expect(draftOf(seen(1, 'a', of('x', null))).recoveryPoint).toEqual({
       seconds: null,
-      basis: expect.stringContaining('no backup says'),
+      basis: expect.stringContaining('no backup has a start time'),
     });
     expect(draftOf(seen(1, 'a', of('x', '2030-01-01T00:00:00Z'))).recoveryPoint.seconds).toBe(0);
   });
@@ -64,9 +64,9 @@ describe('namespaces that come back by Velero', () => {
     const part = seen(1, 'payments', { lacks: 'no Secrets', others: ['c: Failed'], olderHoldsMore: true });
     const draft = draftOf(part, none);
     expect(draft.warnings.slice(2)).toEqual([
-      expect.stringContaining('No backup holds shop'),
+      expect.stringContaining('No backup contains shop'),
       expect.stringContaining('nightly holds no Secrets'),
-      expect.stringMatching(/passed over: c: Failed$/),
+      expect.stringMatching(/skipped: c: Failed$/),
     ]);
     expect(draft.approvalBecause).toContain('nightly holds no Secrets');
     const whole = draftOf(seen(1, 'payments'));
@@ -78,10 +78,10 @@ describe('namespaces that come back by Velero', () => {
     const refused = plan(seen(1, 'payments', { backup: null, others }), seen(2, 'shop', { backup: null, others }));
     expect(refused).toMatchObject({
       code: 'no-backup',
-      message: expect.stringMatching(/holds payments, shop; there is: b: without shop$/),
+      message: expect.stringMatching(/contains payments, shop; other backups: b: without shop$/),
     });
     expect(plan(seen(1, 'payments', { backup: null, others: [] }))).toMatchObject({
-      message: expect.stringContaining('there is none at all'),
+      message: expect.stringContaining('no other backup'),
     });
   });
 });

@@ -23,31 +23,27 @@ function refusal(change: Partial<RestoreFacts>, options: RestoreOptions = {}) {
 describe('where no snapshot is found', () => {
   const unusable = Array(2).fill({ key: 'a.db', why: 'no record' });
   it.each<[string, Partial<RestoreFacts>, string]>([
-    [
-      'because there is no bucket',
-      { controlPlane: elsewhere, snapshots: null },
-      'the inventory names no bucket for etcd',
-    ],
+    ['because there is no bucket', { controlPlane: elsewhere, snapshots: null }, 'the inventory has no etcd bucket'],
     ['because there is none', {}, 'no snapshot in etcd-bucket'],
     [
       'because no record fits',
       { snapshots: { records: [], unusable } },
-      'none of the 2 snapshots in etcd-bucket has a record that fits it',
+      'etcd-bucket has 2 snapshots, but none with a valid record',
     ],
   ])('the refusal says that it is %s', (_why, change, message) => {
     expect(refusal(change)).toMatchObject({ code: 'no-etcd-snapshot', message });
   });
 
   it.each<[string, Partial<RestoreFacts>, RestoreOptions, RegExp]>([
-    ['to copy one where no data can be opened', {}, {}, /^There is no data of a lost member/],
-    ['the same where there is no bucket', { controlPlane: elsewhere }, {}, /^There is no data of a lost member/],
+    ['to copy one where no data can be opened', {}, {}, /^No failed member has data/],
+    ['the same where there is no bucket', { controlPlane: elsewhere }, {}, /^No failed member has data/],
     [
       'to take the data of hosts instead of the named one',
       { survivors: survivors('one', 'two') },
       named,
-      /^The data on host-one, host-two can be opened: start again without `snapshot`/,
+      /^The data on host-one, host-two is readable: start again without `snapshot`/,
     ],
-    ['to copy one where one was named and no data can be opened', {}, named, /^There is no data of a lost member/],
+    ['to copy one where one was named and no data can be opened', {}, named, /^No failed member has data/],
   ])('the advice is %s', (_what, change, options, next) => {
     expect(refusal(change, options).next).toMatch(next);
   });
@@ -63,7 +59,7 @@ describe('where the snapshot does not serve', () => {
       older('oldest'),
     ];
     expect(refusal({ snapshot: damaged, snapshots: { records, unusable: [] } }).next).toBe(
-      'Start again with `snapshot` s3://etcd-bucket/etcd/prod/snapshots/fitting.db (of 2025-12-30T00:00:00.000Z).',
+      'Start again with `snapshot` s3://etcd-bucket/etcd/prod/snapshots/fitting.db (taken at 2025-12-30 00:00:00 UTC).',
     );
   });
 
@@ -80,11 +76,9 @@ describe('where the snapshot does not serve', () => {
   it('and can be made to, both ways are told', () => {
     const snapshots = { records: [record, older('other')], unusable: [] };
     expect(refusal({ snapshot: good({ etcdVersion: '3.5.21' }), snapshots }).next).toMatch(
-      /^Put etcd 3\.5 into .*, then start again\. Or start again with `snapshot` s3:\/\/etcd-bucket\/\S+other\.db/,
+      /set etcd 3\.5 in .*, then start again\. Or start again with `snapshot` s3:\/\/etcd-bucket\/\S+other\.db/,
     );
-    expect(refusal({ snapshot: good({ etcdVersion: '3.5.21' }) }).next).toMatch(
-      /^Put etcd 3\.5 .* then start again\.$/,
-    );
+    expect(refusal({ snapshot: good({ etcdVersion: '3.5.21' }) }).next).toMatch(/set etcd 3\.5 .* then start again\.$/);
   });
 
   it('none is named where the inventory has no bucket for it', () => {

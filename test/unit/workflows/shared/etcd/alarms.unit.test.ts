@@ -50,7 +50,10 @@ describe('an alarm that no replacement takes away', () => {
 
   it('is a refusal also when Rekindle does not know it', () => {
     const found = verdict(factsOf({ etcd: alarmed(etcdOf(), '0', '3') }));
-    expect(found).toMatchObject({ code: 'etcd-alarm', next: expect.stringContaining('3: an alarm that Rekindle') });
+    expect(found).toMatchObject({
+      code: 'etcd-alarm',
+      next: expect.stringContaining('3: Rekindle does not recognise'),
+    });
     for (const [alarm, advice] of Object.entries(knownAlarms)) {
       expect(adviceOn([{ memberId: '0', alarm }])).toContain(advice);
     }

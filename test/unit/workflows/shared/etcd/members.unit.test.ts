@@ -36,15 +36,15 @@ describe('a member is broken', () => {
       false,
       /data of another cluster/,
     ],
-    ['that differs, also when it is told first', etcdOf([], { one: 8 }), 'one', false, /other data/],
+    ['that differs, also when it is told first', etcdOf([], { one: 8 }), 'one', false, /data that differs/],
     [
       'that answers and is not listed',
       { ...etcdOf(), members: etcdOf().members.slice(0, 2) },
       'three',
       false,
-      /not in the list/,
+      /not in the member list/,
     ],
-    ['without a hash', { ...etcdOf(), hashes: etcdOf().hashes.slice(1) }, 'one', true, /not reported its hash/],
+    ['without a hash', { ...etcdOf(), hashes: etcdOf().hashes.slice(1) }, 'one', true, /did not report its hash/],
     [
       'that has compacted less far than most',
       {
@@ -57,7 +57,7 @@ describe('a member is broken', () => {
       },
       'one',
       true,
-      /compacted up to 1, not to 50/,
+      /compacted to revision 1, not 50/,
     ],
   ] as const)('%s', (_which, etcd, name, late, detail) => {
     const state = judged(etcd);
@@ -141,7 +141,7 @@ describe('hashes after different compactions', () => {
     const { hashes } = hashed([8, 1], [8, 1], [7, 50], [7, 50], [9, 50]);
     const facts = { ...etcdOf(), members, statuses: statuses as MemberStatus[], hashes };
     expect(evaluateEtcd(facts, expected(...five))).toMatchObject({
-      detail: expect.stringMatching(/five has other data/),
+      detail: expect.stringMatching(/five has data that differs/),
     });
   });
 });
@@ -164,7 +164,7 @@ describe('a member with the alarm CORRUPT', () => {
     const state = corrupt(etcd, name);
     const broken = state.kind === 'minority-broken' ? state.broken : [];
     expect(broken.find((one) => one.name === name)).toMatchObject({ differs });
-    expect(state).toMatchObject({ detail: expect.stringContaining(`${name} has the alarm CORRUPT`) });
+    expect(state).toMatchObject({ detail: expect.stringContaining(`${name} has a CORRUPT alarm`) });
   });
 
   it('is not cleared by one that has only compacted less far', () => {
@@ -187,6 +187,6 @@ it('the verdict says who follows which cluster, and how many could not be asked'
     ),
   });
   const alone = evaluateEtcd(etcdOf(['two', 'three'], {}, true), expected('one'), 3);
-  expect(alone).toMatchObject({ kind: 'lost', detail: '2 hosts do not answer' });
-  expect(judged(etcdOf(['two']))).toMatchObject({ detail: 'two does not answer' });
+  expect(alone).toMatchObject({ kind: 'lost', detail: 'no response from 2 hosts' });
+  expect(judged(etcdOf(['two']))).toMatchObject({ detail: 'two does not respond' });
 });

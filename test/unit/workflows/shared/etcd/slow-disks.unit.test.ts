@@ -47,5 +47,5 @@ it('what is told names hosts and figures, and nothing of members that do not syn
       { host: 'host-one', disk: silent },
       { host: 'host-two', disk: diskOf(many(3, 10)) },
     ]),
-  ).toMatch(/^host-two: 99th percentile of the log's fsync 4 ms of 10 /);
+  ).toMatch(/^host-two: p99 WAL fsync 4 ms over 10 /);
 });

@@ -57,7 +57,7 @@ it('a key has its last revision; deleted keys, other prefixes and foreign entrie
 it('the keys are those of the bucket "key" alone', async () => {
   const others = [bucketAt('alarm', 5), bucketAt('key', 5, false)];
   expect(await keysWith(leafPage(2, [...others, bucketAt('key', 3)]))).toEqual({ '/a': 5 });
-  await expect(keysWith(leafPage(2, others))).rejects.toThrow('no bucket of keys');
+  await expect(keysWith(leafPage(2, others))).rejects.toThrow('no `key` bucket');
 });
 
 it('an entry may lie in the page that its own overflows into', async () => {

@@ -101,9 +101,9 @@ describe('the facts of a host', () => {
     const { problems, etcd, encryptionKeys } = await readHostFacts(here.host);
     expect(encryptionKeys).toEqual([]);
     expect(problems).toEqual([
-      expect.stringContaining('--data-dir=/elsewhere of etcd is in no hostPath volume'),
+      expect.stringContaining('--data-dir=/elsewhere is not in a hostPath volume'),
       expect.stringContaining('both define kube-apiserver'),
-      'the EncryptionConfiguration that the API server names cannot be read',
+      expect.stringContaining('EncryptionConfiguration cannot be read'),
     ]);
     expect(etcd).toMatchObject({ dataFound: false, freeBytes: 0 });
   });

@@ -63,7 +63,7 @@ describe('restored data', () => {
     });
     expect(await swapData(here.host, 'r1', pace())).toEqual(swapped);
     expect(read()).toBe('restored');
-    expect(dropPreparedData(here.host, 'r1')).toContain('holds old data and stays');
+    expect(dropPreparedData(here.host, 'r1')).toMatch(/^kept .* old data/);
     expect(read(findOldMemberFolder(here.host, 'r1') ?? '')).toBe('old');
     expect(await revertData(here.host, 'r1', pace())).toContain('the old data is in place');
     expect(read()).toBe('old');
@@ -87,7 +87,7 @@ describe('restored data', () => {
 
   it('is dropped while nobody uses it', () => {
     data(beside('restored', 'member'), 'restored');
-    expect(dropPreparedData(here.host, 'r1')).toContain('is gone');
+    expect(dropPreparedData(here.host, 'r1')).toMatch(/^deleted /);
     expect(existsSync(beside())).toBe(false);
   });
 
@@ -95,7 +95,7 @@ describe('restored data', () => {
     data(member(), 'restored');
     mkdirSync(beside('before-2026'), { recursive: true });
     writeFileSync(beside('prepared.json'), '{}');
-    expect(await revertData(here.host, 'r1', pace())).toContain('without data, as before');
+    expect(await revertData(here.host, 'r1', pace())).toContain('no etcd data');
     expect(existsSync(member())).toBe(false);
   });
 });

@@ -1,4 +1,4 @@
-/** With what a snapshot is compared before etcd goes back to it: the members that answer, else the data that is there. */
+/** With what a snapshot is compared before etcd goes back to it: the running members, else the data that is there. */
 import { existsSync, readdirSync } from 'node:fs';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { S3Region } from '../../../../../../activities/aws/s3/port.ts';
@@ -47,7 +47,7 @@ afterEach(() => here.remove());
 it('members that answer are asked page by page, and the scratch folder is left empty', async () => {
   pages();
   expect(await read()).toMatchObject({
-    ...{ basis: 'the members that answer', revision: 12 },
+    ...{ basis: 'the running members', revision: 12 },
     lost: { names: ['nodes n'] },
     returning: { names: ['secrets a/gone'] },
     changed: { names: ['pods a/two'] },

@@ -53,12 +53,15 @@ describe('what a return to a snapshot takes back', () => {
     later.delete('/registry/services/specs/default/kubernetes');
     const final = diffKeys(then, later, 'the old data of host-one');
     expect(final.revision).toBe(151);
-    expect(findUnplannedLosses(planned, final)).toEqual(['gone nodes node-2', 'back services default/kubernetes']);
+    expect(findUnplannedLosses(planned, final)).toEqual([
+      'deleted nodes node-2',
+      'recreated services default/kubernetes',
+    ]);
     expect(findUnplannedLosses(lossesOf({ objects: final, cloud: [] }), final)).toEqual([]);
   });
 
   it('is said to be unknown where nothing of now can be read', () => {
-    expect(lossesOf(null)).toEqual([expect.stringContaining('cannot be read')]);
+    expect(lossesOf(null)).toEqual([expect.stringContaining('cannot be listed')]);
     expect(listsObjects(lossesOf(null))).toBe(false);
     expect(listsObjects(lossesOf({ objects: rewind, cloud: null }))).toBe(true);
   });

@@ -148,7 +148,7 @@ describe('the file of a snapshot', () => {
   });
 
   it('tells nothing when its pages are damaged', async () => {
-    await expect(newestRevision(written(Buffer.alloc(bytes.length, 7)))).rejects.toThrow('neither meta page is whole');
+    await expect(newestRevision(written(Buffer.alloc(bytes.length, 7)))).rejects.toThrow('neither meta page is valid');
     await expect(newestRevision(written(bytes.subarray(0, bytes.length - 4_200)))).rejects.toThrow('ends within');
   });
 });

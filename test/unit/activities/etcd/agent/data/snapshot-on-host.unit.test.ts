@@ -100,7 +100,7 @@ describe('a check', () => {
 
   it('needs room for the file, its trial and a reserve', async () => {
     await expect(check(JSON.stringify({ ...record, serviceAccountKey: null, bytes: 1e9 * 2 ** 20 }))).rejects.toThrow(
-      /need 2000000256 MiB .* there are \d{3,8} MiB/,
+      /need 2000000256 MiB .* only \d{3,8} MiB/,
     );
   });
 

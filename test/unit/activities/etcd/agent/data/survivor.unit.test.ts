@@ -47,7 +47,7 @@ it('takes the log along where --wal-dir has it elsewhere, and leaves no trace', 
   expect(here.read('etcd/rekindle-r1/survivor/member/snap/db')).toBe('data');
   expect(here.read('etcd/rekindle-r1/survivor/member/wal/0.wal')).toBe('log');
   expect(statSync(here.at('manifests/etcd.yaml')).mode & 0o777).toBe(0o600);
-  expect(await endSurvivor(here.host, 'r1', new TestPace())).toContain('the copy is gone');
+  expect(await endSurvivor(here.host, 'r1', new TestPace())).toContain('deleted the copy');
   expect(here.read('parked/etcd.yaml')).toBe(before);
   expect(statSync(here.at('parked/etcd.yaml')).mode & 0o777).toBe(0o600);
   expect([here.has('etcd/rekindle-r1/survivor'), here.has('manifests/etcd.yaml')]).toEqual([false, false]);

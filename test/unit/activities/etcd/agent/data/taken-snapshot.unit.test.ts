@@ -100,7 +100,7 @@ describe('a snapshot', () => {
   });
 
   it('has its member reported where that runs on other data than its manifest names', async () => {
-    expect((await readHostFacts(here.host)).problems).toEqual([expect.stringContaining('there is no data in')]);
+    expect((await readHostFacts(here.host)).problems).toEqual([expect.stringContaining('contains no data')]);
   });
 
   it('is taken once a recovery, by the word of a record that nobody else could have written', async () => {
@@ -117,23 +117,23 @@ describe('a snapshot', () => {
       'the member does not answer',
       () => here.write('etcdctl', '#!/bin/sh\nexit 1\n', 0o755),
       'unavailable',
-      /prod-1 does not answer/,
+      /prod-1 does not respond/,
     ],
     [
       'etcd does not give one',
       () => here.write('etcdctl', etcdctl.replace('head -c 1056 /dev/zero > "$file"', 'exit 1'), 0o755),
       'unavailable',
-      /snapshot save ended with 1/,
+      /snapshot save exited with code 1/,
     ],
     [
       'it lacks the digest at its end',
       () => here.write('etcdctl', etcdctl.replace('1056', '1024'), 0o755),
       'snapshot-broken',
-      /lacks the digest/,
+      /truncated/,
     ],
-    ['it cannot be restored', () => here.write('etcdutl', etcdutl(1), 0o755), 'snapshot-broken', /trial restore/],
-    ['the bucket holds other bytes', () => storing('other'), 'unavailable', /does not hold the bytes/],
-    ['the bucket holds nothing', () => storing(null), 'unavailable', /does not hold the bytes/],
+    ['it cannot be restored', () => here.write('etcdutl', etcdutl(1), 0o755), 'snapshot-broken', /test restore/],
+    ['the bucket holds other bytes', () => storing('other'), 'unavailable', /does not match/],
+    ['the bucket holds nothing', () => storing(null), 'unavailable', /does not match/],
   ])('is none where %s: no record says that there is one', async (_why, change, code, message) => {
     change();
     await expect(take()).rejects.toMatchObject({ code, message: expect.stringMatching(message) });

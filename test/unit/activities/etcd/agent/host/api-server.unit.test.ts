@@ -50,19 +50,19 @@ it('it is waited for, and the first check that fails is named', async () => {
   answer = { status: 500, text: '[+]ping ok\n[-]etcd failed: reason withheld\n[-]other failed\n' };
   await expect(wait()).rejects.toMatchObject({
     code: 'static-pod-not-started',
-    message: expect.stringMatching(/^prod-1: \/readyz answers 500 etcd failed: reason withheld \(waited/),
+    message: expect.stringMatching(/^prod-1: \/readyz returned 500 etcd failed: reason withheld \(waited/),
   });
 });
 
 it('one that does not answer, or is another one, is told as such', async () => {
   listenOn(1);
-  await expect(wait()).rejects.toThrow('prod-1: /readyz answers nothing (waited');
+  await expect(wait()).rejects.toThrow('prod-1: /readyz returned no response (waited');
   listenOn((server.address() as AddressInfo).port);
   here.write('pki/ca.crt', (await makeAuthority('kubernetes')).certificate);
-  await expect(wait()).rejects.toThrow('prod-1: /readyz answers nothing (waited');
+  await expect(wait()).rejects.toThrow('prod-1: /readyz returned no response (waited');
 });
 
 it('one that dies within its answer is not waited for beyond the limit', async () => {
   answer.cut = true;
-  await expect(wait()).rejects.toThrow('prod-1: /readyz answers nothing (waited');
+  await expect(wait()).rejects.toThrow('prod-1: /readyz returned no response (waited');
 });

@@ -53,10 +53,10 @@ describe('the crash back-off', () => {
     const pace = new TestPace();
     const start = (limitSeconds: number) => startPods(here.host, ['etcd'], limitSeconds, true, pace);
     await expect(start(60)).rejects.toThrow(
-      /container abcdefabcdef exited with code 2 \(Error\).*back-off.*\(waited 60 s\)/,
+      /container abcdefabcdef exited with code 2 \(Error\).*back-off.*\(waited 1 min\)/,
     );
     expect(removals()).toHaveLength(3);
-    await expect(start(1)).rejects.toThrow(/exited with code 2.*\(waited 61 s\)/);
+    await expect(start(1)).rejects.toThrow(/exited with code 2.*\(waited 1 min 01 s\)/);
     expect(removals()).toHaveLength(3);
   });
 });

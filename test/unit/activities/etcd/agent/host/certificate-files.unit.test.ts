@@ -96,7 +96,7 @@ it('a chain lasts as long as its first certificate', () => {
 it('a certificate does not vouch for itself', () => {
   expect(
     evaluateCertificate({ certificate: stranger.certificate, authority: authority.certificate }, Date.now()).problem,
-  ).toContain('none of the authorities');
+  ).toContain('trusted CA');
 });
 
 it('unsealed, no private key leaves the host, whatever its folder is called', async () => {
@@ -117,5 +117,5 @@ it('unsealed, no private key leaves the host, whatever its folder is called', as
 it('a certificate is valid up to its last moment', () => {
   const judged = (now: number) => evaluateCertificate({ certificate: leaf.certificate }, now);
   const last = Date.parse(judged(0).expiresAt ?? '');
-  expect([judged(last).problem, judged(last + 1).problem]).toEqual([null, expect.stringContaining('ran out')]);
+  expect([judged(last).problem, judged(last + 1).problem]).toEqual([null, expect.stringContaining('expired')]);
 });

@@ -33,13 +33,13 @@ describe('a certificate', () => {
   });
 
   it('does not once it ran out, nor while the clock of the host is behind', () => {
-    expect(judged({}, now + 11 * dayMs).problem).toMatch(/^ran out at \d{4}-/);
-    expect(judged({}, now - 3 * dayMs).problem).toMatch(/^is not valid before .*, and the clock of the host says /);
+    expect(judged({}, now + 11 * dayMs).problem).toMatch(/^expired at \d{4}-/);
+    expect(judged({}, now - 3 * dayMs).problem).toMatch(/^is not valid before .*, and the host's clock shows /);
   });
 
   it('does not by another authority of the same name, nor with another key', () => {
-    expect(judged({ authority: another.certificate }).problem).toContain('none of the authorities');
-    expect(judged({ key: another.key }).problem).toBe('does not belong to its key');
+    expect(judged({ authority: another.certificate }).problem).toContain('trusted CA');
+    expect(judged({ key: another.key }).problem).toBe('does not match its private key');
   });
 
   it('counts without what the agent may not read; not at all when it cannot be read itself', () => {
@@ -74,14 +74,14 @@ describe('certificates of hosts', () => {
   const file = { file: 'peer.crt', expiresAt: '2027-01-01T00:00:00.000Z', daysLeft: 90, problem: null };
 
   it('that are bad are told with their host; nothing is known where an agent of before tells none', () => {
-    expect(badCertificates(hosts({ ...file, problem: 'ran out' }))).toEqual(['peer.crt of host-two ran out']);
+    expect(badCertificates(hosts({ ...file, problem: 'ran out' }))).toEqual(['peer.crt on host-two ran out']);
     expect(badCertificates(hosts(file))).toEqual([]);
     expect(certificatePreconditions([hostOf('one')])).toEqual([]);
   });
 
   it('that do not name their host are told, and are a precondition that blocks nothing', () => {
     const misnamed = hosts({ ...file, unnamed: '10.0.0.2' });
-    const clause = 'peer.crt of host-two does not name 10.0.0.2, by which others reach it';
+    const clause = 'peer.crt on host-two is not valid for 10.0.0.2, the address that peers and clients use';
     expect(misnamedCertificates(misnamed)).toEqual([clause]);
     expect(certificatePreconditions(misnamed)).toMatchObject([
       { met: true },
@@ -93,7 +93,7 @@ describe('certificates of hosts', () => {
   it('that run out within a month are told, and are a precondition that blocks nothing', () => {
     const soon = { ...file, file: 'server.crt', expiresAt: '2026-12-01T00:00:00.000Z', daysLeft: 29 };
     expect(expiringCertificates(hosts(file, soon))).toEqual([
-      'The certificate server.crt of host-two runs out at 2026-12-01T00:00:00.000Z.',
+      'The certificate server.crt on host-two expires at 2026-12-01 00:00:00 UTC.',
     ]);
     expect(certificatePreconditions(hosts(file, soon))[0]).toMatchObject({ met: false, blocking: false });
     expect(certificatePreconditions(hosts(file))[0]).toMatchObject({

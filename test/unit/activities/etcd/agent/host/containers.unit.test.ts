@@ -51,10 +51,10 @@ describe('the proof that etcd does not run', () => {
     expect(await proveStopped(here.host, ['etcd'], pace)).toMatchObject([{ pod: 'etcd' }]);
   });
 
-  it('is not given by a manifest that is in place, names no port, or is not there', async () => {
-    await expect(proof()).rejects.toThrow('the manifest of etcd is in place');
+  it('is not given by a manifest that is in place, specifies no port, or is not there', async () => {
+    await expect(proof()).rejects.toThrow('etcd manifest is still in');
     parked(etcdManifest(here, { flags: { 'listen-client-urls': '' } }));
-    await expect(proof()).rejects.toThrow('names no port');
+    await expect(proof()).rejects.toThrow('specifies no port');
     rmSync(here.at('parked/etcd.yaml'));
     await expect(proof()).rejects.toThrow('no manifest of etcd');
   });

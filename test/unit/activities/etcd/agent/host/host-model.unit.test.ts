@@ -66,7 +66,7 @@ describe('a second file that defines etcd', () => {
   it('may be the same again, as kubeadm writes it: then it stays, and the parked one is kept beside', async () => {
     await stop();
     here.write('manifests/etcd.yaml', etcdManifest(here));
-    expect(await startPods(here.host, ['etcd'], 5, false, new TestPace())).toContain('in place');
+    expect(await startPods(here.host, ['etcd'], 5, false, new TestPace())).toContain('restored');
     expect([here.has('manifests/etcd.yaml'), here.has('parked/etcd.yaml.superseded')]).toEqual([true, true]);
   });
 
@@ -75,7 +75,7 @@ describe('a second file that defines etcd', () => {
       'manifests/z.yaml',
       etcdManifest(here).replace('"name":"etcd","namespace"', '"name":"etcd-2","namespace"'),
     );
-    await expect(stop()).rejects.toThrow('etcd-2 of z.yaml runs on the data of etcd as well');
+    await expect(stop()).rejects.toThrow('etcd-2 in z.yaml also uses');
     expect(here.has('manifests/etcd.yaml')).toBe(true);
   });
 });
@@ -124,9 +124,9 @@ describe('the data of etcd', () => {
   it.each<[string, ManifestChange, (text: string) => string]>([
     ['--config-file', { flags: { 'config-file': '/etc/etcd.yaml' } }, (text) => text],
     ['--config-file', { env: [{ name: 'ETCD_CONFIG_FILE', value: '/etc/etcd.yaml' }] }, (text) => text],
-    ['is in no hostPath volume', { flags: { 'data-dir': '/elsewhere' } }, (text) => text],
-    ['is in no hostPath volume', {}, (text) => text.replace('"hostPath"', '"emptyDir"')],
-    ['--wal-dir=/log/wal of etcd is in no hostPath volume', { flags: { 'wal-dir': '/log/wal' } }, (text) => text],
+    ['is not in a hostPath volume', { flags: { 'data-dir': '/elsewhere' } }, (text) => text],
+    ['is not in a hostPath volume', {}, (text) => text.replace('"hostPath"', '"emptyDir"')],
+    ['--wal-dir=/log/wal is not in a hostPath volume', { flags: { 'wal-dir': '/log/wal' } }, (text) => text],
     [
       'is a mount point of its pod',
       { flags: { 'wal-dir': '/log' }, hostPaths: { log: '/srv' }, mountPaths: { log: '/log' } },
@@ -138,7 +138,7 @@ describe('the data of etcd', () => {
       (text) => text,
     ],
     ['no absolute --data-dir', { flags: { 'data-dir': 'default.etcd' } }, (text) => text],
-    ['does not start etcd itself', {}, (text) => text.replace('"etcd","--name', '"/bin/sh","-c","exec etcd --name')],
+    ['does not start etcd directly', {}, (text) => text.replace('"etcd","--name', '"/bin/sh","-c","exec etcd --name')],
     ['the value of --name is not in its manifest', { flags: { name: '$(NODE)' } }, (text) => text],
     ['runs as user 2001', {}, (text) => text.replace('"volumes"', '"securityContext":{"runAsUser":2001},"volumes"')],
   ])('is not touched where the manifest is not understood: %s', async (reason, change, edit) => {
@@ -172,12 +172,12 @@ describe('a member that answers', () => {
   it('runs on the data that its manifest names when the log there is its own', async () => {
     here.write('etcd/member/wal/0000000000000000-0000000000000000.wal', log);
     expect(await strange(answering())).toBeNull();
-    expect(await strange(answering({ memberId: '1' }))).toContain(`is of member ${owner.memberId}`);
-    expect(await strange(answering({ clusterId: '1' }))).toContain('it runs on other data');
+    expect(await strange(answering({ memberId: '1' }))).toContain(`belongs to member ${owner.memberId}`);
+    expect(await strange(answering({ clusterId: '1' }))).toContain('different data directory');
   });
 
   it('runs on other data when there is none, or no log', async () => {
-    expect(await strange(answering({}, false))).toContain('there is no data in');
+    expect(await strange(answering({}, false))).toContain('contains no data');
     expect(await strange(answering())).toContain('cannot be read');
     here.write('etcd/member/wal/0000000000000000-0000000000000000.wal', log.subarray(0, 40));
     expect(await strange(answering())).toContain('cannot be read');

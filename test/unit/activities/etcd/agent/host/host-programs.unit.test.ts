@@ -23,7 +23,10 @@ describe('a program', () => {
 
   it('that hangs is ended at its limit, and told with what it was to do', async () => {
     const hanging = runTool({ program: '/bin/sleep', args: ['60'], env: {}, limitSeconds: 0.05 });
-    await expect(hanging).rejects.toMatchObject({ code: 'unavailable', message: '/bin/sleep 60 ended with SIGKILL' });
+    await expect(hanging).rejects.toMatchObject({
+      code: 'unavailable',
+      message: '/bin/sleep 60 was killed by SIGKILL',
+    });
   });
 
   it('ends with the activity that started it', async () => {
@@ -73,8 +76,8 @@ describe('the flags of a static pod', () => {
   });
 
   it.each<[string, ContainerSpec, string, RegExp | null]>([
-    ['another program', { command: ['sh', '-c', 'etcd --a=1'] }, 'etcd', /does not start etcd itself/],
-    ['a name that only ends alike', { command: ['my-etcd'] }, 'etcd', /does not start etcd itself/],
+    ['another program', { command: ['sh', '-c', 'etcd --a=1'] }, 'etcd', /does not start etcd directly/],
+    ['a name that only ends alike', { command: ['my-etcd'] }, 'etcd', /does not start etcd directly/],
     ['settings from elsewhere', { command: ['etcd'], envFrom: [{}] }, 'etcd', /envFrom/],
     [
       'a value that the cluster computes',

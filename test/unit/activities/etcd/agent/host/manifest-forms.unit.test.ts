@@ -103,7 +103,7 @@ it('the manifest that a recovery keeps is the first, whatever an attempt left un
 });
 
 it.each(['', '.', '..'])('%j is no name, even where the path would stay in its folder', (name) => {
-  expect(() => joinWithin(here.at('etcd'), 'a', name, 'b')).toThrow('leads out');
+  expect(() => joinWithin(here.at('etcd'), 'a', name, 'b')).toThrow('resolves outside');
 });
 
 it('every folder in which data or log is renamed is flushed to its disk', () => {

@@ -33,7 +33,7 @@ describe('a member is removed', () => {
     removeMember(here.host, { endpoints: etcd.endpoints, memberId, onlyLearner }, new TestPace());
 
   it('by its number as etcdctl takes it, while the others keep their quorum', async () => {
-    expect(await remove(three)).toContain('2 voters are left');
+    expect(await remove(three)).toContain('2 voters left');
     expect(etcd.changes()).toEqual([`member remove -- ${hexIds[2]}`]);
   });
 
@@ -46,14 +46,14 @@ describe('a member is removed', () => {
     await expect(remove(three)).rejects.toMatchObject({ code: 'quorum-at-risk' });
     expect(etcd.changes()).toEqual([]);
     etcd.list(third(true));
-    expect(await remove(three)).toContain('2 voters are left');
+    expect(await remove(three)).toContain('2 voters left');
     expect(etcd.changes()).toHaveLength(1);
   });
 
   it('not where only a learner was meant, and not twice', async () => {
-    expect(await remove(three, true)).toContain('is a voter and stays');
+    expect(await remove(three, true)).toContain('was not removed');
     etcd.list(voters);
-    expect(await remove(three)).toContain('is not in the list');
+    expect(await remove(three)).toContain('is not in the member list');
     expect(etcd.changes()).toEqual([]);
   });
 
@@ -62,7 +62,7 @@ describe('a member is removed', () => {
     await expect(remove(three)).rejects.toMatchObject({ code: 'etcd-not-healthy' });
     etcd.says(0, {});
     here.write('etcd-answers/members', 'no JSON');
-    await expect(remove(three)).rejects.toThrow('does not report its members');
+    await expect(remove(three)).rejects.toThrow('did not report its members');
     expect(etcd.changes()).toEqual([]);
   });
 });
@@ -90,7 +90,7 @@ describe('a member is added', () => {
 
   it('only when the list has it', async () => {
     etcd.list(voters);
-    await expect(add()).rejects.toThrow('do not list https://new:2380 yet');
+    await expect(add()).rejects.toThrow('https://new:2380 is not in the member list');
   });
 });
 
@@ -114,7 +114,7 @@ describe('a learner becomes a voter', () => {
       message: expect.stringContaining('990 entries behind'),
     });
     etcd.list(voters);
-    await expect(promote()).rejects.toThrow('is not in the list');
+    await expect(promote()).rejects.toThrow('is not in the member list');
     expect(etcd.changes()).toEqual([]);
   });
 });
@@ -128,7 +128,7 @@ describe('alarms are cleared', () => {
     expect(etcd.changes()).toEqual([]);
     etcd.alarms([{ memberId: '77', alarm: 2 }]);
     etcd.alarms([], 'after-change');
-    expect(await disarm('77')).toContain('1 alarms CORRUPT cleared');
+    expect(await disarm('77')).toContain('cleared 1 CORRUPT alarm');
     expect(etcd.changes()).toEqual(['alarm disarm']);
   });
 
@@ -142,7 +142,7 @@ describe('alarms are cleared', () => {
 
   it('and looked for again: one that stays is no success', async () => {
     etcd.alarms([{ memberId: '77', alarm: 2 }]);
-    await expect(disarm('77')).rejects.toThrow('still there');
+    await expect(disarm('77')).rejects.toThrow('still active');
   });
 });
 

@@ -14,7 +14,7 @@ describe('the quorum without a member', () => {
   });
 
   it('is lost when another one is silent', () => {
-    expect(findQuorumRisk(etcdOf(['two']), idOf(0))).toContain('2 voters, of which 1 are healthy; 2 are needed');
+    expect(findQuorumRisk(etcdOf(['two']), idOf(0))).toContain('2 voters, 1 of them healthy; the quorum is 2');
   });
 
   it('is lost when another one complains, but not by an alarm that it merely tells', () => {
@@ -38,7 +38,7 @@ describe('the quorum without a member', () => {
     expect(findQuorumRisk({ ...facts, members: facts.members.slice(0, 1) }, idOf(0))).toContain('0 voters');
     for (const change of [{ leaderId: '0' }, { learner: true }]) {
       const statuses = facts.statuses.map((status, index) => (index === 1 ? { ...status, ...change } : status));
-      expect(findQuorumRisk({ ...facts, statuses }, idOf(0))).toContain('of which 1 are healthy');
+      expect(findQuorumRisk({ ...facts, statuses }, idOf(0))).toContain('1 of them healthy');
       expect(findQuorumRisk({ ...facts, statuses }, idOf(1))).toBeNull();
     }
   });
@@ -63,7 +63,7 @@ describe('a learner', () => {
   });
 
   it('is not before it answers', () => {
-    expect(findLearnerLag({ ...facts, statuses: [] }, idOf(0))).toBe('the learner does not answer yet');
+    expect(findLearnerLag({ ...facts, statuses: [] }, idOf(0))).toContain('learner is not responding');
   });
 
   it('is not without a leader to compare it with, nor with the data of another cluster', () => {
@@ -71,8 +71,8 @@ describe('a learner', () => {
       ...facts,
       statuses: statuses(1_000).map((status, index) => (index === 0 ? { ...status, ...change } : status)),
     });
-    expect(findLearnerLag({ ...facts, statuses: statuses(1_000).slice(0, 2) }, idOf(0))).toContain('no member says');
-    expect(findLearnerLag(others({ clusterId: '7' }), idOf(0))).toContain('of another cluster');
+    expect(findLearnerLag({ ...facts, statuses: statuses(1_000).slice(0, 2) }, idOf(0))).toContain('no member reports');
+    expect(findLearnerLag(others({ clusterId: '7' }), idOf(0))).toContain('different cluster');
   });
 
   it('may be a hundred entries behind, which the leader writes while it is asked', () => {

@@ -60,7 +60,7 @@ it('a member is waited for until it answers its peers', async () => {
   expect(await start()).toBe('running: etcd');
   expect(asked).toEqual(['/version']);
   answer = 'none';
-  await expect(start()).rejects.toThrow('does not answer its peers');
+  await expect(start()).rejects.toThrow('not responding to its peers');
 });
 
 it('its metrics are read with the client certificate, and only a complete answer counts', async () => {
@@ -76,15 +76,15 @@ it('its metrics are read with the client certificate, and only a complete answer
 it('members that do not serve yet are named, and nobody is asked anything', async () => {
   const input = { endpoints: [url, 'https://127.0.0.1:1'], members: ['a'], minimumRevision: 0, limitSeconds: 0.1 };
   await expect(waitEtcdHealthy(here.host, input, new TestPace())).rejects.toThrow(
-    /^https:\/\/127.0.0.1:1 does not serve yet/,
+    /^https:\/\/127.0.0.1:1: not serving yet/,
   );
 });
 
 it('a survivor that runs already is not copied again, and one that never ran is ended without harm', async () => {
-  expect(await endSurvivor(here.host, 'r1', new TestPace())).toContain('the copy is gone');
+  expect(await endSurvivor(here.host, 'r1', new TestPace())).toContain('deleted the copy');
   const flags = { 'listen-client-urls': url, 'data-dir': here.at('etcd/rekindle-r1/survivor') };
   here.write('parked/etcd.yaml', etcdManifest(here, { flags }));
-  expect(await startSurvivor(here.host, 'r1', new TestPace())).toContain('runs alone');
+  expect(await startSurvivor(here.host, 'r1', new TestPace())).toContain('single-node etcd');
 });
 
 it('etcdctl gets its endpoints and its certificate through the environment', async () => {

@@ -40,7 +40,7 @@ it('an answer counts for nothing where the program then fails', async () => {
 it('a change that etcd refuses is an error, which names no argument', async () => {
   rewrite('etcdctl', 'exit 0', 'exit 3');
   await expect(changeEtcd(here.host, [], ['member', 'remove', '7'], new TestPace())).rejects.toThrow(
-    'etcdctl member remove ended with 3',
+    'etcdctl member remove exited with code 3',
   );
 });
 

@@ -39,7 +39,7 @@ describe('the room that a plan needs', () => {
     ['of the data twice, where a member rejoins, and on its host alone', { etcd: withDb(MiB, 'two') }, 2 * MiB, 1],
   ])('is that %s', (_what, change, bytes, hosts) => {
     const rooms = (free: number) =>
-      draftOf({ ...change, hosts: freeing(free) }).preconditions.filter(({ name }) => name.startsWith('room on'));
+      draftOf({ ...change, hosts: freeing(free) }).preconditions.filter(({ name }) => name.startsWith('disk space on'));
     expect(rooms(bytes).map(({ met }) => met)).toEqual(Array(hosts).fill(true));
     expect(rooms(bytes - 1).map(({ met, blocking }) => !met && blocking)).toEqual(Array(hosts).fill(true));
   });
@@ -54,23 +54,23 @@ describe('the plan names', () => {
 
   it('who is fenced, and how many members are left of how many', () => {
     const warnings = draftOf(twoGone).warnings.join('\n');
-    expect(warnings).toMatch(/host-two \(i-00000002\), host-three \(i-00000003\) are stopped.* etcd has 1 of 3/);
-    expect(draftOf({}).warnings.join()).not.toMatch(/fenced|are stopped in EC2/);
+    expect(warnings).toMatch(/host-two \(i-00000002\), host-three \(i-00000003\)\. etcd keeps 1 of 3/);
+    expect(draftOf({}).warnings.join()).not.toMatch(/fenced/i);
     const withoutSnapshot = { ...twoGone, snapshot: null, snapshots: null, survivors: survivors('one') };
-    expect(draftOf(withoutSnapshot).warnings.join()).toContain('etcd has 1 of 3');
+    expect(draftOf(withoutSnapshot).warnings.join()).toContain('etcd keeps 1 of 3');
   });
 
   it('a snapshot that is not in the bucket of the cluster', () => {
     const elsewhere = { snapshot: { ...good(), bucket: 'other-bucket' } };
-    expect(draftOf(elsewhere).warnings.join()).toContain('in other-bucket, which is not the bucket of prod');
-    expect(draftOf({}).warnings.join()).not.toContain('not the bucket');
+    expect(draftOf(elsewhere).warnings.join()).toContain('in other-bucket, which is not the etcd bucket of prod');
+    expect(draftOf({}).warnings.join()).not.toContain('not the etcd bucket');
   });
 
   it('why the only snapshot is of no use, and how far the data of each host goes', () => {
     const bad = { ...asked, kind: 'bad', code: 'snapshot-tampered', message: 'other bytes' } as const;
     const draft = draftOf({ snapshot: bad, survivors: survivors('one', 'two') });
-    expect(draft.warnings.join()).toContain(`${asked.key}, is of no use: other bytes`);
-    expect(draft.recoveryPoint.basis).toContain('host-one: term 2, committed 5; host-two: term 2, committed 5');
+    expect(draft.warnings.join()).toContain(`${asked.key}, is unusable: other bytes`);
+    expect(draft.recoveryPoint.basis).toContain('host-one: term 2, commit index 5; host-two: term 2, commit index 5');
     expect(draft.summary).toContain('on host-one, host-two, host-three is rebuilt from the data of host-one');
   });
 
@@ -79,7 +79,7 @@ describe('the plan names', () => {
     const [first, , third] = etcd.members;
     const alarms = [{ memberId: third?.id ?? '', alarm: 'CORRUPT' }];
     const silentHash = { ...etcdOf(), hashes: etcdOf().hashes.slice(1) };
-    expect(draftOf({ etcd: silentHash }).approvalBecause).toMatch(/^the member on host-one answers/);
+    expect(draftOf({ etcd: silentHash }).approvalBecause).toMatch(/^the member on host-one responds/);
     expect(draftOf({ etcd }).approvalBecause).toBeUndefined();
     const found = verdict(factsOf({ etcd: { ...etcdOf([], { one: 8 }), alarms } }));
     expect(found).toMatchObject({ work: { broken: [{ memberId: first?.id }], alarmed: [third?.id] } });
@@ -114,7 +114,7 @@ describe('members on hosts that do not answer', () => {
   it('do not account for one more', () => {
     expect(verdict(gone('host-two', 'host-three', 'four'))).toMatchObject({
       code: 'hosts-missing',
-      message: expect.stringMatching(/inventory: four$/),
+      message: expect.stringMatching(/inventory host: four$/),
     });
     expect(verdict(gone('x', 'y', 'z'))).toMatchObject({ code: 'hosts-missing' });
   });
@@ -126,8 +126,8 @@ it('a member on no host is given up by the operator’s word, which the plan ask
   const because = (name: string) =>
     draftOf({ etcd: { ...etcdOf([...names]), members: [...members, stranger(name)] } }, { force: true })
       .approvalBecause;
-  expect(because('four')).toMatch(/^four \(https:\/\/four:2380\) must be gone for good/);
-  expect(because('')).toMatch(/^https:\/\/four:2380 must be gone for good/);
+  expect(because('four')).toMatch(/permanently lost.*: four \(https:\/\/four:2380\)/);
+  expect(because('')).toMatch(/permanently lost.*: https:\/\/four:2380/);
   expect(draftOf({}, { force: true }).approvalBecause).toBeUndefined();
 });
 
@@ -135,7 +135,7 @@ it('by Velero comes back only where no agent at all answers, or the control plan
   const options = { fallback: 'velero' } as const;
   expect(verdict(factsOf({ hosts: silent('one') }), options)).toMatchObject({ code: 'host-unreachable' });
   const eks = { ...controlPlane, kind: 'eks' } as const;
-  expect(verdict(factsOf({ controlPlane: eks }))).toMatchObject({ message: expect.stringContaining("EKS's own") });
+  expect(verdict(factsOf({ controlPlane: eks }))).toMatchObject({ message: expect.stringContaining('EKS cluster') });
 });
 
 it('losses are counted by kind, the most first, and named as far as the lists go', () => {
@@ -145,11 +145,11 @@ it('losses are counted by kind, the most first, and named as far as the lists go
   const objects = { basis: 'its revisions', lost, returning: none, changed } as unknown;
   const told = lossesOf({ objects, cloud: null } as Parameters<typeof lossesOf>[0]);
   expect(told).toEqual([
-    expect.stringMatching(/^5 objects gone.*by its revisions.*: 4 Secret, 1 Pod$/),
+    expect.stringMatching(/^5 objects will be deleted.*with its revisions.*: 4 Secret, 1 Pod$/),
     'Pod a/b; Secret a/c, and 3 more',
-    expect.stringMatching(/^0 objects back/),
-    expect.stringMatching(/^1 objects as they were.*: 1 Job$/),
+    expect.stringMatching(/^0 objects will be recreated/),
+    expect.stringMatching(/^1 object will be reverted.*: 1 Job$/),
     'Job a/d',
-    expect.stringContaining('could not be asked'),
+    expect.stringContaining('could not be queried'),
   ]);
 });

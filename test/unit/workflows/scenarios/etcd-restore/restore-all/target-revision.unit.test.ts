@@ -59,7 +59,7 @@ describe('the target revision', () => {
     const inventory = loadInventory('config/rekindle.example.yaml');
     const [cluster = ''] = Object.entries(inventory.clusters).find(([, { kind }]) => kind === 'self-managed') ?? [];
     const runbook = renderRunbook({ inventory, cluster, inventorySha256: '', now }) ?? '';
-    const blocks = commandsOf(runbook, 'etcd restore from a snapshot, on all control-plane hosts');
+    const blocks = commandsOf(runbook, 'restore etcd from a snapshot on all control-plane hosts');
     const choose = blocks.find((block) => block.includes('HIGHEST=0'))?.replace('HIGHEST=0', `HIGHEST=${highest}`);
     const restore = blocks
       .find((block) => block.includes('--initial-cluster-token'))
