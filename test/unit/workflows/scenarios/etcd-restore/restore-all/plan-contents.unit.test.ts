@@ -71,7 +71,7 @@ describe('the plan names', () => {
     const draft = draftOf({ snapshot: bad, survivors: survivors('one', 'two') });
     expect(draft.warnings.join()).toContain(`${asked.key}, is unusable: other bytes`);
     expect(draft.recoveryPoint.basis).toContain('host-one: term 2, commit index 5; host-two: term 2, commit index 5');
-    expect(draft.summary).toContain('on host-one, host-two, host-three is rebuilt from the data of host-one');
+    expect(draft.summary).toContain('on host-one, host-two, host-three from the data of host-one');
   });
 
   it('of members that rejoin only the late one as perhaps intact, and clears the alarms of others', () => {
