@@ -70,7 +70,7 @@ async function open(page: Page, name: keyof typeof pages | 'console'): Promise<v
     return;
   }
   await page.goto(`${consoleUrl}/login?next=/reports`);
-  await page.getByLabel('Token of the API').fill('viewer');
+  await page.getByLabel('API token').fill('viewer');
   await page.getByRole('button', { name: 'Log in' }).click();
   await page.getByRole('heading', { name: 'Recoveries of prod' }).waitFor();
 }

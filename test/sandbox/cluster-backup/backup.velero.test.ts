@@ -60,7 +60,7 @@ describe('a backup by the policy of every night', () => {
     const condition = progress.plan?.preconditions.find(({ name }) => name === 'coverage of namespace production');
     expect(condition).toMatchObject({ met: true });
     expect(condition?.detail).toMatch(
-      /^backup rekindle-default-.* old; schedule rekindle-default \(17 2 \* \* \*\), in time; 1 claims, 0 unprotected$/,
+      /^backup rekindle-default-.* old; schedule rekindle-default \(17 2 \* \* \*\), on time; 1 PVC, 0 unprotected$/,
     );
   });
 });
@@ -123,13 +123,11 @@ describe('claims that no snapshot protects', () => {
   it('are named before the backup and in its result, which is not called recovered', async () => {
     const { result, progress } = await run();
     const warnings = progress.plan?.warnings.join('\n') ?? '';
-    expect(warnings).toMatch(
-      /unprotected\/local-data will not be protected: a local volume has no snapshots; no node agent/,
-    );
+    expect(warnings).toMatch(/unprotected\/local-data will not be protected: local volumes .* snapshots; .*node agent/);
     expect(warnings).toMatch(/unprotected\/ceph-data will not be protected: .*EnableCSI/);
-    expect(result).toMatchObject({ status: 'partial', problems: [{ target: 'claims of namespace unprotected' }] });
+    expect(result).toMatchObject({ status: 'partial', problems: [{ target: 'PVCs in namespace unprotected' }] });
     const [problem] = result.status === 'partial' ? result.problems : [];
-    expect(problem?.message).toMatch(/2 of 2 claims are unprotected: ceph-data \(.*local-data \(/);
+    expect(problem?.message).toMatch(/2 of 2 PVCs unprotected: ceph-data \(.*local-data \(/);
   });
 
   it('are listed by `rekindle backups` with every restore point, whichever tool made it', async () => {

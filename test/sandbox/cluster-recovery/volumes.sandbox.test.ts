@@ -117,7 +117,7 @@ it('names a claim without any snapshot before anything starts, and recovers the 
   const handle = await start({ namespaces: [small], approveEach: true });
   const { plan } = await progressAtRest(handle, 'the question for the layer', awaitsApproval);
   expect(plan?.steps.map(({ id }) => id)).toEqual([workflowIdOf(parked)]);
-  const left = `${workflowIdOf(hopeless)} cannot be recovered and is left as it is (`;
+  const left = `${workflowIdOf(hopeless)} cannot be recovered`;
   expect(plan?.warnings).toContainEqual(expect.stringContaining(left));
   const planHash = plan?.hash ?? '';
   await handle.executeUpdate(approveUpdate, { args: [{ actor: 'sam', planHash, decision: 'approve' }] });

@@ -94,7 +94,7 @@ describe.concurrent('an application that does not work', () => {
     expect(await resultOf(handle)).toMatchObject({ status: 'planned' });
     const { plan } = await handle.query(reportQuery);
     expect(plan?.steps[0]?.target).toBe(
-      `volume-rebind/prod/${namespace}/data-web, volume-rebind/prod/${namespace}/data-db-0 (left)`,
+      `volume-rebind/prod/${namespace}/data-web, volume-rebind/prod/${namespace}/data-db-0 (cannot be recovered)`,
     );
   });
 

@@ -55,7 +55,7 @@ it('a cluster with backups can be recovered, and what is not proved yet is said'
   const made = await runRekindle(ground.temporal.env, 'runbook', '-c', 'prod', '--live', '--store', '-o', 'json');
   expect(made).toMatchObject({
     code: 0,
-    stdout: expect.stringContaining('- namespace production can be recovered; its copy: '),
+    stdout: expect.stringContaining('- namespace production can be recovered; source: '),
   });
   const { code, found } = await look();
   expect(found.runbook).toEqual({ state: 'current', detail: JSON.parse(made.stdout).stored.detail });
@@ -106,7 +106,12 @@ describe('each planted gap lowers the score under its name, and fixing it raises
       },
     },
     {
-      ...{ gap: 'a claim has no snapshot', name: 'claim production/unsaved', why: /does not hold its volume/, code: 2 },
+      ...{
+        gap: 'a claim has no snapshot',
+        name: 'PVC production/unsaved',
+        why: /does not contain its volume/,
+        code: 2,
+      },
       async plant() {
         const claim = { name: 'unsaved', namespace: 'production' };
         await boundClaim(claim.name, claim.namespace);
@@ -114,7 +119,7 @@ describe('each planted gap lowers the score under its name, and fixing it raises
       },
     },
     {
-      ...{ gap: 'the backups are stale', name: 'namespace production', why: /3 days old, and/, code: 3 },
+      ...{ gap: 'the backups are stale', name: 'namespace production', why: /3 days old/, code: 3 },
       async plant() {
         await ageBackups(3);
         return () => ageBackups(-3);

@@ -190,7 +190,7 @@ describe('the loss of a namespace of prod, rehearsed in dr', () => {
     const { result, report } = await ended(handle);
     const said = JSON.stringify([result, report.timeline], null, 1);
     expect(result, said).toMatchObject({ status: 'partial', problems: [{ target: 'recovery point' }] });
-    expect(report.drill?.problems, said).toMatchObject([{ message: expect.stringMatching(/"in-time" is disproved/) }]);
+    expect(report.drill?.problems, said).toMatchObject([{ message: expect.stringMatching(/"in-time" check failed/) }]);
     expect(report.drill?.previous[0]).toMatchObject({ recoveryId: rehearsed, status: 'recovered', problems: [] });
     expect(unproved(report.drill?.cleanup)).toEqual([]);
     expect(await remainsOf(drPort, report.recoveryId)).toEqual([]);
@@ -236,7 +236,7 @@ describe('for an auditor', () => {
     const today = new Date().toISOString().slice(0, 10);
     const place = folder('evidence');
     const made = await rekindle('evidence', '-c', 'prod', '--from', today, '--to', today, '--output', place);
-    expect(made, made.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('a drill recovered in every') });
+    expect(made, made.stderr).toMatchObject({ code: 0, stdout: expect.stringContaining('a drill passed in every') });
     const evidence = JSON.parse(readFileSync(join(place, 'evidence.json'), 'utf8')) as Evidence;
     const drill = evidence.runs.find(({ scenario, result }) => scenario === 'recovery-drill' && result === 'recovered');
     const report = readFileSync(join(place, drill?.report?.file ?? ''), 'utf8');
@@ -269,7 +269,7 @@ describe('for an auditor', () => {
     });
     const trend = (name: string) =>
       /<desc id="trend-time-desc">(.*?)</.exec(readFileSync(join(folder(name), 'index.html'), 'utf8'))?.[1];
-    expect(trend('index-after-loss')).toMatch(/^\d+ drills/);
+    expect(trend('index-after-loss')).toMatch(/^\d+ drill/);
     expect(trend('index-after-loss')).toBe(trend('index'));
 
     for (const command of ['report', 'show']) {
@@ -287,7 +287,7 @@ describe('for an auditor', () => {
     writeFileSync(key, signing.publicKey.export({ type: 'spki', format: 'pem' }));
     writeFileSync(file, text, 'latin1');
     const verify = () => rekindle('report', 'verify', file, '--public-key', key);
-    expect(await verify()).toMatchObject({ code: 0, stdout: expect.stringContaining('ours') });
+    expect(await verify()).toMatchObject({ code: 0, stdout: expect.stringContaining('authentic') });
     writeFileSync(file, text.replace('"recovered"', '"refused"'), 'latin1');
     expect(await verify()).toMatchObject({ code: 2, stdout: expect.stringContaining('ALTERED') });
   });
@@ -325,7 +325,11 @@ describe('a drill is refused', () => {
     // A later run on a standing sandbox may choose this backup.
     const { result, report } = await run().finally(() => s3.send(new PutObjectCommand({ ...at, Body: whole })));
     s3.destroy();
-    expect(result).toMatchObject({ status: 'refused', message: expect.stringContaining(`${backup} is not read`) });
+    expect(result).toMatchObject({
+      status: 'refused',
+      reason: 'backup-unreadable',
+      message: expect.stringContaining(backup),
+    });
     expect(report.drill?.problems).toMatchObject([{ severity: 'high' }]);
     expect(await remainsOf(drPort, report.recoveryId)).toEqual([]);
   });

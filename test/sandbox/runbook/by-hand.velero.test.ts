@@ -55,7 +55,7 @@ describe('the commands of the runbook alone, as somebody types them, bring back'
     const backup = `by-hand-${Date.now()}`;
     await plainBackup(prod, backup, { includedNamespaces: [namespace] });
     await deleteNamespace(openPort(sandbox), namespace);
-    await byHand('a namespace from a Velero backup', { BACKUP: backup });
+    await byHand('restore a namespace from a Velero backup', { BACKUP: backup });
     await expect.poll(() => rows().catch(() => null), { timeout: 120_000, interval: 1_000 }).toEqual(database.table);
     const input = { cluster: 'prod', backup, namespaces: [namespace] };
     const again = await ground.start(namespaceRestore.workflowType, namespaceRestore.workflowId(input), input);
@@ -65,7 +65,7 @@ describe('the commands of the runbook alone, as somebody types them, bring back'
   it('a lost volume, and volume-rebind finds nothing left to do', async () => {
     const pvc = 'data-db-0';
     await sandbox.break('volume-deleted', { namespace, pvc });
-    await byHand('the claim still exists, its EBS volume is lost', {
+    await byHand('the PVC still exists, and its EBS volume is lost', {
       CLAIM: pvc,
       SNAPSHOT: newest(/snap-[0-9a-f]+/g),
       WORKLOAD: 'statefulset/db',

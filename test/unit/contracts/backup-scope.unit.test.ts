@@ -38,8 +38,12 @@ describe('what a backup lacks of whole namespaces', () => {
     ['namespaced kinds are named', { includedNamespaceScopedResources: ['secrets'] }, 'only the kinds secrets'],
     ['a kind is left out', { excludedResources: ['events', 'secrets'] }, 'without the kinds secrets'],
     ['a namespaced kind is left out', { excludedNamespaceScopedResources: ['pvc'] }, 'without the kinds pvc'],
-    ['a label is wanted', { labelSelector: { matchLabels: { tier: 'web' } } }, 'only what has the label tier'],
-    ['one of several labels is wanted', { orLabelSelectors: [{}] }, 'only what has the label one of several selectors'],
+    ['a label is wanted', { labelSelector: { matchLabels: { tier: 'web' } } }, 'only objects with the label tier'],
+    [
+      'one of several labels is wanted',
+      { orLabelSelectors: [{}] },
+      'only objects with the label one of several selectors',
+    ],
     ['it is not as it should be', { includedResources: 7, labelSelector: 'x', orLabelSelectors: {} }, null],
   ])('where %s', (_title, spec, lacks) => {
     expect(describeMissingContent(backupScope({ ...spec }), { resources: null })).toBe(lacks);

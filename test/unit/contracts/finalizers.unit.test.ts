@@ -28,6 +28,6 @@ describe('a finalizer guards', () => {
 
   it('until a person does what its owner waits for', () => {
     expect(getFinalizerAdvice('snapshot.storage.kubernetes.io/pvc-as-source-protection')).toContain('VolumeSnapshots');
-    expect(getFinalizerAdvice('constructor')).toContain('find out who set it');
+    expect(getFinalizerAdvice('constructor')).toContain('remove it manually');
   });
 });

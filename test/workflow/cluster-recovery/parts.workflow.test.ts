@@ -107,7 +107,7 @@ it('a part whose facts drifted from what was approved asks again at the whole, a
 
   const report = await handle.query(reportQuery);
   expect(report.decisions).toContainEqual(
-    expect.objectContaining({ actor: 'kim', what: expect.stringMatching(/^Approved plan .* handed on/) }),
+    expect.objectContaining({ actor: 'kim', what: expect.stringMatching(/^Approved plan .* forwarded/) }),
   );
   expect(report.recoveryPoints?.map(({ name, seconds }) => [name.split('-')[0], seconds])).toEqual([
     ['shop/calm', 60],
@@ -203,6 +203,6 @@ it('a recovery of the same claim that somebody else started is named, and keeps 
   release();
   onMend = () => {};
   expect(end).toMatchObject({ status: 'partial', problems: [{ target: ids[0] }] });
-  expect(JSON.stringify(end)).toContain('somebody else started this very recovery');
+  expect(JSON.stringify(end)).toContain('scope-held');
   await client.workflow.getHandle(ids[0] ?? '').result();
 });

@@ -42,12 +42,12 @@ describe('the evidence of a period', () => {
   });
 
   it('says what may be missing', () => {
-    expect(evidence.limits.join()).toContain('2 runs are here without their report');
+    expect(evidence.limits.join()).toContain('missing for 2 runs');
   });
 
   it('is a page that is well formed, and calls no quarter rehearsed in which nothing was recovered', () => {
     const page = evidencePage(evidence);
     elementsOf(page);
-    expect(page.match(/rehearsed/g)).toHaveLength(1);
+    expect(page.match(/✓<\/span> passed/g)).toHaveLength(1);
   });
 });

@@ -16,13 +16,13 @@ describe('the reason of a wait that ends', () => {
     const timeout = new TimeoutFailure('activity ScheduleToClose timeout', 'etcd.yaml: no leader', 'SCHEDULE_TO_CLOSE');
     expect(failureFacts(failed(timeout))).toMatchObject({
       code: 'unavailable',
-      message: 'it did not end in its time; the last that was seen: etcd.yaml: no leader',
+      message: expect.stringMatching(/timed out.*etcd\.yaml: no leader$/),
     });
   });
 
   it.each([
-    ['HEARTBEAT', /no more sign of life$/],
-    ['SCHEDULE_TO_START', /^no worker took it/],
+    ['HEARTBEAT', /heartbeats$/],
+    ['SCHEDULE_TO_START', /^no worker/],
   ] as const)('is told in words for %s', (type, message) => {
     expect(failureFacts(failed(new TimeoutFailure('activity timeout', undefined, type))).message).toMatch(message);
   });

@@ -53,7 +53,9 @@ describe('an answer that is given to the whole', () => {
       answer: { actor: 'kim', decision: 'retry', stepId: 'make-volume', since: 2 },
     });
     expect(parts.decision({ ...decision, stepId: 'make-volume' })).toBeNull();
-    expect(() => parts.decision({ ...decision, decision: 'skip', stepId: 'a/1#make-volume' })).toThrow('allowed are');
+    expect(() => parts.decision({ ...decision, decision: 'skip', stepId: 'a/1#make-volume' })).toThrow(
+      'one of retry, abort',
+    );
   });
 
   it('of a plan is that of the very plan, by somebody who may give it', () => {

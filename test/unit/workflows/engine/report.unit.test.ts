@@ -51,6 +51,16 @@ describe('a problem of a drill', () => {
     expect(found?.problems).toMatchObject([{ severity: 'medium', owner: null, openSince: '2026-10-05T09:00:00.000Z' }]);
   });
 
+  it.each([
+    ['claim a/b', 'PVC a/b'],
+    ['production is out of reach of a for what came back', 'production is unreachable from a after the restore'],
+  ])('keeps its id and its age when an earlier release called it "%s"', (former, current) => {
+    const [first] = drillReport({ contacts }, journal(record([]), { evidence: [evidence(former)] }))?.problems ?? [];
+    const open = { id: first?.id, openSince: '2026-07-05T09:00:00.000Z' };
+    const later = journal(record([{ problems: [open] } as unknown as EarlierDrill]), { evidence: [evidence(current)] });
+    expect(drillReport({ contacts }, later)?.problems).toMatchObject([open]);
+  });
+
   it('is also why a drill was refused', () => {
     const result = {
       status: 'refused',
@@ -127,12 +137,12 @@ describe('the report in Markdown', () => {
       problems: [],
     };
     expect(drillLines(reported({}, record(Array(9).fill(earlier))), startedAt)).toEqual([
-      '## Beside earlier drills',
+      '## Comparison with earlier drills',
       '',
-      '| drill | result | recovery time | data loss | problems |',
+      '| Drill | Result | Recovery time | Data loss | Problems |',
       rule,
-      '| 2026-10-05 09:00 | this drill | not measured | not measured | 0 |',
-      ...Array(8).fill('| 2026-07-05 09:00 | recovered | 61 s | 5 s | 0 |'),
+      '| 2026-10-05 09:00:00 UTC | this drill | not measured | not measured | 0 |',
+      ...Array(8).fill('| 2026-07-05 09:00:00 UTC | Passed | 1 min 01 s | 5 s | 0 |'),
       '',
     ]);
   });
@@ -143,11 +153,11 @@ describe('the report in Markdown', () => {
     expect(lines.slice(0, 10)).toEqual([
       '## Isolation',
       '',
-      '| question | outcome | seen |',
+      '| check | result | details |',
       rule,
-      '| other nodes | proved | none shared |',
+      '| other nodes | passed | none shared |',
       '',
-      '## To settle before the next drill',
+      '## Problems to fix before the next drill',
       '',
       expect.stringMatching(/^- \[ \] [0-9a-f]{12} \(high, .*open since 2026-10-05: a: /),
       '',

@@ -55,7 +55,7 @@ describe('the undo stack', () => {
     stack.commit('a later reason');
     await stack.unwind();
     expect(ran).toEqual(['step-1']);
-    expect(journal.state.left).toEqual(['Undo step-0: not done, the data is replaced']);
+    expect(journal.state.left).toEqual(['Undo step-0: skipped, the data is replaced']);
   });
 
   it('goes on after an undo that fails, and names it as a problem', async () => {

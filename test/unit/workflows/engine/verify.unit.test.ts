@@ -28,8 +28,14 @@ describe('verification', () => {
     const unknown = { ...proved, outcome: 'unknown' } as const;
     const disproved = { ...proved, outcome: 'disproved', next: 'Look at its log.' } as const;
     expect(problemsOf([proved, unknown, disproved])).toEqual([
-      expect.objectContaining({ code: 'claim-unproved', message: '"ready" is unknown: Ready since noon' }),
-      expect.objectContaining({ message: '"ready" is disproved: Ready since noon', next: 'Look at its log.' }),
+      expect.objectContaining({
+        code: 'claim-unproved',
+        message: expect.stringMatching(/"ready".*inconclusive: Ready since noon/),
+      }),
+      expect.objectContaining({
+        message: expect.stringMatching(/"ready".*failed: Ready since noon/),
+        next: 'Look at its log.',
+      }),
     ]);
   });
 });
@@ -39,10 +45,10 @@ describe('a person is asked whatever the policy says', () => {
   const losing = (seconds: number | null, more = {}) => ({ ...draft, recoveryPoint: { seconds, basis: 'b' }, ...more });
 
   it.each([
-    ['more is lost than the target allows', losing(61), 60, /61 s is lost.*60 s/],
-    ['it is not known how much is lost', losing(null), 60, /not known \(b\)/],
+    ['more is lost than the target allows', losing(61), 60, /1 min 01 s .*RPO target of 1 min$/],
+    ['it is not known how much is lost', losing(null), 60, /unknown \(b\)/],
     ['the plan wants it', losing(0, { approvalBecause: 'a member is fenced' }), null, /^a member is fenced$/],
-    ['both', losing(61, { approvalBecause: 'a member is fenced' }), 60, /fenced; .*61 s/],
+    ['both', losing(61, { approvalBecause: 'a member is fenced' }), 60, /fenced; .*1 min 01 s/],
   ])('where %s', (_when, plan, target, because) => {
     expect(approvalBecause(plan, target)).toMatch(because);
   });

@@ -14,9 +14,9 @@ describe('recovery time against its target', () => {
     ['over it', recovered, 901, 900, 'target missed'],
     ['not measured', recovered, null, 900, 'unknown'],
     ['without a target', recovered, 100, null, 'no target set'],
-    ['quick, but not recovered in full', { status: 'partial', problems: [] }, 100, 900, 'not recovered in full'],
+    ['quick, but not recovered in full', { status: 'partial', problems: [] }, 100, 900, 'not verified'],
     ['late, and not recovered in full', { status: 'partial', problems: [] }, 901, 900, 'target missed'],
-    ['broken off', null, 100, 900, 'not recovered in full'],
+    ['broken off', null, 100, 900, 'not verified'],
   ] as const)('%s', (_case, result, measured, target, word) => {
     const times = { ...reportOf().times, recoveryTimeSeconds: measured, recoveryTimeTargetSeconds: target };
     expect(compareWithTargets(reportOf({ result, times }))[0]?.verdict.word).toBe(word);
@@ -27,12 +27,12 @@ describe('the picture of a timeline', () => {
   it('shows the wait for an approval apart from the work', () => {
     const bars = barsOf(reportOf()).map(({ name, kind, from, to }) => [name, kind, (to - from) / 1000]);
     expect(bars).toEqual([
-      ['Assessment and plan', 'work', 4],
+      ['Assessment and planning', 'work', 4],
       ['Waiting for approval', 'wait', 60],
       ['Stop the workload', 'work', 15],
       ['Create the volume', 'work', 70],
       ['Bind the claim', 'work', 50],
-      ['Putting back and verification', 'work', 30],
+      ['Clean-up and verification', 'work', 30],
     ]);
   });
 

@@ -75,21 +75,21 @@ describe('a report as a page', () => {
     const page = reportPage(reportOf({ ...nothing, result, endedAt: result === null ? null : reportOf().endedAt }));
     elementsOf(page);
     expect(page).toContain(`</span> ${word}</span>`);
-    expect(page).toContain('Nothing was checked, so nothing is proved.');
-    expect(page).toContain('It never came to a plan.');
+    expect(page).toContain('No checks ran');
+    expect(page).toContain('before it had a plan');
   });
 
   it('says of each claim in words whether it is proved, and takes an outcome that it does not know for no proof', () => {
     const page = reportPage(reportOf());
-    for (const word of ['✓</span> proved', '✗</span> disproved', '?</span> unknown']) expect(page).toContain(word);
+    for (const word of ['✓</span> passed', '✗</span> failed', '?</span> inconclusive']) expect(page).toContain(word);
     const evidence = [{ ...reportOf().evidence[0], outcome: 'certain' }] as unknown as Report['evidence'];
-    expect(reportPage(reportOf({ evidence }))).toContain('?</span> unknown');
+    expect(reportPage(reportOf({ evidence }))).toContain('?</span> inconclusive');
   });
 
   it('names who approved the plan, and keeps what people have to fill in apart from what is known', () => {
     const page = reportPage(reportOf());
     expect(page).toContain('Approved by sam.');
-    expect(page).toContain('<strong>Who took part:</strong> jo, sam');
+    expect(page).toContain('<strong>Participants:</strong> jo, sam');
     expect(page).toContain('<strong>Root cause:</strong> <span class="fill">to be filled in</span>');
     expect(page).toContain('☐ database production/db-0: Look at the log of the pod.');
   });

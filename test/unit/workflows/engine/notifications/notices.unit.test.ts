@@ -25,7 +25,7 @@ it('a question names what the plan destroys and loses, and how to answer', () =>
     'Deletes: Delete the claim: claim shop/data',
     'Loses: order 7',
     'Warning: the old volume is kept',
-    `Refused if nobody approves within 60 min: rekindle approve volume-rebind/prod/shop/data --plan ${plan.hash}`,
+    `Approve within 60 min, or the run is refused: rekindle approve volume-rebind/prod/shop/data --plan ${plan.hash}`,
   ]);
 });
 

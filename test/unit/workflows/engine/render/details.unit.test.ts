@@ -22,7 +22,7 @@ it('who approves in the UI of Temporal sees the hash, the losses, the warnings, 
   const lines = renderDetails(progressOf({ plan, standstill: 'awaiting-approval' })).split('\n');
   expect(lines).toContain('Plan `abc`: etcd goes back');
   expect(lines).toContain('- 1 Deployment is gone afterwards');
-  expect(lines).toContain('Needs an approval: data is there');
+  expect(lines).toContain('Approval required: data is there');
   expect(lines).toContain('- ⚠ clients must be restarted');
   expect(lines).toContain('- ⚠ not met: the disks are fast enough: slow on host-two');
   expect(lines.join()).not.toContain('room on host-one');

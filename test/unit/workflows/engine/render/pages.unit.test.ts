@@ -16,36 +16,36 @@ describe('the report', () => {
   it('has every part that there is something for, under its own heading', () => {
     expect(page.headings).toEqual([
       'volume-rebind: claim production/data-db-0',
-      ...['Problems', 'Evidence', 'Steps', 'Left as it is', 'What the plan takes back', 'Warnings of the plan'],
-      ...['Preconditions of the plan', 'Decisions', 'Timeline', 'Post-mortem'],
+      ...['Problems', 'Evidence', 'Steps', 'Not rolled back', 'Changes that the plan discards', 'Warnings'],
+      ...['Preconditions', 'Decisions', 'Timeline', 'Post-mortem'],
     ]);
-    expect(page.texts).toEqual([expect.stringContaining('1 problem(s)')]);
+    expect(page.texts).toEqual([expect.stringContaining('1 problem.')]);
     expect(page.lists).toHaveLength(8);
   });
 
   it('tells who asked for what, when, and how long it took against what was promised', () => {
-    expect(Object.fromEntries(facts.map(({ what, value }) => [what, value]))).toEqual({
+    expect(Object.fromEntries(facts.map(({ field, value }) => [field, value]))).toEqual({
       cluster: 'prod',
       workflow: 'volume-rebind/prod/production/data-db-0',
       'recovery id': '11111111-2222-4333-8444-555555555555',
       'requested by': 'jo',
       reason: 'alert KubePersistentVolumeErrors',
       incident: 'INC-42',
-      started: '2026-03-04T02:58:00.000Z',
-      ended: '2026-03-04T03:01:52.000Z',
-      'recovery time': expect.stringMatching(/^230 s.*150 s.*900 s/),
-      'recovery point': expect.stringMatching(/2700 s.*1800 s.*snapshot/),
+      started: '2026-03-04 02:58:00 UTC',
+      ended: '2026-03-04 03:01:52 UTC',
+      'Recovery time (RTO)': expect.stringMatching(/^3 min 50 s.*15 min.*2 min 30 s/),
+      'Data loss (RPO)': expect.stringMatching(/45 min.*30 min; target missed.*snapshot/),
       plan: '4f2a90c1d7e6b35508aa',
     });
   });
 
   it('has each claim with its evidence, and each step with its undo', () => {
     expect(evidence[1]).toEqual({
-      claim: 'ready',
+      check: 'ready',
       target: 'pod production/db-0',
-      outcome: 'disproved',
-      seen: 'not Ready',
-      by: 'GET pods',
+      result: 'failed',
+      details: 'not Ready',
+      source: 'GET pods',
     });
     expect(steps[0]).toEqual({
       step: 'Stop the workload',
@@ -53,9 +53,9 @@ describe('the report', () => {
       effect: 'change',
       state: 'done',
       detail: '1 pod ended',
-      undo: 'scale it back to 1',
+      rollback: 'scale it back to 1',
     });
-    expect(steps[2]).toMatchObject({ undo: 'nothing to undo' });
+    expect(steps[2]).toMatchObject({ rollback: 'none' });
   });
 
   it('gives the time of day and the person of each decision', () => {
@@ -70,23 +70,27 @@ describe('the report', () => {
     const markdown = renderReport(reportOf({ ...empty, ...unknown, times, result: null }));
     const { headings, tables, lists } = pageOf(markdown);
     expect(headings).toEqual(['volume-rebind: prod', 'Post-mortem']);
-    const values = Object.fromEntries((tables[0] ?? []).map(({ what, value }) => [what, value]));
+    const values = Object.fromEntries((tables[0] ?? []).map(({ field, value }) => [field, value]));
     expect(values).toMatchObject({ 'requested by': 'unknown', ended: 'running', plan: 'none', reason: '' });
-    expect([values.incident, values['recovery time'], values['recovery point']]).toEqual([
+    expect([values.incident, values['Recovery time (RTO)'], values['Data loss (RPO)']]).toEqual([
       '',
       expect.stringMatching(/^unknown/),
       expect.stringContaining('no plan'),
     ]);
     const postMortem = lists[0]?.join('\n') ?? '';
-    expect(postMortem).toMatch(/\(prod\).*not yet.*Actions\*\*: to be filled.*no contacts/s);
+    expect(postMortem).toMatch(
+      /cluster prod.*ended\*\*: to be filled.*none in the inventory.*Actions\*\*: to be filled/s,
+    );
   });
 
   it('of a finished one has its end, its actions and whom to inform in the post-mortem', () => {
     const postMortem = page.lists.at(-1)?.join('\n');
-    expect(postMortem).toMatch(/claim production\/data-db-0.*03:01:52.*\[ \] database.*sre@example\.com/s);
+    expect(postMortem).toMatch(/claim production\/data-db-0.*03:01:52.*sre@example\.com.*\[ \] database/s);
     expect(postMortem).not.toContain('Actions**: to be filled');
     const times = { ...reportOf().times, recoveryTimeSeconds: 12.345 };
-    expect(renderReport(reportOf({ times, undone: ['the volume'] }))).toMatch(/12\.3 s.*## Undone\n\n- the volume/s);
+    expect(renderReport(reportOf({ times, undone: ['the volume'] }))).toMatch(
+      /\| 12 s.*## Rolled back\n\n- the volume/s,
+    );
   });
 });
 
@@ -105,7 +109,10 @@ describe('how it ended', () => {
       /no-snapshot\.\*\* there is none! Go/,
     ],
     [{ status: 'partial', problems: [problem, problem] }, /2 problem/],
-    [{ status: 'cancelled', reason: 'by jo', undone: ['a'], left: [] }, /by jo\. 1 undone, 0 left/],
+    [
+      { status: 'cancelled', reason: 'by jo', undone: ['a'], left: [] },
+      /by jo\. Changes rolled back: 1; left in place: 0/,
+    ],
   ])('is one sentence: %j', (result, sentence) => {
     expect(pageOf(renderDetails(progressOf({ result }))).texts).toEqual([expect.stringMatching(sentence)]);
   });
@@ -120,10 +127,14 @@ describe('the page of a recovery that runs', () => {
     ];
     const { headings, tables, texts, lists, code } = pageOf(renderDetails(progressOf({ steps, evidence })));
     const [shown = [], proved = []] = tables;
-    expect(shown.map(({ state }) => state?.replace(/^\S\u00a0/, ''))).toEqual([...states]);
+    expect(shown.map(({ state }) => state?.replace(/^\S\u00a0/, ''))).toEqual([
+      ...states.slice(0, 5),
+      'rolled back',
+      'not rolled back',
+    ]);
     expect(new Set(shown.map(({ state }) => state?.[0])).size).toBe(states.length);
     expect(shown[0]).toMatchObject({ step: 'Pending', target: 'claim a/b', detail: 'is pending' });
-    expect(proved).toEqual([{ outcome: 'proved', claim: 'bound', target: 'claim a/b', seen: 'Bound' }]);
+    expect(proved).toEqual([{ result: 'passed', check: 'bound', target: 'claim a/b', details: 'Bound' }]);
     expect([headings, texts.length, lists, code]).toEqual([['volume-rebind: claim a/b'], 1, [], []]);
   });
 
@@ -150,7 +161,7 @@ describe('the page of a recovery that runs', () => {
       allowed: ['retry', 'abort'] as const,
     };
     const { texts, lists, code } = pageOf(renderDetails(progressOf({ standstill: 'needs-operator', operatorRequest })));
-    expect(texts.slice(1, 3)).toEqual([expect.stringContaining('Bind** stopped'), 'Look at it.']);
+    expect(texts.slice(1, 3)).toEqual([expect.stringContaining('Bind** failed'), 'Look at it.']);
     expect(lists).toEqual([['retry', 'abort'].map((word) => `- \`rekindle decide volume-rebind/prod/a/b ${word}\``)]);
     expect(JSON.parse(code[0] ?? '')).toEqual({ actor: 'you', decision: 'retry', stepId: 'bind' });
   });

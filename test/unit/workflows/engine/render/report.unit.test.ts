@@ -51,7 +51,7 @@ describe('report', () => {
       { claim: 'ready', target: 'pod', outcome: 'proved', detail: 'a | b\nc', source: 'GET pods' },
     ] as const;
     const markdown = renderReport(buildReport(head, journal({ evidence: [...evidence] }), noTargets, 2));
-    expect(markdown).toContain('| ready | pod | proved | a \\| b c | GET pods |');
+    expect(markdown).toContain('| ready | pod | passed | a \\| b c | GET pods |');
   });
 
   it('tells which preconditions of the plan were met, and by what', () => {

@@ -44,7 +44,9 @@ describe('four-eyes approval', () => {
   });
 
   it('refuses any approver in a child recovery of an unverified requester', () => {
-    expect(() => check({ actor: 'x', account: unverifiedAccount }, { actor: 'kim' })).toThrow('not known who asked');
+    expect(() => check({ actor: 'x', account: unverifiedAccount }, { actor: 'kim' })).toThrow(
+      'requester of this recovery is unknown',
+    );
   });
 
   it('compares names, including the previous ones, in a run of release 0.1.0', () => {

@@ -33,13 +33,13 @@ describe('an approval', () => {
   it('is only taken while one is awaited, for the plan that is shown', async () => {
     const { gate } = gateWith((asked) => {
       asked.checkApproval(approval);
-      expect(() => asked.checkApproval({ ...approval, planHash: 'b'.repeat(64) })).toThrow('the plan now is');
-      expect(() => asked.checkApproval({ ...approval, decision: 'yes' as never })).toThrow('allowed are "approve"');
+      expect(() => asked.checkApproval({ ...approval, planHash: 'b'.repeat(64) })).toThrow('the current plan is');
+      expect(() => asked.checkApproval({ ...approval, decision: 'yes' as never })).toThrow('expected "approve"');
       asked.approve(approval);
     });
-    expect(() => gate.checkApproval(approval)).toThrow('no approval is awaited: the recovery is admitting');
+    expect(() => gate.checkApproval(approval)).toThrow('no approval is pending: the recovery is admitting');
     expect(await gate.approval(60, null)).toEqual(approval);
-    expect(() => gate.checkApproval(approval)).toThrow('no approval is awaited');
+    expect(() => gate.checkApproval(approval)).toThrow('no approval is pending');
   });
 
   it('stands in the timeline with who gave it, what it was and why', () => {
@@ -85,7 +85,9 @@ describe('an approval', () => {
   );
 
   it('cannot be that of a second person where nobody knows the first', async () => {
-    const { gate } = gateWith((asked) => expect(() => asked.checkApproval(approval)).toThrow('not known who asked'));
+    const { gate } = gateWith((asked) =>
+      expect(() => asked.checkApproval(approval)).toThrow('requester of this recovery is unknown'),
+    );
     await gate.approval(60, { requestedBy: null });
   });
 
@@ -93,7 +95,7 @@ describe('an approval', () => {
     ['no actor', { actor: ' ' }, 'actor: missing'],
     ['an actor that does not show', { actor: 5 }, 'actor: missing'],
     ['an actor of a thousand letters', { actor: 'x'.repeat(1_000) }, 'actor: longer'],
-    ['a comment that is no text', { comment: {} }, 'comment: expected a text'],
+    ['a comment that is no text', { comment: {} }, 'comment: expected a string'],
     ['a comment without end', { comment: 'x'.repeat(3_000) }, 'comment: longer'],
   ])('with %s is not taken', async (_what, change, message) => {
     const { gate } = gateWith((asked) =>
@@ -109,12 +111,12 @@ describe('a parked step', () => {
   it('takes a decision for itself only, of those that are allowed, and shows what stopped it', async () => {
     const { gate, journal, stood } = gateWith((asked) => {
       expect(journal.state.operatorRequest).toMatchObject({ stepId: 'climb', message: 'slipped' });
-      expect(() => asked.checkDecision({ ...decision, stepId: 'other' })).toThrow('the parked step is "climb"');
-      expect(() => asked.checkDecision({ ...decision, decision: 'skip' })).toThrow('allowed are retry, abort');
+      expect(() => asked.checkDecision({ ...decision, stepId: 'other' })).toThrow('the waiting step is "climb"');
+      expect(() => asked.checkDecision({ ...decision, decision: 'skip' })).toThrow('one of retry, abort');
       asked.checkDecision(decision);
       asked.decide(decision);
     });
-    expect(() => gate.checkDecision(decision)).toThrow('no step is parked');
+    expect(() => gate.checkDecision(decision)).toThrow('no decision is pending');
     expect(await gate.park('climb', 'Climb', new Error('slipped'), ['retry', 'abort'])).toBe('retry');
     expect(stood).toEqual(['needs-operator']);
     expect(journal.state).toMatchObject({ standstill: null, operatorRequest: null });

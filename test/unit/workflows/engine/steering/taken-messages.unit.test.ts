@@ -5,7 +5,7 @@ const singleUse = { recoveryId: 'r-1', message: 'pause', id: 'm-1' };
 
 it.each<[string, string, object, RegExp | null]>([
   ['as it was meant', 'pause', { singleUse }, null],
-  ['under another name', 'cancel', { singleUse }, /made to pause, not to cancel/],
+  ['under another name', 'cancel', { singleUse }, /for pause, not for cancel/],
   ['to a later recovery', 'pause', { singleUse: { ...singleUse, recoveryId: 'r-0' } }, /another recovery/],
   ['without a mark, from an earlier version', 'cancel', {}, null],
 ])('a message that is sent %s', (_how, name, message, objection) => {
@@ -18,6 +18,6 @@ it('a message is taken once, also after the recovery continued as new, and other
   const ids: string[] = [];
   new ReplayGuard('r-1', ids).take({ singleUse });
   const continued = new ReplayGuard('r-1', JSON.parse(JSON.stringify(ids)));
-  expect(continued.objection('pause', { singleUse })).toMatch(/taken before/);
+  expect(continued.objection('pause', { singleUse })).toMatch(/already used/);
   expect(continued.objection('pause', { singleUse: { ...singleUse, id: 'm-2' } })).toBeNull();
 });

@@ -19,14 +19,14 @@ function conditionsWith(unsaved: number) {
 
 it('a snapshot in the region of the cluster is a usable copy, and none outside of it', () => {
   expect(conditionsWith(0)).toMatchObject([
-    { met: true, blocking: false, detail: '1 of 1 claims' },
-    { met: false, blocking: false, detail: expect.stringMatching(/^0 of 1 claims: production\/data /) },
+    { met: true, blocking: false, detail: '1 of 1 PVC' },
+    { met: false, blocking: false, detail: expect.stringMatching(/^0 of 1 PVC: production\/data /) },
   ]);
 });
 
 it('claims without any copy are all counted, and twenty are named', () => {
   const [usable] = conditionsWith(21);
-  expect(usable).toMatchObject({ met: false, detail: expect.stringMatching(/^1 of 22 claims/) });
+  expect(usable).toMatchObject({ met: false, detail: expect.stringMatching(/^1 of 22 PVCs/) });
   expect(usable?.detail.split('; ')).toHaveLength(20);
 });
 

@@ -85,7 +85,7 @@ describe('the objects of a policy', () => {
 
 describe('the plan', () => {
   it('names a claim that will not be protected', () => {
-    expect(proceeding().draft.warnings[0]).toMatch(/production\/scratch will not be protected: a local volume/);
+    expect(proceeding().draft.warnings[0]).toMatch(/production\/scratch will not be protected: local volumes/);
   });
 
   it('holds the coverage of every namespace, by which no hash changes', () => {
@@ -138,7 +138,7 @@ describe('the coverage in the plan', () => {
   it('names a Schedule that Velero finds invalid, and a repository that is broken', () => {
     const schedules = [schedule, { ...schedule, name: 'mistyped', phase: 'FailedValidation' }];
     expect(covered({ schedules }).warnings.filter((warning) => warning.startsWith('Schedule'))).toEqual([
-      expect.stringContaining('Schedule mistyped makes no backups'),
+      expect.stringContaining('Schedule mistyped failed'),
     ]);
     const brokenRepositories = [{ name: 'shop', phase: 'NotReady', message: 'no key' }];
     const { draft } = proceeding({ installation: { ...installation, brokenRepositories } });
@@ -158,13 +158,13 @@ describe('the coverage in the plan', () => {
       'the age of the oldest of what each namespace would come back from',
       { namespaces: ['production', 'staging'], backups: [ofProduction, ofStaging] },
       14_400,
-      /oldest of the newest/,
+      /least recently backed-up/,
     ],
     [
       'nothing of a namespace that has neither data nor a backup',
       { namespaces: ['production', 'empty'], backups: [ofProduction] },
       10_800,
-      /oldest of the newest/,
+      /least recently backed-up/,
     ],
     [
       'everything of a namespace whose data no backup holds',
@@ -174,7 +174,7 @@ describe('the coverage in the plan', () => {
         backups: [ofProduction],
       },
       null,
-      /^no completed backup holds staging$/,
+      /^no completed backup contains staging$/,
     ],
     ['that there is no backup yet', { namespaces: ['empty'], claims: [], backups: [] }, null, /there is no backup yet/],
   ])('says what would be lost now: %s', (_what, changes, seconds, basis) => {

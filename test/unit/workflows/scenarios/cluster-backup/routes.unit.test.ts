@@ -17,7 +17,7 @@ it.each([
     claim('a', { volume: intree }),
     { volumeLocations: [] },
     'none',
-    /no VolumeSnapshotLo/,
+    /VolumeSnapshotLocation/,
   ],
   [
     'EBS by the plugin of AWS under its whole name',
@@ -31,10 +31,10 @@ it.each([
     claim('a'),
     { volumeLocations: [{ name: 'a', provider: 'gcp' }] },
     'none',
-    /no VolumeSnapshotLocation of AWS/,
+    /no AWS VolumeSnapshotLocation/,
   ],
   ['Ceph by CSI', claim('a', { volume: ceph }), { csiFeature: true }, 'csi-snapshot', null],
-  ['Ceph without the feature', claim('a', { volume: ceph }), {}, 'none', /without the feature EnableCSI/],
+  ['Ceph without the feature', claim('a', { volume: ceph }), {}, 'none', /EnableCSI/],
   [
     'Ceph without a class',
     claim('a', { volume: ceph }),
@@ -49,9 +49,9 @@ it.each([
     claim('a', { volume: local }),
     {},
     'none',
-    /a local volume has no snapshots; no node agent/,
+    /local volumes .* snapshots; .*node agent/,
   ],
-  ['a local volume that nobody mounts', claim('a', { volume: local, mounted: false }), agent, 'none', /no running pod/],
+  ['a local volume that nobody mounts', claim('a', { volume: local, mounted: false }), agent, 'none', /running pod/],
   [
     'a node agent that misses nodes',
     claim('a', { volume: local }),

@@ -36,7 +36,7 @@ describe('a claim of the plan that the backup has nothing of', () => {
     expect(listDeletedPvcs(claims, outcome.volumes, { claims: [claim('data'), claim('scratch')] })).toEqual([]);
     expect(await evidence({})).toMatchObject({
       outcome: 'disproved',
-      detail: expect.stringMatching(/^1 of 2 claims are unprotected: scratch/),
+      detail: expect.stringMatching(/^1 of 2 PVCs unprotected: scratch/),
     });
   });
 
@@ -45,7 +45,7 @@ describe('a claim of the plan that the backup has nothing of', () => {
     expect(gone).toEqual(['production/scratch']);
     expect(await evidence({ gone })).toMatchObject({
       outcome: 'proved',
-      detail: '1 claims saved: snap-1; deleted since the plan: scratch',
+      detail: '1 PVC backed up: snap-1; deleted after planning: scratch',
     });
   });
 
@@ -75,18 +75,18 @@ describe('the claims of a namespace', () => {
     const elsewhere = { ...route('data'), namespace: 'analytics' };
     const found = await judged([route('data'), elsewhere], [saved('data', 'snap-1')]);
     expect(found).toMatchObject([
-      { target: 'claims of namespace analytics', outcome: 'disproved', detail: expect.stringMatching(/^1 of 1 /) },
-      { target: 'claims of namespace production', outcome: 'proved', detail: '1 claims saved: snap-1' },
+      { target: 'PVCs in namespace analytics', outcome: 'disproved', detail: expect.stringMatching(/^1 of 1 /) },
+      { target: 'PVCs in namespace production', outcome: 'proved', detail: '1 PVC backed up: snap-1' },
     ]);
     const other = { ...saved('data', 'snap-1'), namespace: 'analytics' };
     expect(await judged([route('data')], [other])).toMatchObject([{ outcome: 'disproved' }]);
     const both = [saved('data', 'ceph-1'), { ...other, handle: 'ceph-2' }];
-    expect(await judged([route('data')], both)).toMatchObject([{ detail: '1 claims saved: ceph-1' }]);
+    expect(await judged([route('data')], both)).toMatchObject([{ detail: '1 PVC backed up: ceph-1' }]);
   });
 
   it('are unprotected for the reason that the plan told, where it told one', async () => {
     const [found] = await judged([{ ...route('scratch'), route: 'none', why: 'a local volume' }, route('b')], []);
-    expect(found?.detail).toMatch(/: scratch \(a local volume\); b \(nightly does not hold its volume\)$/);
+    expect(found?.detail).toMatch(/: scratch \(a local volume\); b \(nightly does not contain its volume\)$/);
   });
 
   it('are named up to twenty, saved or not, deleted or not', async () => {
@@ -97,7 +97,7 @@ describe('the claims of a namespace', () => {
       routes,
       many.map((name) => saved(name, `ceph-${name}`)),
     );
-    expect(kept?.detail).toMatch(/^25 claims saved: .*, ceph-data-19$/);
+    expect(kept?.detail).toMatch(/^25 PVCs backed up: .*, ceph-data-19$/);
     const [deleted] = await judged(
       routes,
       [],
@@ -105,7 +105,7 @@ describe('the claims of a namespace', () => {
     );
     expect(deleted).toMatchObject({
       outcome: 'proved',
-      detail: expect.stringMatching(/^no claim is left; .*, data-19$/),
+      detail: expect.stringMatching(/^no PVC remains; .*, data-19$/),
     });
   });
 });
@@ -140,9 +140,9 @@ describe('a backup that ended', () => {
       full,
       ['production', 'shop'],
       'disproved',
-      /nothing of namespace shop/,
+      /no objects of namespace shop/,
     ],
-    ['it holds all of it', full, undefined, 'proved', /9 items of 1 namespaces/],
+    ['it holds all of it', full, undefined, 'proved', /9 items in 1 namespace$/],
   ])('is proved by what it holds: %s', async (_title, seen, namespaces, outcome, detail) => {
     expect(await proof(seen, namespaces)).toMatchObject({ outcome, detail: expect.stringMatching(detail) });
   });

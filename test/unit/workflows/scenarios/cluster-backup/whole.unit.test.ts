@@ -15,25 +15,25 @@ async function evidence(change: object | null, ofBackup: object = {}) {
 }
 
 it('that is whole is proved by what it holds', async () => {
-  expect(await evidence({})).toMatchObject({ outcome: 'proved', detail: 'Completed: 7 items of 2 namespaces' });
+  expect(await evidence({})).toMatchObject({ outcome: 'proved', detail: 'Completed: 7 items in 2 namespaces' });
   expect(await evidence(null)).toMatchObject({ outcome: 'unknown' });
 });
 
 it.each<[string, object, object, string]>([
   ['failed in part', {}, { phase: 'PartiallyFailed' }, 'phase PartiallyFailed'],
   ['says why it failed', {}, { phase: 'Failed', failureReason: 'no room' }, 'phase Failed: no room'],
-  ['holds nothing', { items: 0 }, {}, 'it holds no item'],
-  ['lacks a namespace', { namespaces: ['blog'] }, {}, 'it holds nothing of namespace shop'],
-  ['has errors that it only counts', {}, { errors: 2 }, '2 error(s)'],
-  ['has errors', { errors: ['a', 'b'] }, { errors: 1 }, '2 error(s): a | b'],
+  ['holds nothing', { items: 0 }, {}, 'it contains no items'],
+  ['lacks a namespace', { namespaces: ['blog'] }, {}, 'it contains no objects of namespace shop'],
+  ['has errors that it only counts', {}, { errors: 2 }, '2 errors'],
+  ['has errors', { errors: ['a', 'b'] }, { errors: 1 }, '2 errors: a | b'],
   [
     'has more errors than a person reads',
     { errors: Array.from({ length: 25 }, (_, index) => `e${index}`) },
     {},
-    `25 error(s): ${Array.from({ length: 20 }, (_, index) => `e${index}`).join(' | ')}`,
+    `25 errors: ${Array.from({ length: 20 }, (_, index) => `e${index}`).join(' | ')}`,
   ],
-  ['has warnings', { warnings: ['a'] }, {}, '1 warning(s): a'],
-  ['could not quiesce', {}, { hooksFailed: 1 }, '1 hooks failed: what they quiesce may be inconsistent'],
+  ['has warnings', { warnings: ['a'] }, {}, '1 warning: a'],
+  ['could not quiesce', {}, { hooksFailed: 1 }, '1 hook failed, so the data may be inconsistent'],
 ])('that %s is not', async (_what, change, ofBackup, detail) => {
   expect(await evidence(change, ofBackup)).toMatchObject({ outcome: 'disproved', detail });
 });

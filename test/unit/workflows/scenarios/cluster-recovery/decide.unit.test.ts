@@ -50,7 +50,7 @@ it('a cluster in which every layer is well has nothing to do, and the answer acc
   const found = verdict([seen('control-plane', etcd(well)), seen('nodes', nodes(well)), seen('data')]);
   expect(found).toMatchObject({ kind: 'nothing-to-do', code: 'cluster-healthy' });
   expect('message' in found && found.message).toMatch(
-    /control plane: all is well; nodes: all is well; claims .*nothing is lost/,
+    /control plane: all is well; nodes: all is well; PVCs .*nothing is lost/,
   );
 });
 
@@ -66,7 +66,7 @@ describe('a control plane that is lost', () => {
       ['nodes', 'later'],
       ['data', 'later'],
     ]);
-    expect(draft.warnings.join()).toMatch(/nodes: planned once the control plane is back/);
+    expect(draft.warnings.join()).toMatch(/nodes: planned after the control plane/);
     // What the others lose is not known, so the whole is not either.
     expect(draft.recoveryPoint.seconds).toBeNull();
   });
@@ -83,9 +83,9 @@ describe('a control plane that is lost', () => {
       seen('control-plane', etcd(planned('restore'))),
       { layer: 'nodes', kind: 'later' },
     ];
-    expect(proceeding(layers).reason).toBe('to be recovered: control plane, nodes (not known yet)');
+    expect(proceeding(layers).reason).toBe('to recover: control plane, nodes (not assessed yet)');
     expect(proceeding([seen('nodes', nodes(well)), seen('data', claim('a', planned('a')))]).reason).toMatch(
-      /; well: nodes$/,
+      /; healthy: nodes$/,
     );
   });
 });
@@ -99,8 +99,10 @@ it('a claim that cannot be recovered keeps no other from it, and is named', () =
       left: [{ workflowId: 'volume-rebind/prod/shop/b', code: 'no-snapshot' }],
     },
   ]);
-  expect(draft.warnings).toContain(
-    'volume-rebind/prod/shop/b cannot be recovered and is left as it is (no-snapshot: no snapshot at all); the others are recovered all the same, and the result will be `partial`',
+  expect(draft.warnings).toContainEqual(
+    expect.stringMatching(
+      /^volume-rebind\/prod\/shop\/b cannot be recovered.*no-snapshot: no snapshot at all.*`partial`/,
+    ),
   );
   expect(draft.warnings).toContain('volume-rebind/prod/shop/a: a warns');
 });
@@ -134,9 +136,7 @@ it('the checks of the inventory follow where everything was restarted, and only 
   const checked = (layer: LayerAssessment, namespaces?: readonly string[]) => {
     const input = { ...admitted, ...(namespaces !== undefined && { namespaces }) };
     const found = decide({ input, settings }, { layers: [layer] });
-    return found.kind === 'proceed'
-      ? [found.work.checkedNamespaces, found.draft.summary.includes('check the data')]
-      : [];
+    return found.kind === 'proceed' ? [found.work.checkedNamespaces, found.draft.summary.includes('data checks')] : [];
   };
   expect(checked(seen('control-plane', etcd(planned('restore'))))).toEqual([['bank', 'shop'], true]);
   expect(checked(seen('nodes', nodes(planned('replace'))), ['shop'])).toEqual([['shop'], true]);
@@ -173,7 +173,7 @@ it('the plan loses an unknown amount where one of its recoveries does', () => {
   const { draft } = proceeding([seen('data', ...parts)]);
   expect(draft.recoveryPoint).toEqual({
     seconds: null,
-    basis: expect.stringContaining('not known of each recovery'),
+    basis: expect.stringContaining('cannot estimate'),
     losses: [
       'volume-rebind/prod/shop/a: snapshot of a',
       'volume-rebind/prod/shop/b: no date',

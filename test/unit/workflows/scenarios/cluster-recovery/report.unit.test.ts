@@ -76,8 +76,8 @@ it('a layer that nobody came to is open, and leaves the loss of the whole to the
 it('the report says in words when each layer was back, and what each claim lost', () => {
   const text = layerSections({ ...reportOf(work, memory, 1_000) } as Report).join('\n');
   expect(text).toMatch(/\| control-plane \| recovered \| 20 s \| 19 s \| etcd: recovered \|/);
-  expect(text).toMatch(/\| claim \| shop\/a \| 300 s \| 300 s ago \|/);
-  expect(text).toMatch(/\| claim \| bank\/c \| unknown \| not recovered: no-snapshot \|/);
+  expect(text).toMatch(/\| PVC \| shop\/a \| 5 min \| 300 s ago \|/);
+  expect(text).toMatch(/\| PVC \| bank\/c \| unknown \| not recovered: no-snapshot \|/);
   expect(layerSections({} as Report)).toEqual([]);
 });
 

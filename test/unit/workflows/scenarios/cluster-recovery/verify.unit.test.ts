@@ -48,8 +48,8 @@ describe('a part is proved by the end of its own recovery', () => {
 });
 
 it('a layer that was skipped proves nothing; one that needed nothing when its turn came was looked at', async () => {
-  expect(await outcomes(empty)).toContainEqual(['claims and their volumes', 'unknown']);
-  expect(await outcomes({ ...empty, through: ['data'] })).toContainEqual(['claims and their volumes', 'proved']);
+  expect(await outcomes(empty)).toContainEqual(['PVCs and their volumes', 'unknown']);
+  expect(await outcomes({ ...empty, through: ['data'] })).toContainEqual(['PVCs and their volumes', 'proved']);
 });
 
 it('each layer proves what its recovery is about, and says what to do where it does not', async () => {
@@ -57,7 +57,7 @@ it('each layer proves what its recovery is about, and says what to do where it d
   const all = checks({ ...work, layers: [], well: layers }, empty, context);
   expect(all.map(({ claim }) => claim)).toEqual(['restored', 'ready', 'bound', 'restored']);
   const [, of] = await Promise.all(checks(work, ended('partial'), context).map(({ run }) => run()));
-  expect(of).toMatchObject({ detail: 'partial: as it says', next: 'Look.', source: 'its own recovery' });
+  expect(of).toMatchObject({ detail: 'partial: as it says', next: 'Look.', source: 'child recovery' });
   const silent = { ended: { 'a/b': { layer: 'data', status: 'failed', detail: 'x' } }, through: [] } as const;
   const [, bare] = await Promise.all(
     checks(work, silent as unknown as ClusterStepState, context).map(({ run }) => run()),

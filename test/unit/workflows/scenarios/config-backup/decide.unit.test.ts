@@ -84,7 +84,7 @@ describe('a restore from an archive', () => {
   it('that nothing proves to be ours needs an approval, whatever the policy says', () => {
     const unsigned = { archive: archive.key, plan: { ...plan, authenticity: 'unsigned' as const } };
     const verdict = decide({ input: restoring, settings }, { ...facts, restore: unsigned }, now);
-    expect(verdict.kind === 'proceed' && verdict.draft.approvalBecause).toContain('nothing proves that Rekindle wrote');
+    expect(verdict.kind === 'proceed' && verdict.draft.approvalBecause).toContain('no HMAC');
   });
 
   it('has the digest of the archive in its work, and so in the hash of the plan', () => {

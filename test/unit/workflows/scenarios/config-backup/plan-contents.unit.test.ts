@@ -26,7 +26,7 @@ function draftOf(change: Partial<ConfigFacts>, asked: Parameters<typeof decide>[
 
 describe('a backup of the configuration tells', () => {
   it('how much it saves, for how many who can open it', () => {
-    expect(draftOf({}).summary).toMatch(/^5 objects .* 2 recipients/);
+    expect(draftOf({}).summary).toMatch(/ 5 configuration objects .* 2 recipients/);
     expect(draftOf({}).warnings).toEqual([]);
     const first = draftOf({ survey: { ...survey, archives: [] } });
     expect(first.recoveryPoint).toMatchObject({ seconds: null, basis: 'there is no archive yet' });
@@ -37,7 +37,7 @@ describe('a backup of the configuration tells', () => {
     const settings = { ...facts.settings, canOpen: false };
     expect(draftOf({ settings, survey: { ...survey, distrusted } }).warnings).toEqual([
       expect.stringContaining('has no identity'),
-      expect.stringMatching(/not used: a, b, c, d, e\.$/),
+      expect.stringMatching(/^Ignored .*: a, b, c, d, e\.$/),
     ]);
   });
 });
@@ -54,11 +54,14 @@ describe('the way back from an archive tells', () => {
 
   it('what is written, how much of it is not shown, and how old that archive is', () => {
     const draft = draftOf({ restore: planOf(1, 2, ['Role a/b'], ['Role a/c: denied']) }, restoring);
-    expect(draft.summary).toMatch(/^1 objects created, 2 changed/);
+    expect(draft.summary).toMatch(/^Create 1 object and overwrite 2 /);
     expect(draft.recoveryPoint).toEqual({ seconds: 2 * 86_400, basis: expect.stringContaining('2025-12-31') });
-    expect(draft.warnings.slice(0, 2)).toEqual(['To be written: Role a/b, ...', 'Cannot be written: Role a/c: denied']);
+    expect(draft.warnings.slice(0, 2)).toEqual([
+      'Objects to write: Role a/b, ...',
+      'Cannot be written: Role a/c: denied',
+    ]);
     const whole = draftOf({ restore: planOf(1, 1, ['Role a/b', 'Role a/c']) }, restoring);
-    expect(whole.warnings[0]).toBe('To be written: Role a/b, Role a/c');
+    expect(whole.warnings[0]).toBe('Objects to write: Role a/b, Role a/c');
     expect(whole.approvalBecause).toBeUndefined();
   });
 
@@ -75,6 +78,6 @@ describe('the way back from an archive tells', () => {
       code: 'nothing-restorable',
       message: expect.stringMatching(/; 4 cannot be applied: a; b; c$/),
     });
-    expect(ended(planOf(0, 0, []))).toMatchObject({ message: '3 objects are as in old' });
+    expect(ended(planOf(0, 0, []))).toMatchObject({ message: '3 objects match old' });
   });
 });

@@ -55,10 +55,10 @@ it('the plan names what is not checked, what was passed over, and the baseline',
     },
     draft: {
       preconditions: [
-        { name: 'check orders has a place to run', met: true, blocking: false },
-        { met: true, blocking: false, detail: 'of 2026-01-01T00:00:00Z: s3://a/b' },
+        { name: 'check orders has a pod to run in', met: true, blocking: false },
+        { met: true, blocking: false, detail: 'recorded at 2026-01-01 00:00:00 UTC: s3://a/b' },
       ],
-      warnings: ['claim shop/uploads is not checked: no pod mounts it', 'a baseline was passed over: c.json: no JSON'],
+      warnings: ['PVC shop/uploads is not checked: no pod mounts it', 'a baseline was skipped: c.json: no JSON'],
     },
   });
   const none = decide(admitted({ baseline: 'compare' }), { ...located(check), found: { baseline: null, skipped: [] } });
@@ -86,6 +86,6 @@ it('neither a check without an answer nor a claim without a check is proved', as
   const evidence = await Promise.all(verify(verdict.work, { answers: {}, baseline: null }).map(({ run }) => run()));
   expect(evidence).toMatchObject([
     { target: 'orders in namespace shop', outcome: 'unknown' },
-    { target: 'claim shop/uploads', outcome: 'unknown' },
+    { target: 'PVC shop/uploads', outcome: 'unknown' },
   ]);
 });

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { EarlierDrill } from '../../../../../contracts/recovery/drill.ts';
 import type { Admitted } from '../../../../../contracts/recovery/input.ts';
 import { medians } from '../../../../../workflows/engine/eta.ts';
+import { noCancelWarning } from '../../../../../workflows/scenarios/namespace-restore/draft.ts';
 import { drillNames, namesInDrill } from '../../../../../workflows/scenarios/recovery-drill/assess.ts';
 import { drillKinds, type RecoveryDrillInput } from '../../../../../workflows/scenarios/recovery-drill/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/recovery-drill/decide.ts';
@@ -27,7 +28,7 @@ const draft = {
   summary: 'restored',
   recoveryPoint: { seconds: 90_000, basis: 'the backup' },
   preconditions: [],
-  warnings: ['Velero knows no cancel: what it has created by then stays.', 'a warning'],
+  warnings: [noCancelWarning, 'a warning'],
   approvalBecause: 'an older one covers more',
 } as const;
 const facts: DrillFacts = {
@@ -57,8 +58,8 @@ describe('a drill', () => {
     expect(verdict).toMatchObject({ kind: 'proceed', draft: { recoveryPoint: { ifLostNow: true } } });
     if (verdict.kind !== 'proceed') return;
     expect(verdict.draft).not.toHaveProperty('approvalBecause');
-    expect(verdict.draft.warnings).toContain('On the day a person would be asked: an older one covers more');
-    expect(verdict.draft.warnings.join()).not.toContain('Velero knows no cancel');
+    expect(verdict.draft.warnings).toContain('A real recovery would require approval: an older one covers more');
+    expect(verdict.draft.warnings.join()).not.toContain(noCancelWarning);
     expect(verdict.draft.preconditions).toMatchObject([{ met: true, blocking: true }]);
   });
 
@@ -125,7 +126,7 @@ describe('isolation', () => {
 
   it.each([
     ['open', 'reaches api:443'],
-    ['unknown', 'could not try api:443'],
+    ['unknown', 'could not probe api:443'],
     ['closed', 'none of api:443'],
   ] as const)('names the endpoint that is %s', (outcome, detail) => {
     const endpoints = [{ endpoint: 'api:443', outcome }];
@@ -183,13 +184,13 @@ describe('a drill that breaks something on purpose', () => {
     ['node', { instanceIds: ['i-1'], victim: 'node a' }],
     ['zone', { instanceIds: ['i-1'], victim: 'zone z1' }],
     ['namespace', { namespaces: ['shop'], victim: 'namespaces shop' }],
-    ['volume', { victim: 'the EBS volume of a claim in shop' }],
+    ['volume', { victim: 'the EBS volume of a PVC in shop' }],
     ['etcd', { host: 'cp-2', victim: 'the data of etcd on cp-2' }],
   ])('takes a %s that the cluster can lose, and says so in the plan', (kind, chosen) => {
     const verdict = decide(asked(kind), marked);
     const nothing = { instanceIds: [], namespaces: [], host: null };
     expect(verdict).toMatchObject({ kind: 'proceed', work: { chaos: { kind, ...nothing, ...chosen } } });
-    expect(JSON.stringify(verdict)).toContain(`Broken on purpose in dr: ${chosen.victim}`);
+    expect(JSON.stringify(verdict)).toContain(`Failure injected in dr: ${chosen.victim}`);
   });
 
   it('never takes an etcd that is out of reach', () => {

@@ -11,9 +11,9 @@ const pages = checked('pages', { 'rows x': 5 });
 const [backup, disaster] = ['2026-10-05T02:10:00Z', '2026-10-05T09:00:00Z'];
 
 it.each([
-  ['the newest row, not the backup', [orders, pages], 7 * 3600, /newest row of orders.*, 600 s before the backup/],
+  ['the newest row, not the backup', [orders, pages], 7 * 3600, /newest row of orders.*, 10 min before the backup/],
   ['the database that lost most', [orders, bills], 7.5 * 3600, /newest row of bills/],
-  ['the backup where no row is known', [pages], 6 * 3600 + 50 * 60, /no check has a figure newest-row/],
+  ['the backup where no row is known', [pages], 6 * 3600 + 50 * 60, /no check has a newest-row figure/],
 ])('what is lost is measured by %s', (_what, data, seconds, basis) => {
   const found = recoveryPointOf(data, backup, disaster);
   expect(found.recoveryPointSeconds).toBe(seconds);

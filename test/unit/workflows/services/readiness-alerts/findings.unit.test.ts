@@ -25,7 +25,7 @@ it.each([
   [
     'none that took place',
     drills(['refused', '2026-12-23T00:00:00Z'], ['failed', '2026-12-23T00:00:00Z']),
-    /no report/,
+    /No drill report/,
   ],
   ['no answer', null, /cannot be read/],
 ])('after %s a drill is overdue: %s', (_what, earlier, expected) => {
@@ -41,7 +41,7 @@ it('what cannot be recovered is named, and called the same in whatever order it 
   const find = (...targets: object[]) => readinessFinding({ cluster: 'prod', reasons: [], targets } as never);
   expect(find(target('a', 'yes'), target('b', 'partly'))).toBeNull();
   const both = [target('a', 'no'), target('b', 'unknown')];
-  expect(find(...both)?.title).toBe('prod could not be recovered now: namespace a, namespace b');
+  expect(find(...both)?.title).toBe('prod is not recoverable: namespace a, namespace b');
   expect(find(...both.toReversed())).toEqual(find(...both));
 });
 

@@ -59,7 +59,7 @@ describe('each gap lowers the score and is named', () => {
     [
       'a snapshot is late by its schedule',
       { etcd: { ...etcd, snapshot: { key: 'a', takenAt: '2025-12-31T20:00:00Z', tried: 'now' } } },
-      ...(['partly', 'etcd', /9 h 17 min old, and one is scheduled at least every 6 h/] as const),
+      ...(['partly', 'etcd', /9 h 17 min old, but one is scheduled at least every 6 h/] as const),
     ],
     [
       'no schedule makes snapshots',
@@ -86,10 +86,10 @@ describe('each gap lowers the score and is named', () => {
     [
       'a backup is late by its schedule',
       withStanding({ schedules: [{ ...nightly, overdueSince: '2026-01-01T02:17:00.000Z' }] }),
-      ...(['partly', 'namespace production', /has been due since 2026-01-01T02:17/] as const),
+      ...(['partly', 'namespace production', /has been due since 2026-01-01 02:17/] as const),
     ],
     ['no schedule takes it', withStanding({ schedules: [] }), 'partly', 'namespace staging', /no schedule/],
-    ['copies are older than the target', { recoveryPointTargetSeconds: 60 }, 'partly', 'etcd', /the target is 1 min/],
+    ['copies are older than the target', { recoveryPointTargetSeconds: 60 }, 'partly', 'etcd', /RPO target is 1 min/],
     ['a drill is overdue', { proofs: [] }, 'partly', 'namespace production', /no successful restore/],
     [
       'the last proof is too old',
@@ -97,50 +97,50 @@ describe('each gap lowers the score and is named', () => {
       ...(['partly', 'namespace staging', /101 days ago/] as const),
     ],
     ['nobody asked for proofs', { proofs: null }, 'not-ready', 'namespace staging', /not looked up/],
-    ['a claim has no snapshot', withBackup({ volumes: answer([]) }), 'not-ready', 'claim production/data', /not hold/],
+    ['a claim has no snapshot', withBackup({ volumes: answer([]) }), 'not-ready', 'PVC production/data', /not contain/],
     [
       'a snapshot failed',
       withBackup({ volumes: answer([saved('data', { succeeded: false, reason: 'quota' })]) }),
-      ...(['not-ready', 'claim production/data', /quota/] as const),
+      ...(['not-ready', 'PVC production/data', /quota/] as const),
     ],
     [
       'EC2 does not have a snapshot',
       withBackups({ completedSnapshots: answer([]) }),
-      ...(['not-ready', 'claim production/data', /EC2 does not have as completed/] as const),
+      ...(['not-ready', 'PVC production/data', /incomplete in EC2/] as const),
     ],
     [
       'EC2 did not answer',
       withBackups({ completedSnapshots: silence }),
-      ...(['not-ready', 'claim production/data', /EC2 could not be asked/] as const),
+      ...(['not-ready', 'PVC production/data', /not be looked up in EC2/] as const),
     ],
     [
       'the account of volumes could not be read',
       withBackup({ volumes: silence }),
-      ...(['not-ready', 'claim production/data', /could not be read/] as const),
+      ...(['not-ready', 'PVC production/data', /could not be read/] as const),
     ],
     [
       'a key of a volume is away',
       { storage: [{ storage: 'ebs.csi.aws.com', claim: 'production/data', plan: refused }] },
-      ...(['not-ready', 'claim production/data', /would be refused/] as const),
+      ...(['not-ready', 'PVC production/data', /would be refused/] as const),
     ],
     [
       'a storage class is gone',
       withBackup({
         findings: [{ claim: 'x/data', from: 'production/data', code: 'no-storage-class', detail: 'no class gp3' }],
       }),
-      ...(['partly', 'claim production/data', /no class gp3/] as const),
+      ...(['partly', 'PVC production/data', /no class gp3/] as const),
     ],
     [
       'a claim is Lost',
       withStanding({ claims: [claim('lost', { phase: 'Lost', volume: null })] }),
       'not-ready',
-      'claim production/lost',
-      /not hold/,
+      'PVC production/lost',
+      /not contain/,
     ],
     [
       'nothing is called critical',
       { controlPlane: { ...facts.controlPlane, criticalNamespaces: [] } },
-      ...(['not-ready', 'namespace *', /names no critical namespaces/] as const),
+      ...(['not-ready', 'namespace *', /no critical namespaces/] as const),
     ],
   ])('%s', (_gap, changes, readiness, target, why) => {
     const found = evaluateReadiness('prod', { ...facts, ...changes }, now);
@@ -155,20 +155,20 @@ describe('each gap lowers the score and is named', () => {
 it('on EKS etcd is not judged, and takes no points away', () => {
   const found = evaluateReadiness('prod', { ...facts, etcd: null }, now);
   expect(found).toMatchObject({ readiness: 'ready', score: 100 });
-  expect(found.excluded).toEqual(['etcd: AWS runs the control plane of EKS']);
+  expect(found.excluded).toEqual(['etcd: AWS manages the EKS control plane']);
 });
 
 describe('a claim that the backup lacks and another tool has', () => {
   const young = { claim: 'production/data', name: 'snap-of-policy', takenAt: '2026-01-01T04:00:00Z', inRegion: true };
 
   it.each<[string, ClaimSnapshot, string, RegExp]>([
-    ['can be recovered, though not with its namespace', young, 'partly', /snap-of-policy of .* has its data$/],
-    ['cannot where that is too old', { ...young, takenAt: '2025-12-30T04:00:00Z' }, 'no', /older than the target$/],
+    ['can be recovered, though not with its namespace', young, 'partly', /snap-of-policy from .* has its data$/],
+    ['cannot where that is too old', { ...young, takenAt: '2025-12-30T04:00:00Z' }, 'no', /older than the RPO target$/],
     [
       'cannot where nobody says how old that is',
       { ...young, takenAt: null },
       'no',
-      /an unknown time .* than the target$/,
+      /an unknown time .* than the RPO target$/,
     ],
     ['cannot where that lies in another region', { ...young, inRegion: false }, 'no', /snap-of-.* in another region$/],
   ])('%s', (_what, snapshot, recoverable, why) => {
@@ -186,7 +186,7 @@ it('a claim that still waits for its first volume has nothing to lose', () => {
     { ...facts, ...withStanding({ claims: [claim('new', { phase: 'Pending', volume: null })] }) },
     now,
   );
-  expect(found).toMatchObject({ score: 100, excluded: ['claims: the critical namespaces have none'] });
+  expect(found).toMatchObject({ score: 100, excluded: ['PVCs: the critical namespaces have none'] });
 });
 
 it('what anybody may send as a proof is one only when it can be', () => {

@@ -52,11 +52,11 @@ describe('claims on EBS', () => {
         const ofCluster = { ...tags, KubernetesCluster: 'prod' };
         ec2.addSnapshot({ volumeId, startedAt: new Date().toISOString(), tags: ofCluster });
       });
-      return found.reasons.find(({ targets }) => targets.includes('claim shop/data'))?.detail;
+      return found.reasons.find(({ targets }) => targets.includes('PVC shop/data'))?.detail;
     };
     expect([await seen('vol-0a'), await seen('vol-ffffffff')]).toEqual([
-      expect.stringMatching(/ of 2\d{3}-.* has its data$/),
-      expect.stringMatching(/ of an unknown time has its data$/),
+      expect.stringMatching(/ from 2\d{3}-.* has its data$/),
+      expect.stringMatching(/ from an unknown time has its data$/),
     ]);
   });
 
@@ -71,9 +71,9 @@ describe('claims on EBS', () => {
     const told = found.reasons.map(({ targets, detail }) => `${targets.join()}: ${detail}`);
     expect(told).toEqual([
       expect.stringMatching(
-        /^claim shop\/data: as an example of all claims on ebs\.csi\.aws\.com: .*the KMS key is disabled/,
+        /^PVC shop\/data: as a sample of all PVCs on ebs\.csi\.aws\.com: .*the KMS key is disabled/,
       ),
-      expect.stringMatching(/^claim web\/data: .*which EC2 does not have as completed/),
+      expect.stringMatching(/^PVC web\/data: .*incomplete in EC2/),
     ]);
   });
 });
@@ -121,7 +121,7 @@ describe('what is missing has its name', () => {
       ({ backup }) => {
         backup.volumes = '[]';
       },
-      ...(['claim shop/data', /does not hold its volume/] as const),
+      ...(['PVC shop/data', /does not contain its volume/] as const),
     ],
     [
       'a namespace that was made after the backup',

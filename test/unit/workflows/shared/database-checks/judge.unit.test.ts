@@ -45,7 +45,7 @@ describe('against a baseline', () => {
     [999, 0, 'disproved', 'shop.orders has 999 of 1000 rows'],
     [950, 5, 'proved', 'not below'],
     [949, 5, 'disproved', 'shop.orders has 949 of 1000 rows'],
-    [null, 5, 'disproved', 'shop.orders is not there'],
+    [null, 5, 'disproved', 'shop.orders is missing'],
   ])('%j rows with a tolerance of %i %% are %s', (rows, tolerancePercent, outcome, detail) => {
     const given = answer([one('proved')], {
       'database shop': 1,
@@ -96,7 +96,7 @@ describe('what an answer is told with', () => {
       wrong,
       null,
       'orders: PostgreSQL 16: tables: said disproved',
-      /^Keep people from writing to pod shop\/db-0, /,
+      /^Stop writes to pod shop\/db-0, /,
     ],
     [
       'its namespace, where it has no pod',
@@ -112,7 +112,7 @@ describe('what an answer is told with', () => {
       answer([one('proved'), one('unknown'), one('unknown', false)]),
       null,
       'orders: PostgreSQL 16: tables: said unknown',
-      /by its own means/,
+      /inconclusive/,
     ],
   ])('%s', (_what, given, said, measure, detail, next) => {
     const judged = evaluateCheck(given, said, measure);
@@ -126,7 +126,7 @@ describe('what an answer is told with', () => {
     const before = { ...baseline, checks: [{ namespace: 'shop', name: 'orders', figures }] };
     const judged = evaluateCheck(check, answer([one('proved')]), before);
     expect(judged.detail).toMatch(
-      /against the baseline of 2026-01-01T00:00:00Z: k0 is not there .*, k19 [^,]*, 5 more$/,
+      /against the baseline of 2026-01-01 00:00:00 UTC: k0 is missing .*, k19 [^,]*, 5 more$/,
     );
     expect(judged.next).toMatch(/^Stop writes to pod shop\/db-0, .* older than the latest/);
   });
@@ -136,14 +136,14 @@ describe('what an answer is told with', () => {
     const before = { ...baseline, checks: [{ namespace: 'shop', name: 'orders', figures }] };
     const at = (balance: number) =>
       evaluateCheck({ ...check, tolerancePercent: 10 }, answer([one('proved')], { 'figure balance': balance }), before);
-    expect(at(-110)).toMatchObject({ outcome: 'proved', detail: expect.stringMatching(/; 1 counts are not below/) });
+    expect(at(-110)).toMatchObject({ outcome: 'proved', detail: expect.stringMatching(/; 1 count is not below/) });
     expect(at(-111).detail).toMatch(/balance has -111 of -100 by its query$/);
   });
 
   it('that a baseline without counts says nothing of the data', () => {
     const empty = { ...baseline, checks: [{ namespace: 'shop', name: 'orders', figures: { 'database shop': 9 } }] };
     expect(evaluateCheck(check, answer([one('proved')]), empty).detail).toMatch(
-      /; the baseline of \S+ counted nothing of it$/,
+      /; the baseline of .+ has no counts for this check$/,
     );
   });
 
@@ -153,7 +153,10 @@ describe('what an answer is told with', () => {
       { namespace: 'blog', name: 'orders', figures: { 'rows a': 9 } },
     ];
     const judged = evaluateCheck(check, answer([one('proved')]), { ...baseline, checks: others });
-    expect(judged).toMatchObject({ outcome: 'unknown', detail: expect.stringContaining('has nothing of it') });
+    expect(judged).toMatchObject({
+      outcome: 'unknown',
+      detail: expect.stringContaining('does not include this check'),
+    });
   });
 });
 
@@ -178,7 +181,7 @@ describe('several checks as one claim', () => {
     });
     expect(combineResults(said.slice(0, 2), []).next).toBe('Ask.');
     expect(combineResults(said.slice(0, 1), ['a']).next).toContain('consistencyChecks');
-    expect(combineResults([], []).detail).toBe('nothing was found that can be asked about the data');
+    expect(combineResults([], []).detail).toBe('no check applies to the data');
     expect(combineResults(said.slice(0, 1), [])).toEqual({ outcome: 'proved', detail: 'proved' });
   });
 });

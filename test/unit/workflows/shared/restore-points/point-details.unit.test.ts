@@ -55,8 +55,8 @@ describe('a backup', () => {
 
 describe('a copy of a volume', () => {
   it.each([
-    [{ phase: 'Failed', message: 'no space' }, 'Velero calls it Failed: no space'],
-    [{ handle: null }, 'Velero calls it Completed'],
+    [{ phase: 'Failed', message: 'no space' }, 'Velero reports it as Failed: no space'],
+    [{ handle: null }, 'Velero reports it as Completed'],
   ])('with %j is unusable', (change, because) => {
     const copies = files.kind === 'answer' ? files.answer.copies.map((copy) => ({ ...copy, ...change })) : [];
     expect(judged({ files: answer({ copies, omitted: 0 }) }).points).toContainEqual(
@@ -105,13 +105,13 @@ describe('a copy of a volume', () => {
       because: null,
       namespaces: [],
     });
-    expect(pointOf('earlier', change)?.because).toMatch(/^it is older than the claim/);
+    expect(pointOf('earlier', change)?.because).toMatch(/^it belongs to an earlier PVC/);
     expect(judged(change).exposed.map(({ domain }) => domain)).toEqual(['storage', 'region']);
   });
 
   it('on EBS is unusable while EC2 cannot be asked', () => {
     expect(pointOf('v', { held: objects(held('v', { handle: 'snap-1' })), ebs: silence })?.because).toContain(
-      'EC2 could not be asked for snap-1',
+      'snap-1 could not be looked up',
     );
   });
 
@@ -171,14 +171,14 @@ describe('the list', () => {
     const { unread } = judged({ held: silence, kasten: silence, tools: silence, saved: { nightly: null } });
     expect(unread.map((line) => line.split(':')[0])).toEqual([
       'VolumeSnapshots',
-      'restore points of Kasten K10',
+      'Kasten K10 restore points',
       'other backup tools',
       'the volumes of nightly',
     ]);
   });
 
   it.each<[string, Partial<typeof health>]>([
-    ['1 storage locations, all usable', {}],
+    ['1 storage location, all usable', {}],
     ['2 storage locations, not usable: far', { locations: [region, { ...region, name: 'far', usable: false }] }],
     ['not installed: no namespace', { absent: 'no namespace' }],
   ])('says of Velero: %s', (detail, change) => {

@@ -71,7 +71,7 @@ describe('restore points', () => {
       'one whose snapshot EC2 does not have',
       { held: objects(held('v', { handle: 'snap-9' })), ebs: survey([], ['snap-9']) },
       'v',
-      /does not have snap-9/,
+      /snap-9 does not exist/,
     ],
   ])('%s cannot be used, and the reason is told', (_what, change, name, because) => {
     expect(judged(change).points.find((point) => point.name === name)).toMatchObject({
@@ -81,9 +81,9 @@ describe('restore points', () => {
   });
 
   it.each<[string, PointFacts['standing']['backups'], RegExp]>([
-    ['failed', [backup('nightly', { phase: 'Failed' })], /Velero calls it Failed/],
-    ['is still made', [backup('nightly', { phase: 'InProgress' })], /Velero calls it InProgress/],
-    ['is gone', [], /its Backup nightly is gone/],
+    ['failed', [backup('nightly', { phase: 'Failed' })], /Failed/],
+    ['is still made', [backup('nightly', { phase: 'InProgress' })], /InProgress/],
+    ['is gone', [], /its Backup nightly was deleted/],
   ])('a copy of files cannot be used where its Backup %s', (_what, backups, because) => {
     const { points } = judged({ files, standing: { ...facts.standing, backups } });
     expect(points).toContainEqual(
@@ -170,9 +170,7 @@ describe('a claim is exposed', () => {
   const exposed = (change: Partial<PointFacts>) =>
     judged(change).exposed.map(({ claim: path, domain, because }) => [path, domain, because]);
   it('when its copies would be lost with the region, and not when one lies elsewhere', () => {
-    expect(exposed({})).toEqual([
-      ['production/data', 'region', expect.stringMatching(/in the region of the cluster$/)],
-    ]);
+    expect(exposed({})).toEqual([['production/data', 'region', expect.stringMatching(/in the cluster's region$/)]]);
     expect(exposed({ files, locations: answer([{ ...region, region: 'eu-west-1' }]) })).toEqual([]);
     const copied = snapshot('copy', { volumeId: null, claim: { namespace: 'production', name: 'data' } });
     const inEurope = (one: SurveyedSnapshot) => ({ copies: [{ region: 'eu-west-1', survey: survey([one]) }] });
@@ -189,7 +187,7 @@ describe('a claim is exposed', () => {
       startedAt: '2026-01-01T02:00:00Z',
     });
     expect(exposed({ standing, ebs: survey([earlier]), files })).toEqual([
-      ['production/data', null, expect.stringMatching(/nightly, .*: it is older than the claim/)],
+      ['production/data', null, expect.stringMatching(/nightly, .*: it belongs to an earlier PVC/)],
     ]);
     const own: Partial<SurveyedSnapshot>[] = [{ startedAt: '2026-01-01T04:00:00Z' }, { volumeId: 'vol-0a' }];
     for (const change of own) {
@@ -227,16 +225,14 @@ describe('a claim is exposed', () => {
 
   it('when its newest copy cannot be used and there is no other', () => {
     expect(exposed({ ebs: survey([snapshot('s', { state: 'error' })]) })).toEqual([
-      ['production/data', null, expect.stringMatching(/its newest copy, s, cannot be relied on: s is error/)],
+      ['production/data', null, expect.stringMatching(/its newest copy, s, is not reliable: s is .*error/)],
     ]);
   });
 
   it('as far as anybody answered: silence is told, and is no proof that there is none', () => {
     const found = judged({ ebs: silence });
-    expect(found.exposed).toMatchObject([
-      { domain: null, because: expect.stringMatching(/not read: snapshots of EBS/) },
-    ]);
-    expect(found.unread).toEqual([expect.stringMatching(/^snapshots of EBS: /)]);
+    expect(found.exposed).toMatchObject([{ domain: null, because: expect.stringMatching(/not read: EBS snapshots/) }]);
+    expect(found.unread).toEqual([expect.stringMatching(/^EBS snapshots: /)]);
   });
 
   it('and a Velero that could not be asked is no Velero without storage locations', () => {
@@ -244,9 +240,9 @@ describe('a claim is exposed', () => {
     const nightly = found.points.find(({ name }) => name === 'nightly');
     expect(nightly).toMatchObject({
       usable: false,
-      because: expect.stringMatching(/^Velero could not be asked about/),
+      because: expect.stringMatching(/storage location default could not be read/),
     });
-    expect(found.unread).toEqual([expect.stringMatching(/^storage locations of Velero: /)]);
+    expect(found.unread).toEqual([expect.stringMatching(/^Velero storage locations: /)]);
   });
 
   it('by what a restore point of Kasten K10 holds, once that was read', () => {
@@ -264,11 +260,11 @@ describe('a claim is exposed', () => {
     const point = { namespace: 'production', name: 'p', listed: true, content: 'c', exported: true };
     const kasten = answer({ points: [{ ...point, takenAt: null, sizeBytes: null }], omitted: 0, skipped: [] });
     expect(exposed({ ebs: survey([]), kasten })).toEqual([
-      ['production/data', null, expect.stringMatching(/it may be in the restore points that Kasten K10 has/)],
+      ['production/data', null, expect.stringMatching(/it may be in the Kasten K10 restore points/)],
     ]);
     const away = { tool: 'kasten-k10', version: null, healthy: false, detail: 'its API is not registered' } as const;
     expect(judged({ tools: answer({ tools: [away], unread: [] }) }).unread).toEqual([
-      'restore points of Kasten K10: its API is not registered',
+      'Kasten K10 restore points: its API is not registered',
     ]);
   });
 });

@@ -40,7 +40,7 @@ it.each<[Partial<KastenPolicyFacts>, string[], RegExp]>([
   [{}, ['import', 'restore'], /unusable.*also has a restore action/],
   [{ actions: ['backup'] }, ['import'], /unusable.*has no export action/],
   [{ valid: false }, ['import'], /unusable.*not been validated/],
-  [{ name: 'kasten-io/other' }, ['import'], /unusable.*does not exist; there is: kasten-io\/other/],
+  [{ name: 'kasten-io/other' }, ['import'], /unusable.*does not exist; existing policies: kasten-io\/other/],
 ])('a run of %o, then of %o', (own, actions, verdict) => {
   const runs = [own, { actions }].map((change) => ({
     cluster: 'prod',

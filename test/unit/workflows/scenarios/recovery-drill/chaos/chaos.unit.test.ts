@@ -87,7 +87,7 @@ describe('the recovery that a drill starts acts on the drill cluster', () => {
 });
 
 it.each([
-  [[], 'unknown', 'nobody has looked'],
+  [[], 'unknown', 'the clean-up was not checked'],
   [['proved', 'proved'], 'proved', 'q0: seen; q1: seen'],
   [['proved', 'disproved'], 'disproved', 'q1: seen'],
   [['unknown', 'proved'], 'unknown', 'q0: seen'],
