@@ -164,7 +164,7 @@ describe('cancel', () => {
       expect(result).toMatchObject({
         status: 'cancelled',
         undone: ['Descend one: descended one'],
-        left: ['Descend three: not done, the ladder is burnt', 'Descend two: not done, the ladder is burnt'],
+        left: ['Descend three: skipped, the ladder is burnt', 'Descend two: skipped, the ladder is burnt'],
       });
     });
   });
