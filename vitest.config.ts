@@ -10,7 +10,7 @@ import { longFiles } from './test/matrix/long-files.ts';
  * `*.faults.test.ts` what breaks parts that all share (the API server, Temporal): each file on a sandbox of its own.
  *
  * Those on real parts wait half of the time, so files run side by side, in two rounds: first those of the shared sandbox, then all
- * others. More at once is slower (docs/decisions/test-time.md).
+ * others. More at once is slower (docs/decisions/tests-on-real-components.md).
  */
 function onRealParts(round: 1 | 2, mode: string) {
   // `--mode matrix` has the long files and tests as well.

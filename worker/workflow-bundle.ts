@@ -18,7 +18,7 @@ const recoveryInterceptors = [
 
 /**
  * The SDK records a stack trace for every promise by constructing `globalThis.Error`, and records none where that yields no stack. The bundle
- * keeps the real class under its name, so errors have their stacks: docs/decisions/no-stack-trace-for-each-promise.md.
+ * keeps the real class under its name, so errors have their stacks: docs/decisions/workflow-bundle.md.
  */
 const withoutPromiseStacks = 'const Error = globalThis.Error; globalThis.Error = function () {};';
 
@@ -33,7 +33,7 @@ export async function bundleWorkflows(
     workflowsPath,
     workflowInterceptorModules,
     failureConverterPath,
-    // Evaluated once for all runs, not once for each: docs/decisions/workflows-share-their-modules.md.
+    // Evaluated once for all runs, not once for each: docs/decisions/workflow-bundle.md.
     preloadModules: [workflowsPath, ...workflowInterceptorModules],
     logger: new DefaultLogger('WARN'),
     webpackConfigHook: ({ output, plugins = [], ...config }) => ({

@@ -1,7 +1,7 @@
 /**
  * Files of tests that `npm run matrix` runs, and `npm test` does not: each takes minutes on real parts, mostly on a sandbox of its own, to show a further
  * fault of a scenario that `npm test` recovers already, or a part of the sandbox that it uses. Beside each stands what holds its subject in
- * `npm test` (docs/decisions/test-time.md).
+ * `npm test` (docs/decisions/tests-on-real-components.md).
  */
 export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/demo/readme.faults.test.ts': 'test/sandbox/cli/cli.sandbox.test.ts',

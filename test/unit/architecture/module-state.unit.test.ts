@@ -1,4 +1,4 @@
-/** All runs on a worker share the modules of the workflows (docs/decisions/workflows-share-their-modules.md), so none may keep anything in one. */
+/** All runs on a worker share the modules of the workflows (docs/decisions/workflow-bundle.md), so none may keep anything in one. */
 import { type Expression, type Node, parseSync, Visitor } from 'oxc-parser';
 import { expect, it } from 'vitest';
 import { readRepositoryFile, repositoryPaths } from './source-file.ts';
