@@ -9,7 +9,7 @@ import { type FollowLimits, follow, isTransient } from './follow.ts';
 import { type OutputOptions, printJson, printStderr, printText, styleOf } from './output.ts';
 import { createPainter, type Screen } from './painters.ts';
 import { printable } from './render/format.ts';
-import { renderResult } from './render/progress.ts';
+import { renderPlan, renderResult } from './render/progress.ts';
 
 /** The worker that finished the recovery may be restarting. */
 const reportAttempts = 3;
@@ -38,6 +38,10 @@ export async function followToEnd(
   const failure = ended instanceof ClientError ? ended : null;
   const left = ended instanceof ClientError || ended.kind === 'ended' ? null : ended;
   const result = ended instanceof ClientError || ended.kind === 'left' ? null : ended.result;
+  const last = ended instanceof ClientError ? null : ended.last;
+  if (!json && result?.status === 'planned' && last?.plan) {
+    printText(renderPlan(printable(last.plan), screen.style).join('\n'));
+  }
   if (json) {
     const report = await fetchReport(recoveries, workflowId, runId);
     const ids = { workflowId, runId: runId ?? report?.runId ?? null };
@@ -49,7 +53,6 @@ export async function followToEnd(
       ...(failure !== null && { error: failure.message }),
     });
   } else if (result !== null && screen.size() === null) {
-    const last = ended instanceof ClientError ? null : ended.last;
     const run = last ?? { slug: workflowId.split('/')[0] ?? '', plan: null };
     printText(renderResult(printable(result), screen.style, run).join('\n'));
   }

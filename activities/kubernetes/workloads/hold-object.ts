@@ -96,7 +96,7 @@ export async function releaseObject(
     const record = holdRecordOf(object);
     if (record === null || !isHeldBy(record, recoveryId)) {
       const others = record?.holders ?? [];
-      return { restored: others.length === 0, stillHeldBy: others, state: describeHolders(others) ?? 'was not paused' };
+      return { restored: others.length === 0, stillHeldBy: others, state: describeHolders(others) ?? 'is not paused' };
     }
     const rest = withoutHolder(record, recoveryId);
     const patch = rest === null ? mergePatches(method.restore(record.before, object), noRecord) : recordPatch(rest);
