@@ -33,8 +33,14 @@ export function endOf(handle: { result(): Promise<unknown>; readonly workflowId:
   });
 }
 
-/** They change nothing and run no program. */
-const neverFrozen: readonly string[] = ['readSurvivingData', 'waitApiServerReady', 'measureEtcdDisk'];
+/** They change nothing, and run no program while etcd is down. */
+const neverFrozen: readonly string[] = [
+  'readSurvivingData',
+  'waitApiServerReady',
+  'measureEtcdDisk',
+  'readEtcdCluster',
+  'readEtcdRewind',
+];
 
 /** An activity in which nobody died proves nothing. The second is the process; empty where any may be the one. */
 export function notStruck(ground: StormGround, wanted: readonly (readonly [string, string])[]): string[] {
