@@ -98,7 +98,10 @@ function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
   const snapshot = pickNewest(equals);
   const of = snapshot.clusters.join(', ');
   const chosen = { kind: 'chosen', snapshot, reason: explainChoice(snapshot, equals.length), doubt: null } as const;
-  if (of === '') return { ...chosen, warning: null };
+  if (of === '') {
+    const warning = `${snapshot.snapshotId} has no cluster tag and matches only by name; check that it belongs to this cluster`;
+    return { ...chosen, warning };
+  }
   if (best < 2) {
     return refuseChoice(
       'snapshot-foreign-cluster',

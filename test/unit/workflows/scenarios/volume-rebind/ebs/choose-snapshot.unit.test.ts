@@ -266,6 +266,15 @@ describe('the snapshot is', () => {
     expect(choice).toMatchObject({ kind: 'chosen', warning: expect.stringContaining('no tag or record confirms') });
   });
 
+  it('warned of when it has no cluster tag and only the name of the PVC matches', () => {
+    const candidates = [candidate('untagged', { matches: ['created-for-claim'] })];
+    const context = { claim: 'production/data', snapshotId: null, clusterNames: ['prod'], life: unknownLife };
+    expect(chooseSnapshot({ candidates, vantage, missing: [] }, context)).toMatchObject({
+      kind: 'chosen',
+      warning: expect.stringContaining('no cluster tag'),
+    });
+  });
+
   it('not warned of when the operator names one that is known by its volume as well', () => {
     const candidates = [candidate('named', { matches: ['named', 'volume-id'] })];
     const context = { claim: 'production/data', snapshotId: 'named', clusterNames: [], life: unknownLife };
