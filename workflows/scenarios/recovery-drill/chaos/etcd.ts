@@ -11,7 +11,9 @@ import type { DrillStepState } from '../model.ts';
 /** Without a snapshot from after the restore, recovering etcd would discard what the drill restored. */
 export async function saveEtcd(cluster: string, memory: DrillStepState, context: ScenarioContext): Promise<string> {
   const { workflowId: drill } = context;
-  const input: etcdBackup.EtcdBackupInput = { cluster, lockDays: 0, approval: 'automatic', reason: `drill ${drill}` };
+  // The longest retention, so that a drill does not delete snapshots that the cluster's own schedule keeps.
+  const retention = { lockDays: 0, keepCount: 1000, keepDays: 3650 };
+  const input: etcdBackup.EtcdBackupInput = { cluster, ...retention, approval: 'automatic', reason: `drill ${drill}` };
   const workflowId = etcdBackup.workflowId(input);
   const { workflowType } = etcdBackup;
   const result = await runChildRecovery({ workflowType, workflowId, input }, context, (id) => memory.children.push(id));
