@@ -18,7 +18,7 @@ import type { TerminationRecord } from './termination-record.ts';
 /** Shown before the confirmation, and again in the answer. */
 export const terminationWarning = [
   'Termination rolls nothing back and saves no report. Workloads may stay scaled to 0, GitOps reconcilers and Auto Scaling processes may',
-  'stay suspended, new volumes may stay unused, and control-plane pods may stay stopped.',
+  'stay suspended, admission webhooks may stay bypassed, new volumes may stay unused, and control-plane pods may stay stopped.',
   'The next recovery of the target plans from the current state; it does not resume from the checkpoint of a terminated run.',
   'To find and restore what is left, see "Terminate a run" in docs/cli.md.',
 ].join('\n');
