@@ -115,7 +115,7 @@ describe('a checkpoint', () => {
   });
 
   it.each([
-    ['{', 'was changed'],
+    ['{', 'was modified'],
     ['{"version":3}', 'upgrade Rekindle'],
   ])('with the content %s is named by `doctor`', async (body, cause) => {
     const s3 = bucketWith([{ ...latest, body, storedAt: new Date().toISOString() }]);
