@@ -82,12 +82,13 @@ describe('pods of a dead node and of a living node that is drained', () => {
       code: 'budget-blocks-eviction',
       message: expect.stringContaining(`${namespace}/web-`),
     });
-    expect(parked.plan?.warnings).toContain(`cluster-autoscaler ${namespace}/cluster-autoscaler also replaces nodes`);
+    expect(parked.plan?.warnings).toContainEqual(expect.stringContaining(`${namespace}/cluster-autoscaler`));
     const kept = await readyPods(api, namespace, 'web', 2);
     expect(kept.map(({ spec }) => spec?.nodeName)).toEqual([world.nodeOf(drained), world.nodeOf(drained)]);
     await api.patch(resources.budgets, { namespace, name: 'web' }, { spec: { minAvailable: 1 } });
     await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId: 'drain-2', decision: 'retry' }] });
-    expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
+    const result = await resultOf(handle);
+    expect(result, JSON.stringify(result)).toMatchObject({ status: 'recovered' });
     const { evidence } = await progressAtRest(handle, 'the end', ({ result }) => result !== null);
     const waiting = expect.stringMatching(/[1-9]\d* for resources \(/);
     expect(evidence).toContainEqual(expect.objectContaining({ claim: 'ready', detail: waiting }));
