@@ -69,7 +69,7 @@ it('a worker for some clusters runs their recoveries, and does not poll the shar
 it('without clusters a worker polls every queue; a cluster without a queue, and a queue without a cluster, are refused', () => {
   const { inventory } = settingsWith('ownQueues: [a]');
   expect(polledQueues(inventory.temporal)).toEqual(['rekindle', 'rekindle/a']);
-  expect(() => polledQueues(inventory.temporal, ['a', 'c'])).toThrow(/got "c".*now: a/);
+  expect(() => polledQueues(inventory.temporal, ['a', 'c'])).toThrow(/got "c".*: a\)/);
   expect(() => settingsWith('ownQueues: [d]')).toThrow(/ownQueues/);
 });
 
