@@ -4,14 +4,12 @@
 export function duration(seconds: number): string {
   const whole = Math.max(0, Math.round(seconds));
   if (whole < 60) return `${whole} s`;
-  if (whole < 3600 && whole % 60 === 0) return `${whole / 60} min`;
-  if (whole % 3600 < 60 && whole >= 3600) return `${Math.floor(whole / 3600)} h`;
-  if (whole < 3600) return `${Math.floor(whole / 60)} min ${pad(whole % 60)} s`;
-  return `${Math.floor(whole / 3600)} h ${pad(Math.floor((whole % 3600) / 60))} min`;
+  if (whole < 3600) return `${Math.floor(whole / 60)} min${formatRemainder(whole % 60, 's')}`;
+  return `${Math.floor(whole / 3600)} h${formatRemainder(Math.floor((whole % 3600) / 60), 'min')}`;
 }
 
-function pad(value: number): string {
-  return String(value).padStart(2, '0');
+function formatRemainder(value: number, unit: string): string {
+  return value === 0 ? '' : ` ${String(value).padStart(2, '0')} ${unit}`;
 }
 
 /** `1 pod`, `3 pods`. Pass `many` for an irregular plural. */
