@@ -10,7 +10,7 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { FenceInput } from './contract.ts';
 
-/** Force-stop after this time: a hung system never shuts down by itself. */
+/** Force-stop after this time: a hung system never finishes a graceful shutdown. */
 const forceStopAfterSeconds = 60;
 
 export async function fenceHosts(

@@ -170,7 +170,7 @@ function isArchiveOf(cluster: string, key: string): boolean {
 const entrySchema = z.strictObject({ mac: z.string(), keys: z.record(z.string(), z.string()).optional() });
 
 const recordSchema = z.strictObject({
-  /** Digests of version 1 were made with the master key itself. */
+  /** Digests of version 1 are keyed with the master key. */
   version: z.union([z.literal(1), z.literal(2)]).default(2),
   cluster: z.string(),
   recoveryId: z.string(),

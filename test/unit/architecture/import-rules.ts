@@ -214,7 +214,7 @@ const scenarioOf = (path: string) => slugs.find((slug) => path.startsWith(`workf
 /** Above the scenarios: it plans with them and starts none. */
 const plansOnly = /^workflows\/services\/readiness\//;
 
-/** `workflows/scenarios/index.ts` reads the catalogue; below the scenarios nobody knows them. */
+/** `workflows/scenarios/index.ts` reads the catalogue; the engine and shared code import no scenario. */
 const scenariosApart: Rule = (files) =>
   eachImport(
     files,

@@ -1,4 +1,4 @@
-/** Checks etcd's health and clears obsolete alarms. An alarm blocks all writes, and etcd never clears one by itself. */
+/** Checks etcd's health and clears obsolete alarms. An alarm blocks all writes, and etcd never clears one automatically. */
 
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import { plural } from '../../../../lib/text.ts';
