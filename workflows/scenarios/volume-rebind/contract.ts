@@ -15,6 +15,8 @@ export interface VolumeRebindInput extends RecoveryInput {
   readonly volumeId?: string;
   /** Velero backup or K10 restore point whose copy of the PVC is restored. */
   readonly backup?: string;
+  /** RFC 3339. Restores the newest restore point at or before this time, even if the volume still exists. */
+  readonly asOf?: string;
   /** Default: the newest data that is usable within the RTO. */
   readonly prefer?: 'newest' | 'fastest';
   /** Availability Zone of the new volume. Default: the old zone, if the pods can run there. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { label, subdomain, volumeId, zone } from '../../../contracts/name-schemas.ts';
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
 
@@ -18,6 +19,11 @@ export const inputSchema = z.strictObject({
   backup: subdomain('the name of a Velero backup or of a K10 restore point')
     .optional()
     .describe('Velero backup or K10 restore point whose copy of the PVC to restore. Default: chosen by `prefer`.'),
+  asOf: asOfSchema
+    .optional()
+    .describe(
+      'Restore the newest restore point at or before this RFC 3339 time, even if the volume still exists. Default: the newest data.',
+    ),
   prefer: z
     .enum(['newest', 'fastest'])
     .optional()

@@ -1,0 +1,82 @@
+/** Selects a restore point by time, for every scenario that has the `asOf` option. Pure. */
+import { duration, formatTime } from '../../../lib/text.ts';
+
+export interface TimedPoint {
+  /** For people: `snapshot snap-0abc`, `Velero backup nightly-0314`. */
+  readonly label: string;
+  /** The time of the data, not of a later copy. Null if unknown: such a point is never selected. */
+  readonly dataAt: string | null;
+}
+
+export type Dated<Point extends TimedPoint> = Point & { readonly dataAt: string };
+
+export interface AsOfSelection<Point extends TimedPoint> {
+  /** The newest point at or before the time. Of equally old points, the first in the list. */
+  readonly chosen: Dated<Point> | null;
+  /** The newest point that is older than the chosen one. */
+  readonly previous: Dated<Point> | null;
+  /** The oldest point after the time. If none was chosen, it is the oldest of all. */
+  readonly next: Dated<Point> | null;
+}
+
+/** Milliseconds since the epoch, of a value that `asOfSchema` accepts. */
+export function parseAsOf(asOf: string): number {
+  return Date.parse(asOf.toUpperCase().replace(' ', 'T'));
+}
+
+/** False if the time of the data is unknown. */
+export function isAtOrBefore(dataAt: string | null, asOf: string): boolean {
+  return dataAt !== null && Date.parse(dataAt) <= parseAsOf(asOf);
+}
+
+export function selectAsOf<Point extends TimedPoint>(points: readonly Point[], asOf: string): AsOfSelection<Point> {
+  const timeOf = ({ dataAt }: TimedPoint) => Date.parse(dataAt ?? '');
+  const newestFirst = points
+    .filter((point): point is Dated<Point> => !Number.isNaN(timeOf(point)))
+    .toSorted((one, other) => timeOf(other) - timeOf(one));
+  const chosen = newestFirst.find(({ dataAt }) => isAtOrBefore(dataAt, asOf)) ?? null;
+  return {
+    chosen,
+    previous: newestFirst.find((point) => chosen !== null && timeOf(point) < timeOf(chosen)) ?? null,
+    next: newestFirst.findLast(({ dataAt }) => !isAtOrBefore(dataAt, asOf)) ?? null,
+  };
+}
+
+/** One line for the plan, with the restore points on either side of the time. */
+export function describeAsOf({ chosen, previous, next }: AsOfSelection<TimedPoint>, asOf: string): string {
+  const time = parseAsOf(asOf);
+  const describe = ({ label, dataAt }: Dated<TimedPoint>, side: string) =>
+    `${label} (${formatTime(dataAt)}, ${duration(Math.abs(Date.parse(dataAt) - time) / 1000)} ${side})`;
+  return [
+    `asOf ${formatTime(time)} selects ${chosen === null ? 'no restore point' : describe(chosen, 'earlier')}`,
+    next === null ? 'there is no later restore point' : `the next restore point is ${describe(next, 'later')}`,
+    ...(previous === null ? [] : [`the previous one is ${describe(previous, 'earlier')}`]),
+  ].join('; ');
+}
+
+/** A future time is usually a mistake in the date or the offset. `now` is in milliseconds since the epoch. */
+export function warnOfFutureAsOf(asOf: string, now: number): readonly string[] {
+  const time = parseAsOf(asOf);
+  return time > now
+    ? [`asOf ${formatTime(time)} is in the future, so it selects the newest restore point: check the date and offset`]
+    : [];
+}
+
+export interface AsOfRefusal {
+  readonly kind: 'refuse';
+  readonly code: 'as-of-too-early';
+  readonly message: string;
+  readonly next?: string;
+}
+
+/** The verdict when nothing was chosen. `subject` is, for example, `PVC shop/data`. */
+export function refuseAsOf({ next: oldest }: AsOfSelection<TimedPoint>, asOf: string, subject: string): AsOfRefusal {
+  const none = `${subject} has no restore point at or before ${formatTime(parseAsOf(asOf))}`;
+  const refusal = { kind: 'refuse', code: 'as-of-too-early' } as const;
+  if (oldest === null) return { ...refusal, message: `${none}: no usable restore point has a known time` };
+  return {
+    ...refusal,
+    message: `${none}: the oldest is ${oldest.label}, from ${formatTime(oldest.dataAt)}`,
+    next: `To restore the oldest restore point, re-run with asOf ${new Date(oldest.dataAt).toISOString()}.`,
+  };
+}
