@@ -70,6 +70,6 @@ function reportsPage({ clusters, cluster, index, pending, trouble }: ReportsView
       ? html`<a href="/reports?cluster=${name}" aria-current="page">${name}</a>\n`
       : html`<a href="/reports?cluster=${name}">${name}</a>\n`,
   );
-  return html`${clusters.length > 1 ? html`<nav aria-label="Clusters">\n${links}</nav>\n` : ''}<div id="live" data-state="reports" data-over="${pending ? 'no' : 'yes'}">
+  return html`${clusters.length > 1 ? html`<nav class="pills" aria-label="Clusters">\n${links}</nav>\n` : ''}<div id="live" data-state="reports" data-over="${pending ? 'no' : 'yes'}">
 ${pending ? html`<p>${badge({ mark: '–', word: 'Reading reports', tone: 'plain' })} Durations appear as the reports load.</p>\n` : ''}${trouble === null ? '' : html`<p class="problem">Some reports could not be read: ${withCode(trouble)}</p>\n`}${index}</div>`;
 }

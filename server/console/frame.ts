@@ -7,13 +7,16 @@ import { type Caller, formatRoles } from '../auth/caller.ts';
 export const contentPolicy =
   "default-src 'none'; style-src 'self'; script-src 'self'; connect-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'";
 
-const navigationLinks = {
-  '/': 'Recoveries',
-  '/start': 'Start',
-  '/reports': 'Reports',
-  '/readiness': 'Readiness',
-  '/runbook': 'Runbook',
-} as const;
+/** On a phone, the links that are not `primary` move into a menu. */
+const navigationLinks = [
+  { path: '/', name: 'Overview', primary: true },
+  { path: '/readiness', name: 'Readiness', primary: false },
+  { path: '/reports', name: 'Reports', primary: false },
+  { path: '/runbook', name: 'Runbook', primary: false },
+  { path: '/start', name: 'Start', primary: true },
+] as const;
+
+const brand = html`<a class="brand" href="/"><svg viewBox="0 0 20 24" aria-hidden="true"><path fill-rule="evenodd" d="M10 0c1 5 9 8 9 15a9 9 0 0 1-18 0c0-3 1.5-5 3.5-7 .2 2 1 3 2 3.5C6 7 7 3 10 0zm0 13c-1.5 2-3.5 3-3.5 5a3.5 3.5 0 0 0 7 0c0-2-2-3-3.5-5z" /></svg>Rekindle</a>`;
 
 export interface PageOptions {
   readonly title: string;
@@ -23,10 +26,12 @@ export interface PageOptions {
   readonly csrf?: string;
   /** The content changes over time, so the page reloads periodically if scripts are disabled. */
   readonly live?: boolean;
+  /** The route, which selects the current navigation link. */
+  readonly path?: string;
 }
 
 /** Renders a console page. It works without the script, which only refreshes it. */
-export function renderPage({ title, caller, content, csrf = '', live = false }: PageOptions): string {
+export function renderPage({ title, caller, content, csrf = '', live = false, path = '' }: PageOptions): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
@@ -38,7 +43,9 @@ ${live ? html`<noscript><meta http-equiv="refresh" content="10" /></noscript>\n`
 <script src="/console.js" defer></script>
 </head>
 <body>
-${caller === null ? '' : navigation(caller, csrf)}<main>
+<header class="top"><div>${brand}${caller === null ? '' : navigation(caller, csrf, path)}</div>
+${live ? html`<p class="offline" role="status">This page could not be refreshed and may be out of date.</p>` : ''}</header>
+<main>
 ${content}
 </main>
 </body>
@@ -46,13 +53,16 @@ ${content}
 `.text;
 }
 
-function navigation(caller: Caller, csrf: string): Html {
-  const links = Object.entries(navigationLinks).map(([href, name]) => html`<a href="${href}">${name}</a>\n`);
-  return html`<header><nav aria-label="Console">
-${links}</nav>
-<form method="post" action="/logout">${hiddenFields({ csrf })}<span class="quiet">${caller.actor}, ${formatRoles(caller)}</span> <button class="plain">Log out</button></form>
-</header>
-`;
+function navigation(caller: Caller, csrf: string, current: string): Html {
+  const link = ({ path, name, primary }: (typeof navigationLinks)[number]) => {
+    const isCurrent = current === path || current.startsWith(`${path}/`);
+    return html`<a href="${path}"${primary ? '' : html` class="wide"`}${isCurrent ? html` aria-current="page"` : ''}>${name}</a>`;
+  };
+  const user = `${caller.actor}, ${formatRoles(caller)}`;
+  const logout = html`<form method="post" action="/logout">${hiddenFields({ csrf })}<span title="${user}">${user}</span> <button class="plain">Log out</button></form>`;
+  return html`<nav aria-label="Console">${navigationLinks.map(link)}
+<details class="menu"><summary>More</summary><div>${navigationLinks.filter(({ primary }) => !primary).map(link)}${logout}</div></details></nav>
+${logout}`;
 }
 
 export function hiddenFields(fields: Readonly<Record<string, string>>): Html {

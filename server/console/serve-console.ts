@@ -79,7 +79,7 @@ function servePage(scope: FastifyInstance, parts: ServerParts, limiter: RateLimi
           .headers(answer.headers ?? {})
           .type(htmlContentType)
           .send(answer.whole);
-      return reply.type(htmlContentType).send(renderPage({ ...answer, caller: served.caller, csrf }));
+      return reply.type(htmlContentType).send(renderPage({ ...answer, caller: served.caller, csrf, path }));
     },
     ...(method === 'POST' && {
       preHandler: [rejectCrossSite, scope.csrfProtection],
@@ -122,5 +122,5 @@ function problemPage({ title, detail, next, problems = [] }: Problem): Html {
   return html`<h1>${title}</h1>
 <p class="problem" role="alert">${withCode(detail)}</p>
 ${problems.length === 0 ? '' : list(problems.map(({ path, expected, advice }) => html`<strong>${path}</strong>: expected ${expected}. ${advice}`))}
-${next === undefined ? '' : html`<p><strong>Next:</strong> ${withCode(next)}</p>\n`}<p><a href="/">All recoveries</a></p>`;
+${next === undefined ? '' : html`<p><strong>Next:</strong> ${withCode(next)}</p>\n`}<p><a href="/">Back to the overview</a></p>`;
 }

@@ -91,7 +91,7 @@ const look = `(() => {
       ...[...document.querySelectorAll('main *:not(svg, svg *)')].filter((element) => shown(element) && clips(element)),
     ].map(told),
     beyond: Math.max(0, document.documentElement.scrollWidth - innerWidth),
-    missing: [...document.querySelectorAll('svg')].filter((picture) => !shown(picture) || picture.querySelector('rect') === null).length,
+    missing: [...document.querySelectorAll('main svg')].filter((picture) => !shown(picture) || picture.querySelector('rect') === null).length,
     pictures: document.querySelectorAll('svg[role=img]').length,
     ground: getComputedStyle(document.body).backgroundColor,
   };
