@@ -14,7 +14,7 @@ import { seedPart } from './seed/seed-part.ts';
 import { serversPart } from './seed/servers-part.ts';
 import { temporalPart } from './temporal/temporal-part.ts';
 import { temporalUiPart } from './temporal/ui-part.ts';
-import { type ClusterTopology, clustersOf, drCluster, hasAccounts, isEks } from './topology.ts';
+import { type ClusterTopology, clustersOf, drCluster, hasAccounts, hasRegions, isEks } from './topology.ts';
 import { veleroPart } from './velero/velero-part.ts';
 
 const awsSeed = awsSeedPart(clustersOf);
@@ -49,6 +49,7 @@ const extras: Readonly<Record<string, readonly string[]>> = {
   ledger: ['ledger'],
   [drCluster.name]: [drCluster.name, 'velero'],
   accounts: ['accounts', drCluster.name, 'velero'],
+  regions: ['regions', 'accounts', drCluster.name, 'velero'],
 };
 
 const extraNames: readonly string[] = Object.keys(extras);
@@ -74,6 +75,12 @@ export function chooseExtras(context: SandboxContext, names: readonly string[]):
     if (!extraNames.includes(name)) throw new Error(`no extra ${name}; there is: ${extraNames.join(', ')}`);
   }
   const wanted = names.flatMap((name) => extras[name] ?? []);
+  if (wanted.includes('regions') && !hasRegions(context) && context.state.fact('aws-seed.prod') !== undefined) {
+    throw new Error('--with regions moves a cluster, so it needs a new REKINDLE_SANDBOX_DIR');
+  }
+  if (wanted.includes('regions') && (wanted.includes('eks') || isEks(context))) {
+    throw new Error('--with regions cannot be combined with eks: EKS is emulated only in the home region');
+  }
   if (wanted.includes('accounts') && !hasAccounts(context) && context.state.fact('aws-seed.prod') !== undefined) {
     throw new Error('--with accounts moves a cluster and a bucket, so it needs a new REKINDLE_SANDBOX_DIR');
   }

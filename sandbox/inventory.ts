@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import type { InventoryFile } from '../config/schema.ts';
 import { localHeartbeat } from '../contracts/heartbeat.ts';
 import { ageIdentityPath, ageRecipient } from './age-identity.ts';
-import { buckets } from './aws/account.ts';
+import { buckets, homeRegion } from './aws/account.ts';
 import { clusterRole } from './aws/sts/roles.ts';
 import { workerKubeconfig } from './cluster/worker-rights.ts';
 import type { SandboxContext } from './context.ts';
@@ -46,7 +46,7 @@ function clusterEntry(
     ...(isEks(context)
       ? { kind: 'eks', eks: { name: cluster.eksName } }
       : { kind: 'self-managed', context: cluster.name, kubeconfig, controlPlane: { hosts } }),
-    region: 'us-east-1',
+    region: cluster.region ?? homeRegion,
     autoScalingGroups: ['a', 'b', 'c'].map((zone) => `${cluster.name}-workers-${zone}`),
     velero: { namespace: veleroNamespace, readCredential: { secret: readerSecretName(cluster.name) } },
     ...(hasAccounts(context) && { roleArn, ...(externalId !== undefined && { externalId }) }),

@@ -1,6 +1,6 @@
 /** Which clusters the sandbox has, and with how many control-plane hosts. */
 import { existsSync } from 'node:fs';
-import { secondAccountId } from './aws/account.ts';
+import { homeRegion, secondAccountId, standbyRegion } from './aws/account.ts';
 import type { SandboxContext } from './context.ts';
 import { type HostDirectory, hostDirectory } from './hosts/host-directory.ts';
 
@@ -12,6 +12,8 @@ export interface ClusterTopology {
   /** Bucket of its Velero: two servers that write into one would each expire the other's backups. */
   readonly veleroBucket: string;
   /** Absent: the home region. */
+  readonly region?: string;
+  /** Absent: the cluster's region. */
   readonly veleroRegion?: string;
   /** Absent: the first account. */
   readonly account?: string;
@@ -51,11 +53,21 @@ export function hasAccounts(context: SandboxContext): boolean {
   return context.state.read().extras?.includes('accounts') ?? false;
 }
 
+/** Whether `up --with regions` has put `dr` in another region and account. All buckets of `prod` stay in the home region. */
+export function hasRegions(context: SandboxContext): boolean {
+  return context.state.read().extras?.includes('regions') ?? false;
+}
+
+export function getClusterRegion(context: SandboxContext, cluster: string): string {
+  return findCluster(context, cluster).region ?? homeRegion;
+}
+
 /** All that a sandbox can have. */
 export const allClusters = [prod, drCluster] as const;
 
 /** The clusters of this sandbox: `prod`, and `dr` once an `up --with dr` has asked for it. */
 export function clustersOf(context: SandboxContext): readonly ClusterTopology[] {
+  if (hasRegions(context)) return [prod, { ...drInSecondAccount, region: standbyRegion }];
   if (hasAccounts(context)) return [{ ...prod, veleroRegion: 'eu-west-1' }, drInSecondAccount];
   return context.state.read().extras?.includes(drCluster.name) ? [prod, drCluster] : [prod];
 }

@@ -1,6 +1,6 @@
 /** The front's admin port, typed. Every method throws when the front does not answer or refuses. */
 
-import { accountId } from './account.ts';
+import { accountId, homeRegion } from './account.ts';
 import type { StatusCheck } from './ec2/instance.ts';
 import type { EksCluster, EksClusterSettings, NodeGroupSettings } from './eks/cluster.ts';
 import type { ForeignSnapshot, GenerationStatus, ReceivedNotice, ServiceMarks } from './front/admin.ts';
@@ -18,9 +18,11 @@ export type FaultTarget = Pick<FaultRule, 'service' | 'action' | 'remaining' | '
 export class FrontAdmin {
   private readonly endpoint: string;
   private readonly account: string;
+  private readonly region: string;
 
   /** @param endpoint `http://127.0.0.1:<admin port>` */
-  constructor(endpoint: string, account: string = accountId) {
+  constructor(endpoint: string, account: string = accountId, region: string = homeRegion) {
+    this.region = region;
     this.account = account;
     this.endpoint = endpoint.replace(/\/$/, '');
   }
@@ -180,7 +182,7 @@ export class FrontAdmin {
   private async call<T>(method: string, path: string, body?: unknown): Promise<T> {
     const response = await fetch(this.endpoint + path, {
       method,
-      headers: { 'content-type': 'application/json', 'x-account': this.account },
+      headers: { 'content-type': 'application/json', 'x-account': this.account, 'x-region': this.region },
       ...(body !== undefined && { body: JSON.stringify(body) }),
     });
     const content = (await response.json()) as T & { error?: string };

@@ -25,8 +25,8 @@ import { FrontAdmin } from './admin-client.ts';
 const mend = 'npm run sandbox -- up';
 
 /** The admin port of a running front. */
-export function frontAdmin(context: SandboxContext, account?: string): FrontAdmin {
-  return new FrontAdmin(`http://127.0.0.1:${context.state.knownPort('aws-front-admin')}`, account);
+export function frontAdmin(context: SandboxContext, account?: string, region?: string): FrontAdmin {
+  return new FrontAdmin(`http://127.0.0.1:${context.state.knownPort('aws-front-admin')}`, account, region);
 }
 
 async function motoAnswers(port: number): Promise<boolean> {
@@ -115,7 +115,7 @@ export const awsFrontPart: ManagedPart = {
 
 type SeededCluster = Pick<
   ClusterTopology,
-  'name' | 'instancesPerGroup' | 'veleroBucket' | 'veleroRegion' | 'account' | 'ownBuckets'
+  'name' | 'instancesPerGroup' | 'veleroBucket' | 'veleroRegion' | 'account' | 'region' | 'ownBuckets'
 >;
 
 /** The network, groups and buckets of each cluster. Seeded once in each life of the emulator. */
@@ -141,6 +141,7 @@ export function awsSeedPart(clustersOf: (context: SandboxContext) => readonly Se
           endpoint: `http://127.0.0.1:${context.state.knownPort('aws-front')}`,
           credentials: getAdminCredentials(cluster),
           cluster: name,
+          region: cluster.region,
           awsName: awsClusterName(context, name),
           managedNodeGroups: managedNodeGroups(context, name),
           addressBlock: index,

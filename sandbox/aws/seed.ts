@@ -36,6 +36,8 @@ export interface AwsSeed {
   readonly endpoint: string;
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string };
   readonly cluster: string;
+  /** Default: the home region. */
+  readonly region?: string | undefined;
   /** The cluster's name in the tags of its groups and instances. Default: `cluster`. */
   readonly awsName?: string;
   /** Names of EKS managed node groups by Auto Scaling group. */
@@ -82,14 +84,14 @@ function required<T>(value: T | undefined, what: string): T {
 export async function seedAws(seed: AwsSeed): Promise<SeededAws> {
   const options = {
     endpoint: seed.endpoint,
-    region: homeRegion,
+    region: seed.region ?? homeRegion,
     credentials: seed.credentials,
     customUserAgent: 'sandbox-seed',
   };
   const ec2 = new EC2Client(options);
   const autoScaling = new AutoScalingClient(options);
   const s3 = new S3Client({ ...options, forcePathStyle: true });
-  const veleroS3 = new S3Client({ ...options, region: seed.veleroRegion ?? homeRegion, forcePathStyle: true });
+  const veleroS3 = new S3Client({ ...options, region: seed.veleroRegion ?? options.region, forcePathStyle: true });
   const { artefacts = buckets.artefacts.name, etcd = buckets.etcd.name } = seed.ownBuckets ?? {};
   try {
     const vpcId = await ensureVpc(ec2, seed);
@@ -145,7 +147,7 @@ async function ensureSubnets(ec2: EC2Client, seed: AwsSeed, vpcId: string): Prom
   const known = new Map((Subnets ?? []).map((subnet) => [subnet.AvailabilityZone, subnet.SubnetId]));
   const ensured: Record<string, string> = {};
   for (const [index, letter] of letters.entries()) {
-    const zone = homeRegion + letter;
+    const zone = (seed.region ?? homeRegion) + letter;
     ensured[zone] = known.get(zone) ?? (await makeSubnet(ec2, seed, vpcId, zone, index));
   }
   return ensured;
@@ -241,7 +243,7 @@ async function ensureGroups(
         MaxSize: 10,
         DesiredCapacity: seed.instancesPerGroup,
         LaunchTemplate: { LaunchTemplateName: launchTemplateName(seed.cluster), Version: '$Latest' },
-        VPCZoneIdentifier: subnets[homeRegion + letter] ?? '',
+        VPCZoneIdentifier: subnets[(seed.region ?? homeRegion) + letter] ?? '',
         Tags: [
           { Key: `kubernetes.io/cluster/${awsName}`, Value: 'owned', PropagateAtLaunch: true },
           ...eksTags.map(({ key, value }) => ({ Key: key, Value: value, PropagateAtLaunch: true })),
@@ -253,7 +255,7 @@ async function ensureGroups(
   return names;
 }
 
-async function ensureBuckets(
+export async function ensureBuckets(
   wanted: readonly { s3: S3Client; name: string; objectLock: boolean; usesKms?: boolean }[],
 ): Promise<void> {
   for (const { s3, name, objectLock, usesKms } of wanted) {

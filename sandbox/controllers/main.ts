@@ -1,6 +1,7 @@
 /** The controllers of one cluster: `main.ts <state directory> <cluster> <kubeconfig> <directory of PostgreSQL's programs>`. */
 import { writeFileSync } from 'node:fs';
 import { openContext } from '../context.ts';
+import { getClusterRegion } from '../topology.ts';
 import { runControllers } from './controllers.ts';
 import { readyFile } from './controllers-part.ts';
 
@@ -21,6 +22,6 @@ await runControllers({
   kubeconfig,
   postgresql,
   endpoint: `http://127.0.0.1:${context.state.knownPort('aws-front')}`,
-  region: 'us-east-1',
+  region: getClusterRegion(context, cluster),
   onReady: () => writeFileSync(readyFile(context, cluster), `${process.pid}\n`),
 });

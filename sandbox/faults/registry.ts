@@ -49,6 +49,7 @@ import { fault as lifecycleHookStuck } from './nodes/lifecycle-hook-stuck.ts';
 import { fault as nodesDead } from './nodes/nodes-dead.ts';
 import { fault as nodesPartitioned } from './nodes/nodes-partitioned.ts';
 import { fault as zoneDown } from './nodes/zone-down.ts';
+import { fault as regionDown } from './region-down.ts';
 import { fault as temporalDown } from './temporal-down.ts';
 import { fault as volumeDeleted } from './volume-deleted.ts';
 import { fault as webhookBackendMissing } from './webhook-backend-missing.ts';
@@ -60,6 +61,7 @@ export const faults: readonly Fault[] = [
   claimDeleted,
   nodesDead,
   zoneDown,
+  regionDown,
   nodesPartitioned,
   allNodesNotReady,
   apiServerDown,

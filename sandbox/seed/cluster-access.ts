@@ -5,7 +5,7 @@ import type { SandboxContext } from '../context.ts';
 import { Cloud } from '../controllers/cloud.ts';
 import { KubernetesApi } from '../controllers/kubernetes/kubernetes-api.ts';
 import { getAdminCredentials } from '../environment-file.ts';
-import { awsClusterName, findCluster } from '../topology.ts';
+import { awsClusterName, findCluster, getClusterRegion } from '../topology.ts';
 
 export interface ClusterAccess {
   readonly context: SandboxContext;
@@ -28,9 +28,9 @@ export async function openCluster(context: SandboxContext, cluster = 'prod'): Pr
     api: KubernetesApi.open(context.path('kubeconfig'), cluster, 'sandbox-seed'),
     cloud: new Cloud({
       endpoint: `http://127.0.0.1:${state.knownPort('aws-front')}`,
-      region: 'us-east-1',
+      region: getClusterRegion(context, cluster),
       credentials: getAdminCredentials(topology),
     }),
-    front: frontAdmin(context, topology.account),
+    front: frontAdmin(context, topology.account, topology.region),
   };
 }

@@ -15,11 +15,9 @@ import { ensureProcess, runningProcess, stopProcess, untilServing } from '../pro
 import { listens } from '../processes/listens.ts';
 import { type ManagedPart, PartState } from '../processes/managed-part.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { clustersOf, findCluster } from '../topology.ts';
+import { clustersOf, findCluster, getClusterRegion } from '../topology.ts';
 import { writeIfChanged } from '../write-if-changed.ts';
 import { credentialsFile, readerSecret, veleroDeployment, veleroLocations, veleroNamespace } from './velero-objects.ts';
-
-const region = 'us-east-1';
 
 export function veleroPartName(cluster: string): string {
   return `${cluster}-velero`;
@@ -43,6 +41,7 @@ async function installedKinds(program: string): Promise<KubernetesObject[]> {
 export async function installVelero(context: SandboxContext, cluster: string, kubeconfig: string): Promise<void> {
   const { applyObjects } = await import('../cluster/apply-objects.ts');
   await applyObjects(kubeconfig, cluster, await installedKinds(join(binariesDirectory(context), 'velero')));
+  const region = getClusterRegion(context, cluster);
   const { veleroBucket, veleroRegion = region } = findCluster(context, cluster);
   const locations = veleroLocations({
     bucket: veleroBucket,
@@ -110,7 +109,7 @@ export async function startVeleroServer(
     // credential of a storage location.
     env: {
       AWS_ENDPOINT_URL_EC2: endpoint,
-      AWS_REGION: region,
+      AWS_REGION: getClusterRegion(context, cluster),
       // kopia keeps its configuration and its cache there.
       HOME: dirname(credentials),
       // Restored volumes then carry the name of the cluster that they are in, and not of the one that they were saved in.

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { homeRegion } from '../account.ts';
 import { launchTemplateVersion } from '../ec2/launch.ts';
 import type { Action, Actions } from '../front/action.ts';
 import type { World } from '../front/world.ts';
@@ -87,7 +86,7 @@ const createGroup: Action = async (world, parameters) => {
   const now = world.now();
   world.groups.put(name, {
     name,
-    arn: `arn:aws:autoscaling:${homeRegion}:${world.accountId}:autoScalingGroup:${randomUUID()}:autoScalingGroupName/${name}`,
+    arn: `arn:aws:autoscaling:${world.region}:${world.accountId}:autoScalingGroup:${randomUUID()}:autoScalingGroupName/${name}`,
     minSize,
     maxSize,
     desired,

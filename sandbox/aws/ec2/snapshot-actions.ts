@@ -26,7 +26,7 @@ function snapshotNotFound(id: string): AwsFailure {
   return new AwsFailure('InvalidSnapshot.NotFound', `The snapshot '${id}' does not exist.`);
 }
 
-function usableSnapshot(world: World, id: string, region?: string): Snapshot {
+function usableSnapshot(world: World, id: string, region = world.region): Snapshot {
   const snapshot = world.snapshots.get(checkedId(id, 'snap', 'snapshotId'));
   if (!snapshot || !mayUse(snapshot, world.accountId) || !liesIn(snapshot, region)) throw snapshotNotFound(id);
   return snapshot;
@@ -80,6 +80,7 @@ function snapshotOf(
     id: newId('snap'),
     volumeId,
     ownerId: world.accountId,
+    region: world.region,
     description: parameters.get('Description') ?? '',
     volumeSize: source.size,
     encrypted: source.encrypted,
@@ -164,30 +165,28 @@ function ownerTest(parameters: QueryParameters, accountId: string): (snapshot: S
       restorableBy.some((user) => (user === 'all' ? snapshot.public : mayUse(snapshot, user))));
 }
 
-export const describeSnapshotsIn =
-  (region?: string): Action =>
-  (world, parameters) => {
-    const ids = requestedIds(parameters, 'SnapshotId', 'snap', 'snapshotId');
-    const asked = requestedPage(parameters, { least: 5, most: 1_000, idsGiven: ids.length > 0 });
-    const test = filterTest(readFilters(parameters), snapshotFilters);
-    stopDryRun(parameters);
-    for (const id of ids) usableSnapshot(world, id, region);
-    const now = world.now();
-    const owned = ownerTest(parameters, world.accountId);
-    const wanted = new Set(ids);
-    const found = [...world.snapshots.values()].filter(
-      (snapshot) =>
-        (wanted.size === 0 || wanted.has(snapshot.id)) &&
-        owned(snapshot) &&
-        liesIn(snapshot, region) &&
-        test(filterable(snapshot, now, world.accountId)),
-    );
-    const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
-    return {
-      snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now, world.accountId)),
-      nextToken: shown.nextToken,
-    };
+const describeSnapshots: Action = (world, parameters) => {
+  const ids = requestedIds(parameters, 'SnapshotId', 'snap', 'snapshotId');
+  const asked = requestedPage(parameters, { least: 5, most: 1_000, idsGiven: ids.length > 0 });
+  const test = filterTest(readFilters(parameters), snapshotFilters);
+  stopDryRun(parameters);
+  for (const id of ids) usableSnapshot(world, id);
+  const now = world.now();
+  const owned = ownerTest(parameters, world.accountId);
+  const wanted = new Set(ids);
+  const found = [...world.snapshots.values()].filter(
+    (snapshot) =>
+      (wanted.size === 0 || wanted.has(snapshot.id)) &&
+      owned(snapshot) &&
+      liesIn(snapshot, world.region) &&
+      test(filterable(snapshot, now, world.accountId)),
+  );
+  const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
+  return {
+    snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now, world.accountId)),
+    nextToken: shown.nextToken,
   };
+};
 
 const describeSnapshotAttribute: Action = (world, parameters) => {
   const snapshot = ownSnapshot(world, parameters.required('SnapshotId'));
@@ -214,7 +213,7 @@ const modifySnapshotAttribute: Action = (world, parameters) => {
   const snapshot = ownSnapshot(world, parameters.required('SnapshotId'));
   const [added, removed] = [readPermissionChanges(parameters, 'Add'), readPermissionChanges(parameters, 'Remove')];
   stopDryRun(parameters);
-  if (added.users.length > 0 && snapshot.kmsKeyId === awsManagedEbsKey(world.accountId))
+  if (added.users.length > 0 && snapshot.kmsKeyId === awsManagedEbsKey(world.accountId, world.region))
     throw new AwsFailure('OperationNotPermitted', 'Encrypted snapshots with EBS default key cannot be shared');
   world.snapshots.put(snapshot.id, {
     ...snapshot,
@@ -228,7 +227,7 @@ export const snapshotActions: Actions = {
   CreateSnapshot: createSnapshot,
   CopySnapshot: copySnapshot,
   DeleteSnapshot: deleteSnapshot,
-  DescribeSnapshots: describeSnapshotsIn(),
+  DescribeSnapshots: describeSnapshots,
   DescribeSnapshotAttribute: describeSnapshotAttribute,
   ModifySnapshotAttribute: modifySnapshotAttribute,
 };

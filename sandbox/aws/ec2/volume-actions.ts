@@ -3,7 +3,7 @@ import { earlierUse, rememberUse, tokenOfDeleted } from '../front/idempotency.ts
 import { newId, type World } from '../front/world.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { checkedId, comparable, stopDryRun } from './request.ts';
-import { mayUse } from './snapshot.ts';
+import { liesIn, mayUse } from './snapshot.ts';
 import { currentAttachments, type Volume, VolumeState, volumeState, volumeXml } from './volume.ts';
 import { readVolumeRequest } from './volume-request.ts';
 
@@ -43,7 +43,7 @@ const createVolume: Action = async (world, parameters) => {
   const now = world.now();
   const snapshot = (id: string) => {
     const found = world.snapshots.get(id);
-    return found && mayUse(found, world.accountId) ? found : undefined;
+    return found && mayUse(found, world.accountId) && liesIn(found, world.region) ? found : undefined;
   };
   const request = readVolumeRequest(parameters, { zones, snapshot, now });
   stopDryRun(parameters);

@@ -2,7 +2,7 @@
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import { requestedTags } from './request.ts';
-import { liesIn, type Snapshot, SnapshotState, snapshotState, tierOf } from './snapshot.ts';
+import { type Snapshot, SnapshotState, snapshotState, tierOf } from './snapshot.ts';
 import type { Volume } from './volume.ts';
 
 interface TypeLimits {
@@ -117,7 +117,7 @@ function readSnapshot(
     throw wrong(`Value (${id}) for parameter snapshotId is invalid. Expected: 'snap-...'.`);
   }
   const snapshot = facts.snapshot(id);
-  if (!snapshot || !liesIn(snapshot)) {
+  if (!snapshot) {
     throw new AwsFailure('InvalidSnapshot.NotFound', `The snapshot '${id}' does not exist.`);
   }
   const state = snapshotState(snapshot, facts.now);

@@ -1,4 +1,4 @@
-import { accountId, homeRegion } from '../account.ts';
+import { accountId } from '../account.ts';
 import type { XmlValue } from '../wire/xml.ts';
 
 export interface Attachment {
@@ -105,6 +105,6 @@ export function volumeXml(volume: Volume, now: number, ownerId = accountId): Rea
     multiAttachEnabled: volume.multiAttach,
     volumeInitializationRate: volume.initializationRate,
     ownerId,
-    volumeArn: `arn:aws:ec2:${homeRegion}:${ownerId}:volume/${volume.id}`,
+    volumeArn: `arn:aws:ec2:${volume.zone.slice(0, -1)}:${ownerId}:volume/${volume.id}`,
   };
 }

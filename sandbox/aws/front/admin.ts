@@ -138,12 +138,15 @@ const routes: Readonly<Record<string, Route>> = {
 
 export function createAdmin(world: World, journal: Journal): Server {
   return createServer((request, response) => {
-    handle(world.inAccount(request.headers['x-account']?.toString()), journal, request, response).catch(
-      (error: unknown) => {
-        const message = error instanceof Error ? error.message : String(error);
-        reply(response, error instanceof NotFound ? 404 : 400, { error: message });
-      },
-    );
+    handle(
+      world.inAccount(request.headers['x-account']?.toString(), request.headers['x-region']?.toString()),
+      journal,
+      request,
+      response,
+    ).catch((error: unknown) => {
+      const message = error instanceof Error ? error.message : String(error);
+      reply(response, error instanceof NotFound ? 404 : 400, { error: message });
+    });
   });
 }
 

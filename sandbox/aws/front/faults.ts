@@ -32,6 +32,8 @@ export interface FaultRule {
   readonly status?: number;
   /** Strikes only callers whose user agent contains this. */
   readonly userAgent?: string;
+  /** Strikes only calls to this region. */
+  readonly region?: string;
 }
 
 /** Faults that last until they are healed, or that wait for the right moment. */
@@ -57,11 +59,13 @@ export interface CallToStrike {
   readonly service: string;
   readonly action: string;
   readonly userAgent: string;
+  readonly region?: string;
 }
 
 function matches(rule: FaultRule, call: CallToStrike): boolean {
   if (rule.remaining !== undefined && rule.remaining <= 0) return false;
   if (rule.service !== undefined && rule.service !== call.service) return false;
+  if (rule.region !== undefined && rule.region !== call.region) return false;
   if (rule.userAgent !== undefined && !call.userAgent.includes(rule.userAgent)) return false;
   if (rule.action === undefined || rule.action === '*') return true;
   return rule.action.endsWith('*') ? call.action.startsWith(rule.action.slice(0, -1)) : rule.action === call.action;

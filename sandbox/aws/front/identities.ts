@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { repositoryRoot } from '../../environment.ts';
 import { sandboxCredentials, secondAccountKeyId } from '../../environment-file.ts';
 import { allClusters, type ClusterTopology, drCluster } from '../../topology.ts';
-import { accountId, buckets, homeRegion, secondAccountId } from '../account.ts';
+import { accountId, buckets, homeRegion, secondAccountId, standbyRegion } from '../account.ts';
 import { findSession, type Session } from '../sts/roles.ts';
 import type { Caller } from './caller.ts';
 import { isAllowed, type Statement } from './policy.ts';
@@ -38,7 +38,7 @@ const known = new Map<string, Identity>();
 /** undefined for whoever may do everything. */
 export function identityOf(caller: Caller): Identity | undefined {
   const session = findSession(caller.accessKeyId);
-  if (session !== undefined) return identityOfSession(session);
+  if (session !== undefined) return identityOfSession(session, caller.region);
   const role = roleOf(caller);
   if (role === undefined) return undefined;
   const identity = known.get(role) ?? { name: `rekindle/${role}`, policies: policiesOf(role) };
@@ -57,14 +57,18 @@ export function mayAssume(caller: Caller, roleArn: string): boolean {
 }
 
 /** The policies of one cluster, in the account of the role. */
-function identityOfSession({ role }: Session): Identity {
+function identityOfSession({ role }: Session, region: string): Identity {
+  // The front does not know where the second account's cluster is, so its role serves the standby region too.
+  const cluster =
+    role.accountId === secondAccountId && region === standbyRegion ? { ...role.cluster, region } : role.cluster;
+  const key = `${role.arn}/${cluster.region ?? homeRegion}`;
   const files = ['orchestrator', 'orchestrator-buckets', 'snapshot-fetch', 'snapshot-share'];
   if (role.cluster.name === drCluster.name) files.push('chaos-drills');
-  const identity = known.get(role.arn) ?? {
+  const identity = known.get(key) ?? {
     name: role.arn,
-    policies: files.map((file) => filledIn(file, role.cluster, role.accountId)),
+    policies: files.map((file) => filledIn(file, cluster, role.accountId)),
   };
-  known.set(role.arn, identity);
+  known.set(key, identity);
   return identity;
 }
 
@@ -80,7 +84,7 @@ function policiesOf(role: Role): readonly (readonly Statement[])[] {
 /** Covers the cluster's names with and without `up --with eks`, and the inventory name that `rekindle init --eks` chooses. */
 function filledIn(
   file: string,
-  { name, eksName, veleroBucket, ownBuckets }: ClusterTopology,
+  { name, eksName, veleroBucket, ownBuckets, region = homeRegion }: ClusterTopology,
   account = accountId,
 ): readonly Statement[] {
   const filled = readFileSync(join(repositoryRoot, 'deploy', 'iam', `${file}.json`), 'utf8')
@@ -89,7 +93,7 @@ function filledIn(
     .replaceAll('ARTEFACT_BUCKET', ownBuckets?.artefacts ?? buckets.artefacts.name)
     .replaceAll('ETCD_BUCKET', ownBuckets?.etcd ?? buckets.etcd.name)
     .replaceAll('PEER_ID', account === accountId ? secondAccountId : accountId)
-    .replaceAll('REGION', homeRegion)
+    .replaceAll('REGION', region)
     .replace(/\bACCOUNT\b/g, account);
   const named = (inventoryName: string, awsName: string) =>
     filled.replaceAll('CLUSTER', inventoryName).replaceAll('EKS_NAME', awsName);

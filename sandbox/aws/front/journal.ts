@@ -8,6 +8,7 @@ export interface JournalEntry {
   /** ISO 8601, when the call arrived. */
   readonly time: string;
   readonly service: string;
+  readonly region?: string;
   readonly action: string;
   /** The parameters of query services, shortened; user data is left out. Path and bucket of S3 calls. */
   readonly parameters: Readonly<Record<string, string>>;

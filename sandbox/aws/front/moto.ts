@@ -17,15 +17,21 @@ export interface BackendReply {
 export class Moto {
   readonly host: string;
   readonly port: number;
+  private readonly region: string;
   private knownZones: readonly Zone[] | undefined;
 
-  constructor(endpoint: string) {
+  constructor(endpoint: string, region = homeRegion) {
+    this.region = region;
     const url = new URL(endpoint);
     this.host = url.hostname;
     this.port = Number(url.port);
   }
 
-  /** Calls an action in the home region and returns the root of the reply. Throws AwsFailure for an error reply. */
+  inRegion(region: string): Moto {
+    return region === this.region ? this : new Moto(`http://${this.host}:${this.port}`, region);
+  }
+
+  /** Calls an action in its region and returns the root of the reply. Throws AwsFailure for an error reply. */
   async call(
     service: keyof typeof versions,
     action: string,
@@ -46,7 +52,7 @@ export class Moto {
   /** Sends a form as it is. */
   post(service: string, body: string): Promise<BackendReply> {
     return new Promise((resolve, reject) => {
-      const scope = `${new Date().toISOString().slice(0, 10).replaceAll('-', '')}/${homeRegion}/${service}/aws4_request`;
+      const scope = `${new Date().toISOString().slice(0, 10).replaceAll('-', '')}/${this.region}/${service}/aws4_request`;
       const call = request(
         {
           host: this.host,

@@ -1,7 +1,6 @@
 /**
  * Whether a caller may make a call: judged by the policies of `deploy/iam` and the tags of what it acts on, before anything is carried out.
  */
-import { homeRegion } from '../account.ts';
 import { requestedTags } from '../ec2/request.ts';
 import { readPermissionChanges } from '../ec2/snapshot-actions.ts';
 import { type EksCall, getEksResource } from '../eks/api.ts';
@@ -58,11 +57,11 @@ function requestsOf(known: Known, { caller, action, parameters, body, s3, eks }:
     service === 'autoscaling'
       ? ofGroups(known, action, parameters)
       : service === 'ec2'
-        ? ofEc2(known, accountId, action, parameters)
+        ? ofEc2(known, accountId, region, action, parameters)
         : [
             {
               action: `${service}:${action}`,
-              resource: eks ? getEksResource(eks) : getJsonResource(accountId, body),
+              resource: eks ? getEksResource(eks) : getJsonResource(accountId, region, body),
               context: {},
             },
           ];
@@ -70,9 +69,9 @@ function requestsOf(known: Known, { caller, action, parameters, body, s3, eks }:
 }
 
 /** Of a call to KMS or Service Quotas. */
-function getJsonResource(accountId: string, body = '{}'): string {
+function getJsonResource(accountId: string, region: string, body = '{}'): string {
   const { KeyId, ServiceCode, QuotaCode } = JSON.parse(body) as Readonly<Record<string, string>>;
-  return KeyId ?? `arn:aws:servicequotas:${homeRegion}:${accountId}:${ServiceCode}/${QuotaCode}`;
+  return KeyId ?? `arn:aws:servicequotas:${region}:${accountId}:${ServiceCode}/${QuotaCode}`;
 }
 
 function ofGroups({ groups }: Known, action: string, parameters: QueryParameters): readonly PolicyRequest[] {
@@ -95,16 +94,22 @@ function ofGroups({ groups }: Known, action: string, parameters: QueryParameters
   }));
 }
 
-function ofEc2(known: Known, accountId: string, action: string, parameters: QueryParameters): readonly PolicyRequest[] {
+function ofEc2(
+  known: Known,
+  accountId: string,
+  region: string,
+  action: string,
+  parameters: QueryParameters,
+): readonly PolicyRequest[] {
   const name = `ec2:${action}`;
   const on = (type: string, id: string, context: PolicyRequest['context']): PolicyRequest => ({
     action: name,
-    resource: `arn:aws:ec2:${homeRegion}:${type === 'snapshot' ? '' : accountId}:${type}/${id}`,
+    resource: `arn:aws:ec2:${region}:${type === 'snapshot' ? '' : accountId}:${type}/${id}`,
     context,
   });
-  const onSnapshot = (id = '*', region = homeRegion): PolicyRequest => ({
+  const onSnapshot = (id = '*', where = region): PolicyRequest => ({
     action: name,
-    resource: `arn:aws:ec2:${region}::snapshot/${id}`,
+    resource: `arn:aws:ec2:${where}::snapshot/${id}`,
     context: resourceTags(known.snapshots.get(id)?.tags),
   });
   switch (action) {
@@ -167,7 +172,7 @@ function ofEc2(known: Known, accountId: string, action: string, parameters: Quer
           : [
               {
                 action: name,
-                resource: `arn:aws:ec2:${homeRegion}::snapshot/${snapshot.id}`,
+                resource: `arn:aws:ec2:${region}::snapshot/${snapshot.id}`,
                 context: { 'ec2:Owner': snapshot.ownerId },
               },
             ]),

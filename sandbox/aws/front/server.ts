@@ -13,7 +13,6 @@ import { awsManagedEbsKey, homeRegion } from '../account.ts';
 import { autoScalingActions } from '../autoscaling/actions.ts';
 import { ec2Actions } from '../ec2/actions.ts';
 import { settle } from '../ec2/lifetime.ts';
-import { describeSnapshotsIn } from '../ec2/snapshot-actions.ts';
 import { answerEks, type EksCall, readEksCall } from '../eks/api.ts';
 import { getServiceQuota } from '../quotas/vcpu-quota.ts';
 import { acceptsJson, answerSts, stsNamespace } from '../sts/actions.ts';
@@ -86,7 +85,7 @@ async function answer(
 ): Promise<void> {
   const arrived = Date.now();
   const call = await readCall(request);
-  const world = firstAccount.inAccount(getCallerAccount(call.caller));
+  const world = firstAccount.inAccount(getCallerAccount(call.caller), call.caller.region || homeRegion);
   const struck = strike(world, call);
   const outcome: Outcome = { status: 0, carriedOut: false, answered: true };
   try {
@@ -95,6 +94,7 @@ async function answer(
     journal.add({
       time: new Date(arrived).toISOString(),
       service: call.caller.service,
+      region: world.region,
       action: call.action,
       parameters: call.shown,
       userAgent: call.caller.userAgent,
@@ -175,7 +175,11 @@ async function readBody(request: IncomingMessage): Promise<Buffer> {
 /** Chooses the faults for a call and counts them down, in one go. */
 function strike(world: World, call: Call): FaultRule[] {
   const { service, userAgent } = call.caller;
-  const struck = strikingRules(world.faultRules.values(), { service, action: call.action, userAgent }, Math.random);
+  const struck = strikingRules(
+    world.faultRules.values(),
+    { service, action: call.action, userAgent, region: world.region },
+    Math.random,
+  );
   for (const rule of struck) {
     if (rule.remaining === undefined) continue;
     if (rule.remaining <= 1) world.faultRules.delete(rule.id);
@@ -224,7 +228,7 @@ async function carryOut(
     if (loseReply) return cut(request, outcome);
     return answerJson(world, call, response, outcome);
   }
-  const managedKey = awsManagedEbsKey(world.accountId);
+  const managedKey = awsManagedEbsKey(world.accountId, world.region);
   if (call.action === 'DescribeKey' && call.body?.includes(managedKey)) {
     const KeyMetadata = { Arn: managedKey, KeyManager: 'AWS', KeyState: 'Enabled', Enabled: true };
     outcome.status = 200;
@@ -245,8 +249,7 @@ async function carryOut(
 }
 
 function ownAction(call: Call): Action | undefined {
-  const { service, region } = call.caller;
-  if (region !== homeRegion) return call.action === 'DescribeSnapshots' ? describeSnapshotsIn(region) : undefined;
+  const { service } = call.caller;
   if (service === 'ec2') return ec2Actions[call.action];
   if (service !== 'autoscaling') return undefined;
   return autoScalingActions[call.action];

@@ -1,6 +1,6 @@
 /** What the front knows by itself, in tables that outlive it; everything else is moto's. */
 import { randomBytes } from 'node:crypto';
-import { accountId, secondAccountId } from '../account.ts';
+import { accountId, homeRegion, secondAccountId, standbyRegion } from '../account.ts';
 import type { LifecycleHook, ScalingActivity } from '../autoscaling/group.ts';
 import { GroupTable } from '../autoscaling/group-table.ts';
 import type { Instance } from '../ec2/instance.ts';
@@ -23,10 +23,11 @@ export interface TokenUse {
   readonly usedAt: number;
 }
 
-/** One account. Snapshots, buckets and EKS clusters name their owner, so the accounts share those tables, like faults and settings. */
+/** One account in one region. Snapshots, buckets and EKS clusters name their owner, so the accounts share those tables, like faults and settings. */
 export class World {
   readonly accountId: string;
-  /** The second account, in the first one. */
+  readonly region: string;
+  /** In the first account's home region: the other pairs of account and region. */
   readonly otherAccounts: readonly World[];
   readonly buckets: Table<Bucket>;
   readonly volumes: Table<Volume>;
@@ -41,13 +42,24 @@ export class World {
   readonly faultRules: Table<FaultRule>;
   readonly notices: Table<ReceivedNotice>;
   private readonly settings: Table<unknown>;
+  private readonly others: World[];
+  private readonly createWorld: (account: string, region: string) => World;
   readonly moto: Moto;
   readonly directories: VolumeDirectories;
 
-  constructor(store: DurableStore, moto: Moto, directories: VolumeDirectories, first?: World) {
-    this.accountId = first === undefined ? accountId : secondAccountId;
+  constructor(
+    store: DurableStore,
+    moto: Moto,
+    directories: VolumeDirectories,
+    first?: World,
+    account = accountId,
+    region = homeRegion,
+  ) {
+    this.accountId = account;
+    this.region = region;
+    const suffix = region === homeRegion ? account : `${account}/${region}`;
     const own = {
-      table: <T>(name: string) => store.table<T>(first === undefined ? name : `${name}@${secondAccountId}`),
+      table: <T>(name: string) => store.table<T>(first === undefined ? name : `${name}@${suffix}`),
     };
     this.buckets = first?.buckets ?? store.table('buckets');
     this.volumes = own.table('volumes');
@@ -63,11 +75,23 @@ export class World {
     this.settings = first?.settings ?? store.table('settings');
     this.moto = moto;
     this.directories = directories;
-    this.otherAccounts = first === undefined ? [new World(store, moto, directories, this)] : [];
+    const createWorld = (id: string, where: string) =>
+      new World(store, moto.inRegion(where), directories, first ?? this, id, where);
+    this.createWorld = createWorld;
+    this.others =
+      first === undefined
+        ? [createWorld(secondAccountId, homeRegion), createWorld(secondAccountId, standbyRegion)]
+        : [];
+    this.otherAccounts = this.others;
   }
 
-  inAccount(id: string | undefined): World {
-    return this.otherAccounts.find((world) => world.accountId === id) ?? this;
+  /** A region without a cluster gets its tables on first use, and no Auto Scaling activity. */
+  inAccount(id: string = accountId, region: string = homeRegion): World {
+    const known = [this, ...this.others].find((world) => world.accountId === id && world.region === region);
+    if (known !== undefined) return known;
+    const created = this.createWorld(id, region);
+    this.others.push(created);
+    return created;
   }
 
   /** Milliseconds since 1970. */
