@@ -1,6 +1,7 @@
 import { inventoryInputs } from '../activities/admission/contract.ts';
 import { ec2Inputs } from '../activities/aws/ec2/contract.ts';
 import { quotaInputs } from '../activities/aws/quotas/contract.ts';
+import { recycleBinInputs } from '../activities/aws/recycle-bin/contract.ts';
 import { snapshotSharingInputs } from '../activities/aws/snapshot-sharing/contract.ts';
 import { backupToolInputs } from '../activities/backup-tools/contract.ts';
 import { coordinationInputs } from '../activities/coordination/contract.ts';
@@ -40,6 +41,7 @@ export const activityInputs = {
   outcome: outcomeInputs,
   notifications: notificationInputs,
   quotas: quotaInputs,
+  recycleBin: recycleBinInputs,
   snapshots: snapshotInputs,
   snapshotSharing: snapshotSharingInputs,
   databases: databaseInputs,

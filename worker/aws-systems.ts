@@ -2,6 +2,7 @@ import { awsAutoScalingRegions } from '../activities/aws/autoscaling/client.ts';
 import { clusterRoles } from '../activities/aws/core/cluster-scope.ts';
 import { awsEc2Regions } from '../activities/aws/ec2/client.ts';
 import { awsQuotaRegions } from '../activities/aws/quotas/client.ts';
+import { awsRecycleBins } from '../activities/aws/recycle-bin/client.ts';
 import { bucketRoles, getS3Options } from '../activities/aws/s3/bucket-access.ts';
 import { awsS3Regions } from '../activities/aws/s3/client.ts';
 import { awsSnapshotPermissions } from '../activities/aws/snapshot-sharing/client.ts';
@@ -18,6 +19,7 @@ export function connectAws(inventory: Inventory) {
     ec2: awsEc2Regions(getRole),
     machines: awsAutoScalingRegions(getRole),
     quotas: awsQuotaRegions(getRole),
+    recycleBins: awsRecycleBins(getRole),
     snapshotPermissions: awsSnapshotPermissions(getRole),
     s3: awsS3Regions({ ...getS3Options(inventory), getRole: bucketRoles(inventory) }),
   };

@@ -5,6 +5,7 @@ import { createEc2Activities } from '../activities/aws/ec2/activities.ts';
 import { connectEks } from '../activities/aws/eks/client.ts';
 import type { EksApi, ManagedNodeGroup } from '../activities/aws/eks/port.ts';
 import { createQuotaActivities } from '../activities/aws/quotas/activities.ts';
+import { createRecycleBinActivities } from '../activities/aws/recycle-bin/activities.ts';
 import { createSnapshotSharingActivities } from '../activities/aws/snapshot-sharing/activities.ts';
 import { createBackupToolActivities } from '../activities/backup-tools/activities.ts';
 import { createCoordinationActivities } from '../activities/coordination/activities.ts';
@@ -122,6 +123,7 @@ export function createAllActivities(
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
     quotas: createQuotaActivities({ regions: aws.quotas }),
+    recycleBin: createRecycleBinActivities({ bins: aws.recycleBins, ec2: volumes }),
     snapshots: createSnapshotActivities({ clusters }),
     snapshotSharing: createSnapshotSharingActivities({ inventory, ec2: volumes, permissions: aws.snapshotPermissions }),
     databases: createDatabaseActivities(databases),

@@ -239,6 +239,21 @@ const optionalPolicies = [
   ['ChaosDrills', 'chaos-drills', 'Stop instances and delete volumes in drills. Never for production.'],
 ] as const;
 
+/** Covers the volumes that the EBS CSI driver or a recovery created in the region, and snapshots of any origin. */
+function retentionRule(type: 'EBS_VOLUME' | 'EBS_SNAPSHOT') {
+  const csiTag = { ResourceTagKey: 'ebs.csi.aws.com/cluster', ResourceTagValue: 'true' };
+  return {
+    Type: 'AWS::Rbin::Rule',
+    Condition: 'WithRecycleBin',
+    Properties: {
+      Description: sub(`Rekindle: undelete for cluster ${variable('Cluster')}`),
+      ResourceType: type,
+      RetentionPeriod: { RetentionPeriodValue: ref('RecycleBinDays'), RetentionPeriodUnit: 'DAYS' },
+      ...(type === 'EBS_VOLUME' && { ResourceTags: [csiTag] }),
+    },
+  };
+}
+
 /** Logical IDs and parameters must stay: users update existing stacks with this template. */
 function clusterTemplate(readPolicy: PolicyReader) {
   const forOptional = <Value>(entry: (policy: (typeof optionalPolicies)[number]) => readonly [string, Value]) =>
@@ -271,6 +286,13 @@ function clusterTemplate(readPolicy: PolicyReader) {
         'Other account that this cluster is restored into or from: allows sharing snapshots.',
         '\\d{12}',
       ),
+      RecycleBinDays: {
+        Type: 'Number',
+        Default: 0,
+        AllowedValues: [0, 1, 2, 3, 4, 5, 6, 7],
+        Description:
+          "Days that the Recycle Bin keeps the region's deleted EBS CSI volumes and snapshots, billed as usual. 0: no rules.",
+      },
       ...serviceAccountParameters,
       ...forOptional(([parameter, , purpose]) => [parameter, flag(purpose, false)]),
     },
@@ -282,6 +304,7 @@ function clusterTemplate(readPolicy: PolicyReader) {
       HasTrustedRole: isSet('TrustedRoleArn'),
       HasExternalId: isSet('ExternalId'),
       HasPeerAccount: isSet('PeerAccountId'),
+      WithRecycleBin: { 'Fn::Not': [{ 'Fn::Equals': [ref('RecycleBinDays'), '0'] }] },
       ...bucketConditions,
       ...forOptional(([parameter]) => [`With${parameter}`, isTrue(parameter)]),
     },
@@ -323,6 +346,8 @@ function clusterTemplate(readPolicy: PolicyReader) {
           ],
         },
       },
+      VolumeRetentionRule: retentionRule('EBS_VOLUME'),
+      SnapshotRetentionRule: retentionRule('EBS_SNAPSHOT'),
       AccessEntry: {
         Type: 'AWS::EKS::AccessEntry',
         Condition: 'HasEksCluster',

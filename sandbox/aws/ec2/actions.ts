@@ -1,4 +1,5 @@
 import type { Actions } from '../front/action.ts';
+import { recycleBinActions } from '../recycle-bin/actions.ts';
 import { attachmentActions } from './attachment-actions.ts';
 import { instanceActions } from './instance-actions.ts';
 import { instanceDescribes } from './instance-describes.ts';
@@ -17,6 +18,7 @@ export const ec2Actions: Actions = {
   ...attachmentActions,
   ...snapshotActions,
   ...snapshotTierActions,
+  ...recycleBinActions,
   ...instanceActions,
   ...instanceDescribes,
   ...tagActions,

@@ -1,5 +1,6 @@
 /** What time does to instances and volumes. Called before every action and by the clock, so nobody sees a half-made change. */
 import type { World } from '../front/world.ts';
+import { expireBinned } from '../recycle-bin/actions.ts';
 import { type Instance, InstanceState } from './instance.ts';
 import { currentAttachments, VolumeState, volumeState } from './volume.ts';
 import { removeVolume } from './volume-actions.ts';
@@ -12,6 +13,7 @@ const tokensKept = 24 * 3_600_000;
 /** Carries out every change whose time has come. */
 export function settle(world: World): void {
   const now = world.now();
+  expireBinned(world);
   for (const instance of world.instances.values()) {
     if (instance.next !== undefined && now >= instance.next.at) {
       const { next, ...rest } = instance;

@@ -1,6 +1,7 @@
 import { awsManagedEbsKey } from '../account.ts';
 import { type Action, type Actions, succeeded } from '../front/action.ts';
 import { newId, type World } from '../front/world.ts';
+import { binSnapshot } from '../recycle-bin/actions.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { page } from '../wire/pages.ts';
 import type { QueryParameters } from '../wire/query.ts';
@@ -116,6 +117,7 @@ const copySnapshot: Action = async (world, parameters) => {
 const deleteSnapshot: Action = (world, parameters) => {
   const snapshot = ownSnapshot(world, parameters.required('SnapshotId'));
   stopDryRun(parameters);
+  if (binSnapshot(world, snapshot)) return succeeded;
   world.snapshots.delete(snapshot.id);
   if (snapshot.dataReady) void world.directories.deleteSnapshot(snapshot.id);
   return succeeded;

@@ -1,6 +1,7 @@
 import { type Action, type Actions, succeeded } from '../front/action.ts';
 import { earlierUse, rememberUse, tokenOfDeleted } from '../front/idempotency.ts';
 import { newId, type World } from '../front/world.ts';
+import { binVolume } from '../recycle-bin/actions.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { checkedId, comparable, stopDryRun } from './request.ts';
 import { liesIn, mayUse } from './snapshot.ts';
@@ -99,10 +100,10 @@ const enableVolumeIo: Action = (world, parameters) => {
   return succeeded;
 };
 
-/** Takes a volume away with its data, whatever its state. */
+/** Deletes a volume in any state, and also its data unless a retention rule keeps it in the Recycle Bin. */
 export function removeVolume(world: World, id: string): void {
   const volume = world.volumes.get(id);
-  if (!volume) return;
+  if (!volume || binVolume(world, id)) return;
   world.volumes.delete(id);
   if (!volume.root && volume.dataReady) void world.directories.deleteVolume(id);
 }

@@ -4,6 +4,7 @@
 import { requestedTags } from '../ec2/request.ts';
 import { readPermissionChanges } from '../ec2/snapshot-actions.ts';
 import { type EksCall, getEksResource } from '../eks/api.ts';
+import { getRuleArn, type RbinCall } from '../recycle-bin/rules.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import type { Caller } from './caller.ts';
@@ -21,6 +22,7 @@ export interface JudgedCall {
   readonly parameters: QueryParameters;
   /** Of a call to Service Quotas, as sent. */
   readonly body?: string;
+  readonly rbin?: RbinCall;
   readonly s3?: S3Call;
   readonly eks?: EksCall;
 }
@@ -34,6 +36,7 @@ export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined
   if (denied === undefined) return undefined;
   const message = `User: ${identity.name} is not authorized to perform: ${denied.action} on resource: ${denied.resource}`;
   if (call.eks !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
+  if (call.rbin !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   if (call.caller.service === 'kms') return new AwsFailure('AccessDeniedException', message);
   return new AwsFailure(call.caller.service === 'ec2' ? 'UnauthorizedOperation' : 'AccessDenied', message, 403);
 }
@@ -48,11 +51,16 @@ function isAllowedTo({ policies }: Identity, request: PolicyRequest): boolean {
   return policies.some((policy) => isAllowed(policy, request));
 }
 
-function requestsOf(known: Known, { caller, action, parameters, body, s3, eks }: JudgedCall): readonly PolicyRequest[] {
+function requestsOf(known: Known, call: JudgedCall): readonly PolicyRequest[] {
+  const { caller, action, parameters, body, s3, eks, rbin } = call;
   const { service, region } = caller;
   const accountId = getCallerAccount(caller);
   // A bucket of another account is refused before this: see `buckets.ts`.
   if (s3 !== undefined) return s3Requests(s3, accountId);
+  if (rbin !== undefined) {
+    const resource = action === 'ListRules' ? '*' : getRuleArn(accountId, rbin);
+    return [{ action: `rbin:${action}`, resource, context: { 'aws:RequestedRegion': region } }];
+  }
   const requests =
     service === 'autoscaling'
       ? ofGroups(known, action, parameters)
@@ -125,6 +133,7 @@ function ofEc2(
       return [{ ...request, context: { ...request.context, ...Object.fromEntries(changes) } }];
     }
     case 'DescribeSnapshotAttribute':
+    case 'RestoreSnapshotFromRecycleBin':
     case 'RestoreSnapshotTier':
     case 'DeleteSnapshot':
       return [onSnapshot(parameters.get('SnapshotId'))];
@@ -137,6 +146,8 @@ function ofEc2(
     case 'StopInstances':
     case 'StartInstances':
       return parameters.list('InstanceId').map((id) => on('instance', id, resourceTags(known.instances.get(id)?.tags)));
+    case 'RestoreVolumeFromRecycleBin':
+      return [on('volume', parameters.get('VolumeId') ?? '', {})];
     case 'DeleteVolume': {
       const id = parameters.get('VolumeId') ?? '';
       const volume = known.volumes.get(id);

@@ -15,6 +15,7 @@ import { ec2Actions } from '../ec2/actions.ts';
 import { settle } from '../ec2/lifetime.ts';
 import { answerEks, type EksCall, readEksCall } from '../eks/api.ts';
 import { getServiceQuota } from '../quotas/vcpu-quota.ts';
+import { answerRbin, type RbinCall, readRbinCall } from '../recycle-bin/rules.ts';
 import { acceptsJson, answerSts, stsNamespace } from '../sts/actions.ts';
 import { checkSession } from '../sts/roles.ts';
 import { AwsFailure, ec2FailureXml, queryFailureXml, s3FailureXml } from '../wire/failure.ts';
@@ -48,6 +49,7 @@ interface Call {
   readonly body: Buffer | undefined;
   readonly shown: Readonly<Record<string, string>>;
   readonly requestId: string;
+  readonly rbin?: RbinCall;
   readonly s3?: S3Call;
   readonly eks?: EksCall;
 }
@@ -150,6 +152,10 @@ async function readCall(request: IncomingMessage): Promise<Call> {
   }
   const shown = { path: decodeURI(url.pathname) };
   const rest = { caller, parameters: new QueryParameters([]), body: undefined, shown, requestId };
+  if (caller.service === 'rbin') {
+    const rbin = readRbinCall(request.method ?? '', url, caller.region, (await readBody(request)).toString('utf8'));
+    return { ...rest, action: rbin.action, rbin };
+  }
   if (caller.service === 'eks') {
     const eks = readEksCall(request.method ?? '', url, caller);
     return { ...rest, action: eks.action, eks };
@@ -227,6 +233,16 @@ async function carryOut(
   if (service === 'servicequotas' || service === 'eks') {
     if (loseReply) return cut(request, outcome);
     return answerJson(world, call, response, outcome);
+  }
+  if (call.rbin !== undefined) {
+    try {
+      const { status, body } = answerRbin(world, call.rbin);
+      outcome.status = status;
+      if (loseReply) return cut(request, outcome);
+      return send(response, status, body ? JSON.stringify(body) : '', call.requestId, 'application/json');
+    } catch (error) {
+      return sendFailure(response, call, asFailure(error, service), outcome);
+    }
   }
   const managedKey = awsManagedEbsKey(world.accountId, world.region);
   if (call.action === 'DescribeKey' && call.body?.includes(managedKey)) {
@@ -344,6 +360,11 @@ function sendFailure(response: ServerResponse, call: Call, failure: AwsFailure, 
   if (service === 'servicequotas' || service === 'eks' || service === 'kms') {
     const json = JSON.stringify({ __type: failure.code, message: failure.message });
     send(response, failure.status, json, call.requestId, jsonType);
+    return;
+  }
+  if (service === 'rbin') {
+    response.setHeader('x-amzn-errortype', failure.code);
+    send(response, failure.status, JSON.stringify({ Message: failure.message }), call.requestId, 'application/json');
     return;
   }
   if (service === 'sts' && acceptsJson(response.req)) {

@@ -7,6 +7,7 @@ import type { Instance } from '../ec2/instance.ts';
 import type { Snapshot } from '../ec2/snapshot.ts';
 import type { Volume } from '../ec2/volume.ts';
 import type { EksCluster } from '../eks/cluster.ts';
+import type { Binned, Rule } from '../recycle-bin/rules.ts';
 import type { VolumeDirectories } from '../volumes.ts';
 import type { ReceivedNotice } from './admin.ts';
 import type { Bucket } from './buckets.ts';
@@ -32,6 +33,9 @@ export class World {
   readonly buckets: Table<Bucket>;
   readonly volumes: Table<Volume>;
   readonly snapshots: Table<Snapshot>;
+  readonly retentionRules: Table<Rule>;
+  readonly binnedVolumes: Table<Binned<Volume>>;
+  readonly binnedSnapshots: Table<Binned<Snapshot>>;
   readonly instances: Table<Instance>;
   readonly groups: GroupTable;
   readonly activities: Table<ScalingActivity>;
@@ -64,6 +68,9 @@ export class World {
     this.buckets = first?.buckets ?? store.table('buckets');
     this.volumes = own.table('volumes');
     this.snapshots = first?.snapshots ?? store.table('snapshots');
+    this.retentionRules = own.table('retentionRules');
+    this.binnedVolumes = own.table('binnedVolumes');
+    this.binnedSnapshots = own.table('binnedSnapshots');
     this.instances = own.table('instances');
     this.groups = new GroupTable(own);
     this.activities = own.table('activities');
@@ -146,6 +153,7 @@ export class World {
     for (const table of [this.volumes, this.snapshots, this.instances, this.groups, this.activities, this.hooks]) {
       table.clear();
     }
+    for (const table of [this.retentionRules, this.binnedVolumes, this.binnedSnapshots]) table.clear();
     this.eksClusters.clear();
     for (const other of this.otherAccounts) other.clear();
     this.buckets.clear();

@@ -13,7 +13,7 @@ const root = new URL('../../../', import.meta.url);
 
 /** The two workers, and the systems whose calls each of them makes. */
 const systemsOf = {
-  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'core'],
+  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'core', 'recycle-bin'],
   'host-agent': ['s3'],
 } as const;
 type Role = keyof typeof systemsOf;
@@ -56,6 +56,7 @@ const services: Readonly<Record<string, string>> = {
   ec2: 'ec2',
   eks: 'eks',
   kms: 'kms',
+  rbin: 'rbin',
   s3: 's3',
   sts: 'sts',
   'auto-scaling': 'autoscaling',
