@@ -43,6 +43,7 @@ export const formats = {
   neutralised: { title: 'promotion patch', current: 1, unversioned: 1 },
   'held-back': { title: 'held-back record', current: 1, unversioned: 1 },
   'group-hold': { title: 'Auto Scaling group hold', current: 2, unversioned: 1 },
+  'offsite-manifest': { title: 'off-site copy manifest', current: 1, unversioned: 1 },
   report: { title: 'report', current: 1, unversioned: 1 },
   evidence: { title: 'audit evidence', current: 1, unversioned: 1 },
 } as const satisfies Record<string, Format>;

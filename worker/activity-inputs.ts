@@ -17,6 +17,7 @@ import { nodeInputs } from '../activities/kubernetes/nodes/contract.ts';
 import { outcomeInputs } from '../activities/kubernetes/outcome/contract.ts';
 import { claimInputs } from '../activities/kubernetes/volumes/contract.ts';
 import { notificationInputs } from '../activities/notifications/contract.ts';
+import { offsiteInputs } from '../activities/offsite/contract.ts';
 import { restoreInputs } from '../activities/restore/core/contract.ts';
 import { backupStoreInputs } from '../activities/restore/cross-cluster/contract.ts';
 import { type InputSchemas, withCheckedInputs } from '../activities/runtime/checked-inputs.ts';
@@ -40,6 +41,7 @@ export const activityInputs = {
   losses: lossInputs,
   outcome: outcomeInputs,
   notifications: notificationInputs,
+  offsite: offsiteInputs,
   quotas: quotaInputs,
   recycleBin: recycleBinInputs,
   snapshots: snapshotInputs,

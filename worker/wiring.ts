@@ -25,6 +25,8 @@ import { createOutcomeActivities } from '../activities/kubernetes/outcome/activi
 import { createClaimActivities } from '../activities/kubernetes/volumes/activities.ts';
 import { createNotificationActivities } from '../activities/notifications/activities.ts';
 import { outbox } from '../activities/notifications/client.ts';
+import { createOffsiteActivities } from '../activities/offsite/activities.ts';
+import { connectSites } from '../activities/offsite/client.ts';
 import { createRestoreActivities } from '../activities/restore/activities.ts';
 import { tarArchives } from '../activities/restore/archive/client.ts';
 import { BackupContentCache } from '../activities/restore/archive/read-tarball.ts';
@@ -122,6 +124,7 @@ export function createAllActivities(
     losses: createLossActivities({ clusters, regions: volumes }),
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
+    offsite: createOffsiteActivities({ inventory, openSite: connectSites(inventory.aws.s3ForcePathStyle) }),
     quotas: createQuotaActivities({ regions: aws.quotas }),
     recycleBin: createRecycleBinActivities({ bins: aws.recycleBins, ec2: volumes }),
     snapshots: createSnapshotActivities({ clusters }),

@@ -68,8 +68,15 @@ function resolveBackupPolicy(name: string, { velero, policies }: Cluster): Backu
     const message = `policy: ${JSON.stringify(name)} is not in the inventory, which has ${names.join(', ')}.${hint}`;
     throw new RekindleError('policy-unknown', message, { details: { policy: name, known: names } });
   }
-  const { schedule = null, namespaces = null, ...rest } = found ?? defaultBackupPolicy;
-  const facts = { ...rest, name, veleroNamespace: velero.namespace, schedule, namespaces };
+  const { schedule = null, namespaces = null, copies = [], ...rest } = found ?? defaultBackupPolicy;
+  const facts = {
+    ...rest,
+    ...(copies.length > 0 && { hasCopies: true as const }),
+    name,
+    veleroNamespace: velero.namespace,
+    schedule,
+    namespaces,
+  };
   if (byKasten === undefined) return facts;
   const { policy, importInto, ...scope } = byKasten;
   return { ...facts, ...scope, kasten: { policy, importInto: importInto ?? null } };

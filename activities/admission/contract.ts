@@ -35,6 +35,8 @@ export interface BackupPolicyFacts {
   readonly keepLastGood?: boolean;
   readonly restoreTest?: boolean;
   readonly require?: readonly ('other-region' | 'object-lock')[];
+  /** Set if the policy has off-site destinations. */
+  readonly hasCopies?: true;
   /** K10 policies to run instead of a Velero backup: first the cluster's own, then that of the importing cluster. */
   readonly kasten?: {
     readonly policy: string;

@@ -1,22 +1,60 @@
 import { z } from 'zod';
-import { label, line } from '../../contracts/name-schemas.ts';
+import { bucketName, externalId, label, line, region, roleArn } from '../../contracts/name-schemas.ts';
 import { veleroCron } from './cron.ts';
 
 const kastenPolicy = z
   .string()
   .regex(/^[a-z0-9][-a-z0-9]{0,62}\/[a-z0-9][-a-z0-9.]{0,252}$/, 'a K10 policy as namespace/name');
 
+const hours = z.number().int('an integer').min(1, '1 or more').max(876_000, 'at most 100 years');
+const kmsKey = z
+  .string()
+  .regex(
+    /^(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:)?(alias\/[\w/-]{1,250}|(key\/)?(mrk-[0-9a-f]{32}|[0-9a-f-]{36}))$/,
+    'a KMS key ID, alias or ARN, such as alias/backups',
+  );
+
+const copySchema = z
+  .strictObject({
+    region: region.describe('Destination region.'),
+    roleArn: roleArn
+      .optional()
+      .describe('IAM role in the destination account. Default: the account and credentials of the cluster.'),
+    externalId: externalId
+      .optional()
+      .describe('External ID for `roleArn`. Default: that of a cluster with the same role.'),
+    lockDays: z
+      .number()
+      .int('an integer')
+      .min(1, '1 or more')
+      .max(36_500, 'at most 36500')
+      .optional()
+      .describe('Lock each copy in compliance mode. Not even the root user can delete it for this many days.'),
+    ttlHours: hours.optional().describe('Retention of copies in hours. Default: `ttlHours` of the policy.'),
+    bucket: bucketName
+      .optional()
+      .describe(
+        'Existing bucket for Velero’s files. Default: `rekindle-copies-<account>-<region>`, created on first use.',
+      ),
+    kmsKeyId: kmsKey
+      .optional()
+      .describe('Destination KMS key for snapshots. Default: the default EBS key of that account and region.'),
+    shareKmsKeyId: kmsKey
+      .optional()
+      .describe(
+        'Customer managed key in the cluster’s account and region. Snapshots under `aws/ebs` are re-encrypted with it, so that they can be shared.',
+      ),
+  })
+  .refine(
+    (copy) => copy.externalId === undefined || copy.roleArn !== undefined,
+    'externalId only together with roleArn',
+  );
+
 const backupPolicySchema = z.strictObject({
   schedule: veleroCron
     .optional()
     .describe('Cron expression of the Velero Schedule. Without it, backups run only on demand.'),
-  ttlHours: z
-    .number()
-    .int('an integer')
-    .min(1, '1 or more')
-    .max(876_000, 'at most 100 years')
-    .default(168)
-    .describe('Backup retention in hours.'),
+  ttlHours: hours.default(168).describe('Backup retention in hours.'),
   namespaces: z
     .array(label('the name of a namespace'))
     .max(1_000, 'at most 1000 namespaces')
@@ -51,6 +89,15 @@ const backupPolicySchema = z.strictObject({
     .describe(
       'Required protection; otherwise the run ends as `partial`. `other-region`: every PVC has a copy in another region. `object-lock`: the bucket has S3 Object Lock.',
     ),
+  copies: z
+    .array(copySchema)
+    .max(5, 'at most 5 destinations')
+    .refine(
+      (copies) => new Set(copies.map((copy) => `${copy.region} ${copy.roleArn?.split(':')[4]}`)).size === copies.length,
+      'each combination of region and account at most once',
+    )
+    .optional()
+    .describe('Off-site destinations for the EBS snapshots and Velero files of each backup.'),
 });
 
 const kastenPolicySchema = z.strictObject({

@@ -1,5 +1,6 @@
 /** The region and role for an S3 call, from the inventory. */
 import { bucketOwners, getAwsAccess } from '../../../config/aws-access.ts';
+import { findBucketDestination, listCopyBuckets } from '../../../config/copy-destinations.ts';
 import type { Cluster, Inventory } from '../../../config/schema.ts';
 import { parseWorkflowId } from '../../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -23,10 +24,14 @@ function bucketRegions({ clusters }: Pick<Inventory, 'clusters'>): ReadonlyMap<s
 
 /** For a client that uses the credentials of the process. Add `getRole` for the roles of the clusters. */
 export function getS3Options(inventory: Pick<Inventory, 'aws' | 'clusters'>) {
+  const copies = listCopyBuckets(inventory);
   return {
     forcePathStyle: inventory.aws.s3ForcePathStyle,
-    owners: bucketOwners(inventory),
-    regions: bucketRegions(inventory),
+    owners: new Map([
+      ...copies.map(({ bucket, accountId }) => [bucket, accountId] as const),
+      ...bucketOwners(inventory),
+    ]),
+    regions: new Map([...copies.map(({ bucket, region }) => [bucket, region] as const), ...bucketRegions(inventory)]),
   };
 }
 
@@ -40,6 +45,8 @@ export type BucketRoleResolver = (bucket: string, key: string) => AwsRole | null
 export function bucketRoles(inventory: Pick<Inventory, 'clusters'>): BucketRoleResolver {
   const getCurrentRole = clusterRoles(inventory);
   return (bucket, key) => {
+    const destination = findBucketDestination(inventory, bucket, key);
+    if (destination !== undefined) return destination.role;
     const users = Object.entries(inventory.clusters).filter(([, { buckets }]) =>
       uses.some((use) => buckets[use] === bucket),
     );

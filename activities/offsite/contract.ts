@@ -1,0 +1,106 @@
+/**
+ * Copies Velero backups and their EBS snapshots to other regions and accounts, and lists and expires those copies.
+ * Destinations come from the inventory, so no input can send data to another account.
+ */
+import { z } from 'zod';
+import type { Input } from '../runtime/checked-inputs.ts';
+import { anyNamespace, awsId, count, name, objectName, ofCluster, region, text } from '../runtime/input-fields.ts';
+
+const time = z.iso.datetime();
+const short = z.string().max(2_048);
+const pvc = { namespace: anyNamespace, claim: objectName } as const;
+
+const copiedVolume = z.object({
+  ...pvc,
+  /** The PV's name. */
+  volume: objectName,
+  method: z.enum(['native-snapshot', 'csi-snapshot']),
+  /** The ID in Velero's files. */
+  sourceSnapshotId: awsId,
+  /** The copy in the destination. */
+  snapshotId: awsId,
+  /** When the source snapshot started: the time of the data. */
+  takenAt: time,
+  sizeGiB: count,
+  /** Of the source volume; null if it is unknown. */
+  zone: short.nullable(),
+  volumeType: short.nullable(),
+  iops: count.nullable(),
+  /** The key of the copy. */
+  kmsKeyId: short.nullable(),
+});
+
+/** Stored at `manifests/<cluster>/<backup>.json` after everything that it names. Without it, a copy is unfinished. */
+export const manifestSchema = z.object({
+  version: z.literal(1),
+  cluster: name,
+  policy: name,
+  backup: objectName,
+  /** Velero's phase. */
+  phase: z.enum(['Completed', 'PartiallyFailed']),
+  /** When the backup started: the time of the data. */
+  takenAt: time,
+  copiedAt: time,
+  lockedUntil: time.nullable(),
+  source: z.object({ accountId: short, region }),
+  /** The namespaces of which the backup has objects. */
+  namespaces: z.array(name).max(20_000),
+  /** Names in `<prefix>/backups/<backup>/`. */
+  files: z.array(z.object({ name: short, bytes: count })).max(100),
+  volumes: z.array(copiedVolume).max(20_000),
+  /** PVCs in the backup whose data is not in the copy. */
+  omitted: z.array(z.object({ ...pvc, reason: short })).max(20_000),
+});
+
+export type OffsiteManifest = Input<typeof manifestSchema>;
+export type CopiedVolume = OffsiteManifest['volumes'][number];
+
+/** `region`, `bucket` and `prefix` are a Velero `BackupStore`. */
+export interface OffsiteLocation {
+  /** Identifies the destination in activity inputs. */
+  readonly destination: string;
+  readonly accountId: string;
+  readonly region: string;
+  readonly bucket: string;
+  readonly prefix: string;
+}
+
+export interface OffsiteCopy extends OffsiteManifest {
+  readonly location: OffsiteLocation;
+  /** Files and snapshots of the manifest that are missing or unusable now. Empty if the copy is intact. */
+  readonly damage: readonly string[];
+}
+
+export interface OffsiteCopySummary
+  extends Pick<OffsiteCopy, 'location' | 'policy' | 'backup' | 'phase' | 'takenAt' | 'copiedAt' | 'lockedUntil'> {
+  readonly volumeCount: number;
+  readonly omittedCount: number;
+  /** The time of the newest snapshot, or of the backup if it has none. */
+  readonly newestDataAt: string;
+  readonly isIntact: boolean;
+}
+
+export interface OffsiteListing {
+  /** How many destinations the inventory has for the cluster. */
+  readonly destinations: number;
+  /** Newest data first; at most 1,000. */
+  readonly copies: readonly OffsiteCopySummary[];
+  /** Destinations and manifests that could not be read. They may hold more copies. */
+  readonly unread: readonly string[];
+}
+
+export interface OffsiteActivities {
+  /** Calls only the destinations, with their own credentials. `cluster` is the source. */
+  listOffsiteCopies(input: Input<typeof offsiteInputs.listOffsiteCopies>): Promise<OffsiteListing>;
+  /** Calls only the destination. Throws `not-found`. */
+  readOffsiteCopy(input: Input<typeof offsiteInputs.readOffsiteCopy>): Promise<OffsiteCopy>;
+}
+
+export const offsiteInputs = {
+  listOffsiteCopies: z.strictObject({
+    ...ofCluster,
+    /** Only copies that have objects of all these namespaces. */
+    namespaces: z.exactOptional(z.array(name)),
+  }),
+  readOffsiteCopy: z.strictObject({ ...ofCluster, destination: text, backup: objectName }),
+};

@@ -1,0 +1,48 @@
+import type { AwsAccess } from '../aws/core/port.ts';
+import type { Ec2Region } from '../aws/ec2/port.ts';
+import type { S3Region } from '../aws/s3/port.ts';
+import type { SnapshotPermissions } from '../aws/snapshot-sharing/port.ts';
+
+export interface CopyRequest {
+  readonly sourceRegion: string;
+  readonly sourceSnapshotId: string;
+  /** Null: the default EBS key of the account and region. */
+  readonly kmsKeyId: string | null;
+  readonly description: string;
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+export interface ObjectVersion {
+  readonly key: string;
+  readonly versionId: string;
+}
+
+/** One account and region. Methods throw only `RekindleError` or a cancellation. */
+export interface Site {
+  readonly accountId: string;
+  readonly region: string;
+  readonly ec2: Pick<Ec2Region, 'snapshots' | 'volumesLike' | 'deleteSnapshot'>;
+  readonly permissions: SnapshotPermissions;
+  /** S3 rejects these calls if the bucket belongs to another account. */
+  openBucket(name: string): SiteBucket;
+  /** Not idempotent. Null if EC2's limit of concurrent copies is reached. */
+  copySnapshot(request: CopyRequest): Promise<string | null>;
+  /** Why a snapshot is in state `error`. */
+  getStateMessage(snapshotId: string): Promise<string>;
+  /** In compliance mode, without a cooling-off period. */
+  lockSnapshot(snapshotId: string, days: number): Promise<void>;
+  /** When the locks in force expire, by snapshot ID. */
+  listLocks(snapshotIds: readonly string[]): Promise<ReadonlyMap<string, string>>;
+}
+
+export interface SiteBucket {
+  readonly objects: S3Region;
+  /** Private, versioned and with Object Lock. Succeeds if the account has the bucket already. */
+  create(): Promise<void>;
+  /** Includes delete markers. */
+  listVersions(prefix: string): Promise<readonly ObjectVersion[]>;
+  /** Permanent. S3 refuses it for a locked version. */
+  deleteVersion(version: ObjectVersion): Promise<void>;
+}
+
+export type SiteOpener = (access: AwsAccess) => Promise<Site>;
