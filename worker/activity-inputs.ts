@@ -3,6 +3,7 @@ import { ec2Inputs } from '../activities/aws/ec2/contract.ts';
 import { quotaInputs } from '../activities/aws/quotas/contract.ts';
 import { recycleBinInputs } from '../activities/aws/recycle-bin/contract.ts';
 import { snapshotSharingInputs } from '../activities/aws/snapshot-sharing/contract.ts';
+import { zonalShiftInputs } from '../activities/aws/zonal-shift/contract.ts';
 import { backupToolInputs } from '../activities/backup-tools/contract.ts';
 import { coordinationInputs } from '../activities/coordination/contract.ts';
 import { databaseInputs } from '../activities/databases/contract.ts';
@@ -44,6 +45,7 @@ export const activityInputs = {
   offsite: offsiteInputs,
   quotas: quotaInputs,
   recycleBin: recycleBinInputs,
+  zonalShifts: zonalShiftInputs,
   snapshots: snapshotInputs,
   snapshotSharing: snapshotSharingInputs,
   databases: databaseInputs,

@@ -7,6 +7,8 @@ import type { EksApi, ManagedNodeGroup } from '../activities/aws/eks/port.ts';
 import { createQuotaActivities } from '../activities/aws/quotas/activities.ts';
 import { createRecycleBinActivities } from '../activities/aws/recycle-bin/activities.ts';
 import { createSnapshotSharingActivities } from '../activities/aws/snapshot-sharing/activities.ts';
+import { createZonalShiftActivities, type ZonalShiftClients } from '../activities/aws/zonal-shift/activities.ts';
+import { connectZonalShift } from '../activities/aws/zonal-shift/client.ts';
 import { createBackupToolActivities } from '../activities/backup-tools/activities.ts';
 import { createCoordinationActivities } from '../activities/coordination/activities.ts';
 import { createLeaseClient, knowsRun } from '../activities/coordination/client.ts';
@@ -127,6 +129,7 @@ export function createAllActivities(
     offsite: createOffsiteActivities({ inventory, openSite: connectSites(inventory.aws.s3ForcePathStyle) }),
     quotas: createQuotaActivities({ regions: aws.quotas }),
     recycleBin: createRecycleBinActivities({ bins: aws.recycleBins, ec2: volumes }),
+    zonalShifts: createZonalShiftActivities({ clusters: connectZonalShifts(inventory) }),
     snapshots: createSnapshotActivities({ clusters }),
     snapshotSharing: createSnapshotSharingActivities({ inventory, ec2: volumes, permissions: aws.snapshotPermissions }),
     databases: createDatabaseActivities(databases),
@@ -198,6 +201,16 @@ export function ageIdentities(file: string | undefined): readonly string[] | nul
     if (!(error instanceof PrivateFileError)) throw error;
     throw new RekindleError('precondition-unmet', error.message, { details: { file } });
   }
+}
+
+function connectZonalShifts({ clusters }: Inventory): ReadonlyMap<string, ZonalShiftClients> {
+  return new Map(
+    Object.entries(clusters).map(([name, cluster]) => {
+      const access = getAwsAccess(cluster);
+      const eks = cluster.kind === 'eks' && cluster.eks !== undefined ? connectEks(access, cluster.eks.name) : null;
+      return [name, { arc: connectZonalShift(access), eks }];
+    }),
+  );
 }
 
 /** Lists a cluster's managed node groups through the EKS API. A cluster without `eks.name` has none. */
