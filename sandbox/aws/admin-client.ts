@@ -7,6 +7,7 @@ import type { ForeignSnapshot, GenerationStatus, ReceivedNotice, ServiceMarks } 
 import { FaultKind, type FaultRule, type StandingFaults } from './front/faults.ts';
 import type { JournalEntry, JournalQuery } from './front/journal.ts';
 import type { Timing } from './front/timing.ts';
+import type { ZoneOutage } from './zones/outage.ts';
 
 export { joinTag } from './join-tag.ts';
 export type { FaultRule, ForeignSnapshot, GenerationStatus, JournalEntry, JournalQuery, StandingFaults, Timing };
@@ -97,6 +98,11 @@ export class FrontAdmin {
 
   setStandingFaults(changes: Partial<StandingFaults>): Promise<StandingFaults> {
     return this.call('PUT', '/standing-faults', changes);
+  }
+
+  /** Null ends the outage. */
+  setZoneOutage(zone: string, outage: ZoneOutage | null): Promise<void> {
+    return this.call('PUT', `/zones/${encodeURIComponent(zone)}`, { outage });
   }
 
   /** The next volumes fail after CreateVolume succeeded: they end in the state `error`, or are gone. */

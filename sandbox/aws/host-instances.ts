@@ -10,9 +10,8 @@ import {
 } from '@aws-sdk/client-ec2';
 import { waitFor } from '../processes/wait-for.ts';
 import { homeRegion } from './account.ts';
+import { hostTag } from './join-tag.ts';
 
-/** Its value is the name of the host. */
-const hostTag = 'sandbox.rekindle.io/host';
 const controlPlaneTag = 'rekindle.io/control-plane';
 
 export interface HostCloud {

@@ -49,6 +49,7 @@ import { fault as lifecycleHookStuck } from './nodes/lifecycle-hook-stuck.ts';
 import { fault as nodesDead } from './nodes/nodes-dead.ts';
 import { fault as nodesPartitioned } from './nodes/nodes-partitioned.ts';
 import { fault as zoneDown } from './nodes/zone-down.ts';
+import { fault as zoneStopped } from './nodes/zone-stopped.ts';
 import { fault as regionDown } from './region-down.ts';
 import { fault as temporalDown } from './temporal-down.ts';
 import { fault as volumeDeleted } from './volume-deleted.ts';
@@ -61,6 +62,7 @@ export const faults: readonly Fault[] = [
   claimDeleted,
   nodesDead,
   zoneDown,
+  zoneStopped,
   regionDown,
   nodesPartitioned,
   allNodesNotReady,

@@ -13,6 +13,7 @@ import { joinTag } from '../join-tag.ts';
 import { machinesLeft, vcpuLimitExceeded } from '../quotas/vcpu-quota.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { QueryParameters } from '../wire/query.ts';
+import { findShiftedZone } from '../zones/zonal-shift.ts';
 import { causeTime, recordActivity } from './activities.ts';
 import { countedMembers, spreadLaunches } from './balance.ts';
 import { type AutoScalingGroup, LifecycleState, type Member } from './group.ts';
@@ -46,6 +47,7 @@ export async function launchMany(
   const zones = new Set(
     first.subnets.map((subnet) => subnet.zone).filter((zone) => onlyZone === undefined || zone === onlyZone),
   );
+  if (zones.size > 1) zones.delete(findShiftedZone(world, first) ?? '');
   let launched = 0;
   while (launched < count && zones.size > 0) {
     const group = world.groups.get(name);

@@ -5,6 +5,7 @@
 import { type Instance, InstanceState, instanceState, isAlive } from '../ec2/instance.ts';
 import { settle } from '../ec2/lifetime.ts';
 import type { World } from '../front/world.ts';
+import { findShiftedZone } from '../zones/zonal-shift.ts';
 import { moveActivity } from './activities.ts';
 import { chooseVictims, countedMembers, isEnding, zoneToFill } from './balance.ts';
 import { type AutoScalingGroup, LifecycleState, type Member } from './group.ts';
@@ -121,6 +122,7 @@ async function replaceUnhealthy(world: World, name: string): Promise<void> {
   if (!group || !runs(group, 'ReplaceUnhealthy') || !runs(group, 'Terminate')) return;
   for (const member of group.members) {
     if (member.healthy || member.state !== LifecycleState.inService) continue;
+    if (member.zone === findShiftedZone(world, group)) continue;
     const instance = world.instances.get(member.instanceId);
     const found = illness(world, group, member, instance);
     const why =
@@ -167,6 +169,7 @@ const rebalancing = "An instance was launched to aid in balancing the group's zo
 async function balance(world: World, name: string): Promise<void> {
   const group = world.groups.get(name);
   if (!group || !runs(group, 'AZRebalance') || !runs(group, 'Launch') || world.now() < group.launchAfter) return;
+  if (findShiftedZone(world, group) !== undefined) return;
   const counted = countedMembers(group.members);
   const room = Math.max(group.maxSize + 1, Math.floor(group.maxSize * 1.1));
   const settled = group.members.every((member) => member.state === LifecycleState.inService && member.healthy);

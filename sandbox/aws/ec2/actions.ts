@@ -1,5 +1,6 @@
 import type { Actions } from '../front/action.ts';
 import { recycleBinActions } from '../recycle-bin/actions.ts';
+import { describeAvailabilityZones } from '../zones/outage.ts';
 import { attachmentActions } from './attachment-actions.ts';
 import { instanceActions } from './instance-actions.ts';
 import { instanceDescribes } from './instance-describes.ts';
@@ -21,5 +22,6 @@ export const ec2Actions: Actions = {
   ...recycleBinActions,
   ...instanceActions,
   ...instanceDescribes,
+  DescribeAvailabilityZones: describeAvailabilityZones,
   ...tagActions,
 };

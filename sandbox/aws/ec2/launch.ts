@@ -17,6 +17,7 @@ export function insufficientCapacity(type: string, zone: string, otherZones: rea
 
 /** Whether instances of that type can be had in that zone. */
 export function hasCapacity(world: World, type: string, zone: string): boolean {
+  if (world.standingFaults.zonesDown[zone] !== undefined) return false;
   const types = world.standingFaults.zonesWithoutCapacity[zone];
   return types === undefined || (types.length > 0 && !types.includes(type));
 }

@@ -1,6 +1,7 @@
 /** What time does to instances and volumes. Called before every action and by the clock, so nobody sees a half-made change. */
 import type { World } from '../front/world.ts';
 import { expireBinned } from '../recycle-bin/actions.ts';
+import { isUnreachable } from '../zones/outage.ts';
 import { type Instance, InstanceState } from './instance.ts';
 import { currentAttachments, VolumeState, volumeState } from './volume.ts';
 import { removeVolume } from './volume-actions.ts';
@@ -15,7 +16,11 @@ export function settle(world: World): void {
   const now = world.now();
   expireBinned(world);
   for (const instance of world.instances.values()) {
-    if (instance.next !== undefined && now >= instance.next.at) {
+    if (instance.next !== undefined && isUnreachable(world, instance)) {
+      // A state change hangs until the zone returns.
+      if (instance.next.at < now + 1_000)
+        world.instances.put(instance.id, { ...instance, next: { ...instance.next, at: now + 3_000 } });
+    } else if (instance.next !== undefined && now >= instance.next.at) {
       const { next, ...rest } = instance;
       world.instances.put(instance.id, { ...rest, state: next.state });
       if (next.state === InstanceState.terminated) releaseVolumes(world, instance.id);

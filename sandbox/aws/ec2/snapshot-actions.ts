@@ -5,6 +5,7 @@ import { binSnapshot } from '../recycle-bin/actions.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { page } from '../wire/pages.ts';
 import type { QueryParameters } from '../wire/query.ts';
+import { getSnapshotEnd } from '../zones/outage.ts';
 import { type Filterable, filterTest, readFilters } from './filters.ts';
 import { checkedId, requestedIds, requestedPage, requestedTags, stopDryRun } from './request.ts';
 import {
@@ -87,7 +88,7 @@ function snapshotOf(
     encrypted: source.encrypted,
     ...(source.kmsKeyId !== undefined && { kmsKeyId: source.kmsKeyId }),
     startTime: now,
-    completesAt: now + world.timing.snapshotPending,
+    completesAt: getSnapshotEnd(world, world.volumes.get(volumeId)?.zone, now),
     dataReady: false,
     tags,
     public: false,

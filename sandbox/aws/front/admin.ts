@@ -17,6 +17,7 @@ import {
   putNodeGroup,
 } from '../eks/cluster.ts';
 import { entriesAt, textAt } from '../wire/xml.ts';
+import { setZoneOutage, type ZoneOutage } from '../zones/outage.ts';
 import type { FaultRule, StandingFaults } from './faults.ts';
 import type { Journal, JournalQuery } from './journal.ts';
 import type { Timing } from './timing.ts';
@@ -96,6 +97,13 @@ const routes: Readonly<Record<string, Route>> = {
   'PUT /standing-faults': ({ world, body }) => {
     world.setStandingFaults(body as Partial<StandingFaults>);
     return world.standingFaults;
+  },
+  'PUT /zones/:id': async ({ world, id, body }) => {
+    const zone = required(
+      `zone ${id}`,
+      (await world.moto.zones()).find(({ name }) => name === id),
+    );
+    setZoneOutage(world, zone.name, (body as { outage: ZoneOutage | null }).outage);
   },
   'PUT /failing-snapshots/:id': ({ world, id, body }) => {
     const { failingSnapshots } = world.standingFaults;

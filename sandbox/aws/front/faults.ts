@@ -1,4 +1,5 @@
 /** Faults on request, as rules that calls are matched with. The choice is pure; counting down is the caller's. */
+import type { ZoneOutage } from '../zones/outage.ts';
 
 export const FaultKind = {
   /** Answers with the service's throttling error; the effect does not happen. */
@@ -49,6 +50,7 @@ export interface StandingFaults {
   readonly failingSnapshots: Readonly<Record<string, number>>;
   /** By zone: the instance types that cannot be had there; an empty list means all types. */
   readonly zonesWithoutCapacity: Readonly<Record<string, readonly string[]>>;
+  readonly zonesDown: Readonly<Record<string, ZoneOutage>>;
   /** Names or ids of launch templates whose instances launch but never join their cluster. */
   readonly brokenLaunchTemplates: readonly string[];
   /** On-demand vCPUs that may run at once in the account. */

@@ -7,6 +7,7 @@ import { type EksCall, getEksResource } from '../eks/api.ts';
 import { getRuleArn, type RbinCall } from '../recycle-bin/rules.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
+import { type ArcCall, getArcResource } from '../zones/zonal-shift.ts';
 import type { Caller } from './caller.ts';
 import { getCallerAccount, type Identity, identityOf } from './identities.ts';
 import { isAllowed, type PolicyRequest } from './policy.ts';
@@ -14,7 +15,7 @@ import { existenceRequest, type S3Call, s3Requests } from './s3-requests.ts';
 import type { World } from './world.ts';
 
 type Tags = Readonly<Record<string, string>>;
-type Known = Pick<World, 'groups' | 'instances' | 'volumes' | 'snapshots'>;
+type Known = Pick<World, 'groups' | 'instances' | 'volumes' | 'snapshots'> & Partial<Pick<World, 'zonalShifts'>>;
 
 export interface JudgedCall {
   readonly caller: Caller;
@@ -25,6 +26,7 @@ export interface JudgedCall {
   readonly rbin?: RbinCall;
   readonly s3?: S3Call;
   readonly eks?: EksCall;
+  readonly arc?: ArcCall;
 }
 
 /** The refusal as AWS words it; undefined for what the caller may do. */
@@ -35,7 +37,7 @@ export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined
   const denied = requestsOf(known, call).find((request) => !isAllowedTo(identity, request));
   if (denied === undefined) return undefined;
   const message = `User: ${identity.name} is not authorized to perform: ${denied.action} on resource: ${denied.resource}`;
-  if (call.eks !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
+  if (call.eks !== undefined || call.arc !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   if (call.rbin !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   if (call.caller.service === 'kms') return new AwsFailure('AccessDeniedException', message);
   return new AwsFailure(call.caller.service === 'ec2' ? 'UnauthorizedOperation' : 'AccessDenied', message, 403);
@@ -52,7 +54,7 @@ function isAllowedTo({ policies }: Identity, request: PolicyRequest): boolean {
 }
 
 function requestsOf(known: Known, call: JudgedCall): readonly PolicyRequest[] {
-  const { caller, action, parameters, body, s3, eks, rbin } = call;
+  const { caller, action, parameters, body, s3, eks, rbin, arc } = call;
   const { service, region } = caller;
   const accountId = getCallerAccount(caller);
   // A bucket of another account is refused before this: see `buckets.ts`.
@@ -60,6 +62,10 @@ function requestsOf(known: Known, call: JudgedCall): readonly PolicyRequest[] {
   if (rbin !== undefined) {
     const resource = action === 'ListRules' ? '*' : getRuleArn(accountId, rbin);
     return [{ action: `rbin:${action}`, resource, context: { 'aws:RequestedRegion': region } }];
+  }
+  if (arc !== undefined) {
+    const context = { 'arc-zonal-shift:ResourceIdentifier': getArcResource(known, arc) };
+    return [{ action: `${service}:${action}`, resource: '*', context }];
   }
   const requests =
     service === 'autoscaling'

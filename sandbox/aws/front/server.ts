@@ -21,6 +21,8 @@ import { checkSession } from '../sts/roles.ts';
 import { AwsFailure, ec2FailureXml, queryFailureXml, s3FailureXml } from '../wire/failure.ts';
 import { QueryParameters } from '../wire/query.ts';
 import { autoScalingNamespace, autoScalingReplyXml, ec2ReplyXml } from '../wire/reply.ts';
+import { applyZoneOutages } from '../zones/outage.ts';
+import { type ArcCall, answerArc, arcService, readArcCall } from '../zones/zonal-shift.ts';
 import type { Action } from './action.ts';
 import { checkBucket, recordBucket } from './buckets.ts';
 import { type Caller, readCaller } from './caller.ts';
@@ -52,6 +54,7 @@ interface Call {
   readonly rbin?: RbinCall;
   readonly s3?: S3Call;
   readonly eks?: EksCall;
+  readonly arc?: ArcCall;
 }
 
 interface Outcome {
@@ -156,6 +159,10 @@ async function readCall(request: IncomingMessage): Promise<Call> {
     const rbin = readRbinCall(request.method ?? '', url, caller.region, (await readBody(request)).toString('utf8'));
     return { ...rest, action: rbin.action, rbin };
   }
+  if (caller.service === arcService) {
+    const arc = readArcCall(request.method ?? '', url, (await readBody(request)).toString('utf8'));
+    return { ...rest, action: arc.action, arc };
+  }
   if (caller.service === 'eks') {
     const eks = readEksCall(request.method ?? '', url, caller);
     return { ...rest, action: eks.action, eks };
@@ -244,6 +251,7 @@ async function carryOut(
       return sendFailure(response, call, asFailure(error, service), outcome);
     }
   }
+  if (call.arc !== undefined) return sendArcReply(world, call, call.arc, response, outcome, loseReply);
   const managedKey = awsManagedEbsKey(world.accountId, world.region);
   if (call.action === 'DescribeKey' && call.body?.includes(managedKey)) {
     const KeyMetadata = { Arn: managedKey, KeyManager: 'AWS', KeyState: 'Enabled', Enabled: true };
@@ -273,8 +281,25 @@ function ownAction(call: Call): Action | undefined {
 
 async function runOwn(world: World, call: Call, action: Action): Promise<string> {
   settle(world);
-  const content = await action(world, call.parameters);
+  const isEc2 = call.caller.service === 'ec2';
+  const seen = isEc2 ? await applyZoneOutages(world, call.caller, call.action, call.parameters) : world;
+  const content = await action(seen, call.parameters);
   return (call.caller.service === 'ec2' ? ec2ReplyXml : autoScalingReplyXml)(call.action, call.requestId, content);
+}
+
+async function sendArcReply(
+  world: World,
+  call: Call,
+  arc: ArcCall,
+  response: ServerResponse,
+  outcome: Outcome,
+  loseReply: boolean,
+): Promise<void> {
+  const reply = await answerArc(world, arc).catch((error: unknown) => asFailure(error, arcService));
+  if (loseReply) return cut(response.req, outcome);
+  if (reply instanceof AwsFailure) return sendFailure(response, call, reply, outcome);
+  outcome.status = arc.action === 'StartZonalShift' ? 201 : 200;
+  send(response, outcome.status, JSON.stringify(reply), call.requestId, 'application/json');
 }
 
 function sendStsReply(world: World, call: Call, response: ServerResponse, outcome: Outcome): void {
@@ -365,6 +390,11 @@ function sendFailure(response: ServerResponse, call: Call, failure: AwsFailure, 
   if (service === 'rbin') {
     response.setHeader('x-amzn-errortype', failure.code);
     send(response, failure.status, JSON.stringify({ Message: failure.message }), call.requestId, 'application/json');
+    return;
+  }
+  if (service === arcService) {
+    const json = JSON.stringify({ __type: failure.code, message: failure.message, ...failure.fields });
+    send(response, failure.status, json, call.requestId, 'application/json');
     return;
   }
   if (service === 'sts' && acceptsJson(response.req)) {

@@ -9,6 +9,7 @@ import type { Volume } from '../ec2/volume.ts';
 import type { EksCluster } from '../eks/cluster.ts';
 import type { Binned, Rule } from '../recycle-bin/rules.ts';
 import type { VolumeDirectories } from '../volumes.ts';
+import type { ZonalShift } from '../zones/zonal-shift.ts';
 import type { ReceivedNotice } from './admin.ts';
 import type { Bucket } from './buckets.ts';
 import type { FaultRule, StandingFaults } from './faults.ts';
@@ -40,6 +41,7 @@ export class World {
   readonly groups: GroupTable;
   readonly activities: Table<ScalingActivity>;
   readonly hooks: Table<LifecycleHook>;
+  readonly zonalShifts: Table<ZonalShift>;
   readonly eksClusters: Table<EksCluster>;
   /** By `<action>/<token>`. */
   readonly tokens: Table<TokenUse>;
@@ -75,6 +77,7 @@ export class World {
     this.groups = new GroupTable(own);
     this.activities = own.table('activities');
     this.hooks = own.table('hooks');
+    this.zonalShifts = own.table('zonalShifts');
     this.eksClusters = first?.eksClusters ?? store.table('eksClusters');
     this.tokens = own.table('tokens');
     this.faultRules = first?.faultRules ?? store.table('faultRules');
@@ -121,6 +124,7 @@ export class World {
       failingVolumesEnd: 'error',
       failingSnapshots: {},
       zonesWithoutCapacity: {},
+      zonesDown: {},
       brokenLaunchTemplates: [],
       vcpuQuota: 10_000,
       ...stored,
@@ -158,6 +162,7 @@ export class World {
     for (const other of this.otherAccounts) other.clear();
     this.buckets.clear();
     this.tokens.clear();
+    this.zonalShifts.clear();
     this.faultRules.clear();
     this.notices.clear();
     this.settings.clear();

@@ -5,6 +5,8 @@ export class AwsFailure extends Error {
   readonly code: string;
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
+  /** Further members of a JSON error. */
+  fields: Readonly<Record<string, string>> = {};
 
   constructor(code: string, message: string, status = 400, headers: Readonly<Record<string, string>> = {}) {
     super(message);
@@ -12,6 +14,11 @@ export class AwsFailure extends Error {
     this.code = code;
     this.status = status;
     this.headers = headers;
+  }
+
+  withFields(fields: Readonly<Record<string, string>>): this {
+    this.fields = fields;
+    return this;
   }
 }
 

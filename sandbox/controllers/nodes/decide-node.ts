@@ -73,3 +73,14 @@ export function correctTaints(node: V1Node, instance: Instance | undefined): V1N
   if (present === wanted) return undefined;
   return { taints: wanted ? [...taints, shutdownTaint] : taints.filter((taint) => taint.key !== shutdownTaint.key) };
 }
+
+const shiftTaint = 'eks-arc-zonal-shift/impaired-zone';
+
+/** EKS cordons and taints the nodes of a shifted zone. The end of the shift lifts every cordon there, whoever set it. */
+export function correctShift(node: V1Node, instance: Instance | undefined): object | undefined {
+  const taints = node.spec?.taints ?? [];
+  const value = instance?.shiftedZone;
+  if (taints.some(({ key }) => key === shiftTaint) === (value !== undefined)) return undefined;
+  if (value === undefined) return { unschedulable: null, taints: taints.filter(({ key }) => key !== shiftTaint) };
+  return { unschedulable: true, taints: [...taints, { key: shiftTaint, value, effect: 'NoSchedule' }] };
+}

@@ -1,5 +1,5 @@
 import type { Instance as Ec2Instance, InstanceStatus } from '@aws-sdk/client-ec2';
-import { joinTag } from '../../aws/join-tag.ts';
+import { joinTag, shiftedTag } from '../../aws/join-tag.ts';
 import { type Registration, registrationOf } from './registration.ts';
 
 /** An EC2 instance as far as a Node depends on it. */
@@ -18,6 +18,8 @@ export interface Instance {
   readonly registersWith: Registration;
   /** True when a status check of EC2 fails: the machine hangs or its host is broken. */
   readonly impaired: boolean;
+  /** The id of its zone while its EKS cluster is shifted away from it. */
+  readonly shiftedZone?: string | undefined;
 }
 
 /** Undefined for an instance without an address: it never got as far as a network. */
@@ -37,6 +39,7 @@ export function translateInstance(source: Ec2Instance, impaired: boolean): Insta
     joins: tags.get(joinTag) !== 'never',
     registersWith: registrationOf(tags),
     impaired,
+    shiftedZone: tags.get(shiftedTag),
   };
 }
 

@@ -8,7 +8,7 @@ import type { Cloud } from '../cloud.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { isConflict, isNotFound } from '../kubernetes/kubernetes-error.ts';
 import { resources } from '../kubernetes/resource.ts';
-import { beats, correctTaints, decideNode, machineRuns, NodeStep } from './decide-node.ts';
+import { beats, correctShift, correctTaints, decideNode, machineRuns, NodeStep } from './decide-node.ts';
 import type { Instance } from './instance.ts';
 import { csiNodeObject, instanceIdOf, nodeName, nodeObject } from './node-objects.ts';
 import { readPartitioned } from './partitioned-instances.ts';
@@ -121,7 +121,7 @@ export class NodeController {
     ) {
       await this.#publishDrivers(node, instance.id);
     }
-    const spec = correctTaints(node, instance);
+    const spec = correctTaints(node, instance) ?? correctShift(node, instance);
     if (spec === undefined) return;
     try {
       await api.patch(resources.nodes, name, { metadata: { resourceVersion: node.metadata?.resourceVersion }, spec });

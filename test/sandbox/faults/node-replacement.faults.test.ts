@@ -103,7 +103,7 @@ it('waits for capacity when a zone is down and nothing can be had there, and goe
   const before = await group(groupA);
   const dead = members(before);
   const mark = await access.front.journalMark();
-  await sandbox.break('zone-down', { zone: 'us-east-1a' });
+  await sandbox.break('zone-stopped', { zone: 'us-east-1a' });
   // Struck at the same time, for the next test: both wait for the same grace period.
   await sandbox.break('nodes-dead', { group: groupB, count: '1' });
   await notReady(dead);
