@@ -15,6 +15,8 @@ export interface Search {
   readonly cluster: KubernetesPort;
   readonly signal: AbortSignal;
   readonly input: Pick<KastenSurveyInput, 'backup' | 'profile' | 'namespaceMapping'>;
+  /** Filters and reorders the restore points, which are given best first. Default: all of them. */
+  arrange?(points: readonly KastenPoint[]): readonly KastenPoint[];
   /** Selects artifacts of a restore point. Throws a refusal if none match. */
   select(artifacts: readonly Artifact[]): readonly Artifact[];
 }
@@ -48,7 +50,8 @@ export async function choosePoint(
       why: vendorMessage(why),
     }),
   );
-  for (const point of wanted.sort(bestFirst).slice(0, maxCandidates)) {
+  wanted.sort(bestFirst);
+  for (const point of (search.arrange?.(wanted) ?? wanted).slice(0, maxCandidates)) {
     const marks = contents.find(({ metadata }) => metadata.name === point.content)?.metadata.labels ?? {};
     try {
       if (latest) assertEligibleAsLatest(marks);

@@ -112,6 +112,8 @@ export const stagingInputs = {
     ...ofClaim,
     /** Restricts the search to this backup or restore point. */
     backup: objectName.nullable(),
+    /** Finds the copies on either side of this time instead of the newest. */
+    asOf: z.exactOptional(z.iso.datetime()),
   }),
   findMissingStagingRights: z.strictObject({ ...ofCluster, kind: z.enum(['files', 'moved', 'kasten', 'snapshot']) }),
   readClaimShape: z.strictObject({ ...ofCluster, ...ofClaim }),

@@ -5,7 +5,8 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../lib/objects.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
 import { type Artifact, claims } from '../kasten/artifacts.ts';
-import { choosePoint } from '../kasten/choose-point.ts';
+import { choosePoint, type Search } from '../kasten/choose-point.ts';
+import type { KastenPoint } from '../kasten/contract.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
 import { explainGroupFailure } from '../kubernetes/api/discovery.ts';
 import type { KubernetesObject } from '../kubernetes/api/port.ts';
@@ -47,7 +48,7 @@ export async function findCopies(site: StagingContext, input: FindCopiesInput): 
 
 async function findKastenCopies(
   { port: cluster, pace }: StagingContext,
-  { namespace, claim, backup }: FindCopiesInput,
+  { namespace, claim, backup, asOf }: FindCopiesInput,
 ): Promise<Found[]> {
   const signal = pace.signal();
   if (!(await cluster.serves(kastenKinds.restorePointContent, signal))) return [];
@@ -56,11 +57,17 @@ async function findKastenCopies(
     throw new RekindleError('nothing-selected', 'it does not contain the PVC');
   };
   const input = { backup: backup ?? 'latest', profile: null, namespaceMapping: {} };
-  const { chosen, passedOver } = await choosePoint({ cluster, signal, input, select }, namespace);
-  const unusable = passedOver.filter(({ code }) => code !== 'nothing-selected');
-  if (chosen === null) return unusable;
-  const { name, takenAt, content, digest, profile } = chosen.point;
-  return [...unusable, { name, takenAt, claimUid: null, from: { kind: 'kasten', content, digest, profile } }];
+  const find = async (arrange: NonNullable<Search['arrange']>): Promise<Found[]> => {
+    const { chosen, passedOver } = await choosePoint({ cluster, signal, input, select, arrange }, namespace);
+    const unusable = passedOver.filter(({ code }) => code !== 'nothing-selected');
+    if (chosen === null) return unusable;
+    const { name, takenAt, content, digest, profile } = chosen.point;
+    return [...unusable, { name, takenAt, claimUid: null, from: { kind: 'kasten', content, digest, profile } }];
+  };
+  if (asOf === undefined) return find((points) => points);
+  const isLater = ({ takenAt }: KastenPoint) => Date.parse(takenAt ?? '') > Date.parse(asOf);
+  const next = await find((points) => points.filter(isLater).toReversed());
+  return [...next.filter((one) => 'from' in one), ...(await find((points) => points.filter((one) => !isLater(one))))];
 }
 
 /** A PodVolumeBackup or DataUpload that has completed. */
@@ -84,7 +91,10 @@ const upload = z.object({
 
 type Upload = z.output<typeof upload> & Pick<KopiaCopy, 'kind'>;
 
-async function findVeleroCopies(site: StagingContext, { namespace, claim, backup }: FindCopiesInput): Promise<Found[]> {
+async function findVeleroCopies(
+  site: StagingContext,
+  { namespace, claim, backup, asOf }: FindCopiesInput,
+): Promise<Found[]> {
   const { port, pace, veleroNamespace } = site;
   const isOfClaim = ({ metadata, spec }: KubernetesObject) => {
     const {
@@ -106,7 +116,13 @@ async function findVeleroCopies(site: StagingContext, { namespace, claim, backup
     }
   }
   uploads.sort((one, other) => other.status.startTimestamp.localeCompare(one.status.startTimestamp));
-  return Promise.all(uploads.slice(0, maxVeleroCopies).map((one) => checkUpload(site, namespace, one)));
+  const isLater = ({ status }: Upload) => asOf !== undefined && Date.parse(status.startTimestamp) > Date.parse(asOf);
+  // A later upload may be of an earlier snapshot, so several are checked.
+  const nearest = [
+    ...uploads.filter(isLater).slice(-maxVeleroCopies),
+    ...uploads.filter((one) => !isLater(one)).slice(0, maxVeleroCopies),
+  ];
+  return Promise.all(nearest.map((one) => checkUpload(site, namespace, one)));
 }
 
 async function checkUpload(

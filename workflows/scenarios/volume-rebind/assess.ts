@@ -2,6 +2,7 @@ import { patched } from '@temporalio/workflow';
 import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
 import type { ReadDefinitionsResult } from '../../../activities/storage/reports/contract.ts';
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
+import { volumeId as volumeIdRule } from '../../../contracts/names.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
@@ -17,6 +18,7 @@ import type { VolumeRebindInput } from './contract.ts';
 import { decide } from './decide.ts';
 import { findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
+import { findLineage } from './lineage/abandoned.ts';
 import { toSiblingRequest } from './lineage/siblings.ts';
 import type { RebindFacts } from './model.ts';
 import { dryRunSource, readOptional, withOtherSources } from './sources/assess.ts';
@@ -152,5 +154,31 @@ async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindF
     ec2Volume: volumeId === null ? null : await readVolume({ region, volumeId }),
     volumeIdBasis: volumeId === null ? null : (known?.basis ?? 'snapshot'),
   };
-  return { ...facts, ...(await findRelatedVolumes(admitted, facts)) };
+  const related = { ...facts, ...(await findRelatedVolumes(admitted, facts)) };
+  return input.asOf === undefined ? related : withEarlierSnapshots(admitted, related, unread);
+}
+
+/** As many as the lineage tags of a volume record. */
+const maxEarlierVolumes = 10;
+
+/** Adds the snapshots of volumes that earlier rollbacks replaced. Without tags, only the volume id links them to the PVC. */
+async function withEarlierSnapshots(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  unread: string[],
+): Promise<RebindFacts> {
+  const { ec2Snapshots, ec2Volume } = facts;
+  if (ec2Snapshots === null) return facts;
+  const { region } = admitted.settings;
+  const earlier = findLineage(admitted, facts)
+    .abandoned.map(({ volume }) => volume)
+    .filter((id) => volumeIdRule.accepts(id) && id !== ec2Volume?.volumeId)
+    .slice(-maxEarlierVolumes);
+  const candidates = new Map(ec2Snapshots.candidates.map((one) => [one.snapshotId, one]));
+  for (const volumeId of earlier) {
+    const find = async () => (await findMoreSnapshots({ region, volumeId })).candidates;
+    for (const one of await readOptional(`snapshots of ${volumeId}`, find, [], unread))
+      candidates.set(one.snapshotId, one);
+  }
+  return { ...facts, ec2Snapshots: { ...ec2Snapshots, candidates: [...candidates.values()] } };
 }

@@ -3,6 +3,7 @@ import { quiesceFailed } from '../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { refuse } from '../../engine/scenario.ts';
+import { decideAsOf } from './as-of.ts';
 import { getClaimLifecycle } from './claim-plan.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { decideCsi } from './csi/decide.ts';
@@ -19,6 +20,16 @@ import { storageRoute } from './storage.ts';
 
 /** Plans whether and how the PVC's data is restored. Pure. */
 export function decide(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  now: number,
+): Verdict<RebindPlanData> {
+  const { asOf } = admitted.input;
+  if (asOf === undefined) return decideRestore(admitted, facts, now);
+  return decideAsOf(admitted, facts, { asOf, now }, (forced) => decideRestore(forced, facts, now));
+}
+
+function decideRestore(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
   now: number,
@@ -116,7 +127,8 @@ function hasNoRecord({ cluster, saved, ec2Snapshots, clusterSnapshots, volumes, 
 }
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: RebindPlanData, facts: RebindFacts, { force = false }: VolumeRebindInput): unknown {
+export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: VolumeRebindInput): unknown {
+  const force = input.force === true || input.asOf !== undefined;
   const { cluster, ec2Volume, unread = [] } = facts;
   const disruptions = findDisruptions(work.workloads, cluster.consumers, force).flatMap(({ key }) => key || []);
   // These change when the recovery of a sibling PVC finishes first, and with the time of planning.

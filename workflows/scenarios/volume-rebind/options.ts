@@ -12,8 +12,13 @@ type Option = (typeof options)[number];
 export function formatCommand({
   cluster,
   ...input
-}: Pick<VolumeRebindInput, 'cluster' | 'namespace' | 'pvc' | 'force' | Option>): string {
+}: Pick<VolumeRebindInput, 'cluster' | 'namespace' | 'pvc' | 'force' | 'asOf' | Option>): string {
   return formatStartCommand('volume-rebind', cluster, input);
+}
+
+/** The option that gives up the current data, for messages. */
+export function nameOverride({ asOf }: Pick<VolumeRebindInput, 'asOf'>): string {
+  return asOf === undefined ? 'force' : 'asOf';
 }
 
 export function checkOptions(

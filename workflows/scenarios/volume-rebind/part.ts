@@ -8,6 +8,7 @@ import type { RebindFacts, RebindPlanData, RebindStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
+export { type Lineage, readLineage, toLineageTags, withLineage } from './lineage/record.ts';
 export { quiesce } from './quiesce.ts';
 
 export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, RebindStepState> = {

@@ -22,7 +22,7 @@ export interface PlannedShape extends VolumeShape {
 }
 
 export interface ShapeFacts {
-  readonly snapshot: SnapshotCandidate;
+  readonly snapshot: Pick<SnapshotCandidate, 'sizeGiB' | 'encrypted' | 'kmsKeyId'>;
   readonly old: VolumeShape | null;
   readonly storageClass: StorageClassState | null;
   /** What the PVC requests with a VolumeAttributesClass or annotations. */

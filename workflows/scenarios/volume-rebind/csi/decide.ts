@@ -13,6 +13,7 @@ import {
 import type { VolumeRebindInput } from '../contract.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import type { CsiPlanData, RebindFacts, RebindPlanData } from '../model.ts';
+import { nameOverride } from '../options.ts';
 import { quiesce } from '../quiesce.ts';
 import type { StorageRoute } from '../storage.ts';
 import { chooseClusterSnapshot } from './choose-snapshot.ts';
@@ -116,7 +117,7 @@ export function decideCsi(
       volume === null
         ? null
         : `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`,
-      volume === null ? null : `force is set, so the data on ${volume.name} is treated as lost`,
+      volume === null ? null : `${nameOverride(input)} is set, so the data on ${volume.name} is treated as lost`,
     ],
   });
   const why = snapshot.matches.join(', ');

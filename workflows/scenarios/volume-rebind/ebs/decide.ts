@@ -16,6 +16,7 @@ import {
 import type { VolumeRebindInput } from '../contract.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import type { EbsPlanData, RebindFacts, RebindPlanData } from '../model.ts';
+import { nameOverride } from '../options.ts';
 import { quiesce } from '../quiesce.ts';
 import { type StorageRoute, savedVolume } from '../storage.ts';
 import { assembleVolume } from './assemble-volume.ts';
@@ -130,7 +131,7 @@ export function decideEbs(
       loss.kind === 'lost'
         ? null
         : force
-          ? `force is set, so the current data is treated as lost; ${loss.basis}; that volume is not changed or deleted`
+          ? `${nameOverride(input)} is set, so the current data is treated as lost; ${loss.basis}; that volume is not changed or deleted`
           : null,
       own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
       ...assembled.warnings,

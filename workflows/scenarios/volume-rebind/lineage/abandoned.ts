@@ -1,11 +1,20 @@
 /** Data that a rollback gave up: how it is recognised, and how a recovery adds to the record. Pure. */
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { isAtOrBefore } from '../../../shared/restore-points/as-of.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listClusterTagNames } from '../ebs/other-volumes.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { type AbandonedData, type ParsedLineage, parseLineageTags, type RestorePoint, readLineage } from './record.ts';
-import { epoch, excludePoints, findCurrentVolume, listOwnEbsSnapshots, listPoints, timeOf } from './restore-points.ts';
+import {
+  epoch,
+  excludeLaterPoints,
+  excludePoints,
+  findCurrentVolume,
+  listOwnEbsSnapshots,
+  listPoints,
+  timeOf,
+} from './restore-points.ts';
 
 /** Bounds the annotation. */
 const maxEntries = 50;
@@ -48,13 +57,25 @@ export function isAbandoned(point: RestorePoint, abandoned: readonly AbandonedDa
   return abandoned.some((entry) => covers(entry, point));
 }
 
-/** The facts without abandoned restore points and volumes, except those that the operator named. */
+/** Data that was abandoned after `asOf` was still the PVC's data at that time. */
+export function listAbandonedAt(
+  abandoned: readonly AbandonedData[],
+  asOf: string | undefined,
+): readonly AbandonedData[] {
+  return asOf === undefined ? abandoned : abandoned.filter(({ until }) => isAtOrBefore(until, asOf));
+}
+
+/**
+ * The facts without abandoned restore points and volumes, except those that the operator named, and without restore
+ * points after `asOf`.
+ */
 export function excludeAbandoned(
   facts: RebindFacts,
   input: VolumeRebindInput,
   abandoned: readonly AbandonedData[],
 ): RebindFacts {
-  const narrowed = excludePoints(facts, input, (point) => isAbandoned(point, abandoned));
+  const applicable = listAbandonedAt(abandoned, input.asOf);
+  const narrowed = excludePoints(excludeLaterPoints(facts, input), input, (point) => isAbandoned(point, applicable));
   if (facts.volumes === undefined) return narrowed;
   const candidates = facts.volumes.candidates.filter(
     ({ volumeId }) => volumeId === input.volumeId || !abandoned.some(({ volume }) => volume === volumeId),

@@ -14,10 +14,19 @@ import {
   findLineage,
   isAbandoned,
   type KnownLineage,
+  listAbandonedAt,
   readLiveLineage,
 } from './abandoned.ts';
 import type { RestorePoint } from './record.ts';
-import { excludePoints, findChosenPoint, listIds, listPoints, listUsablePoints, timeOf } from './restore-points.ts';
+import {
+  excludeLaterPoints,
+  excludePoints,
+  findChosenPoint,
+  listIds,
+  listPoints,
+  listUsablePoints,
+  timeOf,
+} from './restore-points.ts';
 import { findGaps, listRounds, listSiblings, type Round, type Sibling } from './siblings.ts';
 
 export function decideWithLineage(
@@ -38,21 +47,23 @@ export function decideWithLineage(
     newest === undefined ? current : excludePoints(current, input, (point) => timeOf(point) > timeOf(newest)),
   );
   const points = listPoints(admitted, facts);
+  const eligible = listPoints(admitted, excludeLaterPoints(facts, input));
+  const applicable = listAbandonedAt(known.abandoned, input.asOf);
   if (verdict.kind !== 'proceed') {
-    const hidden = points.filter((point) => isAbandoned(point, known.abandoned));
+    const hidden = eligible.filter((point) => isAbandoned(point, applicable));
     if (verdict.code !== 'no-snapshot' || hidden.length === 0) return verdict;
     const hint = `an earlier rollback abandoned the data in ${listIds(hidden)}; to restore it regardless, pass one as snapshotId or backup`;
     return { ...verdict, message: `${verdict.message}; ${hint}` };
   }
 
   const chosen = findChosenPoint(verdict.work, facts);
-  const gaps = chosen === null ? [] : findGaps(chosen, siblings, rounds);
+  const gaps = chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf);
   const round = rounds.find((one) => one.own.id === chosen?.id);
   const abandoned = extendAbandoned(admitted, facts, known.abandoned, { work: verdict.work, chosen, now });
   const pending = chosen === null ? [] : siblings.filter(({ state }) => state !== 'restored');
   const lost = pending.filter(({ state }) => state === 'lost');
   const hasRecord = abandoned.length > 0 || siblings.length > 0 || Object.keys(readLiveLineage(facts)).length > 0;
-  const skipped = describeSkipped(facts, input, points, chosen, known);
+  const skipped = describeSkipped(facts, input, eligible, chosen, { ...known, abandoned: applicable });
   const doubts = [
     ...gaps,
     ...known.problems.map((problem) => ({

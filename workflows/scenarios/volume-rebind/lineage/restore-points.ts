@@ -4,6 +4,7 @@ import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snap
 import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
 import { backedUpVolume, dataTime, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { isAtOrBefore } from '../../../shared/restore-points/as-of.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { chooseClusterSnapshot } from '../csi/choose-snapshot.ts';
 import { chooseSnapshot } from '../ebs/choose-snapshot.ts';
@@ -18,9 +19,10 @@ export const epoch = new Date(0).toISOString();
 
 export const timeOf = ({ time }: RestorePoint) => Date.parse(time);
 
-function fromEbsSnapshot({ snapshotId, volumeId, startedAt, tags, veleroBackup }: SnapshotCandidate): RestorePoint {
+function fromEbsSnapshot(snapshot: SnapshotCandidate): RestorePoint {
+  const { snapshotId, volumeId, startedAt, tags, veleroBackup } = snapshot;
   const volume = volumeId === unrelatedVolume ? backedUpVolume(tags) : volumeId;
-  return { id: snapshotId, volume, time: startedAt ?? epoch, backup: veleroBackup };
+  return { id: snapshotId, volume, time: dataTime(snapshot) ?? startedAt ?? epoch, backup: veleroBackup };
 }
 
 function fromCsiSnapshot({ content, object }: ClusterSnapshot): RestorePoint {
@@ -126,6 +128,27 @@ export function excludePoints(
       tools: { ...tools, copies: tools.copies.filter((one) => one.name === backup || !isExcluded(fromToolCopy(one))) },
     }),
   };
+}
+
+/** The restore points whose data is of unknown age, such as copied snapshots. */
+export function listUndatedIds(facts: RebindFacts): ReadonlySet<string> {
+  const csi = facts.ec2Snapshots === null ? facts.clusterSnapshots.snapshots.map(fromCsiSnapshot) : [];
+  return new Set([
+    ...listEbsSnapshots(facts).flatMap((one) => (dataTime(one) === null ? one.snapshotId : [])),
+    ...csi.flatMap(({ id, time }) => (time === epoch ? id : [])),
+  ]);
+}
+
+/** The facts with only the restore points whose data is known to be from `asOf` or earlier. */
+export function excludeLaterPoints(facts: RebindFacts, input: VolumeRebindInput): RebindFacts {
+  const { asOf } = input;
+  if (asOf === undefined) return facts;
+  const undated = listUndatedIds(facts);
+  const narrowed = excludePoints(facts, input, ({ id, time }) => undated.has(id) || !isAtOrBefore(time, asOf));
+  const { tools } = narrowed;
+  if (tools === undefined) return narrowed;
+  const unusable = tools.unusable.filter(({ takenAt }) => takenAt === null || isAtOrBefore(takenAt, asOf));
+  return { ...narrowed, tools: { ...tools, unusable } };
 }
 
 /** The EBS volume id or CSI handle that the PVC has, or last had. */

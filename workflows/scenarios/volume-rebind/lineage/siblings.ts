@@ -32,8 +32,8 @@ export function toSiblingRequest(
   { input, settings }: Admitted<VolumeRebindInput>,
   pvc: string,
 ): Admitted<VolumeRebindInput> {
-  const { cluster, namespace, approval, dryRun } = input;
-  return { input: { cluster, namespace, pvc, approval, dryRun }, settings };
+  const { cluster, namespace, approval, dryRun, asOf } = input;
+  return { input: { cluster, namespace, pvc, approval, dryRun, ...(asOf !== undefined && { asOf }) }, settings };
 }
 
 /** `own`: the usable restore points of this PVC. A sibling that was not read counts as live. */
@@ -119,7 +119,12 @@ export interface Gap {
   readonly message: string;
 }
 
-export function findGaps(chosen: RestorePoint, siblings: readonly Sibling[], rounds: readonly Round[]): Gap[] {
+export function findGaps(
+  chosen: RestorePoint,
+  siblings: readonly Sibling[],
+  rounds: readonly Round[],
+  asOf?: string,
+): Gap[] {
   const round = rounds.find(({ own }) => own.id === chosen.id);
   const describe = ({ id, time }: RestorePoint) => `${id} (${formatTime(time)})`;
   const gaps = siblings
@@ -127,9 +132,11 @@ export function findGaps(chosen: RestorePoint, siblings: readonly Sibling[], rou
     .map(({ claim, state }) => {
       const match = state === 'live' ? round?.others.get(claim) : undefined;
       const fix =
-        match === undefined
-          ? ''
-          : `; to roll it back too, run volume-rebind for it with force and snapshotId ${match.id}`;
+        asOf !== undefined && state === 'live'
+          ? `; to roll it back too${match === undefined ? '' : ` (to ${match.id})`}, start volume-rebind for it with the same asOf, and approve both plans together`
+          : match === undefined
+            ? ''
+            : `; to roll it back too, run volume-rebind for it with force and snapshotId ${match.id}`;
       const message = `PVC ${claim} of the same pod may hold newer data than ${describe(chosen)}, so the two may be inconsistent${fix}`;
       return { key: `newer/${claim}`, message };
     });

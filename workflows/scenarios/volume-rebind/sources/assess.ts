@@ -3,6 +3,7 @@ import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.t
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import { tryRead } from '../../../engine/retries.ts';
+import { parseAsOf } from '../../../shared/restore-points/as-of.ts';
 import {
   findClaimCopies,
   findFastRestores,
@@ -23,7 +24,8 @@ export async function withOtherSources(
   if (!facts.cluster.namespaceFound || !patched('volume-rebind-sources')) return facts;
   const { cluster, namespace, pvc: claim, backup = null } = input;
   const unread = [...(facts.unread ?? [])];
-  const find = () => findClaimCopies({ cluster, namespace, claim, backup });
+  const time = input.asOf === undefined ? {} : { asOf: new Date(parseAsOf(input.asOf)).toISOString() };
+  const find = () => findClaimCopies({ cluster, namespace, claim, backup, ...time });
   const tools = await readOptional('copies in backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
   if (findRbdPool(facts.cluster) === null) return { ...facts, tools, unread };
   const mirrors = await readOptional('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);

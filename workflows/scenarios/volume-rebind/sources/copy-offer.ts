@@ -24,6 +24,7 @@ import { describeVolume } from '../ebs/choose-volume.ts';
 import { listOtherVolumes } from '../ebs/other-volumes.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
 import type { CopyPlanData, RebindFacts } from '../model.ts';
+import { nameOverride } from '../options.ts';
 import { quiesce } from '../quiesce.ts';
 import type { SourcePlan } from './offer.ts';
 
@@ -141,7 +142,7 @@ export function planToolCopy(
       volume === null
         ? null
         : `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`,
-      force ? 'force is set, so the current data is treated as lost' : null,
+      force ? `${nameOverride(input)} is set, so the current data is treated as lost` : null,
       ...unreadWarnings(facts),
     ],
   });

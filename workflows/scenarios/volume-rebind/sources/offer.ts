@@ -44,7 +44,7 @@ export function describeSourcePlan(offer: SourcePlan): string {
   return `${labelOf(work.source)} loses ${loss} of writes, ready in about ${formatAge(estimateSeconds(offer))}${offer.certain ? '' : ', may belong to another PVC'}`;
 }
 
-function labelOf(source: DataSource): string {
+export function labelOf(source: DataSource): string {
   switch (source.kind) {
     case 'tool-copy':
       return source.label;
