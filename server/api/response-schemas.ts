@@ -153,6 +153,14 @@ const state = z
     '`not-ready`: something cannot be recovered or could not be checked. `partly`: something is overdue or unverified.',
   );
 
+const outlook = z.looseObject({
+  state: z.enum(['ok', 'gap', 'unknown', 'not-applicable']),
+  detail: z.string(),
+  next: z.string(),
+  targets: z.array(z.string()),
+  count: z.int(),
+});
+
 export const readiness = z.object({
   readiness: state.nullable().describe('The worst state of all clusters. Null while a check is pending.'),
   clusters: z.array(
@@ -165,6 +173,12 @@ export const readiness = z.object({
         z.looseObject({ detail: z.string(), next: z.string(), targets: z.array(z.string()), count: z.int() }),
       ),
       targets: z.array(z.looseObject({ kind: z.string(), name: z.string(), readiness: state })),
+      recycleBin: outlook.optional().describe('Critical EBS volumes that no Recycle Bin retention rule covers.'),
+      zones: z
+        .array(outlook.extend({ zone: z.string().nullable(), dataLossSeconds: z.int().nullable() }))
+        .optional()
+        .describe('What the loss of each Availability Zone would cost.'),
+      offsite: outlook.extend({ rpoSeconds: z.int().nullable() }).optional().describe('The off-site RPO.'),
     }),
   ),
   pending: z.array(z.string()).describe('Clusters that are being checked. Retry after `retry-after` seconds.'),

@@ -1,10 +1,11 @@
 import { duration, plural } from '../../../lib/text.ts';
 import type { Finding } from '../../../worker/doctor/finding.ts';
-import type {
-  ClusterReadiness,
-  Readiness,
-  TargetKind,
-  TargetReadiness,
+import {
+  type ClusterReadiness,
+  listOutlooks,
+  type Readiness,
+  type TargetKind,
+  type TargetReadiness,
 } from '../../../workflows/services/readiness/contract.ts';
 import type { Style } from './format.ts';
 import { columns, formatMinute } from './format.ts';
@@ -44,6 +45,11 @@ export function renderReadiness(found: ClusterReadiness, style: Style): string[]
       `  ${next}`,
     ]),
     ...(reasonsOmitted > 0 ? ['', `and ${plural(reasonsOmitted, 'more problem')}`] : []),
+    ...listOutlooks(found).flatMap(({ state, title, detail, next }) =>
+      state === 'gap' || state === 'unknown'
+        ? ['', style.warn(`${title} (${state})`), `  ${detail}`, `  ${next}`]
+        : ['', title, `  ${detail}`],
+    ),
     '',
     ...columns([['', 'state', 'recovery source', 'age', 'verified (UTC)'], ...rows.map(rowOf)]),
     ...(more > 0 ? [`and ${more} more`] : []),

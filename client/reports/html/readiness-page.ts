@@ -1,5 +1,5 @@
-import type { ClusterReadiness, Outcome, Readiness } from '../../../workflows/services/readiness/contract.ts';
-import { describeTarget } from '../../../workflows/services/readiness/contract.ts';
+import type { ClusterReadiness, Outcome, Outlook, Readiness } from '../../../workflows/services/readiness/contract.ts';
+import { describeTarget, listOutlooks } from '../../../workflows/services/readiness/contract.ts';
 import { type Html, html, withCode } from './html.ts';
 import { type Badge, badge, list, page, section, table } from './page.ts';
 import { duration, utc } from './words.ts';
@@ -17,6 +17,13 @@ const outcomes: Readonly<Record<Outcome, Badge>> = {
   unknown: { mark: '?', word: 'unknown', tone: 'warn' },
 };
 
+const outlookBadges: Readonly<Record<Outlook['state'], Badge | null>> = {
+  ok: { mark: '✓', word: 'covered', tone: 'good' },
+  gap: { mark: '!', word: 'gap', tone: 'warn' },
+  unknown: outcomes.unknown,
+  'not-applicable': null,
+};
+
 /** The readiness of clusters as a standalone page. */
 export function readinessPage(clusters: readonly ClusterReadiness[]): string {
   return page(
@@ -29,6 +36,10 @@ ${clusters.length === 0 ? html`<p>No cluster could be checked.</p>` : clusters.m
 function clusterSection(found: ClusterReadiness, index: number): Html {
   const { cluster, madeAt, readiness, score, parts, excluded, reasons, reasonsOmitted, targets, targetsOmitted } =
     found;
+  const outlooks = listOutlooks(found).map(({ title, state, detail, next }) => {
+    const shown = outlookBadges[state];
+    return [title, shown === null ? '–' : badge(shown), withCode(detail), withCode(next)];
+  });
   return section(
     `cluster-${index + 1}`,
     cluster,
@@ -58,6 +69,7 @@ function clusterSection(found: ClusterReadiness, index: number): Html {
               withCode(next),
             ]),
           ),
+      outlooks.length === 0 ? '' : table('Disasters', ['Disaster', 'State', 'Outcome', 'Next'], outlooks),
       table(
         targetsOmitted === 0 ? 'All resources' : `Resources (${targetsOmitted} not shown)`,
         ['Resource', 'Recoverable', 'Recent backup', 'Restore verified', 'Last verified', 'Restore point', 'Age'],

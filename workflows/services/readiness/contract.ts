@@ -115,6 +115,61 @@ export interface ClusterReadiness {
   readonly targetsOmitted: number;
   /** Does not affect the score. Absent in results of earlier releases. */
   readonly runbook?: RunbookStatus;
+  /** The three outlooks do not affect the score either, and are absent in results of earlier releases. */
+  readonly recycleBin?: Outlook;
+  readonly zones?: readonly ZoneOutlook[];
+  readonly offsite?: OffsiteOutlook;
+}
+
+/** The expected outcome of one disaster, if it happened now. */
+export interface Outlook {
+  readonly state: 'ok' | 'gap' | 'unknown' | 'not-applicable';
+  readonly detail: string;
+  /** Advice; may be empty. */
+  readonly next: string;
+  /** At most 200 affected namespaces and PVCs, such as `shop` and `shop/data`. `count` is the total. */
+  readonly targets: readonly string[];
+  readonly count: number;
+}
+
+export interface ZoneOutlook extends Outlook {
+  /** Null if no zone could be determined. */
+  readonly zone: string | null;
+  /** Its Ready nodes; null if unknown. */
+  readonly nodes: number | null;
+  /** Its critical PVCs on EBS. */
+  readonly pvcs: number;
+  /** The worst loss among them if no fresh snapshot completes; null if unknown or total. */
+  readonly dataLossSeconds: number | null;
+}
+
+export interface OffsiteOutlook extends Outlook {
+  /** Null if a critical namespace or PVC has no intact off-site copy. */
+  readonly rpoSeconds: number | null;
+}
+
+/** The outlooks of a result, each with the disaster that it describes. */
+export function listOutlooks({
+  recycleBin,
+  zones = [],
+  offsite,
+}: ClusterReadiness): readonly (Outlook & { readonly title: string })[] {
+  return [
+    ...(recycleBin === undefined ? [] : [{ ...recycleBin, title: 'If a volume is deleted' }]),
+    ...zones.map((one) => ({ ...one, title: `If ${one.zone === null ? 'a zone' : `zone ${one.zone}`} is lost` })),
+    ...(offsite === undefined ? [] : [{ ...offsite, title: 'If the region is lost' }]),
+  ];
+}
+
+/** Everything that needs attention, worst first: the reasons for lost points, then the outlooks. */
+export function listGaps(
+  found: ClusterReadiness,
+): readonly { readonly title: string; readonly detail: string; readonly next: string }[] {
+  const reasons = found.reasons.map(({ targets, count, detail, next }) => {
+    const title = `${targets[0] ?? found.cluster}${count > 1 ? ` and ${count - 1} more` : ''}`;
+    return { title, detail, next };
+  });
+  return [...reasons, ...listOutlooks(found).filter(({ state }) => state === 'gap' || state === 'unknown')];
 }
 
 export const workflowType = 'clusterReadiness';

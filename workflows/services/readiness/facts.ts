@@ -1,3 +1,4 @@
+import type { RetentionRule } from '../../../activities/aws/recycle-bin/contract.ts';
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
 import type { BackupInventory, SavedVolume, StoredRestoreTest } from '../../../activities/velero/backup/contract.ts';
@@ -86,4 +87,32 @@ export interface ReadinessFacts {
   readonly backups: ReadResult<BackupPreviews>;
   readonly storage: readonly StoragePreview[];
   readonly proofs: readonly Proof[] | null;
+}
+
+/** The EBS volume of a critical PVC. Its zone and tags are null if EC2 did not return it. */
+export interface CriticalVolume {
+  /** `shop/data` */
+  readonly claim: string;
+  readonly zone: string | null;
+  readonly tags: Readonly<Record<string, string>> | null;
+}
+
+export interface OffsiteFacts {
+  readonly destinations: number;
+  /** The newest intact copy of each policy and destination, with the PVCs whose data it has. */
+  readonly copies: readonly {
+    readonly region: string;
+    readonly takenAt: string;
+    readonly namespaces: readonly string[];
+    readonly claims: readonly string[];
+  }[];
+  readonly unread: readonly string[];
+}
+
+export interface DisasterFacts {
+  readonly volumes: ReadResult<readonly CriticalVolume[]>;
+  readonly rules: ReadResult<readonly RetentionRule[]>;
+  /** The zone of each Ready node. */
+  readonly nodeZones: ReadResult<readonly string[]>;
+  readonly offsite: ReadResult<OffsiteFacts>;
 }

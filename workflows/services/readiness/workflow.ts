@@ -13,14 +13,23 @@ import {
 } from './assess.ts';
 import type { ClusterReadiness, ReadinessInput } from './contract.ts';
 import { evaluateReadiness } from './evaluate.ts';
+import { evaluateDisasters } from './evaluate-disasters.ts';
 import { byPriority } from './evaluate-namespaces.ts';
 import type { ReadinessFacts } from './facts.ts';
 import { previewBackups } from './preview-backups.ts';
+import { readDisasterFacts } from './read-disasters.ts';
 
 export function clusterReadiness(input: ReadinessInput): Promise<ClusterReadiness> {
   return runReadOnlyWorkflow(async (report) => {
-    const judged = evaluateReadiness(input.cluster, await collectFacts(input, report), Date.now());
-    return patched('readiness-of-runbook') ? { ...judged, runbook: await getRunbookStatus(input.cluster) } : judged;
+    const { cluster } = input;
+    const facts = await collectFacts(input, report);
+    const scored = evaluateReadiness(cluster, facts, Date.now());
+    if (!patched('readiness-of-runbook')) return scored;
+    const runbook = await getRunbookStatus(cluster);
+    if (!patched('readiness-of-disasters')) return { ...scored, runbook };
+    report('retention rules, zones and off-site copies');
+    const disasters = await readDisasterFacts(cluster, facts.controlPlane.region, facts.backups);
+    return { ...scored, runbook, ...evaluateDisasters(cluster, { ...facts, ...disasters }, Date.now()) };
   });
 }
 

@@ -1,0 +1,171 @@
+import type { RetentionRule, RuleTag } from '../../../activities/aws/recycle-bin/contract.ts';
+import { ownValue } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
+import type { ReadResult } from '../../engine/retries.ts';
+import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
+import { pathOf } from '../../shared/restore-points/found-point.ts';
+import { formatAge } from '../../shared/velero/coverage.ts';
+import type { ClusterReadiness, OffsiteOutlook, Outlook, ZoneOutlook } from './contract.ts';
+import type { CriticalVolume, DisasterFacts, ReadinessFacts } from './facts.ts';
+
+/** Per outlook, in `targets` and in the text. */
+const maxTargets = 200;
+const maxNamed = 5;
+
+type Facts = Pick<ReadinessFacts, 'backups' | 'controlPlane' | 'recoveryPointTargetSeconds'> & DisasterFacts;
+type Silence = Extract<ReadResult<never>, { kind: 'silence' }>;
+
+/** What a deleted volume, a lost zone and a lost region would cost. `now` is in milliseconds since the epoch. */
+export function evaluateDisasters(
+  cluster: string,
+  facts: Facts,
+  now: number,
+): Required<Pick<ClusterReadiness, 'recycleBin' | 'zones' | 'offsite'>> {
+  return {
+    recycleBin: evaluateRecycleBin(facts),
+    zones: evaluateZones(cluster, facts, now),
+    offsite: evaluateOffsite(facts, now),
+  };
+}
+
+function outlook(state: Outlook['state'], detail: string, next = '', targets: readonly string[] = []): Outlook {
+  return { state, detail, next, targets: targets.slice(0, maxTargets), count: targets.length };
+}
+
+function unread(what: string, { because, next }: Silence): Outlook {
+  return outlook('unknown', `${what} could not be read (${because})`, next);
+}
+
+function listNames(names: readonly string[]): string {
+  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
+  return `${names.slice(0, maxNamed).join(', ')}${more}`;
+}
+
+function secondsSince(at: string, now: number): number {
+  return Math.max(0, Math.round((now - Date.parse(at)) / 1000));
+}
+
+function notInEc2(volumes: readonly CriticalVolume[]): Outlook | null {
+  const names = volumes.filter(({ tags }) => tags === null).map(({ claim }) => claim);
+  if (names.length === 0) return null;
+  const next = 'Start a dry run of volume-rebind for each PVC.';
+  return outlook('unknown', `EC2 did not return the volumes of ${listNames(names)}`, next, names);
+}
+
+function evaluateRecycleBin({ volumes, rules }: Facts): Outlook {
+  if (volumes.kind === 'silence') return unread('the critical EBS volumes', volumes);
+  if (volumes.answer.length === 0) return outlook('not-applicable', 'no critical PVC is on EBS');
+  if (rules.kind === 'silence') return unread('the Recycle Bin retention rules', rules);
+  const active = rules.answer.filter((rule) => rule.resourceType === 'EBS_VOLUME' && rule.status === 'available');
+  const uncovered = volumes.answer
+    .filter(({ tags }) => tags !== null && !active.some((rule) => covers(rule, tags)))
+    .map(({ claim }) => claim);
+  if (uncovered.length === 0) {
+    const detail = `Recycle Bin retention rules cover ${plural(volumes.answer.length, 'critical EBS volume')}`;
+    return notInEc2(volumes.answer) ?? outlook('ok', detail);
+  }
+  return outlook(
+    'gap',
+    `no Recycle Bin retention rule covers ${listNames(uncovered)}, so a deletion loses every write since the last snapshot`,
+    'Create a rule with the CloudFormation template, or run `aws rbin create-rule --resource-type EBS_VOLUME --retention-period RetentionPeriodValue=7,RetentionPeriodUnit=DAYS`.',
+    uncovered,
+  );
+}
+
+function covers({ tags: included, excludedTags }: RetentionRule, tags: Readonly<Record<string, string>>): boolean {
+  const matches = ({ key, value }: RuleTag) => {
+    const actual = ownValue(tags, key);
+    return actual !== undefined && (value === null || value === actual);
+  };
+  return (included.length === 0 || included.some(matches)) && !excludedTags.some(matches);
+}
+
+/** One outlook per zone that has a Ready node or a critical EBS volume. */
+function evaluateZones(cluster: string, facts: Facts, now: number): ZoneOutlook[] {
+  const { volumes, nodeZones, backups } = facts;
+  const known = volumes.kind === 'answer' ? volumes.answer : [];
+  const nodes = nodeZones.kind === 'answer' ? nodeZones.answer : null;
+  const zones = [...new Set([...(nodes ?? []), ...known.flatMap(({ zone }) => zone ?? [])])].filter(Boolean).sort();
+  const failed =
+    (volumes.kind === 'silence' ? unread('the critical EBS volumes', volumes) : notInEc2(known)) ??
+    (nodeZones.kind === 'silence' ? unread('the nodes', nodeZones) : null);
+  if (zones.length === 0) {
+    const none = failed ?? outlook('unknown', 'no Ready node has a zone', 'Check the label topology.kubernetes.io/zone.');
+    return [{ ...none, zone: null, nodes: null, pvcs: 0, dataLossSeconds: null }];
+  }
+  const snapshots = (backups.kind === 'answer' ? backups.answer.snapshots : []).filter(({ inRegion }) => inRegion);
+  const takenAt = new Map(snapshots.map((snapshot) => [snapshot.claim, snapshot.takenAt]));
+  return zones.map((zone) => {
+    const ages = known
+      .filter((volume) => volume.zone === zone)
+      .map(({ claim }) => {
+        const at = takenAt.get(claim) ?? null;
+        return { claim, seconds: at === null ? null : secondsSince(at, now) };
+      });
+    const here = nodes?.filter((one) => one === zone).length ?? null;
+    const stranded = ages.filter(({ seconds }) => seconds === null).map(({ claim }) => claim);
+    const worst = ages.reduce((most, { seconds }) => Math.max(most, seconds ?? 0), 0);
+    const target = facts.recoveryPointTargetSeconds;
+    const late = ages.filter(({ seconds }) => target !== null && (seconds ?? 0) > target).map(({ claim }) => claim);
+    const describe = (): Outlook => {
+      if (nodes !== null && here === nodes.length)
+        return outlook('gap', 'no other zone has a Ready node', 'Add a node group in another zone.');
+      if (stranded.length > 0) {
+        const detail = `${listNames(stranded)} could not be moved: no EBS snapshot of known age exists`;
+        return outlook('gap', detail, 'Start cluster-backup with EBS snapshots.', stranded);
+      }
+      if (late.length > 0) {
+        const detail = `${listNames(late)} would lose up to ${formatAge(worst)} of writes, but the RPO target is ${formatAge(target ?? 0)}`;
+        return outlook('gap', detail, 'Schedule cluster-backup more often.', late);
+      }
+      const data =
+        ages.length === 0
+          ? 'it has no critical EBS volume'
+          : `${plural(ages.length, 'critical PVC')} would move, losing up to ${formatAge(worst)} of writes`;
+      const detail = `${here} of ${plural(nodes?.length ?? 0, 'Ready node')} would be lost; ${data}`;
+      const input = JSON.stringify({ zone });
+      const next = `Preview it with \`rekindle start zone-evacuation --cluster ${cluster} --input '${input}' --dry-run --wait\`.`;
+      return failed ?? outlook('ok', detail, next);
+    };
+    const isKnown = stranded.length === 0 && volumes.kind === 'answer' && notInEc2(known) === null;
+    return { ...describe(), zone, nodes: here, pvcs: ages.length, dataLossSeconds: isKnown ? worst : null };
+  });
+}
+
+/** The off-site RPO is the age of the newest intact copy of the worst-covered critical namespace or PVC. */
+function evaluateOffsite(facts: Facts, now: number): OffsiteOutlook {
+  const { offsite, backups, controlPlane, recoveryPointTargetSeconds: target } = facts;
+  const without = (found: Outlook): OffsiteOutlook => ({ ...found, rpoSeconds: null });
+  if (offsite.kind === 'silence') return without(unread('the off-site copies', offsite));
+  const { destinations, copies, unread: problems } = offsite.answer;
+  if (destinations === 0)
+    return without(outlook('gap', 'no backup policy has off-site copies', 'Add `copies` to a backup policy in the inventory.'));
+  if (backups.kind === 'silence') return without(unread('the critical PVCs', backups));
+  const newest = new Map<string, number>();
+  for (const { takenAt, namespaces, claims } of copies) {
+    const age = secondsSince(takenAt, now);
+    for (const name of [...namespaces, ...claims]) newest.set(name, Math.min(age, newest.get(name) ?? age));
+  }
+  const critical = [
+    ...controlPlane.criticalNamespaces.map(({ name }) => name),
+    ...claimsWithData(backups.answer.standing.claims).map(pathOf),
+  ];
+  if (critical.length === 0)
+    return without(outlook('unknown', 'the inventory lists no critical namespaces', 'List them in `criticalNamespaces`.'));
+  const missing = critical.filter((name) => !newest.has(name));
+  if (missing.length > 0) {
+    const detail = `no intact off-site copy contains ${listNames(missing)}`;
+    return without(
+      problems.length === 0
+        ? outlook('gap', detail, 'Start cluster-backup with a policy that has `copies`, and check its report.', missing)
+        : outlook('unknown', `${detail}; not read: ${listNames(problems)}`, 'Check the destination’s role and bucket.', missing),
+    );
+  }
+  const rpoSeconds = critical.reduce((most, name) => Math.max(most, newest.get(name) ?? 0), 0);
+  const regions = [...new Set(copies.map(({ region }) => region))].join(', ');
+  const detail = `the off-site RPO is ${formatAge(rpoSeconds)} (copies in ${regions})`;
+  if (target === null || rpoSeconds <= target) return { ...outlook('ok', detail), rpoSeconds };
+  const late = critical.filter((name) => (newest.get(name) ?? 0) > target);
+  const next = 'Check the last run of cluster-backup, or schedule it more often.';
+  return { ...outlook('gap', `${detail}, but the RPO target is ${formatAge(target)}`, next, late), rpoSeconds };
+}
