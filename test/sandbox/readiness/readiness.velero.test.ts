@@ -67,6 +67,11 @@ it('a cluster with backups can be recovered, and what is not proved yet is said'
   );
   expect(found.targets).toContainEqual(expect.objectContaining({ name: 'production/data-db-0', recoverable: 'yes' }));
   expect(about(found, 'namespace production').map(({ question }) => question)).toEqual(['proved']);
+  expect(found.recycleBin).toMatchObject({ state: 'gap', targets: expect.arrayContaining(['production/data-db-0']) });
+  expect(found.zones).toContainEqual(
+    expect.objectContaining({ zone: 'us-east-1a', state: 'ok', pvcs: 1, dataLossSeconds: expect.any(Number) }),
+  );
+  expect(found.offsite).toMatchObject({ state: 'gap', rpoSeconds: null });
 });
 
 describe('each planted gap lowers the score under its name, and fixing it raises it again', () => {

@@ -90,7 +90,8 @@ function evaluateZones(cluster: string, facts: Facts, now: number): ZoneOutlook[
     (volumes.kind === 'silence' ? unread('the critical EBS volumes', volumes) : notInEc2(known)) ??
     (nodeZones.kind === 'silence' ? unread('the nodes', nodeZones) : null);
   if (zones.length === 0) {
-    const none = failed ?? outlook('unknown', 'no Ready node has a zone', 'Check the label topology.kubernetes.io/zone.');
+    const none =
+      failed ?? outlook('unknown', 'no Ready node has a zone', 'Check the label topology.kubernetes.io/zone.');
     return [{ ...none, zone: null, nodes: null, pvcs: 0, dataLossSeconds: null }];
   }
   const snapshots = (backups.kind === 'answer' ? backups.answer.snapshots : []).filter(({ inRegion }) => inRegion);
@@ -139,7 +140,9 @@ function evaluateOffsite(facts: Facts, now: number): OffsiteOutlook {
   if (offsite.kind === 'silence') return without(unread('the off-site copies', offsite));
   const { destinations, copies, unread: problems } = offsite.answer;
   if (destinations === 0)
-    return without(outlook('gap', 'no backup policy has off-site copies', 'Add `copies` to a backup policy in the inventory.'));
+    return without(
+      outlook('gap', 'no backup policy has off-site copies', 'Add `copies` to a backup policy in the inventory.'),
+    );
   if (backups.kind === 'silence') return without(unread('the critical PVCs', backups));
   const newest = new Map<string, number>();
   for (const { takenAt, namespaces, claims } of copies) {
@@ -151,14 +154,21 @@ function evaluateOffsite(facts: Facts, now: number): OffsiteOutlook {
     ...claimsWithData(backups.answer.standing.claims).map(pathOf),
   ];
   if (critical.length === 0)
-    return without(outlook('unknown', 'the inventory lists no critical namespaces', 'List them in `criticalNamespaces`.'));
+    return without(
+      outlook('unknown', 'the inventory lists no critical namespaces', 'List them in `criticalNamespaces`.'),
+    );
   const missing = critical.filter((name) => !newest.has(name));
   if (missing.length > 0) {
     const detail = `no intact off-site copy contains ${listNames(missing)}`;
     return without(
       problems.length === 0
         ? outlook('gap', detail, 'Start cluster-backup with a policy that has `copies`, and check its report.', missing)
-        : outlook('unknown', `${detail}; not read: ${listNames(problems)}`, 'Check the destination’s role and bucket.', missing),
+        : outlook(
+            'unknown',
+            `${detail}; not read: ${listNames(problems)}`,
+            'Check the destination’s role and bucket.',
+            missing,
+          ),
     );
   }
   const rpoSeconds = critical.reduce((most, name) => Math.max(most, newest.get(name) ?? 0), 0);

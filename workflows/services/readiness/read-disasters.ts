@@ -30,7 +30,10 @@ export async function readDisasterFacts(
     readRules(region),
     tryRead(async () => {
       const { ready, nodes } = await readNodes({ cluster, named: [] });
-      return [...ready.map(([, zone]) => zone), ...nodes.filter((node) => node.ready === 'True').map(({ zone }) => zone)];
+      return [
+        ...ready.map(([, zone]) => zone),
+        ...nodes.filter((node) => node.ready === 'True').map(({ zone }) => zone),
+      ];
     }),
     tryRead(() => readOffsite(cluster)),
   ]);

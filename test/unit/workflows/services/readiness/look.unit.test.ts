@@ -150,6 +150,21 @@ describe('what is missing has its name', () => {
   });
 });
 
+it('reads the newest intact off-site copy of each policy', async () => {
+  const location = { destination: 'us-west-2', region: 'us-west-2' };
+  const takenAt = new Date(Date.now() - 600_000).toISOString();
+  const found = await look(['shop'], ({ answers }) => {
+    const copies = ['damaged', 'good', 'older'].map((backup, index) => ({ location, backup, isIntact: index > 0 }));
+    answers.listOffsiteCopies = async () => ({ destinations: 1, copies, unread: [] });
+    answers.readOffsiteCopy = async ({ backup }) => ({
+      ...{ takenAt, damage: [], namespaces: ['shop'] },
+      volumes: backup === 'good' ? [{ namespace: 'shop', claim: 'data' }] : [],
+    });
+  });
+  expect(found.offsite).toMatchObject({ state: 'ok', rpoSeconds: expect.closeTo(600, -2) });
+  expect(world.calls.filter((name) => name === 'readOffsiteCopy')).toHaveLength(1);
+});
+
 it('500 namespaces take as many calls as ten', async () => {
   const costs: { calls: number; lists: number }[] = [];
   for (const count of [10, 500]) {

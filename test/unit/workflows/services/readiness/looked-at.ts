@@ -100,6 +100,9 @@ export class LookedAt implements AnsweringActivities {
       ...createBackupToolActivities({ clusters: cluster.clusters, pace }),
       ...createKastenActivities({ clusters: cluster.clusters, pace }),
       readRunbookStanding: async () => ({ state: 'missing', detail: 'none is stored' }),
+      listRetentionRules: async () => ({ rules: [] }),
+      listOffsiteCopies: async () => ({ destinations: 0, copies: [], unread: [] }),
+      readNodes: async () => ({ nodes: [], ready: ['a', 'b'].map((zone) => [null, `us-east-1${zone}`]) }),
       readClaimFacts: async () => ({
         ...claimFacts,
         volume: { ...volume, source: { ...volume.source, handle: volumeIdOf(0) } },
