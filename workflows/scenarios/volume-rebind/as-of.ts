@@ -61,7 +61,14 @@ export function decideAsOf(
   const replaced = describeReplacedData(input, facts, verdict);
   return amendPlan(verdict, {
     doubts: [...replaced.doubts, ...skipped],
-    warnings: [describeAsOf(shown, asOf), ...warnOfFutureAsOf(asOf, now), ...skipped, ...undated, ...replaced.warnings],
+    warnings: [
+      // A snapshot in the Recycle Bin has no time yet.
+      `${dataFrom === 'unknown' ? 'outside the Recycle Bin, ' : ''}${describeAsOf(shown, asOf)}`,
+      ...warnOfFutureAsOf(asOf, now),
+      ...skipped,
+      ...undated,
+      ...replaced.warnings,
+    ],
   });
 }
 

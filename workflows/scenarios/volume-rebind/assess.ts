@@ -21,6 +21,7 @@ import { dryRunInput } from './effects.ts';
 import { findLineage } from './lineage/abandoned.ts';
 import { toSiblingRequest } from './lineage/siblings.ts';
 import type { RebindFacts } from './model.ts';
+import { withRecycleBin } from './recycle-bin/assess.ts';
 import { dryRunSource, readOptional, withOtherSources } from './sources/assess.ts';
 import { dropStaleVolume, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
 
@@ -59,7 +60,8 @@ async function withSiblings(admitted: Admitted<VolumeRebindInput>, facts: Rebind
   const claims = facts.cluster.siblings?.slice(0, maxSiblings) ?? [];
   if (claims.length === 0) return facts;
   const verdict = decide(admitted, facts, Date.now());
-  if (verdict.kind !== 'proceed' || verdict.work.source.kind === 'ebs-volume') return facts;
+  if (verdict.kind !== 'proceed' || (verdict.work.source.kind === 'ebs-volume' && !verdict.work.source.undelete))
+    return facts;
   const unread = [...(facts.unread ?? [])];
   const read = async (claim: string) => [{ claim, facts: await readFacts(toSiblingRequest(admitted, claim)) }];
   const siblings = await Promise.all(
@@ -155,7 +157,8 @@ async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindF
     volumeIdBasis: volumeId === null ? null : (known?.basis ?? 'snapshot'),
   };
   const related = { ...facts, ...(await findRelatedVolumes(admitted, facts)) };
-  return input.asOf === undefined ? related : withEarlierSnapshots(admitted, related, unread);
+  const complete = input.asOf === undefined ? related : await withEarlierSnapshots(admitted, related, unread);
+  return withRecycleBin(admitted, complete);
 }
 
 /** As many as the lineage tags of a volume record. */

@@ -11,9 +11,12 @@ import { findDisruptions } from './disruption.ts';
 import { decideEbs } from './ebs/decide.ts';
 import { listOtherVolumes, suggestOtherVolumes } from './ebs/other-volumes.ts';
 import { classifyLoss } from './ebs/source-choice.ts';
+import { findLineage, listAbandonedAt } from './lineage/abandoned.ts';
 import { decideWithLineage } from './lineage/decide.ts';
 import type { DataSource, RebindFacts, RebindPlanData } from './model.ts';
 import { checkOptions } from './options.ts';
+import { withBinnedSnapshots } from './recycle-bin/snapshots.ts';
+import { warnOfUnusedBinnedVolumes } from './recycle-bin/volume.ts';
 import { chooseAmongSources } from './sources/choose.ts';
 import { amendPlan, withMirror } from './sources/offer.ts';
 import { storageRoute } from './storage.ts';
@@ -59,7 +62,11 @@ function decideRestore(
   }
   // A run that replays facts read by release 0.1.0 must decide as that release did.
   if (observed.siblings === undefined) return decideBySource(admitted, facts, now);
-  const chosen = decideWithLineage(admitted, facts, now, (narrowed) => decideBySource(admitted, narrowed, now));
+  const abandoned = listAbandonedAt(findLineage(admitted, facts).abandoned, admitted.input.asOf);
+  const chosen = decideWithLineage(admitted, facts, now, (narrowed) => {
+    const best = withBinnedSnapshots(admitted, narrowed, decideBySource(admitted, narrowed, now), { abandoned, now });
+    return warnOfUnusedBinnedVolumes(best, admitted.input, narrowed);
+  });
   const verdict = checkOptions(chosen, admitted.input, facts);
   if (verdict.kind !== 'proceed') return verdict;
   const disruptions = findDisruptions(verdict.work.workloads, observed.consumers, force);
@@ -113,7 +120,15 @@ function findOtherOwner({ claim, volume }: RebindFacts['cluster'], namespace: st
 }
 
 /** True if no PV, saved definition, workload, snapshot or volume refers to the PVC. */
-function hasNoRecord({ cluster, saved, ec2Snapshots, clusterSnapshots, volumes, tools }: RebindFacts): boolean {
+function hasNoRecord({
+  cluster,
+  saved,
+  ec2Snapshots,
+  clusterSnapshots,
+  volumes,
+  tools,
+  recycleBin,
+}: RebindFacts): boolean {
   const candidates = [...(ec2Snapshots?.candidates ?? []), ...(volumes?.candidates ?? [])];
   const named = candidates.some(({ matches }) => matches.some((match) => match !== 'named'));
   return (
@@ -122,6 +137,7 @@ function hasNoRecord({ cluster, saved, ec2Snapshots, clusterSnapshots, volumes, 
     cluster.consumers.length === 0 &&
     clusterSnapshots.snapshots.length === 0 &&
     !tools?.copies.length &&
+    !recycleBin?.volumes.length &&
     !named
   );
 }
@@ -131,6 +147,10 @@ export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: Vo
   const force = input.force === true || input.asOf !== undefined;
   const { cluster, ec2Volume, unread = [] } = facts;
   const disruptions = findDisruptions(work.workloads, cluster.consumers, force).flatMap(({ key }) => key || []);
+  const binnedVolumes = (facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId).toSorted();
+  const binnedSnapshots = (facts.recycleBin?.snapshots ?? []).filter(
+    ({ deletedAt }) => Date.parse(deletedAt) > Date.parse(work.dataFrom),
+  );
   // These change when the recovery of a sibling PVC finishes first, and with the time of planning.
   const { lineage: _lineage, lostSiblings: _lostSiblings, attributes, ...stable } = work;
   return {
@@ -142,6 +162,8 @@ export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: Vo
     oldVolumeState: classifyLoss(ec2Volume, cluster.volume?.zone ?? null).kind,
     // Each of them may hold newer data than the source.
     otherVolumes: listOtherVolumes(facts, ec2Volume?.volumeId ?? null).map(({ volumeId }) => volumeId),
+    ...(binnedVolumes.length > 0 && { binnedVolumes }),
+    ...(binnedSnapshots.length > 0 && { hasNewerBinnedSnapshots: true }),
     consumers: cluster.consumers
       .filter(({ idleAutoscalers, database }) => idleAutoscalers.length > 0 || database !== null)
       .map(({ kind, name, idleAutoscalers, database }) => ({ kind, name, idleAutoscalers, database: database?.kind })),

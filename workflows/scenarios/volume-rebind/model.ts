@@ -6,6 +6,7 @@ import type {
   VolumeFacts,
   VolumeSearchResult,
 } from '../../../activities/aws/ec2/contract.ts';
+import type { BinnedSnapshot, BinnedVolume } from '../../../activities/aws/recycle-bin/contract.ts';
 import type { MirroredPool } from '../../../activities/backup-tools/contract.ts';
 import type {
   KubernetesDefinition,
@@ -20,7 +21,7 @@ import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
-import type { Lineage } from './lineage/record.ts';
+import type { AbandonedData, Lineage, RestorePoint } from './lineage/record.ts';
 
 /** The input of `decide`. */
 export interface RebindFacts {
@@ -44,6 +45,8 @@ export interface RebindFacts {
   /** Snapshot copies, one result per region; absent if the inventory names no other region. */
   readonly copies?: readonly SnapshotSearchResult[];
   readonly clusterSnapshots: ClusterSnapshots;
+  /** The PVC's deleted volumes and snapshots that can be restored; absent if the Recycle Bin was not checked. */
+  readonly recycleBin?: { readonly volumes: readonly BinnedVolume[]; readonly snapshots: readonly BinnedSnapshot[] };
   /** The facts of the pod's other PVCs, as far as they could be read; only if data is restored. */
   readonly siblings?: readonly { readonly claim: string; readonly facts: RebindFacts }[];
   /** Copies of the PVC in backup tools; absent in runs that started before sources were compared. */
@@ -75,15 +78,26 @@ export interface HeldWorkloadPlan {
   readonly pod?: PodHold;
 }
 
+/** Deleted snapshots to restore from the Recycle Bin, and the rule by which one of them becomes the source. */
+export interface SnapshotUndelete {
+  readonly snapshotIds: readonly string[];
+  readonly isNamed: boolean;
+  readonly asOf: string | null;
+  readonly abandoned: readonly AbandonedData[];
+  /** The time of the existing snapshot that is used if none is newer; null if there is no such snapshot. */
+  readonly fallbackAt: string | null;
+}
+
 export type DataSource =
   | {
       readonly kind: 'ebs-snapshot';
       readonly volume: Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
       /** Absent where the snapshot can be used as it is. */
       readonly fetch?: SnapshotFetch;
+      readonly undelete?: SnapshotUndelete;
     }
-  /** The volume exists, and only its PVC or PV was deleted. */
-  | { readonly kind: 'ebs-volume'; readonly volumeId: string }
+  /** The volume exists, and only its PVC or PV was deleted. With `undelete`, it is in the Recycle Bin. */
+  | { readonly kind: 'ebs-volume'; readonly volumeId: string; readonly undelete?: true }
   | {
       readonly kind: 'csi-snapshot';
       readonly snapshot: Pick<ImportSnapshotInput, 'driver' | 'snapshotHandle' | 'sourceVolumeMode' | 'snapshotClass'>;
@@ -182,6 +196,8 @@ export interface RebindStepState extends RevertStepState {
   isStopUnsure?: true;
   /** The unarchived snapshot, or its copy. */
   fetchedId?: string;
+  /** The snapshot from the Recycle Bin that replaces the planned one. */
+  undeleted?: { readonly point: RestorePoint; readonly sizeGiB: number };
   /** The final state of a backup tool's restore. */
   staged?: StagingState;
 }

@@ -4,7 +4,9 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { decide, identifyPlan, requireApprovalIfUnsigned } from './decide.ts';
+import { computeRecoveryPoint } from './draft.ts';
 import type { RebindFacts, RebindPlanData, RebindStepState } from './model.ts';
+import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
@@ -29,9 +31,15 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, 
     definitionsUri: null,
   }),
   steps,
-  verify: checks,
+  verify: (work, memory, context) => checks(withChosenSnapshot(work, memory), memory, context),
   outcomeScope: ({ namespace, pvc }) => ({ namespaces: [namespace], pvc }),
-  restoredFrom,
+  restoredFrom: (work, memory) => restoredFrom(withChosenSnapshot(work, memory)),
+  report: (work, memory, startedAt) => {
+    if (memory.undeleted === undefined) return {};
+    const { dataFrom } = withChosenSnapshot(work, memory);
+    const takenAt = dataFrom === 'unknown' ? null : dataFrom;
+    return { recoveryPoint: computeRecoveryPoint(memory.undeleted.point.id, takenAt, startedAt) };
+  },
 };
 
 function restoredFrom({ source, namespace, claim }: RebindPlanData): readonly string[] {

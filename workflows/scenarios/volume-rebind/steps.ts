@@ -13,6 +13,7 @@ import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
 import { retainInput } from './effects.ts';
 import { withLineage } from './lineage/record.ts';
 import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
+import { undeleteSnapshots, undeleteVolume } from './recycle-bin/steps.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { holdSteps, startWorkloads, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
 
@@ -50,7 +51,10 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
   }
   const { source } = work;
   return [
+    ...undeleteSnapshots(work, memory),
     ...before,
+    // After the PV is set to Retain, so that the driver does not delete the volume again.
+    ...undeleteVolume(work),
     ...fetchSnapshot(work, memory, context),
     ...(source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : []),
     ...stop,

@@ -4,6 +4,7 @@
  */
 import { proxyActivities } from '@temporalio/workflow';
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
+import type { RecycleBinActivities } from '../../../activities/aws/recycle-bin/contract.ts';
 import type { BackupToolActivities } from '../../../activities/backup-tools/contract.ts';
 import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
 import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
@@ -47,6 +48,7 @@ export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, reh
   proxyActivities<Ec2Activities>(reading);
 /** For optional reads. */
 export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(shortReadOptions);
+export const { listBinnedVolumes, listBinnedSnapshots } = proxyActivities<RecycleBinActivities>(shortReadOptions);
 export const { readDefinitions } = proxyActivities<S3Activities>(withBucketRetries(reading));
 export const { listClusterSnapshots } = proxyActivities<SnapshotActivities>(reading);
 
@@ -68,6 +70,9 @@ export const { waitWorkloadQuiet } = proxyActivities<ClaimActivities>(wait(limit
 export const { waitClaimBound } = proxyActivities<ClaimActivities>(wait(limits.bound));
 export const { waitWorkloadReady } = proxyActivities<ClaimActivities>(wait(limits.ready));
 export const { waitVolumeAvailable } = proxyActivities<Ec2Activities>(wait(limits.volume));
+export const { restoreBinnedVolume, restoreBinnedSnapshot } = proxyActivities<RecycleBinActivities>(
+  wait(limits.volume),
+);
 export const { waitSnapshotFetched } = proxyActivities<Ec2Activities>(wait(limits.fetch));
 export const { waitClusterSnapshotReady } = proxyActivities<SnapshotActivities>(wait(limits.snapshot));
 

@@ -4,9 +4,11 @@ import type { Consumer } from '../../../../activities/kubernetes/workloads/contr
 import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import { marks } from '../../../../contracts/marks.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import { getClaimLifecycle } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
+import { type BinnedChoice, chooseBinnedVolume, createdMs } from '../recycle-bin/volume.ts';
 import { chooseVolume } from './choose-volume.ts';
 import { describeHealth, refuseImpaired } from './impaired.ts';
 import { explainIfRecreatedEmpty, listClusterTagNames } from './other-volumes.ts';
@@ -40,6 +42,8 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
     if (facts.ec2Volume?.health?.status === 'unreadable') return stopWithRefusal('volume-state-unknown', message);
     return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
   }
+  const deleted = chooseBinnedVolume(admitted, facts);
+  if (deleted !== null && (volumeId !== undefined || volume !== null)) return undeleteVolume(deleted, facts, admitted);
   if (volumeId !== undefined) return chooseNamedVolume(volumeId, facts, admitted);
   // Runs that started before the search for all volumes use only the known volume.
   if (volume !== null || facts.volumes === undefined) {
@@ -49,6 +53,9 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
   }
   const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
   if (choice?.kind === 'refused') return stopWithRefusal(choice.code, choice.message);
+  // An existing volume may be one that the deleted volume had replaced.
+  const existingMs = choice?.kind === 'chosen' ? Date.parse(choice.volume.createdAt ?? '') : 0;
+  if (deleted !== null && createdMs(deleted.binned) > existingMs) return undeleteVolume(deleted, facts, admitted);
   if (choice?.kind === 'chosen') return rebindVolume(choice.volume, choice.reason, choice.doubts, facts, admitted);
   // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.
   return chooseSnapshotSource(admitted, facts, current.kind === 'alive' && !force ? null : facts.ec2Volume);
@@ -65,6 +72,21 @@ function chooseNamedVolume(volumeId: string, facts: RebindFacts, admitted: Admit
   const alone = volume.matches.every((match) => match === 'named');
   const word = `no tag or record confirms that ${volumeId} belongs to this PVC`;
   return { ...choice, warnings: alone ? [...choice.warnings, word] : choice.warnings };
+}
+
+function undeleteVolume(
+  { binned, restored, doubts }: BinnedChoice,
+  facts: RebindFacts,
+  admitted: Admitted<VolumeRebindInput>,
+): SourceChoice {
+  const choice = rebindVolume(restored, '', doubts, facts, admitted);
+  if (choice.kind !== 'volume') return choice;
+  const { volumeId, deletedAt, expiresAt } = binned;
+  const basis = `${volumeId} was deleted at ${formatTime(deletedAt)}, and is in the Recycle Bin`;
+  const warnings = [
+    `AWS deletes ${volumeId} permanently at ${formatTime(expiresAt)} unless it is restored before then; a rollback does not delete it again`,
+  ];
+  return { ...choice, binned, loss: { kind: 'lost', basis }, reason: basis, warnings };
 }
 
 /** Rebinds the volume only if nothing else uses it. */

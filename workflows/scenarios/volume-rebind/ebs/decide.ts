@@ -77,7 +77,10 @@ export function decideEbs(
     },
     { ...facts, ec2Volume: own },
   );
-  const { source, volumeObject, smallerRequest, attributes } = assembled;
+  const { volumeObject, smallerRequest, attributes } = assembled;
+  const isBinned = chosen.kind === 'volume' && chosen.binned !== undefined;
+  const source: EbsPlanData['source'] =
+    isBinned && assembled.source.kind === 'ebs-volume' ? { ...assembled.source, undelete: true } : assembled.source;
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
   const work: EbsPlanData = {
     cluster: input.cluster,
@@ -109,7 +112,7 @@ export function decideEbs(
     summary: summarizePlan(target, source, assembled.basis, placed),
     recoveryPoint:
       snapshot === null
-        ? { seconds: 0, basis: `the volume still exists: ${loss.basis}` }
+        ? { seconds: 0, basis: isBinned ? loss.basis : `the volume still exists: ${loss.basis}` }
         : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
     doubts: chosen.doubts,
     conditions: chosen.kind === 'snapshot' ? [newestCondition(chosen.passedOver)] : [],
@@ -159,7 +162,11 @@ function summarizePlan(
   basis: string | null,
   { zone, reason }: { readonly zone: string; readonly reason: string },
 ): string {
-  if (source.kind === 'ebs-volume') return `Rebind ${target} to its existing EBS volume ${source.volumeId}`;
+  if (source.kind === 'ebs-volume') {
+    return source.undelete
+      ? `Restore EBS volume ${source.volumeId} from the Recycle Bin, and rebind ${target} to it`
+      : `Rebind ${target} to its existing EBS volume ${source.volumeId}`;
+  }
   const { snapshotId, type, sizeGiB } = source.volume;
   return `Restore ${target} from ${snapshotId} to a new ${sizeGiB} GiB ${type} EBS volume in ${zone} (${reason}; volume type from ${basis})`;
 }

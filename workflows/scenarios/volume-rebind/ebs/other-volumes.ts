@@ -1,4 +1,5 @@
 import type { SnapshotCandidate, SnapshotMatch, VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
+import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
 import { clustersOf, inferClusterName, listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { formatTime } from '../../../../lib/text.ts';
@@ -13,12 +14,19 @@ export function listOtherVolumes(facts: RebindFacts, ownId: string | null): read
     .slice(0, 5);
 }
 
+export function describeBinnedVolume({ volumeId, expiresAt }: BinnedVolume): string {
+  return `${volumeId} (in the Recycle Bin until ${formatTime(expiresAt)})`;
+}
+
 /** A suffix for a refusal that names volumes which may hold the data. Empty if there are none. */
 export function suggestOtherVolumes(facts: RebindFacts, ownId: string | null): string {
-  const others = listOtherVolumes(facts, ownId);
+  const others = [
+    ...listOtherVolumes(facts, ownId).map(describeVolume),
+    ...(facts.recycleBin?.volumes ?? []).slice(0, 5).map(describeBinnedVolume),
+  ];
   if (others.length === 0) return '';
   const verb = others.length === 1 ? 'exists and is' : 'exist and are';
-  return `. However, ${others.map(describeVolume).join(', ')} ${verb} linked to a PVC of this name. To bind one, re-run with volumeId`;
+  return `. However, ${others.join(', ')} ${verb} linked to a PVC of this name. To bind one, re-run with volumeId`;
 }
 
 /**
@@ -35,6 +43,12 @@ export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly strin
   const volume = listOtherVolumes(facts, ec2Volume?.volumeId ?? null).find(({ createdAt }) => before(createdAt));
   if (volume !== undefined) {
     return `. The PVC (created ${formatTime(created)}) is newer than ${describeVolume(volume)}, which is linked to a PVC of this name: ${again} volumeId ${volume.volumeId}`;
+  }
+  const binned = (facts.recycleBin?.volumes ?? [])
+    .filter(({ createdAt, deletedAt }) => before(createdAt ?? deletedAt))
+    .toSorted((one, other) => other.deletedAt.localeCompare(one.deletedAt))[0];
+  if (binned !== undefined) {
+    return `. The PVC (created ${formatTime(created)}) is newer than ${describeBinnedVolume(binned)}, which is linked to a PVC of this name: ${again} volumeId ${binned.volumeId}`;
   }
   const older = ec2Snapshots?.candidates.find(
     (one) => before(one.startedAt) && one.volumeId !== ec2Volume?.volumeId && !isForeign(one, ours),

@@ -1,4 +1,5 @@
 import type { SnapshotCandidate, VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
+import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
 import type { RebindPlanData } from '../model.ts';
@@ -16,7 +17,13 @@ interface ChoiceDetails {
 
 /** The source of the PVC's data. */
 export type SourceChoice =
-  | (ChoiceDetails & { readonly kind: 'volume'; readonly own: VolumeFacts; readonly snapshot: null })
+  | (ChoiceDetails & {
+      readonly kind: 'volume';
+      readonly own: VolumeFacts;
+      readonly snapshot: null;
+      /** Set if the volume must first be restored from the Recycle Bin. */
+      readonly binned?: BinnedVolume;
+    })
   /** `own`: the lost volume according to EC2; null if its id is unknown. */
   | (ChoiceDetails & {
       readonly kind: 'snapshot';

@@ -12,6 +12,7 @@ import { recreateClaimInput, restoreClaimInput, restoreVolumeInput, swapInput } 
 import { toLineageTags } from '../lineage/record.ts';
 import type { DataSource, EbsPlanData, RebindStepState } from '../model.ts';
 import { claimTarget } from '../model.ts';
+import { withChosenSnapshot } from '../recycle-bin/snapshots.ts';
 
 export function createVolume(
   work: EbsPlanData,
@@ -22,7 +23,6 @@ export function createVolume(
   const { region } = work;
   const { recoveryId, workflowId } = context;
   const ours = { region, recoveryId, workflowId, pvName: volume.pvName };
-  const lineage = work.lineage && { lineageTags: toLineageTags(work.lineage.abandoned) };
   return {
     id: 'create-volume',
     title: 'Create an EBS volume from the snapshot',
@@ -41,8 +41,11 @@ export function createVolume(
       },
     },
     run: async () => {
+      const { source, lineage } = withChosenSnapshot(work, memory);
+      const chosen = source.kind === 'ebs-snapshot' ? source.volume : volume;
+      const tags = lineage && { lineageTags: toLineageTags(lineage.abandoned) };
       const made = await createAvailableVolume(
-        { ...volume, ...ours, ...lineage, snapshotId: memory.fetchedId ?? volume.snapshotId },
+        { ...chosen, ...ours, ...tags, snapshotId: memory.fetchedId ?? chosen.snapshotId },
         memory,
         context,
       );
@@ -70,7 +73,9 @@ export function claimSteps(work: EbsPlanData, memory: RebindStepState, context: 
         run: () => restoreClaim(restoreClaimInput(work, context)),
       },
       run: async () => {
-        const { uid, alreadyThere } = await recreateClaim(input);
+        const { uid, alreadyThere } = await recreateClaim(
+          recreateClaimInput(withChosenSnapshot(work, memory), context, null) ?? input,
+        );
         memory.claimUid = uid;
         return `created PVC with uid ${uid}${alreadyThere ? ' in an earlier attempt' : ''}`;
       },
@@ -104,7 +109,9 @@ export function swapVolumeObject(work: EbsPlanData, memory: RebindStepState, con
         throw ApplicationFailure.nonRetryable('an earlier step recorded no volume or no PVC', 'internal');
       }
       memory.volumeId = volumeId;
-      const swapped = await swapPersistentVolume(swapInput(work, context, { volumeId, claimUid }));
+      const swapped = await swapPersistentVolume(
+        swapInput(withChosenSnapshot(work, memory), context, { volumeId, claimUid }),
+      );
       return `created PV ${swapped.name} for ${volumeId}${swapped.alreadyThere ? ' in an earlier attempt' : ''}`;
     },
   };

@@ -77,10 +77,14 @@ export function excludeAbandoned(
   const applicable = listAbandonedAt(abandoned, input.asOf);
   const narrowed = excludePoints(excludeLaterPoints(facts, input), input, (point) => isAbandoned(point, applicable));
   if (facts.volumes === undefined) return narrowed;
-  const candidates = facts.volumes.candidates.filter(
-    ({ volumeId }) => volumeId === input.volumeId || !abandoned.some(({ volume }) => volume === volumeId),
-  );
-  return { ...narrowed, volumes: { ...facts.volumes, candidates } };
+  const isKept = ({ volumeId }: { readonly volumeId: string }) =>
+    volumeId === input.volumeId || !abandoned.some(({ volume }) => volume === volumeId);
+  const { volumes, recycleBin } = facts;
+  return {
+    ...narrowed,
+    volumes: { ...volumes, candidates: volumes.candidates.filter(isKept) },
+    ...(recycleBin && { recycleBin: { ...recycleBin, volumes: recycleBin.volumes.filter(isKept) } }),
+  };
 }
 
 /** The record once the plan has run. `chosen` is null if the plan binds an existing volume. */
@@ -111,6 +115,9 @@ export function extendAbandoned(
     // A volume that still exists may be snapshotted again.
     const isLost = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
     if (current !== null && !isLost && !entries.has(current)) abandon(current, chosen.time);
+    // A later recovery must not undelete a volume that this one has replaced.
+    for (const { volumeId } of facts.recycleBin?.volumes ?? [])
+      if (!entries.has(volumeId)) abandon(volumeId, chosen.time);
   }
   return [...entries.values()].slice(-maxEntries);
 }

@@ -19,6 +19,7 @@ import {
 } from './abandoned.ts';
 import type { RestorePoint } from './record.ts';
 import {
+  epoch,
   excludeLaterPoints,
   excludePoints,
   findChosenPoint,
@@ -61,7 +62,9 @@ export function decideWithLineage(
   const round = rounds.find((one) => one.own.id === chosen?.id);
   const abandoned = extendAbandoned(admitted, facts, known.abandoned, { work: verdict.work, chosen, now });
   const pending = chosen === null ? [] : siblings.filter(({ state }) => state !== 'restored');
-  const lost = pending.filter(({ state }) => state === 'lost');
+  const { source } = verdict.work;
+  const isUndeleted = source.kind === 'ebs-volume' && source.undelete === true;
+  const lost = (isUndeleted ? siblings : pending).filter(({ state }) => state === 'lost');
   const hasRecord = abandoned.length > 0 || siblings.length > 0 || Object.keys(readLiveLineage(facts)).length > 0;
   const skipped = describeSkipped(facts, input, eligible, chosen, { ...known, abandoned: applicable });
   const doubts = [
@@ -94,7 +97,9 @@ export function decideWithLineage(
       })),
     }),
   };
-  const givenUp = points.filter((point) => isAbandoned(point, abandoned) && !isAbandoned(point, known.abandoned));
+  const givenUp = (chosen?.time === epoch && source.kind === 'ebs-snapshot' ? [] : points).filter(
+    (point) => isAbandoned(point, abandoned) && !isAbandoned(point, known.abandoned),
+  );
   const warnings = [
     ...doubts.map(({ message }) => message),
     ...(known.isConfirmed ? skipped : []),
@@ -108,7 +113,7 @@ export function decideWithLineage(
     ...(givenUp.length === 0
       ? []
       : [`the newer data in ${listIds(givenUp)} is abandoned: later recoveries use it only if it is named`]),
-    ...lost.map(
+    ...[...lost, ...siblings.filter(({ isBinned }) => isBinned)].map(
       ({ claim }) => `PVC ${claim} of the same pod is lost too: the pod starts only after a volume-rebind of that PVC`,
     ),
   ];

@@ -90,6 +90,9 @@ export function findChosenPoint({ source, dataFrom }: RebindPlanData, facts: Reb
     case 'ebs-volume':
       return null;
     case 'ebs-snapshot':
+      // The step that restores it from the Recycle Bin supplies the time.
+      if (source.undelete?.fallbackAt === null)
+        return { id: source.volume.snapshotId, volume: null, time: epoch, backup: null };
       return (
         listEbsSnapshots(facts)
           .map(fromEbsSnapshot)
@@ -157,7 +160,7 @@ export function findCurrentVolume({ cluster, saved, ec2Volume }: RebindFacts): s
   return route.kind === 'csi' ? route.handle : (ec2Volume?.volumeId ?? null);
 }
 
-export function listIds(points: readonly RestorePoint[]): string {
+export function listIds(points: readonly Pick<RestorePoint, 'id'>[]): string {
   const ids = points.slice(0, 3).map(({ id }) => id);
   return points.length > ids.length ? `${ids.join(', ')} and ${points.length - ids.length} more` : ids.join(', ');
 }

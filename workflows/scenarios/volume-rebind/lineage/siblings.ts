@@ -7,6 +7,7 @@ import type { VolumeRebindInput } from '../contract.ts';
 import { chooseSource } from '../ebs/choose-source.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts } from '../model.ts';
+import { chooseBinnedVolume } from '../recycle-bin/volume.ts';
 import { storageRoute } from '../storage.ts';
 import { excludeAbandoned, findLineage, readLiveLineage } from './abandoned.ts';
 import type { RestorePoint } from './record.ts';
@@ -22,6 +23,8 @@ export interface Sibling {
   readonly volume: string | null;
   /** `restored`: by a recovery that left this PVC pending. */
   readonly state: 'lost' | 'restored' | 'live';
+  /** Whether its volume can be restored from the Recycle Bin, with all its data. It then counts as live. */
+  readonly isBinned?: true;
   /** Whether it may hold writes that are newer than `points`. */
   readonly mayBeNewer: boolean;
   /** What it can be restored from, newest first; if `restored`, what it was restored from. */
@@ -59,6 +62,8 @@ export function listSiblings(
     const narrowed = excludeAbandoned(siblingFacts, request.input, findLineage(request, siblingFacts).abandoned);
     const points = listUsablePoints(request, narrowed);
     if (siblingFacts.cluster.claim?.volumeName === null && points.length === 0) return [];
+    if (chooseBinnedVolume(request, narrowed) !== null)
+      return { claim, volume, state: 'live', isBinned: true, mayBeNewer: true, points: force ? points : [] };
     if (isLost(request, narrowed)) return { claim, volume, state: 'lost', mayBeNewer: false, points };
     // With `force` the operator may roll this one back next.
     return { claim, volume, state: 'live', mayBeNewer: true, points: force ? points : [] };

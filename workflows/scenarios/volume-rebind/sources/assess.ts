@@ -40,7 +40,8 @@ export async function dryRunSource(
 ): Promise<Partial<RebindFacts>> {
   if (source.kind === 'tool-copy')
     return { missingRights: await findMissingStagingRights({ cluster, kind: source.staging.from.kind }) };
-  if (source.kind !== 'ebs-snapshot') return {};
+  // EC2 rejects a dry run from a snapshot that is still in the Recycle Bin.
+  if (source.kind !== 'ebs-snapshot' || source.undelete?.fallbackAt === null) return {};
   const { volume, fetch } = source;
   const ours = { region, recoveryId, workflowId };
   if (fetch !== undefined) return { rehearsal: await rehearseSnapshotFetch({ ...ours, pvName: volume.pvName, fetch }) };

@@ -1,0 +1,63 @@
+import { patched } from '@temporalio/workflow';
+import type { Unread } from '../../../../activities/aws/recycle-bin/contract.ts';
+import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import { volumeId as volumeIdRule } from '../../../../contracts/names.ts';
+import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { listBinnedSnapshots, listBinnedVolumes, readVolumeUsers } from '../../../shared/volumes/proxies.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import { listExistingVolumes } from '../ebs/choose-volume.ts';
+import { classifyLoss } from '../ebs/source-choice.ts';
+import { findLineage } from '../lineage/abandoned.ts';
+import { listOwnEbsSnapshots } from '../lineage/restore-points.ts';
+import type { RebindFacts } from '../model.ts';
+import { readOptional } from '../sources/assess.ts';
+
+/** Adds the PVC's deleted volumes and snapshots. The Recycle Bin lists no tags, so other records must supply the volume ids. */
+export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): Promise<RebindFacts> {
+  const { cluster, force = false, asOf, volumeId } = admitted.input;
+  const { region } = admitted.settings;
+  const { ec2Volume, ec2Snapshots, volumeUsers } = facts;
+  const isAlive = classifyLoss(ec2Volume, null).kind === 'alive';
+  const existing = [...listExistingVolumes(facts), ...(isAlive && ec2Volume ? [ec2Volume] : [])];
+  const deletedIds = toVolumeIds([
+    volumeId,
+    ec2Volume?.volumeId,
+    ...listOwnEbsSnapshots(admitted, facts).map((one) => (one.matches.join() === 'named' ? null : one.volumeId)),
+    ...facts.clusterSnapshots.snapshots.map(({ content }) => content.volumeHandle),
+  ]).filter((id) => !existing.some((one) => one.volumeId === id));
+  const needsSnapshot = volumeId === undefined && (!isAlive || force || asOf !== undefined);
+  // Runs that started before this patch skip the Recycle Bin.
+  if ((deletedIds.length === 0 && !needsSnapshot) || !patched('volume-rebind-recycle-bin')) return facts;
+
+  const unread = [...(facts.unread ?? [])];
+  const list = async <Found extends object>(kind: string, ask: () => Promise<Found | Unread>, none: Found) => {
+    const what = `deleted ${kind.toLowerCase()} in the Recycle Bin`;
+    const found = await readOptional(what, ask, none, unread);
+    if (!('unread' in found)) return found;
+    unread.push(`${what} (check the IAM permission ec2:List${kind}InRecycleBin)`);
+    return none;
+  };
+  const earlier = asOf === undefined ? [] : findLineage(admitted, facts).abandoned.map(({ volume }) => volume);
+  const search = {
+    volumeIds: toVolumeIds([ec2Volume?.volumeId, ...earlier]),
+    snapshotIds: (ec2Snapshots?.missing ?? []).filter((id) => /^snap-[0-9a-f]+$/.test(id)),
+  };
+  const [{ volumes }, { snapshots }] = await Promise.all([
+    deletedIds.length === 0
+      ? { volumes: [] }
+      : list('Volumes', () => listBinnedVolumes({ region, volumeIds: deletedIds }), { volumes: [] }),
+    needsSnapshot
+      ? list('Snapshots', () => listBinnedSnapshots({ region, ...search }), { snapshots: [] })
+      : { snapshots: [] },
+  ]);
+  const found = { ...facts, unread, recycleBin: { volumes, snapshots } };
+  if (volumes.length === 0) return found;
+  // Another PV may still refer to a deleted volume.
+  const users = await readVolumeUsers({ cluster, volumeIds: volumes.map((one) => one.volumeId), instanceIds: [] });
+  const objects = [...(volumeUsers?.objects ?? []), ...users.objects];
+  return { ...found, volumeUsers: { ...(volumeUsers ?? users), objects } };
+}
+
+function toVolumeIds(ids: readonly (string | null | undefined)[]): string[] {
+  return [...new Set(ids.map((id) => id ?? ''))].filter((id) => id !== unrelatedVolume && volumeIdRule.accepts(id));
+}
