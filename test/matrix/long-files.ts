@@ -44,6 +44,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/package/install-routes.sandbox.test.ts': 'test/sandbox/package/run-embedded.sandbox.test.ts',
   'test/sandbox/readiness/readiness.velero.test.ts': 'test/unit/workflows/services/readiness',
   'test/sandbox/runbook/by-hand.velero.test.ts': 'test/unit/client/runbook',
+  'test/sandbox/volume-rebind/go-back.sandbox.test.ts': 'test/unit/workflows/scenarios/volume-rebind',
 };
 
 /**

@@ -19,6 +19,7 @@ import {
   lose,
   workflowIdOf,
 } from '../worlds/claim-world.ts';
+import { deleteSnapshotsOf, retainDeleted } from '../worlds/restores/retention-rules.ts';
 import { deployStatefulSet, getPodUids } from '../worlds/stateful-set.ts';
 import { approveWhenAsked } from './approve.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
@@ -144,7 +145,48 @@ function memberSituation(storage: 'gp3' | 'ceph', cancelledIn?: string): Situati
   };
 }
 
+/** The volume, or only its snapshots, are in the Recycle Bin. */
+function binnedSituation(type: 'EBS_VOLUME' | 'EBS_SNAPSHOT', cancelledIn?: string): Situation {
+  return {
+    ...situation(cancelledIn === undefined ? {} : { cancelledIn }),
+    async prepare({ sandbox, access, temporal }, namespace) {
+      const deleteRule = await retainDeleted(sandbox, namespace, type);
+      const world = await lightWorld(access, namespace);
+      const { handle: volumeId } = await whenBound(access.api, namespace, world.claim);
+      await deleteSnapshotsOf(sandbox, volumeId);
+      await lose(sandbox, world);
+      let isOver = false;
+      // The data loss of a deleted snapshot is unknown, which needs approval if there is an RPO target.
+      const handle = temporal.client.workflow.getHandle(workflowIdOf(world));
+      const approval = type === 'EBS_SNAPSHOT' && approveWhenAsked(handle, 300_000, () => isOver).catch(() => {});
+      return {
+        input: inputOf(world),
+        async problems(result, recoveryId) {
+          const wrong = wrongEnd(result, cancelledIn === undefined ? 'recovered' : 'cancelled');
+          if (wrong.length > 0) return wrong;
+          if (cancelledIn === undefined)
+            return recoveredProblems(access, world, recoveryId, { ebs: type === 'EBS_SNAPSHOT' });
+          const isKept = (await access.cloud.volume(volumeId)) !== undefined;
+          return [
+            ...(isKept ? [] : [`${volumeId} was deleted again`]),
+            ...(await undoneProblems(access, world, recoveryId)),
+          ];
+        },
+        async remove() {
+          isOver = true;
+          await approval;
+          await deleteRule();
+          await removeNamespace(access, namespace);
+        },
+      };
+    },
+  };
+}
+
 const situations = {
+  'volume-binned': binnedSituation('EBS_VOLUME'),
+  'volume-binned-cancelled': binnedSituation('EBS_VOLUME', 'waitClaimBound'),
+  'snapshot-binned': binnedSituation('EBS_SNAPSHOT'),
   member: memberSituation('gp3'),
   'member-ceph': memberSituation('ceph'),
   'member-cancelled': memberSituation('gp3', 'waitClaimBound'),
@@ -190,6 +232,10 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     findVolumes: everyTime,
     readVolumeUsers: [{ situation: 'objects-deleted' }],
     readVolume: [{ situation: 'volume-deleted' }, { situation: 'volume-deleted', call: 2 }],
+    listBinnedVolumes: [{ situation: 'volume-binned' }],
+    listBinnedSnapshots: [{ situation: 'snapshot-binned' }],
+    restoreBinnedVolume: [{ situation: 'volume-binned' }],
+    restoreBinnedSnapshot: [{ situation: 'snapshot-binned' }],
     rehearseCreateVolume: everyTime,
     dryRunChanges: everyTime,
     acquireScopes: everyTime,
@@ -215,7 +261,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     importClusterSnapshot: withDriverSnapshot,
     waitClusterSnapshotReady: withDriverSnapshot,
     removeImportedSnapshot: withDriverSnapshot,
-    restorePersistentVolume: whenCancelled,
+    restorePersistentVolume: [...whenCancelled, { situation: 'volume-binned-cancelled' }],
     deleteRecoveryVolume: whenCancelled,
     restoreReclaimPolicy: whenCancelled,
     restoreClaim: [{ situation: 'claim-deleted-cancelled' }, { situation: 'member-ceph-cancelled' }],

@@ -59,6 +59,8 @@ async function planned(answers: Answers): Promise<Report> {
       saveReport,
       findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
       findFastRestores: async () => [],
+      listBinnedVolumes: async () => ({ volumes: [] }),
+      listBinnedSnapshots: async () => ({ snapshots: [] }),
       ...usual,
       ...answers,
     },

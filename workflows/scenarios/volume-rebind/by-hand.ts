@@ -6,7 +6,7 @@ export const procedure: Procedure = {
   repairs: true,
   symptom: () =>
     'Pods are stuck in `ContainerCreating` with `FailedAttachVolume` or `InvalidVolume.NotFound`, a PVC is `Lost`, or a PVC was deleted ' +
-    '(`persistentvolumeclaim "..." not found`).',
+    '(`persistentvolumeclaim "..." not found`). If the volume exists but its data is bad, add `asOf` with a time before the damage.',
   starts: (cluster) => [
     {
       when: 'Replace NAMESPACE and CLAIM with the namespace and name of the PVC',
@@ -14,8 +14,39 @@ export const procedure: Procedure = {
       input: { namespace: 'NAMESPACE', pvc: 'CLAIM' },
     },
   ],
-  byHand: (cluster) => [survivingClaim(cluster), missingClaim(cluster)],
+  byHand: (cluster) => [binnedData(cluster), survivingClaim(cluster), missingClaim(cluster)],
 };
+
+function binnedData({ aws }: NamedCluster): ByHand {
+  return {
+    title: 'the EBS volume or its snapshots are in the Recycle Bin',
+    before: 'Check this first: a volume from the Recycle Bin comes back with no data loss.',
+    steps: [
+      {
+        what: 'Look for the deleted volume and its deleted snapshots.',
+        commands: `
+VOLUME=
+${aws} ec2 list-volumes-in-recycle-bin --query "Volumes[?VolumeId=='\${VOLUME:?}'].[VolumeId,AvailabilityZone,RecycleBinExitTime]" --output text
+${aws} ec2 list-snapshots-in-recycle-bin --query "Snapshots[?VolumeId=='\${VOLUME:?}'].[SnapshotId,RecycleBinExitTime]" --output text`,
+        note: '`VOLUME` is the `volumeHandle` of the PV, or the `VolumeId` of one of its snapshots. AWS deletes a resource permanently at its exit time.',
+      },
+      {
+        what: 'If the volume is listed, restore it.',
+        commands: `
+${aws} ec2 restore-volume-from-recycle-bin --volume-id "\${VOLUME:?}"`,
+        note:
+          'First set the reclaim policy of its PV to Retain. The volume keeps its ID, so delete the stuck pod to attach it again. If the PV or PVC was ' +
+          'deleted, recreate them for this volume as below.',
+      },
+      {
+        what: 'Otherwise restore each listed snapshot, and continue below.',
+        commands: `
+SNAPSHOT=
+${aws} ec2 restore-snapshot-from-recycle-bin --snapshot-id "\${SNAPSHOT:?}" --query StartTime --output text`,
+      },
+    ],
+  };
+}
 
 function survivingClaim(cluster: NamedCluster): ByHand {
   const { aws, kubectl, facts } = cluster;
@@ -47,7 +78,7 @@ ${aws} sts get-caller-identity --query Account --output text
 ${aws} ec2 describe-volumes --volume-ids "\${VOLUME:?}" --query 'Volumes[].[State,AvailabilityZone,VolumeType,Iops,Throughput,Size]' --output text`,
         note:
           'It is lost if this cluster’s account returns `InvalidVolume.NotFound`, or if its state is `error` or `deleting`. If it is `available` or `in-use`, ' +
-          '**stop here** and find out why it does not attach.',
+          '**stop here** and find out why it does not attach, unless you are going back to a point in time because its data is bad.',
       },
       {
         what: 'Choose a snapshot. The newest is last in the list.',
@@ -58,7 +89,7 @@ for FILTER in "volume-id,Values=\${VOLUME:?}" "tag:kubernetes.io/created-for/pv/
 done | sort -u
 
 SNAPSHOT=`,
-        note: 'Everything written after the snapshot started is lost. If another cluster in this account has a PV of the same name, compare the tags.',
+        note: 'To go back to a point in time, choose the last one that started at or before it. Everything written after the snapshot started is lost. If another cluster in this account has a PV of the same name, compare the tags.',
       },
       {
         what: 'Find the workload.',

@@ -12,6 +12,7 @@ it('a recovery goes on where nobody says what other accounts share: its own snap
   const answers: Readonly<Record<string, unknown>> = {
     ...{ readClaimFacts: cluster, listClusterSnapshots: { supported: true, snapshots: [] }, readVolume: lost },
     ...{ findClaimCopies: { copies: [], unusable: [], unread: [] }, findFastRestores: [] },
+    ...{ listBinnedVolumes: { volumes: [] }, listBinnedSnapshots: { snapshots: [] } },
     ...{ findVolumes: searched().volumes, readVolumeUsers: searched().volumeUsers },
     ...{ rehearseCreateVolume: { outcome: 'accepted' }, dryRunChanges: { asked: 1, refused: [], unanswered: [] } },
   };

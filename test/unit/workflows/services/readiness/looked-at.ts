@@ -109,6 +109,8 @@ export class LookedAt implements AnsweringActivities {
       }),
       listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
       findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
+      listBinnedVolumes: async () => ({ volumes: [] }),
+      listBinnedSnapshots: async () => ({ snapshots: [] }),
       readVolumeUsers: async () => ({ objects: [], nodes: [], nodesWithoutInstance: [] }),
       dryRunChanges: async () => ({ asked: 5, refused: [], unanswered: [] }),
       readVeleroHealth: async () => health,
