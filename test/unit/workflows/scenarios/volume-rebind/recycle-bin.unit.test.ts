@@ -99,7 +99,7 @@ describe('snapshots in the Recycle Bin', () => {
     const { source } = proceeding(snapshotsInBin(binned('snap-a', 40), binned('snap-b', -5))).work;
     expect(source).toMatchObject({
       volume: { snapshotId: 'snap-1' },
-      undelete: { snapshotIds: ['snap-a'], fallbackAt: at(0) },
+      undelete: { snapshotIds: ['snap-a'], fallbackAt: snapshot.startedAt },
     });
   });
 
