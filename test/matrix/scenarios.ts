@@ -4,6 +4,7 @@ import { matrix as chaosDrills } from './chaos-drills.ts';
 import { matrix as etcdWhole } from './etcd-whole.ts';
 import { matrix as karpenter } from './karpenter.ts';
 import { matrix as movedData } from './moved-data.ts';
+import { matrix as readiness } from './readiness.ts';
 import { matrix as rebindSources } from './rebind-sources.ts';
 import { matrix as runbook } from './runbook.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
@@ -15,6 +16,7 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   chaosDrills,
   etcdWhole,
   runbook,
+  readiness,
   rebindSources,
   backupPolicies,
   movedData,
