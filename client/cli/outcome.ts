@@ -40,7 +40,7 @@ export async function followToEnd(
   const result = ended instanceof ClientError || ended.kind === 'left' ? null : ended.result;
   const last = ended instanceof ClientError ? null : ended.last;
   if (!json && result?.status === 'planned' && last?.plan) {
-    printText(renderPlan(printable(last.plan), screen.style).join('\n'));
+    printText(renderPlan(printable(last.plan), screen.style, printable(last)).join('\n'));
   }
   if (json) {
     const report = await fetchReport(recoveries, workflowId, runId);

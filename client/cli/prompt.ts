@@ -42,7 +42,7 @@ function buildQuestion(progress: Progress, steering: Steering, actor: string): Q
     const answer = (decision: 'approve' | 'reject') => () =>
       steering.approve(progress, { actor, planHash: plan.hash, decision });
     const answers = { yes: answer('approve'), no: answer('reject') };
-    return { about: renderPlan(printable(plan), style), words: 'Approve this plan?', answers };
+    return { about: renderPlan(printable(plan), style, printable(progress)), words: 'Approve this plan?', answers };
   }
   if (standstill === 'needs-operator' && operatorRequest !== null) {
     const { stepId, title, code, message, next, allowed } = operatorRequest;

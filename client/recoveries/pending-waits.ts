@@ -8,6 +8,7 @@ import { progressQuery } from '../../contracts/recovery/messages.ts';
 import { describeWait, type Progress, type Wait } from '../../contracts/recovery/progress.ts';
 import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
+import { addChildren, advanceClock, noAnswer } from './progress-times.ts';
 
 type Description = temporal.api.workflowservice.v1.IDescribeWorkflowExecutionResponse;
 type PendingActivity = temporal.api.workflow.v1.IPendingActivityInfo;
@@ -20,10 +21,12 @@ const silentMs = 10_000;
 const childLimitMs = 2_000;
 /** A drill starts a cluster-recovery, which starts an etcd-restore, which starts a namespace-restore. */
 const maxDepth = 3;
+/** Above the 20 child recoveries that a cluster recovery runs at once. */
+const maxChildren = 25;
 const maxWaits = 5;
 const maxDetailLength = 1_000;
 
-/** Returns the progress unchanged if Temporal does not answer: this is for display only. */
+/** If Temporal does not answer, only the times are corrected: this is for display only. */
 export async function withWaits(
   client: Client,
   handle: WorkflowHandle,
@@ -33,72 +36,65 @@ export async function withWaits(
   // A worker of another version may answer with less.
   if (progress.phase === 'done' || progress.steps === undefined) return progress;
   const description = await handle.describe().catch(() => null);
-  if (description?.status.name !== 'RUNNING') return progress;
-  const pending = await listPending(client, description.raw, progress, now, maxDepth).catch(() => []);
-  const detail = pending.map((wait) => describeWait(wait, progress.workflowId)).join('; ');
+  if (description === null) return advanceClock(progress, now);
+  if (description.status.name === 'RUNNING') return addPending(client, description.raw, progress, now, maxDepth);
+  // Terminated or timed out: its time ended when it was closed.
+  const closed = description.closeTime?.getTime();
+  return closed === undefined ? progress : { ...advanceClock(progress, closed), etaSeconds: null };
+}
+
+async function addPending(
+  client: Client,
+  { pendingActivities, pendingChildren }: Description,
+  progress: Progress,
+  now: number,
+  depth: number,
+): Promise<Progress> {
+  const { workflowId, currentStep, phase } = progress;
+  const childIds = (pendingChildren ?? [])
+    .filter(({ workflowTypeName }) => depth > 0 && workflowTypeName !== notificationsWorkflowType)
+    .slice(0, maxChildren)
+    .map((child) => child.workflowId ?? '');
+  const [own, answers] = await Promise.all([
+    Promise.all((pendingActivities ?? []).map((activity) => readActivity(client, activity, now))),
+    Promise.all(childIds.map(async (id) => [id, await readChild(client, id, now, depth - 1)] as const)),
+  ]);
+  const pending = selectWaits([
+    ...own.flatMap((wait) => (wait === null ? [] : { workflowId, step: currentStep ?? phase, ...wait })),
+    ...answers.flatMap(([id, child]) => listChildWaits(id, child)),
+  ]);
+  const detail = pending.map((wait) => describeWait(wait, workflowId)).join('; ');
   return {
-    ...advanceClock(progress, now),
+    ...addChildren(advanceClock(progress, now), new Map(answers)),
     waits: [...pending, ...(progress.waits ?? [])],
     steps: progress.steps.map((step) => (step.state === 'running' && detail !== '' ? { ...step, detail } : step)),
   };
 }
 
-/** A workflow's clock does not advance between two events. Pure. */
-function advanceClock(progress: Progress, now: number): Progress {
-  const { startedAt, elapsedSeconds, etaSeconds, result, standstill, plan } = progress;
-  const lag = (now - startedAt) / 1000 - elapsedSeconds;
-  if (result !== null || !(lag > 0)) return progress;
-  const advanced = { ...progress, elapsedSeconds: elapsedSeconds + lag };
-  const running = progress.steps.find(({ state }) => state === 'running');
-  if (running?.startedAt == null || etaSeconds === null || standstill !== null) return advanced;
-  const expected = plan?.steps.find(({ id }) => id === running.id)?.expectedSeconds ?? 0;
-  const overrun = (now - running.startedAt) / 1000 - expected;
-  const used = Math.min(lag, Math.max(0, lag - overrun));
-  return { ...advanced, etaSeconds: Math.max(0, etaSeconds - used), lateSeconds: Math.max(0, overrun) };
-}
-
-async function listPending(
-  client: Client,
-  { pendingActivities, pendingChildren }: Description,
-  { workflowId, currentStep, phase }: Progress,
-  now: number,
-  depth: number,
-): Promise<readonly Wait[]> {
-  const children = (pendingChildren ?? [])
-    .filter(({ workflowTypeName }) => depth > 0 && workflowTypeName !== notificationsWorkflowType)
-    .slice(0, maxWaits);
-  const [own, ofChildren] = await Promise.all([
-    Promise.all((pendingActivities ?? []).map((activity) => readActivity(client, activity, now))),
-    Promise.all(children.map((child) => listChildWaits(client, child, now, depth - 1))),
-  ]);
-  const waits = [
-    ...own.flatMap((wait) => (wait === null ? [] : { workflowId, step: currentStep ?? phase, ...wait })),
-    ...ofChildren.flat(),
-  ];
+/** Drops duplicates and puts the waits that may need an operator first. */
+function selectWaits(waits: readonly Wait[]): readonly Wait[] {
   const distinct = new Map(waits.map((wait) => [`${wait.workflowId} ${wait.detail}`, wait]));
   const rank = ({ state }: Wait) => Number(state === 'no-worker' || state === 'retrying');
   return [...distinct.values()].toSorted((one, other) => rank(other) - rank(one)).slice(0, maxWaits);
 }
 
-async function listChildWaits(
-  client: Client,
-  child: temporal.api.workflow.v1.IPendingChildExecutionInfo,
-  now: number,
-  depth: number,
-): Promise<readonly Wait[]> {
-  const workflowId = child.workflowId ?? '';
+/** Null if the child gives no answer that can be trusted. */
+async function readChild(client: Client, workflowId: string, now: number, depth: number): Promise<Progress | null> {
   const handle = client.workflow.getHandle(workflowId);
   try {
     const [progress, { raw }] = await client.withDeadline(Date.now() + childLimitMs, () =>
       Promise.all([handle.query(progressQuery), handle.describe()]),
     );
-    if (findAuthenticityProblem(progress) !== null) return [];
-    const waits = [...(await listPending(client, raw, progress, now, depth)), ...(progress.waits ?? [])];
-    const step = progress.currentStep ?? progress.phase;
-    return waits.length > 0 ? waits : [{ workflowId, step, detail: progress.standstill ?? 'in progress' }];
+    return findAuthenticityProblem(progress) === null ? await addPending(client, raw, progress, now, depth) : null;
   } catch {
-    return [{ workflowId, step: 'child recovery', detail: 'no worker has answered a progress query' }];
+    return null;
   }
+}
+
+function listChildWaits(workflowId: string, child: Progress | null): readonly Wait[] {
+  if (child === null) return [{ workflowId, step: 'child recovery', detail: noAnswer }];
+  const { waits = [], currentStep, phase, standstill } = child;
+  return waits.length > 0 ? waits : [{ workflowId, step: currentStep ?? phase, detail: standstill ?? 'in progress' }];
 }
 
 async function readActivity(

@@ -1,7 +1,7 @@
 import { type Client, defaultPayloadConverter } from '@temporalio/client';
 import type { Payload } from '@temporalio/common';
 import { z } from 'zod';
-import type { Progress } from '../../contracts/recovery/progress.ts';
+import { type Progress, toChildProgress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { ReportEntry, StoredReport } from '../../contracts/recovery/stored-report.ts';
 import { checkFormat } from '../../errors/formats.ts';
@@ -107,7 +107,7 @@ export function unreadableEntry(entry: ReportEntry, reason: string): ListedRecov
 }
 
 export function toProgress(final: FinalReport): Progress {
-  const { workflowId, runId, recoveryId, slug, cluster, target, plan, steps, evidence, timeline, result } =
+  const { workflowId, runId, recoveryId, slug, cluster, target, plan, steps, evidence, timeline, result, children } =
     final.report;
   const startedAt = Date.parse(final.report.startedAt);
   const endedAt = final.report.endedAt === null ? (timeline.at(-1)?.at ?? startedAt) : Date.parse(final.report.endedAt);
@@ -119,6 +119,7 @@ export function toProgress(final: FinalReport): Progress {
     etaSeconds: null,
     lateSeconds: 0,
     ...{ plan, steps, evidence, operatorRequest: null },
+    ...(children !== undefined && { children: children.map((child) => toChildProgress(child, endedAt)) }),
     timeline: [
       ...timeline,
       { at: endedAt, what: `${saved ? 'Report saved' : 'Report not saved'}: ${uri}`, actor: null },

@@ -48,9 +48,37 @@ export interface RecoveryPoint {
   readonly ifLostNow?: true;
 }
 
+/** Something that a step deletes or cannot roll back. `target` is empty if `action` names it. */
+export interface Consequence {
+  readonly action: string;
+  readonly target: string;
+}
+
+/** What the plan of a child recovery adds to its parent's summary. */
+export interface ChildPlan {
+  readonly workflowId: string;
+  readonly problem: string;
+  readonly deletions: readonly Consequence[];
+  readonly irreversible: readonly Consequence[];
+  /** The names of the work that the child itself plans later. */
+  readonly unplanned: readonly string[];
+}
+
+/** A step whose child recoveries are planned only when it starts. */
+export interface UnplannedStep {
+  readonly stepId: string;
+  /** What it recovers: `nodes`. */
+  readonly name: string;
+}
+
 /** What `decide` contributes to the plan; the engine adds steps, durations and the hash. */
 export interface PlanDraft {
   readonly summary: string;
+  /** What is broken. Default: the verdict's reason. */
+  readonly problem?: string;
+  /** The child recoveries that are already planned. */
+  readonly children?: readonly ChildPlan[];
+  readonly unplanned?: readonly UnplannedStep[];
   readonly recoveryPoint: RecoveryPoint;
   readonly preconditions: readonly Precondition[];
   /** What the approver must know, such as what is deleted or not restored. */
@@ -64,6 +92,8 @@ export interface PlanDraft {
 export interface Plan extends PlanDraft {
   /** Hex SHA-256 of the data that decides what will be done, without display text. Equal hashes mean the same effects on the same targets. */
   readonly hash: string;
+  /** The scenario that created the plan, which may be a child of the recovery that shows it. Absent in plans of earlier releases. */
+  readonly scenario?: string;
   readonly steps: readonly PlanStep[];
   /** The sum of the steps' expected durations. */
   readonly recoveryTimeSeconds: number;

@@ -66,6 +66,35 @@ export interface Wait {
   readonly lastError?: string;
 }
 
+/** A child recovery as its parent records it. Times are milliseconds since the epoch. */
+export interface ChildRun {
+  readonly workflowId: string;
+  /** The parent's step that started it. */
+  readonly stepId: string | null;
+  /** `running`, the status of its result, or `failed` if it ended without a result. */
+  readonly status: string;
+  readonly startedAt: number;
+  readonly endedAt: number | null;
+}
+
+/** The optional fields come from the child itself. They are absent once it has ended, and if it does not answer. */
+export interface ChildProgress extends ChildRun {
+  readonly elapsedSeconds: number;
+  /** Null if unknown, and after the end. */
+  readonly etaSeconds: number | null;
+  readonly phase?: Phase;
+  readonly standstill?: Standstill;
+  readonly currentStep?: string;
+  /** What it is waiting for, one line each. */
+  readonly waitingFor?: readonly string[];
+  readonly children?: readonly ChildProgress[];
+}
+
+/** A child's times at `now`, from its parent's record alone. Pure. */
+export function toChildProgress(run: ChildRun, now: number): ChildProgress {
+  return { ...run, elapsedSeconds: Math.max(0, (run.endedAt ?? now) - run.startedAt) / 1000, etaSeconds: null };
+}
+
 /** The result of the `progress` query, which `watch` and the API show. */
 export interface Progress {
   readonly workflowId: string;
@@ -78,7 +107,7 @@ export interface Progress {
   readonly standstill: Standstill;
   readonly startedAt: number;
   readonly elapsedSeconds: number;
-  /** Estimated remaining time; null before there is a plan and while the recovery waits for an operator. */
+  /** Estimated remaining time. Null if unknown: without a plan, while blocked, far behind the plan, or with steps not planned yet. */
   readonly etaSeconds: number | null;
   /** How far the running step exceeds its estimate. Absent from workers of earlier releases. */
   readonly lateSeconds?: number;
@@ -90,6 +119,8 @@ export interface Progress {
   /** The client adds pending activities and child recoveries, which the workflow cannot see. Absent or empty if there is no wait. */
   readonly waits?: readonly Wait[];
   readonly steps: readonly StepProgress[];
+  /** Child recoveries in the order of their start; absent if there are none. */
+  readonly children?: readonly ChildProgress[];
   readonly evidence: readonly Evidence[];
   readonly operatorRequest: OperatorRequest | null;
   readonly timeline: readonly TimelineEntry[];
@@ -107,4 +138,35 @@ export function describeWait({ workflowId, step, detail }: Wait, shownWorkflowId
 export function listWaitsOutsideSteps({ steps, waits = [] }: Progress): readonly string[] {
   if (steps.some(({ state }) => state === 'running')) return [];
   return waits.map(({ step, detail }) => `${step}: ${detail}`);
+}
+
+const standstillWaits: Readonly<Record<NonNullable<Standstill>, string>> = {
+  'awaiting-approval': 'approval of the plan',
+  'needs-operator': "an operator's decision",
+  'awaiting-scope': 'another recovery of the same resources to end',
+  paused: 'an operator to resume the recovery',
+};
+
+/** What the recovery itself is waiting for, without the waits of its child recoveries. Pure. */
+export function listOwnWaits({ workflowId, standstill, operatorRequest, waits = [] }: Progress): readonly string[] {
+  const cause = standstill === 'needs-operator' && operatorRequest !== null ? `: ${operatorRequest.message}` : '';
+  return [
+    ...(standstill === null ? [] : [`${standstillWaits[standstill] ?? standstill}${cause}`]),
+    ...waits.filter((wait) => wait.workflowId === workflowId).map(({ detail }) => detail),
+  ];
+}
+
+/** The step, rollback or phase that a running recovery is in, also while it is blocked. Pure. */
+export function getCurrentStep({ currentStep, operatorRequest, steps, phase }: Progress): string {
+  const running = steps.find(({ state }) => state === 'running');
+  return (
+    currentStep ?? running?.title ?? operatorRequest?.title ?? (phase === 'awaiting-approval' ? 'Approval' : phase)
+  );
+}
+
+/** Whether the running step has overrun its estimate by more than half, and by more than ten seconds. Pure. */
+export function isBehindPlan({ lateSeconds = 0, steps, plan }: Progress): boolean {
+  const running = steps.find(({ state }) => state === 'running');
+  const expected = plan?.steps.find(({ id }) => id === running?.id)?.expectedSeconds ?? 0;
+  return lateSeconds > Math.max(10, expected / 2);
 }

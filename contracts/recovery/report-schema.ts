@@ -27,9 +27,29 @@ const result = z.discriminatedUnion('status', [
   z.object({ status: z.literal('cancelled'), reason: text, undone: texts, left: texts }),
 ]);
 
+const consequences = z.array(z.object({ action: text, target: text }));
+
 const plan = z.object({
   hash: text.describe('SHA-256 of the data that determines what the plan does.'),
+  scenario: z.exactOptional(text),
   summary: text,
+  problem: z.exactOptional(text).describe('What is broken.'),
+  children: z
+    .exactOptional(
+      z.array(
+        z.object({
+          workflowId: text,
+          problem: text,
+          deletions: consequences,
+          irreversible: consequences,
+          unplanned: texts,
+        }),
+      ),
+    )
+    .describe('The child recoveries that were planned with this plan.'),
+  unplanned: z
+    .exactOptional(z.array(z.object({ stepId: text, name: text })))
+    .describe('The steps whose child recoveries are planned when they start.'),
   recoveryPoint: z.object({
     seconds,
     basis: text,
@@ -166,6 +186,13 @@ export const reportSchema = z.object({
   recoveryPoints: z.exactOptional(
     z.array(z.object({ of: z.enum(['control plane', 'claim', 'namespace']), name: text, seconds, basis: text })),
   ),
+  children: z
+    .exactOptional(
+      z.array(
+        z.object({ workflowId: text, stepId: text.nullable(), status: text, startedAt: at, endedAt: at.nullable() }),
+      ),
+    )
+    .describe('The child recoveries that this run started.'),
   restoredFrom: z.exactOptional(texts).describe('Keys of the restore points that were restored and verified.'),
   drill: z.exactOptional(drill).describe('Only for recovery-drill.'),
 }) satisfies z.ZodType<Report>;

@@ -1,7 +1,7 @@
 import type { ActorProof } from './actor-proof.ts';
 import type { DrillReport } from './drill.ts';
 import type { Plan } from './plan.ts';
-import type { StepProgress, TimelineEntry } from './progress.ts';
+import type { ChildRun, StepProgress, TimelineEntry } from './progress.ts';
 import type { Evidence, Problem, RecoveryResult } from './result.ts';
 
 export interface ReportHead {
@@ -81,6 +81,8 @@ export interface Report extends ReportHead {
   readonly layers?: readonly ReportLayer[];
   /** Only for a cluster recovery: per PVC and per namespace. */
   readonly recoveryPoints?: readonly ReportPoint[];
+  /** The child recoveries that this run started. Absent if there were none, and in older reports. */
+  readonly children?: readonly ChildRun[];
   /** Keys of the restore points that were restored and verified. */
   readonly restoredFrom?: readonly string[];
   /** Only for a drill. */

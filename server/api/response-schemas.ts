@@ -57,7 +57,23 @@ export const progress = z.looseObject({
     .string()
     .nullable()
     .describe('Why the recovery is waiting: `awaiting-approval`, `needs-operator`, `paused`...'),
+  elapsedSeconds: z.number().describe('Since the start, including time spent waiting.'),
+  etaSeconds: z.number().nullable().describe('Estimated remaining time. Null if unknown.'),
   plan: plan.nullable(),
+  children: z
+    .array(
+      z.looseObject({
+        workflowId: z.string(),
+        stepId: z.string().nullable().describe('The step that started it.'),
+        status: z.string().describe('`running`, the status of its result, or `failed`.'),
+        elapsedSeconds: z.number(),
+        etaSeconds: z.number().nullable(),
+        currentStep: z.string().optional(),
+        waitingFor: z.array(z.string()).optional(),
+      }),
+    )
+    .optional()
+    .describe('Child recoveries. A running one lists its own in `children`.'),
   steps: z.array(z.looseObject({ id: z.string(), title: z.string(), state: z.string() })),
   waits: z
     .array(z.looseObject({ workflowId: z.string(), step: z.string(), detail: z.string() }))

@@ -54,14 +54,15 @@ export interface Planned {
 
 export function buildScenarioPlan<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
-  { work, draft }: Pick<Extract<Verdict<Work>, { kind: 'proceed' }>, 'work' | 'draft'>,
+  { work, draft, reason }: Pick<Extract<Verdict<Work>, { kind: 'proceed' }>, 'work' | 'draft' | 'reason'>,
   assessment: Assessment<Input, Facts>,
   context: ScenarioContext,
 ): Planned {
   const because = approvalBecause(draft, context.settings.targets.recoveryPointSeconds);
   const asked = because === null ? draft : { ...draft, approvalBecause: because };
   const steps = scenario.steps(work, scenario.memory(work), context);
-  const plan = buildPlan(scenario.slug, identifyWork(scenario, work, assessment), asked, steps);
+  const built = buildPlan(scenario.slug, identifyWork(scenario, work, assessment), asked, steps);
+  const plan = { ...built, scenario: scenario.slug, problem: draft.problem ?? reason };
   const unmet = draft.preconditions.filter(({ met, blocking }) => blocking && !met);
   const description = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
   return { plan, because, unmet: unmet.length === 0 ? null : { message: description, next: joinFixes(unmet) } };

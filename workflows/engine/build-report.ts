@@ -47,6 +47,7 @@ export function buildReport(
     undone: journal.undone,
     left: journal.left,
     ...addition,
+    ...(journal.children !== undefined && { children: journal.children }),
     ...(journal.restoredFrom !== undefined && { restoredFrom: journal.restoredFrom }),
     ...(drill !== null && { drill }),
   };

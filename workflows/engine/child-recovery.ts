@@ -29,6 +29,7 @@ export async function runChildRecovery(
   begun: (recoveryId: string) => void = () => {},
 ): Promise<PartResult> {
   context.partBegun(workflowId);
+  let result: PartResult | undefined;
   try {
     const child = await startChild<Recovery>(workflowType, {
       workflowId,
@@ -38,9 +39,10 @@ export async function runChildRecovery(
       parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
     });
     begun(child.firstExecutionRunId);
-    return await awaitChild(child, context);
+    result = await awaitChild(child, context);
+    return result;
   } finally {
-    context.partEnded(workflowId);
+    context.partEnded(workflowId, result?.status);
   }
 }
 

@@ -3,6 +3,7 @@ import type { ActorProof } from '../../contracts/recovery/actor-proof.ts';
 import type { DrillRecord } from '../../contracts/recovery/drill.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import type {
+  ChildRun,
   OperatorRequest,
   Phase,
   Standstill,
@@ -33,6 +34,8 @@ export interface JournalState {
   left: string[];
   operatorRequest: OperatorRequest | null;
   result: RecoveryResult | null;
+  /** The latest run of each child recovery; absent before the first. */
+  children?: ChildRun[];
   /** Keys of the restore points that were restored and verified. */
   restoredFrom?: readonly string[];
   /** What the outcome check covers; absent if the scenario has none. */
@@ -64,6 +67,8 @@ const timelineLimit = 2_000;
 /** External notes are accepted only below this length, which leaves room for the recovery's own entries. */
 const externalNoteLimit = 500;
 const maxExternalNoteLength = 2_000;
+/** The journal is carried in one payload. Beyond this number, the oldest child recoveries are dropped. */
+const childLimit = 500;
 
 export function newJournal(now: number): JournalState {
   return {
@@ -183,6 +188,21 @@ export class Journal {
       detail: '',
     }));
     this.notePlan(plan.hash, plan.summary);
+  }
+
+  beginChild(workflowId: string): void {
+    const { steps, children = [] } = this.state;
+    const stepId = steps.find(({ state }) => state === 'running')?.id ?? null;
+    const others = children.filter((child) => child.workflowId !== workflowId || child.stepId !== stepId);
+    const child = { workflowId, stepId, status: 'running', startedAt: this.#now(), endedAt: null };
+    this.state.children = [...others, child].slice(-childLimit);
+  }
+
+  endChild(workflowId: string, status: string): void {
+    this.state.children = (this.state.children ?? []).map((child) =>
+      child.workflowId === workflowId && child.endedAt === null ? { ...child, status, endedAt: this.#now() } : child,
+    );
+    this.#changed();
   }
 
   step(id: string): StepProgress {

@@ -49,7 +49,7 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     const draft = lostRunUnknown ? requireApprovalForUnknownRun(verdict.draft) : verdict.draft;
     const { because, unmet, ...planned } = buildScenarioPlan(
       scenario,
-      { work, draft },
+      { work, draft, reason: verdict.reason },
       { ...admitted, facts },
       context,
     );

@@ -1,6 +1,7 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
-import type { Plan } from '../../contracts/recovery/plan.ts';
+import type { Plan, PlanDraft, UnplannedStep } from '../../contracts/recovery/plan.ts';
+import { listConsequences, type PlanConsequences } from '../../contracts/recovery/plan-summary.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { buildScenarioPlan } from './build-plan.ts';
 import { failureFacts } from './failure.ts';
@@ -9,7 +10,7 @@ import type { Scenario, ScenarioContext } from './scenario.ts';
 
 /** What a recovery would do if it were started now. */
 export type PlanPreview =
-  | { readonly kind: 'planned'; readonly plan: Omit<Plan, 'steps'> }
+  | { readonly kind: 'planned'; readonly plan: Omit<Plan, 'steps'>; readonly consequences?: PlanConsequences }
   | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
   | { readonly kind: 'refused'; readonly code: Code; readonly message: string; readonly next: string };
 
@@ -53,7 +54,22 @@ function previewFromFacts<Input extends RecoveryInput, Facts, Work, Memory>(
   const { plan: whole, unmet } = buildScenarioPlan(scenario, verdict, { input: admitted.input, facts }, context);
   if (unmet !== null) return toEndedPreview('precondition-unmet', unmet.message, unmet.next);
   const { steps: _steps, ...plan } = whole;
-  return { kind: 'planned', plan };
+  return { kind: 'planned', plan, consequences: listConsequences(whole) };
+}
+
+/** The fields of a parent's draft that tell the approver what its child recoveries delete and cannot roll back. Pure. */
+export function describeChildren(
+  children: readonly { readonly workflowId: string; readonly preview: PlanPreview }[],
+  unplanned: readonly UnplannedStep[] = [],
+): Pick<PlanDraft, 'children' | 'unplanned'> {
+  return {
+    children: children.flatMap(({ workflowId, preview }) => {
+      if (preview.kind !== 'planned') return [];
+      const { plan, consequences = { deletions: [], irreversible: [], unplanned: [workflowId] } } = preview;
+      return [{ workflowId, problem: plan.problem ?? plan.summary, ...consequences }];
+    }),
+    unplanned,
+  };
 }
 
 function toEndedPreview(code: Code, message: string, next: string = entryOf(code).next): PlanPreview {

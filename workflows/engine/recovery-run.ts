@@ -4,7 +4,7 @@ import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import type { Acted } from '../../contracts/recovery/messages.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
-import type { Progress, Standstill } from '../../contracts/recovery/progress.ts';
+import { type Progress, type Standstill, toChildProgress } from '../../contracts/recovery/progress.ts';
 import type { FourEyes } from '../../contracts/recovery/questions.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { type PartResult, partReport } from '../../contracts/recovery/report.ts';
@@ -113,10 +113,13 @@ export class RecoveryRun {
       requester: () => this.#getRequester(),
       isPart: workflowInfo().parent !== undefined,
       paused: () => this.gate.paused,
-      partBegun: (workflowId) => this.#parts.begun(workflowId),
-      partEnded: (workflowId) => {
+      partBegun: (workflowId) => {
+        this.#parts.begun(workflowId);
+        this.journal.beginChild(workflowId);
+      },
+      partEnded: (workflowId, status = 'failed') => {
         this.#parts.ended(workflowId);
-        this.journal.refresh();
+        this.journal.endChild(workflowId, status);
       },
       approvalOf: (plan) => this.askFor(plan),
       plan: () => this.journal.state.plan,
@@ -205,6 +208,7 @@ export class RecoveryRun {
       planRounds: state.planRounds ?? {},
       ...this.#describeCurrentStep(),
       steps: state.steps,
+      ...(state.children !== undefined && { children: state.children.map((child) => toChildProgress(child, now)) }),
       evidence: state.evidence,
       operatorRequest: question?.kind === 'decision' ? question.request : null,
       timeline: state.timeline,

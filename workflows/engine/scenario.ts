@@ -23,7 +23,8 @@ export interface ScenarioContext extends RecoveryIdentity {
   paused(): boolean;
   /** Call at the start and end of a child recovery. In between, its questions are shown here. */
   partBegun(workflowId: string): void;
-  partEnded(workflowId: string): void;
+  /** `status` is that of the child's result; absent if it has none. */
+  partEnded(workflowId: string, status?: string): void;
   /** Waits for approval of a plan that a step created later. Returns null if approved, else the refusal. */
   approvalOf(plan: Plan): Promise<{ readonly code: Code; readonly message: string } | null>;
   /** The approved plan; null before there is one. */

@@ -90,7 +90,7 @@ async function show(recoveries: HistorySource, workflowId: string, { output, run
     const style = styleOf(process.stdout);
     const shown = printable(progress);
     const asked = shown.standstill === 'awaiting-approval';
-    const plan = shown.plan === null || asked ? [] : ['', ...renderPlan(shown.plan, style)];
+    const plan = shown.plan === null || asked ? [] : ['', ...renderPlan(shown.plan, style, shown)];
     const end = failure === null ? [] : ['', style.bad(printable(failure))];
     printText([...renderProgress(shown, Date.now(), style), ...plan, ...end].join('\n'));
   }

@@ -127,11 +127,12 @@ function getBlockedStep({ operatorRequest, workflowId, standstill, phase }: Prog
 }
 
 /** Shows the plan and prompts for confirmation. Without a terminal, `--plan` is required. */
-async function readPlan({ plan, standstill, phase, workflowId }: Progress, decision: string): Promise<string> {
+async function readPlan(progress: Progress, decision: string): Promise<string> {
+  const { plan, standstill, phase, workflowId } = progress;
   if (plan === null || standstill !== 'awaiting-approval') {
     throw new UsageError(`${workflowId} is not awaiting approval; its state is ${standstill ?? phase}.`);
   }
-  printStderr(renderPlan(printable(plan), styleOf(process.stderr)).join('\n'));
+  printStderr(renderPlan(printable(plan), styleOf(process.stderr), printable(progress)).join('\n'));
   if (process.stdin.isTTY !== true) {
     throw new UsageError(
       `--plan is required without a terminal. After reviewing the plan, run: rekindle approve ${workflowId} --plan ${plan.hash}`,

@@ -1,7 +1,15 @@
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
+import {
+  listUnplannedSteps,
+  type PlanSource,
+  type SummaryEntry,
+  summarizePlan,
+} from '../../../contracts/recovery/plan-summary.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import {
+  type ChildProgress,
+  isBehindPlan,
   listWaitsOutsideSteps,
   type Progress,
   type StepProgress,
@@ -28,8 +36,8 @@ export function renderProgress(progress: Progress, now: number, style: Style, wi
   const { plan, result } = progress;
   return [
     headline(progress, now, style),
-    ...(progress.standstill === 'awaiting-approval' && plan !== null ? ['', ...renderPlan(plan, style)] : []),
-    ...(progress.steps.length > 0 ? ['', ...stepLines(progress.steps, now, style)] : []),
+    ...(progress.standstill === 'awaiting-approval' && plan !== null ? ['', ...renderPlan(plan, style, progress)] : []),
+    ...(progress.steps.length > 0 ? ['', ...stepLines(progress, now, style)] : []),
     ...evidenceLines(progress, style),
     ...listWaitsOutsideSteps(progress).map((line) => `waiting: ${line}`),
     ...renderNextActions(progress, style, withCommands),
@@ -45,20 +53,36 @@ export function headline(progress: Progress, now: number, style: Style): string 
   return `${style.bold(slug)} ${target || cluster}: ${style.bold(state)}, ${duration(elapsed)}${remaining(progress)}`;
 }
 
-/** A step is late once it overruns its estimate by more than half, and by more than ten seconds. */
-function remaining({ etaSeconds, lateSeconds = 0, steps, plan }: Progress): string {
-  if (etaSeconds === null) return '';
-  const running = steps.find(({ state }) => state === 'running');
-  const expected = plan?.steps.find(({ id }) => id === running?.id)?.expectedSeconds ?? 0;
-  if (lateSeconds <= Math.max(10, expected / 2)) return `, about ${duration(etaSeconds)} left`;
-  return `, ${duration(lateSeconds)} behind plan, remaining time unknown`;
+function remaining(progress: Progress): string {
+  const { etaSeconds, lateSeconds = 0, result } = progress;
+  if (isBehindPlan(progress)) return `, ${duration(lateSeconds)} behind plan, remaining time unknown`;
+  if (etaSeconds !== null) return `, about ${duration(etaSeconds)} left`;
+  return result === null && progress.phase === 'executing' && progress.standstill === null
+    ? ', remaining time unknown'
+    : '';
 }
 
-function stepLines(steps: readonly StepProgress[], now: number, style: Style): string[] {
+/** The steps, each followed by the child recoveries that it started. */
+function stepLines({ steps, children = [] }: Progress, now: number, style: Style): string[] {
   const lines = columns(
     steps.map((step) => [` ${marks[step.state]} ${step.title}`, took(step, now), step.detail || step.target]),
   );
-  return lines.map((line, index) => styleStepLine(line, steps[index]?.state ?? 'pending', style));
+  return steps.flatMap(({ id, state }, index) => [
+    styleStepLine(lines[index] ?? '', state, style),
+    ...children.filter(({ stepId }) => stepId === id).flatMap((child) => childLines(child, '     ')),
+  ]);
+}
+
+function childLines(child: ChildProgress, indent: string): string[] {
+  const { workflowId, status, currentStep, elapsedSeconds, etaSeconds, waitingFor = [], children = [] } = child;
+  const left = etaSeconds === null ? ', remaining time unknown' : `, about ${duration(etaSeconds)} left`;
+  const isRunning = status === 'running';
+  const state = isRunning ? (currentStep ?? status) : resultLabel(workflowId.split('/')[0] ?? '', status).toLowerCase();
+  const waits = waitingFor.map((line) => `; waiting: ${line}`).join('');
+  return [
+    `${indent}${workflowId}: ${state}, ${duration(elapsedSeconds)}${isRunning ? left : ''}${waits}`,
+    ...children.flatMap((nested) => childLines(nested, `${indent}  `)),
+  ];
 }
 
 function took({ startedAt, endedAt, state }: StepProgress, now: number): string {
@@ -101,13 +125,14 @@ export function renderNextActions(progress: Progress, style: Style, withCommands
   return standstill === 'paused' ? ['', `next: rekindle resume ${workflowId}`] : [];
 }
 
-/** The plan as an approver sees it: data loss, preconditions, and each step's effect and rollback. */
-export function renderPlan(plan: Plan, style: Style): string[] {
+/** The plan as an approver sees it: the summary, then preconditions, warnings, and each step's effect and rollback. */
+export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): string[] {
+  const summary = summarizePlan(plan, source);
+  const hasPlaceholders = listUnplannedSteps(plan).length > 0;
   return [
     `${style.bold('plan')} ${plan.hash}`,
-    `  ${plan.summary}`,
-    `  estimated duration: ${duration(plan.recoveryTimeSeconds)}; data loss: ${dataLoss(plan)}`,
-    ...(plan.recoveryPoint.losses ?? []).map((line) => `  ${style.warn('-')} ${line}`),
+    ...summary.flatMap((entry) => summaryLines(entry, style)),
+    `  estimated duration: ${hasPlaceholders ? 'unknown' : duration(plan.recoveryTimeSeconds)}`,
     ...(plan.approvalBecause === undefined ? [] : [`  approval required: ${plan.approvalBecause}`]),
     ...plan.preconditions.map(
       (one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${one.name}: ${explainPrecondition(one)}`,
@@ -123,8 +148,13 @@ export function renderPlan(plan: Plan, style: Style): string[] {
   ];
 }
 
-function dataLoss({ recoveryPoint: { seconds, basis } }: Plan): string {
-  return seconds === null ? `unknown, ${basis}` : `${duration(seconds)}, ${basis}`;
+/** A terminal has room for every item, so a list is printed in full unless its line already contains it. */
+function summaryLines({ label, state, text, items }: SummaryEntry, style: Style): string[] {
+  const listed = items.every((item) => text.includes(item)) ? [] : items;
+  return [
+    `  ${label.toLowerCase()}: ${state === 'unknown' ? style.warn(text) : text}`,
+    ...listed.map((item) => `    ${style.warn('-')} ${item}`),
+  ];
 }
 
 export function renderResult(
@@ -199,7 +229,7 @@ function renderNewWait(before: Progress | null, after: Progress, style: Style, w
     before?.plan?.hash === plan?.hash &&
     before?.operatorRequest?.since === operatorRequest?.since;
   if (standstill === null || same) return [];
-  const asked = standstill === 'awaiting-approval' && plan !== null ? ['', ...renderPlan(plan, style)] : [];
+  const asked = standstill === 'awaiting-approval' && plan !== null ? ['', ...renderPlan(plan, style, after)] : [];
   return [...asked, ...renderNextActions(after, style, withCommands)];
 }
 

@@ -86,6 +86,9 @@ async function readNextEvents(
   }
 }
 
+/** How often a `progress` event is sent if only the elapsed and remaining times change. */
+const timesIntervalSeconds = 10;
+
 /** A client's position: the recovery and the number of timeline entries sent, or `end` after the final event. */
 export interface Position {
   readonly recoveryId: string;
@@ -137,9 +140,11 @@ export function buildEventsAfter(before: Pick<EventBatch, 'position' | 'state'>,
   const sent = Math.max(same, timeline.length);
   const { phase, standstill, steps, operatorRequest, result, plan, waits } = progress;
   const now = { status, phase, standstill, planHash: plan?.hash ?? null, steps, operatorRequest, waits };
-  const state = JSON.stringify(now);
-  if (state !== before.state)
-    parts.push(formatEvent('progress', `${recoveryId}:${sent}`, { ...now, etaSeconds: progress.etaSeconds }));
+  const { startedAt, elapsedSeconds, etaSeconds, lateSeconds, currentStep, children } = progress;
+  const times = { startedAt, elapsedSeconds, etaSeconds, lateSeconds, currentStep, children };
+  const tick = Math.floor(elapsedSeconds / timesIntervalSeconds);
+  const state = JSON.stringify([now, currentStep, etaSeconds === null, children?.map((child) => child.status), tick]);
+  if (state !== before.state) parts.push(formatEvent('progress', `${recoveryId}:${sent}`, { ...now, ...times }));
   const ended = status !== 'running';
   if (ended)
     parts.push(

@@ -8,10 +8,12 @@ import {
   notificationsWorkflowId,
 } from '../../../contracts/notifications/contract.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
+import { type PlanSource, type SummaryEntry, summarizePlan } from '../../../contracts/recovery/plan-summary.ts';
 import type { OperatorRequest, Standstill, TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { detailOf, resultLabel } from '../../../contracts/recovery/result.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
+import { plural } from '../../../lib/text.ts';
 import { failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 import { handNotice } from './hand-notice.ts';
@@ -58,7 +60,8 @@ export class Announcements {
     const { recovery, approvalTimeoutSeconds, asked: plan } = this.#about();
     if (standstill === 'awaiting-approval' && plan !== null) {
       this.#askedAt = timeline.length;
-      this.#notify(approvalNotice(recovery.workflowId, plan, approvalTimeoutSeconds));
+      const source = { slug: recovery.scenario, timeline };
+      this.#notify(approvalNotice(recovery.workflowId, plan, approvalTimeoutSeconds, source));
     } else if (standstill === 'needs-operator' && operatorRequest !== null) {
       this.#askedAt = timeline.length;
       this.#notify(operatorNotice(recovery.workflowId, operatorRequest));
@@ -134,12 +137,14 @@ export type NoticeText = Pick<Notice, 'kind' | 'title' | 'lines' | 'urgent' | 'r
 const mostLines = 12;
 const longestLine = 400;
 
-/** Lists data loss and deletions before warnings. */
-export function approvalNotice(workflowId: string, plan: Plan, timeoutSeconds: number): NoticeText {
-  const destroyed = plan.steps
-    .filter(({ effect }) => effect === 'delete')
-    .map(({ title, target }) => `${title}: ${target}`);
-  const { basis, losses = [] } = plan.recoveryPoint;
+/** The plan's summary comes first and is never dropped. Losses and warnings fill the remaining lines. */
+export function approvalNotice(
+  workflowId: string,
+  plan: Plan,
+  timeoutSeconds: number,
+  source: PlanSource = {},
+): NoticeText {
+  const { losses = [] } = plan.recoveryPoint;
   return {
     kind: 'approval',
     title: 'a plan needs approval',
@@ -147,9 +152,7 @@ export function approvalNotice(workflowId: string, plan: Plan, timeoutSeconds: n
     result: null,
     lines: truncateLines(
       [
-        plan.summary,
-        `Data loss: ${basis}`,
-        ...destroyed.map((line) => `Deletes: ${line}`),
+        ...summarizePlan(plan, source).map(formatSummaryLine),
         ...losses.map((line) => `Loses: ${line}`),
         ...plan.warnings.map((line) => `Warning: ${line}`),
       ],
@@ -158,6 +161,14 @@ export function approvalNotice(workflowId: string, plan: Plan, timeoutSeconds: n
       ],
     ),
   };
+}
+
+/** A list that does not fit its line ends with its full length. */
+function formatSummaryLine({ label, text, items }: SummaryEntry): string {
+  const line = sanitizeLine(`${label}: ${text}`);
+  if (line.length <= longestLine || items.length === 0) return line;
+  const total = `… (${plural(items.length, 'item')} in the plan)`;
+  return `${line.slice(0, longestLine - total.length)}${total}`;
 }
 
 export function operatorNotice(

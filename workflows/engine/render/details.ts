@@ -1,9 +1,10 @@
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
+import { summarizePlan } from '../../../contracts/recovery/plan-summary.ts';
 import type { Progress, StepProgress } from '../../../contracts/recovery/progress.ts';
 import { describeStepState, getReportTitle } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels } from '../../../contracts/recovery/result.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
-import { duration } from '../../../lib/text.ts';
+import { formatTime } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
 
 /** The number of steps shown, and how many of them precede the current one. */
@@ -27,18 +28,14 @@ export function renderDetails(progress: Progress): string {
     markdown`### ${getReportTitle(progress)}`,
     '',
     progress.result === null
-      ? markdown`**${progress.standstill ?? progress.phase}** after ${duration(progress.elapsedSeconds)}${latest(progress)}`
+      ? markdown`**${progress.standstill ?? progress.phase}**, started ${formatTime(progress.startedAt)}${latest(progress)}`
       : resultLine(progress),
     '',
   ];
   if (plan !== null) {
-    lines.push(
-      markdown`Plan \`${plan.hash}\`: ${plan.summary}`,
-      '',
-      markdown`Data loss: ${plan.recoveryPoint.basis}`,
-      '',
-    );
-    lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- ${loss}`), '');
+    lines.push(markdown`Plan \`${plan.hash}\``, '');
+    lines.push(...summarizePlan(plan, progress).flatMap(({ label, text }) => [markdown`${label}: ${text}`, '']));
+    lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- Loses: ${loss}`), '');
     if (plan.approvalBecause !== undefined) lines.push(markdown`Approval required: ${plan.approvalBecause}`, '');
     const unmet = plan.preconditions
       .filter(({ met }) => !met)

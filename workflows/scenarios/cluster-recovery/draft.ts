@@ -1,5 +1,5 @@
 import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
-import type { PlanPreview } from '../../engine/preview-plan.ts';
+import { describeChildren, type PlanPreview } from '../../engine/preview-plan.ts';
 import { type ChildSpec, startOf } from './children.ts';
 import type { ChildPreview, ClusterFacts, ClusterPlanData } from './model.ts';
 import { layerNames } from './model.ts';
@@ -26,6 +26,10 @@ export function draftOf(
         : [`then run the configured data checks in ${work.checkedNamespaces.join(', ')}`]),
     ].join('; '),
     recoveryPoint: recoveryPointOf(planned, later),
+    ...describeChildren(
+      planned.map(({ part, foreseen }) => ({ workflowId: startOf(part).workflowId, preview: foreseen })),
+      work.layers.flatMap(({ layer, parts }) => (parts === null ? { stepId: layer, name: layerNames[layer] } : [])),
+    ),
     preconditions: [],
     warnings: [
       ...later.map((layer) => `${layer}: planned after the control plane is restored; the damage is not known yet`),

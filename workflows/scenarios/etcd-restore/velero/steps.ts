@@ -65,8 +65,13 @@ async function restoreWave(
     cancellationType: ChildWorkflowCancellationType.WAIT_CANCELLATION_COMPLETED,
     parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
   });
-  const result = await restore.finally(() => partEnded(id));
-  return { result, detail: `${id} ended ${describeResult(result)}` };
+  let result: RecoveryResult | undefined;
+  try {
+    result = await restore;
+    return { result, detail: `${id} ended ${describeResult(result)}` };
+  } finally {
+    partEnded(id, result?.status);
+  }
 }
 
 /** An empty wave is not a failure. Children of earlier releases refuse if there is nothing to do. */

@@ -1,0 +1,230 @@
+/**
+ * The six answers that an approver needs, derived from a plan. The console, the CLI and the notifications show them in
+ * this order. An answer is "nothing" only if the plan proves it; anything that is planned later is unknown.
+ */
+import { duration, plural } from '../../lib/text.ts';
+import type { Consequence, Plan, PlanStep } from './plan.ts';
+import type { TimelineEntry } from './progress.ts';
+
+export const summaryLabels = {
+  problem: 'What is broken',
+  action: 'What will be done',
+  dataLoss: 'Data loss',
+  downtime: 'Expected downtime',
+  deletions: 'What is deleted',
+  irreversible: 'What cannot be rolled back',
+} as const;
+
+export type SummaryTopic = keyof typeof summaryLabels;
+
+interface Answer {
+  /** `unknown` also if only a part is known. The text then starts with "Unknown". */
+  readonly state: 'known' | 'none' | 'unknown';
+  /** One line. It states the number of items that it omits. */
+  readonly text: string;
+  /** The complete list behind `text`; empty if there is no list. */
+  readonly items: readonly string[];
+}
+
+export interface SummaryEntry extends Answer {
+  readonly topic: SummaryTopic;
+  readonly label: string;
+}
+
+/** The recovery that shows the plan. Plans of earlier releases name neither their scenario nor the problem. */
+export interface PlanSource {
+  readonly slug?: string;
+  readonly timeline?: readonly TimelineEntry[];
+}
+
+/** How many actions, and how many targets of each, a line names before it counts the rest. */
+const maxNamed = 2;
+
+/** Pure. */
+export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly SummaryEntry[] {
+  const scenario = plan.scenario ?? source.slug ?? '';
+  const { deletions, irreversible, unplanned } = listConsequences(plan, scenario);
+  const pending = unplanned.join(', ');
+  const risk = scenario === 'cluster-recovery' ? 'terminate instances and replace PVCs and PVs' : 'delete resources';
+  const answers: Readonly<Record<SummaryTopic, Answer>> = {
+    problem: describeProblem(plan, scenario, source),
+    action: known(plan.summary),
+    dataLoss: describeDataLoss(plan),
+    downtime: describeDowntime(plan, scenario, pending),
+    deletions: describeConsequences(deletions, pending && `Unknown: may ${risk}`, pending),
+    irreversible: describeConsequences(irreversible, pending && 'Unknown in part', pending),
+  };
+  return (Object.keys(summaryLabels) as SummaryTopic[]).map((topic) => ({
+    topic,
+    label: summaryLabels[topic],
+    ...answers[topic],
+  }));
+}
+
+export interface PlanConsequences {
+  readonly deletions: readonly Consequence[];
+  readonly irreversible: readonly Consequence[];
+  /** The names of the work whose consequences the plan does not list. */
+  readonly unplanned: readonly string[];
+}
+
+/** The consequences of the plan's own steps and of its child recoveries. Pure. */
+export function listConsequences(plan: Plan, scenario: string = plan.scenario ?? ''): PlanConsequences {
+  const { steps, children = [] } = plan;
+  const opaque = steps.filter((step) => isUndescribedParent(step, plan, scenario));
+  const own = steps.filter((step) => !opaque.includes(step));
+  const deleting = own.filter(({ effect }) => effect === 'delete');
+  return {
+    deletions: [
+      ...[...deleting.filter(isPointOfNoReturn), ...deleting.filter((step) => !isPointOfNoReturn(step))].map(
+        toConsequence,
+      ),
+      ...(scenario === 'recovery-drill' ? [drillCleanup] : []),
+      ...children.flatMap(({ deletions }) => deletions),
+    ],
+    irreversible: [
+      ...listIrreversible(own),
+      ...(restoresObjects.includes(scenario) ? [restoredObjects] : []),
+      ...children.flatMap(({ irreversible }) => irreversible),
+      ...(children.length + opaque.length > 0 ? [finishedChildren] : []),
+    ],
+    unplanned: [
+      ...new Set([
+        ...(plan.unplanned ?? []).map(({ name }) => name),
+        ...(opaque.length > 0 ? ['child recoveries'] : []),
+        ...children.flatMap(({ unplanned }) => unplanned),
+      ]),
+    ],
+  };
+}
+
+const restoresObjects = ['namespace-restore', 'cross-cluster-restore'];
+const restoredObjects = { action: 'A cancel may leave restored objects and volumes in place', target: '' };
+const finishedChildren = { action: 'A child recovery that has finished is not rolled back', target: '' };
+/** The cleanup is the rollback of a drill's first step and always runs, so no step lists it. */
+const drillCleanup = { action: 'Delete the namespaces and volumes of this drill and of earlier drills', target: '' };
+
+/** Whether the step starts child recoveries whose plans are not part of this plan. */
+function isUndescribedParent({ id, effect }: PlanStep, { children }: Plan, scenario: string): boolean {
+  if (scenario === 'etcd-restore') return /^restore-(first|rest)-/.test(id);
+  if (scenario === 'recovery-drill') return id.startsWith('recover-');
+  return scenario === 'cluster-recovery' && children === undefined && effect !== 'read';
+}
+
+function isPointOfNoReturn({ pointOfNoReturn }: PlanStep): boolean {
+  return pointOfNoReturn !== null;
+}
+
+/** A point of no return covers the changes around it. Without one, every change that lacks a rollback stays. */
+function listIrreversible(steps: readonly PlanStep[]): readonly Consequence[] {
+  const final = steps.filter(isPointOfNoReturn);
+  // The rollback of a deletion may only tidy up, as when it removes the taint that force-deleted the pods.
+  const stays = ({ effect, undo }: PlanStep) =>
+    effect === 'delete'
+      ? !/^(Restore|Recreate|Put) /.test(undo ?? '')
+      : effect === 'change' && undo === null && final.length === 0;
+  return [
+    ...final.map((step) => ({
+      action: `${toConsequence(step).action} (${step.pointOfNoReturn})`,
+      target: step.target,
+    })),
+    ...steps.filter((step) => !isPointOfNoReturn(step) && stays(step)).map(toConsequence),
+  ];
+}
+
+/** Drops the wave number, so that all waves count as one action. */
+function toConsequence({ title, target }: PlanStep): Consequence {
+  const action = title.replace(/^[\w ]*wave \d+ of \d+: /i, '');
+  return { action: action.charAt(0).toUpperCase() + action.slice(1), target };
+}
+
+function describeConsequences(all: readonly Consequence[], unknown: string, pending: string): Answer {
+  const groups = new Map<string, string[]>();
+  for (const { action, target } of all) {
+    const targets = groups.get(action) ?? [];
+    groups.set(action, targets);
+    if (target !== '' && !targets.includes(target)) targets.push(target);
+  }
+  const format = (action: string, targets: string) => (targets === '' ? action : `${action}: ${targets}`);
+  const items = [...groups].flatMap(([action, targets]) =>
+    targets.length === 0 ? action : targets.map((target) => format(action, target)),
+  );
+  const text = joinFirst(
+    [...groups].map(([action, targets]) => format(action, joinFirst(targets, ', '))),
+    '; ',
+  );
+  if (unknown === '') return items.length === 0 ? none('Nothing') : known(text, items);
+  const first = `${unknown} (not planned yet: ${pending})`;
+  return { state: 'unknown', text: text === '' ? first : `${first}. Known so far: ${text}`, items };
+}
+
+function joinFirst(parts: readonly string[], separator: string): string {
+  const more = parts.length > maxNamed ? [`and ${parts.length - maxNamed} more`] : [];
+  return [...parts.slice(0, maxNamed), ...more].join(separator);
+}
+
+function describeProblem(plan: Plan, scenario: string, { timeline = [] }: PlanSource): Answer {
+  if (scenario === 'recovery-drill') return none('Nothing: this is a drill');
+  if (scenario === 'consistency-check') return none('No known failure: this is a check');
+  if (plan.recoveryPoint.ifLostNow) return none('No known failure: this is a backup');
+  const problems = (plan.children ?? []).map(({ workflowId, problem }) => `${problem} (${workflowId})`);
+  const [first] = problems;
+  if (first !== undefined)
+    return problems.length === 1
+      ? known(first)
+      : known(`${plural(problems.length, 'failure')}: ${joinFirst(problems, '; ')}`, problems);
+  const problem = plan.problem ?? findReason(plan, timeline);
+  return problem === undefined ? unknown('Unknown: this plan does not record the cause') : known(problem);
+}
+
+/** The engine notes the reason directly after the plan. */
+function findReason({ hash }: Plan, timeline: readonly TimelineEntry[]): string | undefined {
+  const index = timeline.findLastIndex(({ what }) => what.startsWith(`Plan ${hash.slice(0, 12)}:`));
+  return index === -1 ? undefined : /^Reason: (.+)/s.exec(timeline[index + 1]?.what ?? '')?.[1];
+}
+
+function describeDataLoss({ recoveryPoint: { seconds, basis, losses = [], ifLostNow } }: Plan): Answer {
+  if (ifLostNow) {
+    const exposure = `If the cluster failed now: ${seconds === null ? 'unknown' : duration(seconds)}, ${basis}`;
+    return { state: 'none', text: 'None', items: [exposure, ...losses] };
+  }
+  return seconds === null ? unknown(`Unknown: ${basis}`, losses) : known(`${duration(seconds)}, ${basis}`, losses);
+}
+
+function describeDowntime(plan: Plan, scenario: string, pending: string): Answer {
+  const { steps, recoveryPoint, recoveryTimeSeconds } = plan;
+  const has = (prefix: string) => steps.some(({ id }) => id.startsWith(prefix));
+  const estimate = duration(recoveryTimeSeconds);
+  if (scenario === 'recovery-drill') return none('None in the source cluster');
+  if (scenario === 'consistency-check' || recoveryPoint.ifLostNow) return none('None');
+  if (pending !== '') return unknown(`Unknown (not planned yet: ${pending})`);
+  if (scenario === 'config-backup') return none(`No workload is stopped. The restore takes about ${estimate}`);
+  if (scenario === 'etcd-restore' && has('swap-data')) return known(`About ${estimate} for the Kubernetes API`);
+  if (scenario === 'etcd-restore' && has('remove-member')) return none('None while the other members keep the quorum');
+  if (scenario === 'node-replacement' && steps.every(({ id, effect }) => effect === 'read' || isScaleUp(id)))
+    return none(`No workload is stopped. New nodes are ready in about ${estimate}`);
+  return known(`About ${estimate} for the affected workloads`);
+}
+
+function isScaleUp(stepId: string): boolean {
+  return stepId === 'grow' || stepId === 'hold-groups';
+}
+
+function known(text: string, items: readonly string[] = []): Answer {
+  return { state: 'known', text, items };
+}
+
+function unknown(text: string, items: readonly string[] = []): Answer {
+  return { state: 'unknown', text, items };
+}
+
+function none(text: string): Answer {
+  return { state: 'none', text, items: [] };
+}
+
+/** The ids of the steps whose duration is a placeholder, because their work is planned when they start. Pure. */
+export function listUnplannedSteps(plan: Plan): readonly string[] {
+  // Plans of earlier releases say so only in the step's target.
+  const older = plan.steps.filter(({ target }) => /^(determined after|known once)/.test(target));
+  return plan.unplanned?.map(({ stepId }) => stepId) ?? older.map(({ id }) => id);
+}
