@@ -80,7 +80,7 @@ export type FinalReport =
   | ({ readonly source: 'temporal' } & RecordedReport);
 
 export function toListedRecovery({ report, storedAt, unverified }: StoredReport): ListedRecovery {
-  const { workflowId, runId, slug: scenario, cluster, target, result, restoredFrom } = report;
+  const { workflowId, runId, slug: scenario, cluster, target, result, restoredFrom, parentWorkflowId } = report;
   return {
     ...{ workflowId, runId, scenario, cluster, target },
     status: result === null ? 'failed' : 'completed',
@@ -90,6 +90,7 @@ export function toListedRecovery({ report, storedAt, unverified }: StoredReport)
     startedAt: new Date(report.startedAt),
     closedAt: new Date(report.endedAt ?? storedAt),
     ...(restoredFrom !== undefined && { restoredFrom }),
+    ...(parentWorkflowId !== undefined && { parentWorkflowId }),
     ...(unverified !== null && { unverified }),
   };
 }

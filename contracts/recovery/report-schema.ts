@@ -156,6 +156,7 @@ export const reportSchema = z.object({
   workflowId: text,
   runId: text,
   recoveryId: text,
+  parentWorkflowId: z.exactOptional(text).describe('Only for a child recovery.'),
   requestedBy: text.nullable(),
   requesterProof: z.exactOptional(actorProof),
   reason: text.nullable(),

@@ -10,6 +10,8 @@ export interface ReportHead {
   readonly workflowId: string;
   readonly runId: string;
   readonly recoveryId: string;
+  /** Only for a child recovery. Absent in older reports. */
+  readonly parentWorkflowId?: string;
   readonly requestedBy: string | null;
   /** Whether the requester was authenticated. Absent without a requester, and in older reports. */
   readonly requesterProof?: ActorProof;

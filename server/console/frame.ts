@@ -26,19 +26,29 @@ export interface PageOptions {
   readonly csrf?: string;
   /** The content changes over time, so the page reloads periodically if scripts are disabled. */
   readonly live?: boolean;
+  /** The page has a text field, so it is never reloaded on a timer. */
+  readonly hasTextField?: boolean;
   /** The route, which selects the current navigation link. */
   readonly path?: string;
 }
 
 /** Renders a console page. It works without the script, which only refreshes it. */
-export function renderPage({ title, caller, content, csrf = '', live = false, path = '' }: PageOptions): string {
+export function renderPage({
+  title,
+  caller,
+  content,
+  csrf = '',
+  live = false,
+  hasTextField = false,
+  path = '',
+}: PageOptions): string {
   return html`<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8" />
 <meta name="viewport" content="width=device-width, initial-scale=1" />
 <meta name="referrer" content="same-origin" />
-${live ? html`<noscript><meta http-equiv="refresh" content="10" /></noscript>\n` : ''}<title>${title} · Rekindle</title>
+${live && !hasTextField ? html`<noscript><meta http-equiv="refresh" content="10" /></noscript>\n` : ''}<title>${title} · Rekindle</title>
 <link rel="stylesheet" href="/console.css" />
 <script src="/console.js" defer></script>
 </head>

@@ -19,7 +19,7 @@ import { listFormFields, parseFormInput } from './fields.ts';
 import { recoveryPath } from './frame.ts';
 import { readinessPage } from './pages/readiness.ts';
 import { recoveriesPage } from './pages/recoveries.ts';
-import { recoveryPage } from './pages/recovery.ts';
+import { hasCommentField, recoveryPage } from './pages/recovery.ts';
 import { confirmStartForm, formPage, startPage } from './pages/start.ts';
 
 interface ConsoleRequest {
@@ -34,7 +34,7 @@ interface ConsoleRequest {
 
 /** Content for the page layout, a complete document, or a redirect. */
 type ConsoleResponse =
-  | { readonly title: string; readonly content: Html; readonly live?: boolean }
+  | { readonly title: string; readonly content: Html; readonly live?: boolean; readonly hasTextField?: boolean }
   | { readonly whole: string; readonly headers?: Readonly<Record<string, string>> }
   | { readonly goTo: string };
 
@@ -83,7 +83,12 @@ export const routes: readonly ConsoleRoute[] = [
       after,
       uiAddress: parts.uiAddress(workflowId),
     };
-    return { title: `${progress.slug}: ${progress.target}`, content: recoveryPage(shown), live: status === 'running' };
+    return {
+      title: `${progress.slug}: ${progress.target}`,
+      content: recoveryPage(shown),
+      live: status === 'running',
+      hasTextField: hasCommentField(shown),
+    };
   }),
   get('/recoveries/:workflowId/report', async (asked) => {
     const { body, headers = {} } = await callOperation(asked, 'showReport', {

@@ -1,4 +1,5 @@
 import { style as reportStyle } from '../../client/reports/html/page.ts';
+import { recoveryStyle } from './pages/recovery-style.ts';
 
 /** Extends the colours of the reports. Every tone has a contrast of at least 4.5:1 on its tint in both colour schemes. */
 const tokens = `
@@ -104,4 +105,4 @@ th, td { border-color: var(--edge); padding-block: .55rem; }
 }
 `;
 
-export const consoleStyle = [reportStyle.text, tokens, frame, controls, components].join('');
+export const consoleStyle = [reportStyle.text, tokens, frame, controls, components, recoveryStyle].join('');

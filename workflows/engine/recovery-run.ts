@@ -218,11 +218,13 @@ export class RecoveryRun {
 
   report(): Report {
     const input = this.#input;
+    const { parent } = workflowInfo();
     const head = {
       ...this.identity,
       slug: this.#slug,
       cluster: input.cluster,
       runId: workflowInfo().runId,
+      ...(parent !== undefined && { parentWorkflowId: parent.workflowId }),
       requestedBy: input.requestedBy ?? null,
       ...(input.requestedBy !== undefined && { requesterProof: this.requesterProof() }),
       reason: input.reason ?? null,

@@ -54,12 +54,11 @@ export function headline(progress: Progress, now: number, style: Style): string 
 }
 
 function remaining(progress: Progress): string {
-  const { etaSeconds, lateSeconds = 0, result } = progress;
+  const { etaSeconds, lateSeconds = 0, result, plan, phase, standstill } = progress;
   if (isBehindPlan(progress)) return `, ${duration(lateSeconds)} behind plan, remaining time unknown`;
   if (etaSeconds !== null) return `, about ${duration(etaSeconds)} left`;
-  return result === null && progress.phase === 'executing' && progress.standstill === null
-    ? ', remaining time unknown'
-    : '';
+  const isExecuting = plan !== null && result === null && phase === 'executing' && standstill === null;
+  return isExecuting ? ', remaining time unknown' : '';
 }
 
 /** The steps, each followed by the child recoveries that it started. */

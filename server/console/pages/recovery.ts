@@ -1,18 +1,17 @@
 import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
 import { type Html, html, type Shown, withCode } from '../../../client/reports/html/html.ts';
 import { badge, list, section, table, warning } from '../../../client/reports/html/page.ts';
-import { stateBadge } from '../../../client/reports/html/timeline.ts';
-import { duration, outcomeBadge, resultBadge, utc } from '../../../client/reports/html/words.ts';
+import { outcomeBadge, resultBadge, utc } from '../../../client/reports/html/words.ts';
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
-import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
-import type { OperatorRequest } from '../../../contracts/recovery/progress.ts';
-import { listWaitsOutsideSteps, type Progress } from '../../../contracts/recovery/progress.ts';
+import type { OperatorRequest, Progress } from '../../../contracts/recovery/progress.ts';
 import { detailOf } from '../../../contracts/recovery/result.ts';
+import { duration } from '../../../lib/text.ts';
 import type { Caller } from '../../auth/caller.ts';
 import { formatRoles, hasRole, type Role } from '../../auth/caller.ts';
 import { hiddenFields, recoveryPath } from '../frame.ts';
-import { runningBadge } from './recoveries.ts';
+import { fold, planDetails, planSummary, warningCount } from './recovery-plan.ts';
+import { runningStatus, stepTimeline } from './recovery-timeline.ts';
 
 /** Number of timeline entries shown, to suit a phone screen. */
 const maxTimelineEntries = 15;
@@ -37,39 +36,33 @@ export function recoveryPage({ progress, status, trouble, caller, csrf, after, u
   // Everything that affects the buttons. The script reloads the page when it changes.
   const state = [over, standstill, plan?.hash.slice(0, 12), operatorRequest?.since, phase === 'reporting'].join(' ');
   const address = recoveryPath(workflowId);
-  return html`<h1>${slug}: ${target || cluster}</h1>
-${over ? '' : pendingActionForm(progress, caller, csrf)}${after}
+  const isDryRun = progress.result?.status === 'planned';
+  const isAsked = !over && standstill === 'awaiting-approval';
+  return html`<div class="recovery"><h1>${slug}: ${target || cluster}</h1>
+<p class="changed problem" role="status">This recovery has changed. Copy your comment, then <a href="${address}">reload the page</a>.</p>
+${over ? '' : pendingActionForm(progress, caller, csrf)}${isDryRun && plan !== null ? dryRunSection(plan, progress) : ''}${after}
+${plan !== null && (isAsked || isDryRun) ? planDetails(plan) : ''}
 <div id="live" data-state="${state}" data-over="${over ? 'yes' : 'no'}">
-${(progress.warnings ?? []).map(warning)}${statusLine(progress, status, trouble)}${waits(progress)}${steps(progress)}${evidence(progress)}${timeline(progress)}</div>
+${(progress.warnings ?? []).map(warning)}${statusLine(progress, status, trouble)}${stepTimeline(progress, over)}${evidence(progress)}${timeline(progress)}</div>
+${plan === null || isAsked || isDryRun ? '' : fold('plan', 'Plan', [planSummary(plan, progress), planDetails(plan)])}
 ${over || phase === 'reporting' ? '' : controlForm(progress, caller, csrf)}
-<p><a href="${address}/report">Report</a>${uiAddress === null ? '' : html` · <a href="${uiAddress}" rel="noreferrer">Temporal</a>`}</p>
-<p class="quiet"><code>${workflowId}</code></p>`;
+<p>${over ? '' : html`<noscript><a href="${address}">Refresh</a> · </noscript>`}<a href="${address}/report">Report</a>${uiAddress === null ? '' : html` · <a href="${uiAddress}" rel="noreferrer">Temporal</a>`}</p>
+<p class="quiet"><code>${workflowId}</code></p></div>`;
+}
+
+/** Whether the page has a comment field. Reloading such a page on a timer would discard what the user has typed. */
+export function hasCommentField({ progress, caller }: Pick<RecoveryView, 'progress' | 'caller'>): boolean {
+  const reaches = (role: Role) => hasRole(caller, role, subjectOf(progress.workflowId, 'all'));
+  return reaches('operator') || (progress.standstill === 'awaiting-approval' && reaches('approver'));
 }
 
 function statusLine(progress: Progress, status: string, trouble: string | null): Html {
-  const { result, standstill, phase, elapsedSeconds, etaSeconds, lateSeconds = 0, cluster } = progress;
+  const { result, elapsedSeconds, cluster } = progress;
   if (trouble !== null) return html`<p>${badge({ mark: '✗', word: 'Failed', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
   if (result !== null)
-    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n`;
+    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n`;
   if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
-  const eta = etaSeconds === null ? '' : `, about ${duration(etaSeconds)} remaining`;
-  const late = lateSeconds > 0 ? `; the current step is ${duration(lateSeconds)} over its estimate` : '';
-  return html`<p>${badge(runningBadge(standstill, phase))} on ${cluster}, after ${duration(elapsedSeconds)}${eta}${late}</p>\n`;
-}
-
-function waits(progress: Progress): Shown {
-  return listWaitsOutsideSteps(progress).map((line) => html`<p>Waiting: ${withCode(line)}</p>\n`);
-}
-
-function steps({ steps: all }: Progress): Shown {
-  if (all.length === 0) return '';
-  const rows = all.map(({ title, target, state, detail }) => [
-    title,
-    stateBadge(state),
-    withCode(target),
-    withCode(detail || '–'),
-  ]);
-  return section('steps', 'Steps', table('In execution order', ['Step', 'State', 'Target', 'Detail'], rows));
+  return runningStatus(progress);
 }
 
 function evidence({ evidence: all }: Progress): Shown {
@@ -120,7 +113,7 @@ ${buttons}
     const answer = reaches('approver')
       ? form({ planHash: plan.hash }, buttons)
       : html`<p>Approval requires the approver role. You have ${formatRoles(caller)}.</p>`;
-    return promptSection('Approve this plan?', html`${planImpact(plan)}${answer}`);
+    return promptSection('Approve this plan?', [planSummary(plan, progress), answer], warningCount(plan));
   }
   if (standstill === 'needs-operator' && operatorRequest !== null) {
     const buttons = operatorRequest.allowed.map(
@@ -149,33 +142,19 @@ ${hold}
 </form>`;
 }
 
-function promptSection(title: string, content: Html): Html {
-  return html`<section class="ask" aria-labelledby="ask">
-<h2 id="ask">${title}</h2>
-${content}
-</section>
+function dryRunSection(plan: Plan, progress: Progress): Html {
+  return html`<section class="card" aria-labelledby="dry-run">
+<div class="ask-head"><h2 id="dry-run">Dry run: nothing was changed</h2>${warningCount(plan)}</div>
+${planSummary(plan, progress)}</section>
 `;
 }
 
-/** Summarises a plan for the approver, with data loss and deletions first. */
-export function planImpact({ summary, steps, recoveryPoint, warnings, preconditions, ...plan }: Plan): Html {
-  const destroyed = steps
-    .filter(({ effect }) => effect === 'delete')
-    .map(({ title, target }) => html`${title}: ${withCode(target)}`);
-  const noReturn = steps.flatMap(({ title, pointOfNoReturn }) =>
-    pointOfNoReturn === null ? [] : [html`${title}: ${withCode(pointOfNoReturn)}`],
-  );
-  const unmet = preconditions
-    .filter(({ met }) => !met)
-    .map((one) => `Not met: ${one.name}: ${explainPrecondition(one)}`);
-  const named = (title: string, items: readonly Shown[]) =>
-    items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items)}`;
-  return html`<p class="lead">${withCode(summary)}</p>
-<p>Estimated duration: ${duration(plan.recoveryTimeSeconds)}.${plan.approvalBecause === undefined ? '' : html` Approval required: ${withCode(plan.approvalBecause)}`}</p>
-<h3>Data loss</h3>
-<p>${withCode(recoveryPoint.basis)}</p>
-${(recoveryPoint.losses ?? []).length === 0 ? '' : list((recoveryPoint.losses ?? []).map(withCode))}<h3>Deletions</h3>
-${destroyed.length === 0 ? html`<p>Nothing.</p>` : list(destroyed)}${named('Cannot be rolled back after', noReturn)}${named('Warnings', [...warnings, ...unmet].map(withCode))}`;
+function promptSection(title: string, content: Shown, aside: Shown = ''): Html {
+  return html`<section class="ask" aria-labelledby="ask">
+<div class="ask-head"><h2 id="ask">${title}</h2>${aside}</div>
+${content}
+</section>
+`;
 }
 
 function failedStepDetails({ title, code, message, next }: OperatorRequest): Html {

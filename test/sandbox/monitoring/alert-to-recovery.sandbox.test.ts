@@ -160,7 +160,7 @@ it('a lost claim fires a rule, its plan is prepared, a person is told, approves 
   await page.getByLabel('API token').fill(tokens.approver);
   await page.getByRole('button', { name: 'Log in' }).tap();
   await page.getByRole('heading', { name: 'Approve this plan?' }).waitFor();
-  expect(await page.locator('main').textContent()).toMatch(/Data loss[\s\S]*Deletions/);
+  expect(await page.locator('main').textContent()).toMatch(/Data loss[\s\S]*What is deleted/);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(390);
   await page.locator('.ask').getByLabel('Comment').fill('from my phone');
   await page.getByRole('button', { name: 'Approve' }).tap();

@@ -131,12 +131,19 @@ it('shows what a child recovery waits for', async () => {
     await expect.poll(show, { timeout: 30_000 }).toMatchObject({
       waits: expect.arrayContaining([expect.objectContaining(wait)]),
       steps: [{ detail: expect.stringMatching(new RegExp(`^${ids[0]}: .*vol-1 is creating`)) }],
+      children: [{ workflowId: ids[0], stepId: 'data', status: 'running', waitingFor: ['vol-1 is creating'] }],
     });
+    const later = await withWaits(client, handle, await handle.query(progressQuery), Date.now() + 360_000);
+    expect(later.children?.[0]?.elapsedSeconds).toBeGreaterThanOrEqual(360);
+    expect(later.children?.[0]).toMatchObject({ currentStep: expect.stringMatching(/mend/i), etaSeconds: null });
   } finally {
     onMend = () => {};
     held.open();
   }
   expect(await result(handle)).toMatchObject({ status: 'recovered' });
+  const ended = [{ workflowId: ids[0], status: 'recovered', endedAt: expect.any(Number) }];
+  expect((await show()).children).toMatchObject(ended);
+  expect((await handle.query(reportQuery)).children).toMatchObject(ended);
 });
 
 it('a decision that is given to the whole reaches the part that is parked', async () => {

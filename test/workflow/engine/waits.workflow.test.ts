@@ -5,7 +5,10 @@ import { reportDetail } from '../../../activities/runtime/activity-runtime.ts';
 import { plain } from '../../../client/cli/render/format.ts';
 import { heartbeat, renderProgress } from '../../../client/cli/render/progress.ts';
 import { withWaits } from '../../../client/recoveries/pending-waits.ts';
+import { Recoveries } from '../../../client/recoveries/recoveries.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
+import { ProgressCache } from '../../../server/api/progress-cache.ts';
+import { buildEventsAfter } from '../../../server/api/routes/events.ts';
 import { onCluster } from '../etcd-restore/on-cluster.ts';
 import { barrier, fail, LadderWorld, withLadder } from './ladder-run.ts';
 
@@ -62,7 +65,32 @@ it('a silent activity is named, and the elapsed time advances while it runs', as
     expect(shown.steps[0]?.detail).toBe('climb is still running');
     expect(shown.elapsedSeconds).toBeGreaterThanOrEqual(600);
     expect(shown.lateSeconds).toBeGreaterThan(0);
+    expect(shown.etaSeconds).toBeNull();
     await handle.result();
+  });
+});
+
+it('the elapsed time advances while a plan awaits approval, and stops when the run is terminated', async () => {
+  await withLadder(address, new LadderWorld(), async (start) => {
+    const handle = await start({ approval: 'required' });
+    await expect.poll(async () => (await show(handle)).standstill, patience).toBe('awaiting-approval');
+    const place = { address, namespace: 'default', taskQueue: 'unused' };
+    const cache = new ProgressCache(new Recoveries(new Client({ connection }), place));
+    const { elapsedSeconds: atLastTask, startedAt } = await handle.query(progressQuery);
+    const readLag = async () => ((await cache.at(handle.workflowId)).progress?.elapsedSeconds ?? 0) - atLastTask;
+    await expect.poll(readLag, patience).toBeGreaterThan(1);
+
+    const progress = await show(handle, 360);
+    expect(progress.elapsedSeconds).toBeCloseTo((Date.now() - startedAt) / 1000 + 360, -1);
+    expect(progress.etaSeconds).toBeNull();
+    const { text } = buildEventsAfter({ position: null, state: '' }, { progress, status: 'running', trouble: null });
+    expect(text).toContain(`"elapsedSeconds":${progress.elapsedSeconds},"etaSeconds":null`);
+
+    const last = await handle.query(progressQuery);
+    await handle.terminate();
+    const { closeTime } = await handle.describe();
+    const ended = await withWaits(new Client({ connection }), handle, last, Date.now() + 3_600_000);
+    expect(ended.elapsedSeconds).toBeCloseTo((Number(closeTime) - startedAt) / 1000, 1);
   });
 });
 

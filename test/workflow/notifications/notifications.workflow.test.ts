@@ -68,7 +68,9 @@ it('tells every channel once that a plan waits, that it was approved, and how it
 
   const page = `https://rekindle.example.com/recoveries/${encodeURIComponent(workflowId)}`;
   expect(chat.told.map(({ text }) => text)).toEqual([
-    expect.stringMatching(/a plan needs approval\*\nclimb\nData loss: a minute\n/),
+    expect.stringMatching(
+      /a plan needs approval\*\nWhat is broken: .+\nWhat will be done: climb\nData loss: 1 min, a minute\n/,
+    ),
     expect.stringContaining('answered by jo@example.com'),
     expect.stringContaining(`Recovered*\nclimb\n<${page}|`),
   ]);

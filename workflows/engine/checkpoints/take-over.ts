@@ -140,6 +140,8 @@ function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undo
     ...plan,
     hash: hashJson({ plan: plan.hash, checkpoint: lost.checkpointId }),
     summary: `Take over lost run ${lost.recoveryId} and ${what}: ${plan.summary}`,
+    // The plan's steps do not say what their rollbacks delete.
+    ...(undoing && { unplanned: [{ stepId: 'rollback', name: 'the rollback' }] }),
     recoveryTimeSeconds: rest.reduce((sum, { expectedSeconds }) => sum + expectedSeconds, 0),
     approvalBecause: `run ${lost.recoveryId}, last seen at ${formatTime(lost.savedAt)}, is unknown to this Temporal: confirm that its workers are stopped and that the target has not been repaired manually`,
     warnings: [

@@ -34,8 +34,10 @@ export function renderDetails(progress: Progress): string {
   ];
   if (plan !== null) {
     lines.push(markdown`Plan \`${plan.hash}\``, '');
-    lines.push(...summarizePlan(plan, progress).flatMap(({ label, text }) => [markdown`${label}: ${text}`, '']));
-    lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- Loses: ${loss}`), '');
+    for (const { topic, label, text } of summarizePlan(plan, progress)) {
+      lines.push(markdown`${label}: ${text}`, '');
+      if (topic === 'dataLoss') lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- ${loss}`), '');
+    }
     if (plan.approvalBecause !== undefined) lines.push(markdown`Approval required: ${plan.approvalBecause}`, '');
     const unmet = plan.preconditions
       .filter(({ met }) => !met)

@@ -43,7 +43,7 @@ describe('the console', () => {
     const { open, send, logIn, csrf, done, audited } = browser({ recoveries: { progress: async () => asked } });
     await logIn('approver');
     const page = (await open(address)).body;
-    expect(page).toMatch(/order 7.*Deletions.*Delete: claim data.*&lt;b&gt;bold/s);
+    expect(page).toMatch(/order 7.*What is deleted.*Delete: claim data.*&lt;b&gt;bold/s);
     expect(page).toContain(`name="planHash" value="${'a'.repeat(64)}"`);
     expect(page).toContain(`<a href="https://temporal.example.com/${id}" rel="noreferrer">Temporal</a>`);
     const answer = await send(`${address}/act`, {

@@ -7,6 +7,7 @@ import { approvalNotice, endNotice } from '../../../../../workflows/engine/notif
 const step = { id: 's', undo: null, expectedSeconds: 1, pointOfNoReturn: null };
 const plan: Plan = {
   hash: 'a'.repeat(64),
+  problem: 'vol-1 was deleted',
   summary: 'bind a new volume',
   recoveryPoint: { seconds: 60, basis: 'snap-1 of 02:00', losses: ['order 7'] },
   preconditions: [],
@@ -20,9 +21,12 @@ const plan: Plan = {
 
 it('a question names what the plan destroys and loses, and how to answer', () => {
   expect(approvalNotice('volume-rebind/prod/shop/data', plan, 3_600).lines).toEqual([
-    'bind a new volume',
-    'Data loss: snap-1 of 02:00',
-    'Deletes: Delete the claim: claim shop/data',
+    'What is broken: vol-1 was deleted',
+    'What will be done: bind a new volume',
+    'Data loss: 1 min, snap-1 of 02:00',
+    'Expected downtime: About 1 min for the affected workloads',
+    'What is deleted: Delete the claim: claim shop/data',
+    'What cannot be rolled back: Delete the claim: claim shop/data',
     'Loses: order 7',
     'Warning: the old volume is kept',
     `Approve within 60 min, or the run is refused: rekindle approve volume-rebind/prod/shop/data --plan ${plan.hash}`,

@@ -20,7 +20,8 @@ const plan: Plan = {
 
 it('who approves in the UI of Temporal sees the hash, the losses, the warnings, and what is not met', () => {
   const lines = renderDetails(progressOf({ plan, standstill: 'awaiting-approval' })).split('\n');
-  expect(lines).toContain('Plan `abc`: etcd goes back');
+  expect(lines).toContain('Plan `abc`');
+  expect(lines).toContain('What will be done: etcd goes back');
   expect(lines).toContain('- 1 Deployment is gone afterwards');
   expect(lines).toContain('Approval required: data is there');
   expect(lines).toContain('- ⚠ clients must be restarted');

@@ -97,7 +97,7 @@ describe('the report', () => {
 describe('how it ended', () => {
   const next = 'Go on.';
   it.each<[RecoveryResult | null, RegExp]>([
-    [null, /^\*\*executing\*\* after 0 s$/],
+    [null, /^\*\*executing\*\*, started 1970-01-01 00:00:00 UTC$/],
     [{ status: 'recovered', summary: 'all is back' }, /^\*\*Recovered\.\*\* all is back$/],
     [{ status: 'planned', planHash: 'h', summary: 'it can' }, /nothing changed\.\*\* it can$/],
     [
@@ -173,6 +173,6 @@ describe('the page of a recovery that runs', () => {
     expect(JSON.parse(waiting.code[1] ?? '')).toMatchObject({ actor: 'you', decision: 'approve' });
     expect(waiting.lists.map((list) => list.length)).toEqual([1, 1]);
     const running = pageOf(renderDetails(progressOf({ plan })));
-    expect([running.code, running.texts.length]).toEqual([[], 4]);
+    expect([running.code, running.texts.length]).toEqual([[], 9]);
   });
 });

@@ -1,0 +1,76 @@
+/** Plans that the scenarios' own code produced, for tests of how a plan is shown. */
+import type { Plan } from '../../contracts/recovery/plan.ts';
+import { listConsequences } from '../../contracts/recovery/plan-summary.ts';
+import { buildPlan } from '../../workflows/engine/build-plan.ts';
+import type { PlanPreview } from '../../workflows/engine/preview-plan.ts';
+import type { ScenarioContext } from '../../workflows/engine/scenario.ts';
+import { decide } from '../../workflows/scenarios/cluster-recovery/decide.ts';
+import type { ChildPreview, LayerAssessment } from '../../workflows/scenarios/cluster-recovery/model.ts';
+import { steps } from '../../workflows/scenarios/cluster-recovery/steps.ts';
+import { decide as decideNodes } from '../../workflows/scenarios/node-replacement/decide.ts';
+import { scenario as nodeReplacement } from '../../workflows/scenarios/node-replacement/part.ts';
+import { findReport } from '../replay/probed-replay.ts';
+import { listScheduledActivities, readReleaseRuns } from '../replay/release-histories.ts';
+import { admittedOf, deadNode, factsOf, livingNodes } from '../unit/workflows/scenarios/node-replacement/facts-of.ts';
+import { runSettings } from './run-settings.ts';
+
+const context = { settings: runSettings } as ScenarioContext;
+
+/** The reports that release 8235c086 saved, one per scenario. */
+export function listStoredReports() {
+  return readReleaseRuns('8235c086')
+    .filter(({ name }) => name.endsWith('-dry-run'))
+    .flatMap((run) => findReport(listScheduledActivities(run)) ?? []);
+}
+
+export function planNodeReplacement(deadNodes: number): Plan {
+  const dead = Array.from({ length: deadNodes }, (_, index) => deadNode(`i-0a1b2c3d4e5f6${1000 + index}`));
+  const facts = factsOf([...dead, ...livingNodes(4 * deadNodes + 4)], { max: 1_000 });
+  const verdict = decideNodes(admittedOf({ approval: 'required' }), facts);
+  if (verdict.kind !== 'proceed') throw new Error(verdict.message);
+  const { work, draft, reason } = verdict;
+  const plan = buildPlan(
+    'node-replacement',
+    work,
+    draft,
+    nodeReplacement.steps(work, nodeReplacement.memory(work), context),
+  );
+  return { ...plan, scenario: 'node-replacement', problem: reason };
+}
+
+function toPreview(plan: Plan): PlanPreview {
+  return { kind: 'planned', plan, consequences: listConsequences(plan) };
+}
+
+function planClusterRecovery(layers: readonly LayerAssessment[]): Plan {
+  const input = { cluster: 'prod', dryRun: false, approval: 'required' } as const;
+  const verdict = decide({ input, settings: runSettings }, { layers });
+  if (verdict.kind !== 'proceed') throw new Error(verdict.message);
+  const { work, draft, reason } = verdict;
+  const memory = { ended: {}, through: [], times: {}, timeline: [] };
+  const plan = buildPlan('cluster-recovery', work, draft, steps(work, memory, context));
+  return { ...plan, scenario: 'cluster-recovery', problem: reason };
+}
+
+/** A cluster recovery whose upper layers cannot be planned yet. */
+export function planLostControlPlane(etcd: Plan): Plan {
+  const part = { slug: 'etcd-restore', rank: 0, input: { cluster: 'prod' } } as const;
+  return planClusterRecovery([
+    { layer: 'control-plane', kind: 'seen', parts: [{ part, foreseen: toPreview(etcd) }] },
+    ...(['nodes', 'data', 'applications'] as const).map((layer) => ({ layer, kind: 'later' as const })),
+  ]);
+}
+
+/** A cluster recovery of dead nodes and of one PVC for each name. */
+export function planLostNodesAndVolumes(nodes: Plan, volume: Plan, pvcs: readonly string[]): Plan {
+  const volumes = pvcs.map((pvc): ChildPreview => {
+    const own = volume.steps.map((step) => ({ ...step, target: `${step.target}-${pvc}` }));
+    const part = { slug: 'volume-rebind', rank: 1, input: { cluster: 'prod', namespace: 'shop', pvc } } as const;
+    return { part, foreseen: toPreview({ ...volume, steps: own }) };
+  });
+  const part = { slug: 'node-replacement', rank: 0, input: { cluster: 'prod' } } as const;
+  return planClusterRecovery([
+    { layer: 'nodes', kind: 'seen', parts: [{ part, foreseen: toPreview(nodes) }] },
+    { layer: 'data', kind: 'seen', parts: volumes },
+  ]);
+}
