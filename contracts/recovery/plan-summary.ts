@@ -198,6 +198,7 @@ function describeDowntime(plan: Plan, scenario: string, pending: string): Answer
   if (scenario === 'recovery-drill') return none('None in the source cluster');
   if (scenario === 'consistency-check' || recoveryPoint.ifLostNow) return none('None');
   if (pending !== '') return unknown(`Unknown (not planned yet: ${pending})`);
+  if (scenario === 'zone-evacuation' && has('unfence-zone')) return none('None');
   if (scenario === 'config-backup') return none(`No workload is stopped. The restore takes about ${estimate}`);
   if (scenario === 'etcd-restore' && has('swap-data')) return known(`About ${estimate} for the Kubernetes API`);
   if (scenario === 'etcd-restore' && has('remove-member')) return none('None while the other members keep the quorum');
