@@ -25,10 +25,12 @@ import { ReportCache } from './api/report-cache.ts';
 import { SerialBackupScans } from './api/serial-backup-scans.ts';
 import { StartOnce } from './api/start-once.ts';
 import { StatusMetrics } from './api/status-metrics.ts';
+import { StoredReadiness } from './api/stored-readiness.ts';
 import { createGracefulShutdown, createServer } from './app.ts';
 import { Authenticator } from './auth/access.ts';
 import { type AuditEntry, AuditLog } from './auth/audit-log.ts';
 import { OidcVerifier } from './auth/identity.ts';
+import type { LoginLink } from './auth/login-link.ts';
 import { ProviderLogin } from './auth/provider-login.ts';
 import { Sessions } from './auth/sessions.ts';
 import { readTls, type TlsFiles } from './auth/tls.ts';
@@ -38,6 +40,8 @@ export interface ServerOptions {
   readonly tls: TlsFiles | null;
   /** A proxy terminates TLS, and only that proxy can reach this server. */
   readonly behindProxy: boolean;
+  /** Ignored unless the server listens on loopback without a proxy. */
+  readonly loginLink?: LoginLink;
 }
 
 export interface RunningServer {
@@ -53,7 +57,7 @@ const rateLimit = { max: 200, timeWindow: 4_000 };
 export async function startServer(
   { settings, client, recoveries, history, schedules }: Session,
   environment: ServerEnvironment,
-  { tls, behindProxy }: ServerOptions,
+  { tls, behindProxy, loginLink }: ServerOptions,
 ): Promise<RunningServer> {
   const { address, tokensFile, identityProvider, auditFile } = environment;
   const colon = address.lastIndexOf(':');
@@ -118,6 +122,7 @@ export async function startServer(
       historyLooks: new ProgressCache(history),
       endedReports: new ReportCache(history),
       readiness,
+      storedReadiness: new StoredReadiness(recoveries),
       backups: new SerialBackupScans(new BackupsClient(client, settings.inventory.temporal, recoveries, history)),
       standing,
       metrics: new Metrics(),
@@ -134,6 +139,7 @@ export async function startServer(
       identityProvider === null || login === null
         ? null
         : new ProviderLogin(identityProvider, login, () => consoleUrl ?? url),
+    ...(loginLink !== undefined && isLoopback(host) && !behindProxy && { loginLink }),
     uiAddress: (workflowId) => uiAddress(settings, workflowId),
     proxies: behindProxy ? 1 : 0,
     audit: (entry) => writeAuditEntry(auditLog, entry),

@@ -39,7 +39,7 @@ export function createKastenActivities({ clusters, pace = activityRuntime }: Kas
         cluster.list(profileKind, {}, pace.signal()),
         cluster.list(toolKinds.kastenPolicy, {}, pace.signal()),
       ]);
-      const found = summarizeKastenPoints(points, contents, profiles);
+      const found = summarizeKastenPoints(points, contents, profiles, input.keep);
       return {
         ...found,
         ...(input.withClaims && { points: await addClaimNames(cluster, found.points, pace.signal()) }),

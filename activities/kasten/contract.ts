@@ -13,6 +13,7 @@ import {
   count,
   identity,
   labels,
+  listingDepth,
   name,
   objectName,
   ofCluster,
@@ -144,7 +145,7 @@ export interface KastenRestoreActivities {
 const action = { ...ofCluster, namespace: name, name: objectName, limitSeconds: seconds } as const;
 
 export const kastenInputs = {
-  listKastenPoints: z.strictObject({ ...ofCluster, withClaims: z.boolean().exactOptional() }),
+  listKastenPoints: z.strictObject({ ...ofCluster, ...listingDepth, withClaims: z.boolean().exactOptional() }),
   startKastenRun: z.strictObject({
     ...ofCluster,
     ...identity,

@@ -70,6 +70,7 @@ export function summarizeKastenPoints(
   points: readonly KubernetesObject[],
   contents: readonly KubernetesObject[],
   profiles: readonly KubernetesObject[],
+  keep: number = maxPerNamespace,
 ): KastenPoints {
   const { points: bare, skipped } = joinPointsWithContents(points, contents);
   const marksOf = new Map(contents.map(({ metadata }) => [metadata?.name, metadata?.labels]));
@@ -88,7 +89,7 @@ export function summarizeKastenPoints(
     groupOf: ({ namespace, exported, imported, policy }) => `${namespace} ${exported} ${imported} ${policy}`,
     takenAt: ({ takenAt }) => takenAt,
     isGood: ({ content, obstacle }) => content !== null && obstacle === undefined,
-    most: maxPerNamespace,
+    most: keep,
   });
   return { points: kept, omitted, skipped };
 }

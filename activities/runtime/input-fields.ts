@@ -34,6 +34,9 @@ export const texts = z.array(text);
 export const labels = z.record(z.string(), text);
 
 export const ofCluster = { cluster: name } as const;
+
+/** Overrides how many of the newest restore points a listing keeps for each volume, namespace or cluster. */
+export const listingDepth = { keep: z.int().min(1).max(500).exactOptional() } as const;
 export const identity = { recoveryId, workflowId } as const;
 export const store = { region, bucket } as const;
 /** Where Velero keeps backups. */

@@ -20,6 +20,8 @@ export interface ListedRecovery extends StartedRecovery {
   readonly result: string | null;
   readonly startedAt: Date;
   readonly closedAt: Date | null;
+  /** Present for a child recovery. */
+  readonly parentWorkflowId?: string;
   /** Keys of the restore points that the run verified. */
   readonly restoredFrom?: readonly string[];
   /** Present if its data cannot be decrypted, or if it is running and workers cannot process it. */
@@ -41,23 +43,34 @@ export interface ListFilter {
 export interface ScopedFilter extends ListFilter {
   /** Only runs in one of these scopes. Null matches any value. */
   readonly within?: readonly { readonly cluster: string | null; readonly scenario: string | null }[];
+  /** Only runs that started at or after `from`, and before `to`. */
+  readonly from?: Date;
+  readonly to?: Date;
+  /** Only runs that wait for one of these. */
+  readonly waitingFor?: readonly string[];
 }
 
 type ExecutionInfo = Pick<
   WorkflowExecutionInfo,
-  'workflowId' | 'runId' | 'startTime' | 'typedSearchAttributes' | 'memo'
+  'workflowId' | 'runId' | 'startTime' | 'typedSearchAttributes' | 'memo' | 'parentExecution'
 > & {
   readonly status: { readonly name: string };
   readonly closeTime?: Date | undefined;
 };
 
 /** The filter as a Temporal visibility query. */
-export function visibilityQuery({ cluster, scenario, running, within }: Omit<ScopedFilter, 'limit'>): string {
+export function visibilityQuery(filter: Omit<ScopedFilter, 'limit'>): string {
+  const { cluster, scenario, running, within, from, to, waitingFor } = filter;
   const { name } = recoveryAttributes.scenario;
   return [
     `${name} IS NOT NULL`,
     ...where({ cluster, scenario }),
     ...(running === true ? ['ExecutionStatus = "Running"'] : []),
+    ...(from === undefined ? [] : [`StartTime >= "${from.toISOString()}"`]),
+    ...(to === undefined ? [] : [`StartTime < "${to.toISOString()}"`]),
+    ...(waitingFor === undefined
+      ? []
+      : [`${recoveryAttributes.waitingFor.name} IN (${waitingFor.map(quoted).join(', ')})`]),
     ...(within === undefined ? [] : [`(${within.map((one) => `(${where(one).join(' AND ')})`).join(' OR ')})`]),
   ].join(' AND ');
 }
@@ -87,6 +100,7 @@ export function toListedRecovery(info: ExecutionInfo): ListedRecovery {
     result: attributes.get(recoveryAttributes.result) ?? null,
     startedAt: info.startTime,
     closedAt: info.closeTime ?? null,
+    ...(info.parentExecution?.workflowId && { parentWorkflowId: info.parentExecution.workflowId }),
     ...(Array.isArray(restoredFrom) && {
       restoredFrom: restoredFrom.slice(0, memoLimits.points).filter((key) => isText(key, memoLimits.key)),
     }),

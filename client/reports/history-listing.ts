@@ -101,7 +101,11 @@ async function mergeListings(
     entries.delete(id);
     rows.push({ listed, at: listed.status === 'running' ? Number.MAX_SAFE_INTEGER : at });
   }
-  for (const entry of entries.values()) rows.push({ entry, at: orderTime(entry) });
+  const [from, to] = [filter.from?.getTime() ?? 0, filter.to?.getTime() ?? Number.MAX_SAFE_INTEGER];
+  for (const entry of entries.values()) {
+    const at = orderTime(entry);
+    if (at >= from && at < to) rows.push({ entry, at });
+  }
   return rows.sort((left, right) => right.at - left.at);
 }
 

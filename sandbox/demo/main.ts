@@ -4,6 +4,7 @@ import { openSandbox, type Sandbox } from '../sandbox.ts';
 import { productionDatabase } from '../seed/production.ts';
 import { describeTable, isIntact, readProduction } from './production-database.ts';
 import { runRekindle, startWorker } from './rekindle-processes.ts';
+import { startConsole } from './start-console.ts';
 
 const { namespace, claim, pod } = productionDatabase;
 const workflowId = `volume-rebind/prod/${namespace}/${claim}`;
@@ -50,6 +51,11 @@ async function demo(sandbox: Sandbox): Promise<void> {
   if ((await runRekindle(sandbox, ['report', workflowId])) !== 0) throw new Error('the report cannot be read');
 
   announce('Next steps');
+  const { link, linkMinutes, tokenFile } = await startConsole(sandbox);
+  console.log(`console          ${link}`);
+  console.log(
+    `                 the link logs you in for the next ${linkMinutes} min; after that, use the token in ${tokenFile}`,
+  );
   console.log(`Temporal UI      ${sandbox.temporalUiUrl}/namespaces/default/workflows`);
   console.log(`CLI              set -a; . ${sandbox.dir}/env; set +a; npx rekindle list`);
   console.log('inject a fault   npm run sandbox -- break');

@@ -18,6 +18,7 @@ import type { ValidatedAlertRule } from '../alerts/rules.ts';
 import type { Authenticator } from '../auth/access.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
 import type { Caller, Role } from '../auth/caller.ts';
+import type { LoginLink } from '../auth/login-link.ts';
 import type { ProviderLogin } from '../auth/provider-login.ts';
 import type { RateLimit } from '../auth/rate-limiter.ts';
 import type { Sessions } from '../auth/sessions.ts';
@@ -26,6 +27,7 @@ import type { ProgressCache } from './progress-cache.ts';
 import type { ReportCache } from './report-cache.ts';
 import type { StartOnce } from './start-once.ts';
 import type { StatusMetrics } from './status-metrics.ts';
+import type { StoredReadiness } from './stored-readiness.ts';
 
 /** The dependencies of the operation handlers. */
 export interface Api {
@@ -46,6 +48,7 @@ export interface Api {
   readonly historyLooks: ProgressCache;
   readonly endedReports: ReportCache;
   readonly readiness: Pick<ReadinessClient, 'ask'>;
+  readonly storedReadiness: Pick<StoredReadiness, 'get'>;
   readonly backups: Pick<BackupsClient, 'ask'>;
   readonly metrics: Metrics;
   readonly standing: Pick<StatusMetrics, 'text'>;
@@ -147,6 +150,8 @@ export interface ServerParts {
   readonly sessions: Sessions;
   /** OIDC login for the console. Null if only tokens are accepted. */
   readonly provider: Pick<ProviderLogin, 'name' | 'begin' | 'end'> | null;
+  /** Lets a browser on this machine log in without a token. Only the demo sets it. */
+  readonly loginLink?: LoginLink;
   /** The recovery's URL in the Temporal UI. Null if no UI is configured. */
   uiAddress(workflowId: string): string | null;
   /** Number of trusted proxies in front of the server. */

@@ -107,6 +107,7 @@ export const recoveryListResponse = z.object({
       result: z.string().nullable(),
       startedAt: time,
       closedAt: time.nullable(),
+      parentWorkflowId: z.string().optional().describe('Present for a child recovery.'),
       restoredFrom: z.array(z.string()).optional().describe('The restore points that this run verified.'),
       unreadable: z
         .object({ cause: z.enum(unreadableCauses), detail: z.string() })

@@ -44,11 +44,11 @@ export async function clusterReports(
 }
 
 /** Authorizes by workflow id, because others could have written the listed attributes. */
-function canViewReport(caller: Caller, { workflowId }: ListedRecovery): boolean {
+export function canViewReport(caller: Caller, { workflowId }: ListedRecovery): boolean {
   return hasRole(caller, 'viewer', subjectOf(workflowId, 'own'));
 }
 
-function reportAddress({ workflowId, runId }: ListedRecovery): string {
+export function reportAddress({ workflowId, runId }: ListedRecovery): string {
   return `${recoveryPath(workflowId)}/report?run=${encodeURIComponent(runId)}`;
 }
 

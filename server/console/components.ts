@@ -30,3 +30,21 @@ export function pathWith(path: string, parameters: Readonly<Record<string, strin
   ).toString();
   return query === '' ? path : `${path}?${query}`;
 }
+
+/** A labelled `select`. Each option is a value and its text. */
+export function selectField(
+  label: string,
+  name: string,
+  options: readonly (readonly [value: string, text: string])[],
+  selected: string | undefined,
+): Html {
+  const items = options.map(
+    ([value, text]) => html`<option value="${value}"${value === selected ? html` selected` : ''}>${text}</option>`,
+  );
+  return html`<div><label for="${name}">${label}</label><select id="${name}" name="${name}">${items}</select></div>`;
+}
+
+/** `2026-12-24 08:05`, in UTC. */
+export function formatMinute(at: string | number | Date): string {
+  return utc(new Date(at).getTime()).slice(0, 16);
+}

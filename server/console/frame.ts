@@ -10,6 +10,8 @@ export const contentPolicy =
 /** On a phone, the links that are not `primary` move into a menu. */
 const navigationLinks = [
   { path: '/', name: 'Overview', primary: true },
+  { path: '/restore-points', name: 'Restore points', primary: false },
+  { path: '/history', name: 'History', primary: true },
   { path: '/readiness', name: 'Readiness', primary: false },
   { path: '/reports', name: 'Reports', primary: false },
   { path: '/runbook', name: 'Runbook', primary: false },
@@ -17,6 +19,9 @@ const navigationLinks = [
 ] as const;
 
 const brand = html`<a class="brand" href="/"><svg viewBox="0 0 20 24" aria-hidden="true"><path fill-rule="evenodd" d="M10 0c1 5 9 8 9 15a9 9 0 0 1-18 0c0-3 1.5-5 3.5-7 .2 2 1 3 2 3.5C6 7 7 3 10 0zm0 13c-1.5 2-3.5 3-3.5 5a3.5 3.5 0 0 0 7 0c0-2-2-3-3.5-5z" /></svg>Rekindle</a>`;
+
+/** A page without the frame. */
+export type PageContent = Pick<PageOptions, 'title' | 'content' | 'live' | 'hasTextField'>;
 
 export interface PageOptions {
   readonly title: string;

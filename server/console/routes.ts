@@ -2,28 +2,31 @@ import { randomUUID } from 'node:crypto';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { subjectOf } from '../../client/recoveries/scenario-input.ts';
 import { fromMarkdown } from '../../client/reports/html/from-markdown.ts';
-import type { Html, Shown } from '../../client/reports/html/html.ts';
+import type { Shown } from '../../client/reports/html/html.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
-import type { ClusterReadiness } from '../../workflows/services/readiness/contract.ts';
 import type { OperationResponse, ServerParts } from '../api/operation.ts';
 import { operations } from '../api/routes/operations.ts';
 import { buildAuditEntries, runOperation } from '../api/serve-operation.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
 import { requireRole } from '../auth/authorize.ts';
-import { type Caller, isScoped } from '../auth/caller.ts';
+import { type Caller, canViewCluster } from '../auth/caller.ts';
 import type { BrowserSession } from '../auth/sessions.ts';
+import type { ClusterMonitor } from './cluster-monitor.ts';
 import { clusterReports } from './cluster-reports.ts';
 import { listFormFields, parseFormInput } from './fields.ts';
-import { recoveryPath } from './frame.ts';
-import { readinessPage } from './pages/readiness.ts';
-import { recoveriesPage } from './pages/recoveries.ts';
+import { type PageContent, recoveryPath } from './frame.ts';
+import { showHistory } from './pages/history.ts';
+import { showOverview } from './pages/overview.ts';
+import { showReadiness } from './pages/readiness.ts';
 import { hasCommentField, recoveryPage } from './pages/recovery.ts';
+import { showRestorePoints } from './pages/restore-points.ts';
 import { confirmStartForm, formPage, startPage } from './pages/start.ts';
 
 interface ConsoleRequest {
   readonly parts: ServerParts;
+  readonly monitor: ClusterMonitor;
   readonly request: FastifyRequest;
   readonly session: BrowserSession;
   readonly csrf: string;
@@ -34,7 +37,7 @@ interface ConsoleRequest {
 
 /** Content for the page layout, a complete document, or a redirect. */
 type ConsoleResponse =
-  | { readonly title: string; readonly content: Html; readonly live?: boolean; readonly hasTextField?: boolean }
+  | PageContent
   | { readonly whole: string; readonly headers?: Readonly<Record<string, string>> }
   | { readonly goTo: string };
 
@@ -56,17 +59,11 @@ const get = (path: string, handle: ConsoleRoute['handle']): ConsoleRoute => ({
 const verbs = ['approve', 'reject', 'pause', 'resume', 'cancel', 'decide'] as const;
 
 export const routes: readonly ConsoleRoute[] = [
-  get('/', async ({ parts, caller }) => {
-    const { recoveries, history } = parts.api;
-    const within = isScoped(caller) && { within: caller.grants };
-    const [running, last] = await Promise.all([
-      recoveries.list({ running: true, limit: 200, ...within }),
-      // A slow bucket must not delay the list of what waits for an operator.
-      history.page({ limit: 50, ...within, bucketTimeoutMs: 1_000, checkReplay: false }),
-    ]);
-    const ended = last.runs.filter(({ status }) => status !== 'running');
-    return { title: 'Recoveries', content: recoveriesPage([...running, ...ended], last.problems), live: true };
-  }),
+  get('/', ({ parts, monitor, caller }) => showOverview(parts.api, monitor, caller)),
+  get('/history', ({ parts, caller, request }) => showHistory(parts.api, caller, request.query)),
+  get('/restore-points', ({ parts, monitor, caller, request, csrf }) =>
+    showRestorePoints({ api: parts.api, monitor, caller, csrf }, request.query),
+  ),
   get('/recoveries/:workflowId', async ({ parts, request, session, csrf, caller }) => {
     const workflowId = getWorkflowId(request);
     requireRole(caller, 'viewer', subjectOf(workflowId, 'own'), 'this page');
@@ -118,10 +115,12 @@ export const routes: readonly ConsoleRoute[] = [
     },
   },
   get('/start', async () => ({ title: 'Start a recovery', content: startPage(scenarios) })),
-  get('/start/:slug', async ({ parts, request, csrf }) => {
+  get('/start/:slug', async ({ parts, request, csrf, caller }) => {
     const { slug, summary, schema } = getScenario(request);
-    const fields = listFormFields(schema, Object.keys(parts.api.inventory.clusters));
-    return { title: slug, content: formPage(slug, summary, fields, { csrf, key: randomUUID() }) };
+    const clusters = Object.keys(parts.api.inventory.clusters).filter((name) => canViewCluster(caller, name));
+    const preset = request.query as Readonly<Record<string, unknown>>;
+    const form = formPage(slug, summary, listFormFields(schema, clusters), { csrf, key: randomUUID(), preset });
+    return { title: slug, content: form };
   }),
   {
     method: 'POST',
@@ -149,11 +148,7 @@ export const routes: readonly ConsoleRoute[] = [
     const { cluster } = request.query as { readonly cluster?: unknown };
     return clusterReports(parts.api, caller, typeof cluster === 'string' ? cluster : undefined);
   }),
-  get('/readiness', async (asked) => {
-    const { body } = await callOperation(asked, 'showReadiness', {});
-    const { clusters, pending } = body as { clusters: ClusterReadiness[]; pending: string[] };
-    return { title: 'Readiness', content: readinessPage(clusters, pending), live: pending.length > 0 };
-  }),
+  get('/readiness', ({ parts, monitor, caller, request }) => showReadiness(parts.api, monitor, caller, request.query)),
   get('/runbook', async (asked) => {
     const { body } = await callOperation(asked, 'showRunbook', { accept: 'text/markdown' });
     return { title: 'Runbook', content: fromMarkdown(String(body)) };

@@ -14,6 +14,7 @@ import type { Problem } from '../api/problem.ts';
 import { toProblem } from '../api/problem.ts';
 import { enforceRateLimit, type RateLimiter } from '../auth/rate-limiter.ts';
 import type { BrowserSession } from '../auth/sessions.ts';
+import { ClusterMonitor } from './cluster-monitor.ts';
 import { contentPolicy, createCsrfError, getForm, rejectCrossSite, renderPage } from './frame.ts';
 import { type ConsoleRoute, routes } from './routes.ts';
 import { serveLogin } from './serve-login.ts';
@@ -49,11 +50,19 @@ export function serveConsole(server: FastifyInstance, parts: ServerParts, limite
     });
     scope.setErrorHandler((error, request, reply) => sendProblemPage(parts, error, request, reply));
     serveLogin(scope, parts);
-    for (const route of routes) servePage(scope, parts, limiter, route);
+    const monitor = new ClusterMonitor(parts.api);
+    scope.addHook('onClose', async () => monitor.stop());
+    for (const route of routes) servePage(scope, parts, limiter, monitor, route);
   });
 }
 
-function servePage(scope: FastifyInstance, parts: ServerParts, limiter: RateLimiter, route: ConsoleRoute): void {
+function servePage(
+  scope: FastifyInstance,
+  parts: ServerParts,
+  limiter: RateLimiter,
+  monitor: ClusterMonitor,
+  route: ConsoleRoute,
+): void {
   const { method, path, handle } = route;
   scope.route({
     method,
@@ -72,7 +81,7 @@ function servePage(scope: FastifyInstance, parts: ServerParts, limiter: RateLimi
         throw new RekindleError('caller-unknown', 'the request is not authenticated');
       const form = method === 'POST' ? getForm(request) : new URLSearchParams();
       const csrf = reply.generateCsrf();
-      const answer = await handle({ parts, request, session, csrf, caller: served.caller, form });
+      const answer = await handle({ parts, monitor, request, session, csrf, caller: served.caller, form });
       if ('goTo' in answer) return reply.redirect(answer.goTo, 303);
       if ('whole' in answer)
         return reply

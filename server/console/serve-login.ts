@@ -3,6 +3,7 @@ import { type Html, html } from '../../client/reports/html/html.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { ServerParts } from '../api/operation.ts';
 import { groupOverage } from '../auth/caller.ts';
+import { acceptsLoginLink } from '../auth/login-link.ts';
 import { createRateLimiter, type RateLimiter } from '../auth/rate-limiter.ts';
 import { getForm, hiddenFields, rejectCrossSite, renderPage, toLocalPath } from './frame.ts';
 import { consoleScript } from './script.ts';
@@ -40,6 +41,14 @@ export function serveLogin(scope: FastifyInstance, parts: ServerParts): void {
     }
     return sessions.create(reply, token).redirect(next, 303);
   });
+  const { loginLink } = parts;
+  if (loginLink !== undefined) {
+    scope.get('/login/link', { config }, async (request, reply) =>
+      acceptsLoginLink(loginLink, request, Date.now())
+        ? sessions.create(reply, loginLink.token).redirect('/', 303)
+        : sendLoginPage(parts, reply, '/', 'This link is invalid or has expired. Log in with a token.', 401),
+    );
+  }
   if (parts.provider !== null) serveProvider(scope, parts, parts.provider, failures);
   const requireSession = async (request: FastifyRequest, reply: FastifyReply) => {
     request.session = sessions.find(request);

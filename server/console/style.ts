@@ -105,4 +105,85 @@ th, td { border-color: var(--edge); padding-block: .55rem; }
 }
 `;
 
-export const consoleStyle = [reportStyle.text, tokens, frame, controls, components, recoveryStyle].join('');
+const dashboards = `
+b.good, a.good { color: var(--good); }
+b.warn, a.warn { color: var(--warn); }
+b.bad, a.bad { color: var(--bad); }
+.stack { display: grid; grid-template-columns: minmax(0, 1fr); gap: 1rem; }
+.cards.wide { grid-template-columns: repeat(auto-fit, minmax(min(100%, 22rem), 1fr)); }
+.cards:has(> .cluster:only-child) { grid-template-columns: minmax(0, 1fr); }
+.calm { max-width: none; padding: .6rem 1rem; border-radius: var(--radius); background: var(--plain-tint); }
+.links { display: flex; flex-wrap: wrap; gap: .25rem 1rem; max-width: none; font-size: .85rem; }
+.choice { position: relative; }
+.choice:hover { border-color: var(--link); }
+.choice a { font-weight: 600; text-decoration: none; }
+.choice a::after { content: ""; position: absolute; inset: 0; }
+.runs { padding: 0; overflow: hidden; }
+.runs.urgent { border-color: var(--warn-fill); border-left-width: 4px; }
+.runs ul { max-width: none; margin: 0; padding: 0; list-style: none; }
+.runs li { display: flex; align-items: center; justify-content: space-between; gap: .75rem; padding: .6rem 1rem; scroll-margin: 30vh; }
+.runs li + li, .runs details, .runs details ul { border-top: 1px solid var(--edge); }
+.runs li:target { background: var(--warn-tint); }
+.runs li > div { min-width: 0; }
+.runs li > :not(div), .gaps .button { flex: none; }
+.runs li > div > a, .card-head a, .listing tbody th a { color: var(--text); font-weight: 600; text-decoration: none; }
+.runs li > div > a:hover, .card-head a:hover, .listing tbody th a:hover { text-decoration: underline; }
+.runs p { margin: .15rem 0 0; max-width: none; }
+.runs summary { padding: .6rem 1rem; }
+.cluster { display: flex; flex-direction: column; }
+.cluster .links { margin-top: auto; padding-top: .6rem; border-top: 1px solid var(--edge); }
+.card-head { display: flex; align-items: center; gap: .75rem; }
+.card-head > div { flex: 1; min-width: 0; }
+.card-head :is(h2, h3, p) { margin: 0; }
+.card-head h3 { font-size: 1.1rem; line-height: 1.3; }
+.card-head .badge { flex: none; align-self: flex-start; }
+svg.score { flex: none; width: 3.25rem; height: 3.25rem; margin: 0; font-size: 15px; font-weight: 700; text-anchor: middle; }
+.score circle { fill: none; stroke: var(--plain-tint); stroke-width: 5; }
+.score .arc { stroke: var(--wait); transform: rotate(-90deg); transform-origin: center; }
+.score.good .arc { stroke: var(--good-fill); }
+.score.warn .arc { stroke: var(--warn-fill); }
+.score.bad .arc { stroke: var(--bad-fill); }
+.facts { display: grid; grid-template-columns: repeat(auto-fit, minmax(max(8rem, 22%), 1fr)); gap: .6rem 1rem; margin: .9rem 0; font-size: .8rem; color: var(--quiet); }
+.facts dd { margin: 0; }
+.facts b { display: block; font-size: 1.05rem; font-weight: 600; }
+.facts b:not(.good, .warn, .bad), .facts b a { color: var(--text); text-decoration: none; }
+.facts .badge { font-size: .75rem; }
+.gaps { max-width: none; margin: 0; padding: 0; list-style: none; font-size: .85rem; }
+.gaps li { display: flex; align-items: center; justify-content: space-between; gap: .75rem; padding: .5rem 0; border-top: 1px solid var(--edge); }
+.gaps li > div > span { display: block; }
+.gaps.brief li > div > span:first-child { display: -webkit-box; -webkit-box-orient: vertical; -webkit-line-clamp: 3; overflow: hidden; }
+.card .page-head h2 { margin: 0; }
+.card .pills { margin: .25rem 0; }
+.trend svg { margin: .5rem 0 0; }
+.trend .met { fill: var(--good-fill); }
+.trend .missed { fill: var(--bad-fill); }
+.trend .target { stroke: var(--text); stroke-width: 1.5; stroke-dasharray: 4 3; }
+.legend { display: flex; flex-wrap: wrap; gap: .1rem 1rem; max-width: none; font-size: .8rem; color: var(--quiet); }
+.key::before { content: ""; display: inline-block; width: .7rem; height: .7rem; margin-right: .35rem; vertical-align: -.05rem; background: var(--bar); }
+.key:is(.usable, .verified, .unusable)::before { border-radius: 50%; }
+.key.verified::before { background: var(--good-fill); outline: 1.5px solid var(--text); }
+.key.missed::before { background: var(--bad-fill); }
+.key.unusable::before { background: none; border: 2px solid var(--bad-fill); }
+.key.gap::before { width: 1.1rem; background: var(--bad-fill); opacity: .3; }
+.key.target::before { width: 1.1rem; height: .35rem; background: none; border-top: 2px dashed var(--text); }
+.axis svg { margin: 0; }
+.axis p.lane { margin: .6rem 0 .15rem; font-size: .8rem; font-weight: 600; }
+.axis svg.lane { background: var(--card); border-radius: .3rem; }
+.axis .gap { fill: var(--bad-fill); opacity: .25; }
+.axis .usable { fill: var(--bar); stroke: var(--card); }
+.axis .verified { fill: var(--good-fill); stroke: var(--text); stroke-width: 1.5; }
+.axis .unusable { fill: var(--card); stroke: var(--bad-fill); stroke-width: 2; }
+.listing { margin-top: 1rem; }
+.listing td { overflow-wrap: normal; }
+@media (max-width: 44rem) {
+  .runs li, .runs summary { padding-inline: .75rem; }
+  .listing tr { display: flex; flex-wrap: wrap; gap: 0 .75rem; align-items: baseline; }
+  .listing tbody th { width: 100%; }
+  .listing td { display: block; overflow-wrap: anywhere; font-size: .85rem; }
+  .listing td::before { content: none; }
+  .listing td:is([data-column=RTO], [data-column=RPO])::before { content: attr(data-column) " "; }
+  .listing td:has(.none) { display: none; }
+}
+`;
+
+export const consoleStyle = [reportStyle.text, tokens, frame, controls, components, dashboards, recoveryStyle].join('');

@@ -4,6 +4,7 @@
  * `npm test` (docs/decisions/tests-on-real-components.md).
  */
 export const longFiles: Readonly<Record<string, string>> = {
+  'test/workflow/console/every-screen.workflow.test.ts': 'test/workflow/console/dashboards.workflow.test.ts',
   'test/sandbox/demo/readme.faults.test.ts': 'test/sandbox/cli/cli.sandbox.test.ts',
   'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/workflows/scenarios/cluster-backup',
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',

@@ -13,6 +13,7 @@ import {
   count,
   identity,
   labels,
+  listingDepth,
   name,
   objectName,
   region,
@@ -310,6 +311,7 @@ export const ec2Inputs = {
     snapshotIds: texts,
     /** Searched by PVC tags, which also finds snapshots of volumes that are no longer known. */
     namespaces: z.array(name).max(1_000),
+    ...listingDepth,
   }),
   findFastRestores: z.strictObject({ region, snapshotId: awsId }),
   rehearseSnapshotFetch: fetchSnapshot,

@@ -123,7 +123,7 @@ export function surveyQueries({ volumeIds, snapshotIds, namespaces }: SnapshotSu
 /** The newest snapshots of each volume, without duplicates. */
 export function summarizeSnapshots(
   found: readonly Ec2Snapshot[],
-  { snapshotIds }: Pick<SnapshotSurveyInput, 'snapshotIds'>,
+  { snapshotIds, keep = maxPerVolume }: Pick<SnapshotSurveyInput, 'snapshotIds' | 'keep'>,
 ) {
   const byId = new Map(found.map((snapshot) => [snapshot.snapshotId, snapshot]));
   const { kept, omitted } = newestOfEach([...byId.values()].map(toSurveyedSnapshot), {
@@ -131,7 +131,7 @@ export function summarizeSnapshots(
       volumeId ?? (claim === null ? snapshotId : `${claim.namespace}/${claim.name}`),
     takenAt: ({ startedAt }) => startedAt,
     isGood: ({ state, storageTier }) => state === 'completed' && storageTier !== 'archive',
-    most: maxPerVolume,
+    most: keep,
   });
   return { snapshots: kept, omitted, missing: snapshotIds.filter((id) => !byId.has(id)) };
 }

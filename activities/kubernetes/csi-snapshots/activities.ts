@@ -59,7 +59,7 @@ export function createSnapshotActivities({
         cluster.list<VolumeSnapshotContent>(kinds.volumeSnapshotContent, {}, pace.signal()),
         cluster.list<VolumeSnapshot>(kinds.volumeSnapshot, {}, pace.signal()),
       ]);
-      return summarizeClusterSnapshots(contents, snapshots);
+      return summarizeClusterSnapshots(contents, snapshots, input.keep);
     },
 
     /**
@@ -223,6 +223,7 @@ const maxPerPvc = 5;
 function summarizeClusterSnapshots(
   contents: readonly VolumeSnapshotContent[],
   snapshots: readonly VolumeSnapshot[],
+  keep: number = maxPerPvc,
 ): CsiSnapshotSummaries {
   const read = readSnapshots(contents, snapshots);
   const own = read.contents.filter(({ madeByRecovery }) => madeByRecovery === null);
@@ -242,7 +243,7 @@ function summarizeClusterSnapshots(
       claim === null ? (volumeHandle ?? name) : `${claim.namespace}/${claim.name}`,
     takenAt: ({ createdAt }) => createdAt,
     isGood: ({ readyToUse }) => readyToUse,
-    most: maxPerPvc,
+    most: keep,
   });
   return { snapshots: kept, omitted, skipped: read.skipped };
 }

@@ -4,7 +4,16 @@
  */
 import { z } from 'zod';
 import type { Input } from '../../runtime/checked-inputs.ts';
-import { claimName, identity, name, objectName, ofCluster, seconds, text } from '../../runtime/input-fields.ts';
+import {
+  claimName,
+  identity,
+  listingDepth,
+  name,
+  objectName,
+  ofCluster,
+  seconds,
+  text,
+} from '../../runtime/input-fields.ts';
 
 export interface SnapshotObject {
   readonly namespace: string;
@@ -131,7 +140,7 @@ export const snapshotInputs = {
     /** A VolumeSnapshot name, VolumeSnapshotContent name or snapshot handle from the operator. */
     named: z.exactOptional(text.nullable()),
   }),
-  surveyClusterSnapshots: z.strictObject(ofCluster),
+  surveyClusterSnapshots: z.strictObject({ ...ofCluster, ...listingDepth }),
   importClusterSnapshot: importSnapshot,
   waitClusterSnapshotReady: z.strictObject({
     ...ofCluster,

@@ -66,14 +66,21 @@ export function createBackupActivities({
       readInstallation(clusters.cluster(cluster), veleroNamespace, pace.signal()),
 
     /** Safe to retry: reads only. */
-    readBackupStanding: ({ cluster, veleroNamespace, withoutVelero = false }) =>
-      readBackupInventory(clusters.cluster(cluster), withoutVelero ? null : veleroNamespace, pace.now(), pace.signal()),
+    readBackupStanding: ({ cluster, veleroNamespace, withoutVelero = false, keep }) =>
+      readBackupInventory(
+        clusters.cluster(cluster),
+        withoutVelero ? null : veleroNamespace,
+        pace.now(),
+        pace.signal(),
+        keep,
+      ),
 
     /** Safe to retry: reads only. */
-    async listFileCopies({ cluster, veleroNamespace: namespace }) {
+    async listFileCopies({ cluster, veleroNamespace: namespace, keep }) {
       const kind = backupKinds.podVolumeBackup;
       return fileCopies(
         await clusters.cluster(cluster).list<PodVolumeBackupObject>(kind, { namespace }, pace.signal()),
+        keep,
       );
     },
 

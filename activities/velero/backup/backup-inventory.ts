@@ -26,6 +26,7 @@ export async function readBackupInventory(
   veleroNamespace: string | null,
   now: number,
   signal: AbortSignal,
+  keep: number = maxBackups,
 ): Promise<BackupInventory> {
   const ofVelero = async <T extends KubernetesObject>(kind: Kind): Promise<readonly T[]> =>
     veleroNamespace === null ? [] : cluster.list<T>(kind, { namespace: veleroNamespace }, signal);
@@ -45,7 +46,7 @@ export async function readBackupInventory(
     backups: backups
       .map(toListedBackup)
       .sort((one, other) => (other.startedAt ?? '').localeCompare(one.startedAt ?? ''))
-      .slice(0, maxBackups),
+      .slice(0, keep),
   };
 }
 

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { NamespaceChoice } from '../../../contracts/backup-scope.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
-import { identity, name, objectName, text, texts, veleroPlace } from '../../runtime/input-fields.ts';
+import { identity, listingDepth, name, objectName, text, texts, veleroPlace } from '../../runtime/input-fields.ts';
 import type { BackupSummary, VeleroTarget } from '../api/contract.ts';
 import type { BackupMethod } from '../api/volume-infos.ts';
 
@@ -73,7 +73,7 @@ export interface BackupInventory {
   readonly namespaces: readonly string[];
   readonly claims: readonly ScopeClaim[];
   readonly schedules: readonly ScheduleFacts[];
-  /** Newest first; at most 100. */
+  /** Newest first; at most 100 unless `keep` is set. */
   readonly backups: readonly ListedBackup[];
 }
 
@@ -135,7 +135,7 @@ export interface BackupActivities {
   recordRestoreTest(input: Input<typeof backupInputs.recordRestoreTest>): Promise<void>;
   readVeleroInstallation(input: VeleroTarget): Promise<VeleroInstallation>;
   readBackupStanding(input: BackupInventoryInput): Promise<BackupInventory>;
-  listFileCopies(input: VeleroTarget): Promise<FileCopies>;
+  listFileCopies(input: Input<typeof backupInputs.listFileCopies>): Promise<FileCopies>;
   readSavedVolumes(input: Input<typeof backupInputs.readSavedVolumes>): Promise<readonly SavedVolume[]>;
   ensureVolumePolicy(input: VolumePolicyInput): Promise<{ readonly outcome: EnsureOutcome }>;
   ensureBackupSchedule(input: ScheduleInput): Promise<{ readonly outcome: EnsureOutcome }>;
@@ -158,6 +158,7 @@ export const backupInputs = {
   readVeleroInstallation: z.strictObject(veleroPlace),
   readBackupStanding: z.strictObject({
     ...veleroPlace,
+    ...listingDepth,
     /** Reads only PVCs and namespaces, because Velero is not installed. */
     withoutVelero: z.exactOptional(z.boolean()),
   }),
@@ -175,7 +176,7 @@ export const backupInputs = {
   }),
   readRestoreTests: z.strictObject(veleroPlace),
   recordRestoreTest: z.strictObject({ ...veleroPlace, ...identity, test: restoreTest }),
-  listFileCopies: z.strictObject(veleroPlace),
+  listFileCopies: z.strictObject({ ...veleroPlace, ...listingDepth }),
   readSavedVolumes: z.strictObject({ ...veleroPlace, ...identity, backup: objectName }),
   ensureVolumePolicy: z.strictObject({
     ...ofPolicy,

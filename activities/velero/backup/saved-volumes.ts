@@ -48,12 +48,12 @@ const maxPerClaim = 5;
 const claimAnnotation = 'velero.io/pvc-name';
 
 /** The newest file-system backups of each PVC. */
-export function fileCopies(objects: readonly PodVolumeBackupObject[]): FileCopies {
+export function fileCopies(objects: readonly PodVolumeBackupObject[], keep: number = maxPerClaim): FileCopies {
   const { kept, omitted } = newestOfEach(objects.flatMap(fileCopy), {
     groupOf: ({ namespace, claim }) => `${namespace}/${claim}`,
     takenAt: ({ startedAt }) => startedAt,
     isGood: ({ phase, handle }) => phase === 'Completed' && handle !== null,
-    most: maxPerClaim,
+    most: keep,
   });
   return { copies: kept, omitted };
 }

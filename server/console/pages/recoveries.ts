@@ -1,8 +1,7 @@
 import type { ListedRecovery } from '../../../client/recoveries/listed-recovery.ts';
 import { type Html, html } from '../../../client/reports/html/html.ts';
-import { type Badge, badge, table, warning } from '../../../client/reports/html/page.ts';
-import { resultBadge, unverifiedBadge, utc } from '../../../client/reports/html/words.ts';
-import { recoveryPath } from '../frame.ts';
+import { type Badge, badge } from '../../../client/reports/html/page.ts';
+import { resultBadge, unverifiedBadge } from '../../../client/reports/html/words.ts';
 
 const waitBadges: Readonly<Record<string, Badge>> = {
   'awaiting-approval': { mark: '!', word: 'Awaiting approval', tone: 'warn' },
@@ -16,7 +15,7 @@ export function runningBadge(waitingFor: string | null, phase: string | null): B
   return { mark: '–', word: waitingFor ?? phase ?? 'starting', tone: 'plain' };
 }
 
-function stateCell({
+export function stateCell({
   workflowId,
   scenario,
   status,
@@ -34,26 +33,11 @@ function stateCell({
   return html`${status === 'running' ? '' : badge(ended)} ${flag} <code>${workflowId}</code>`;
 }
 
-/** Lists recoveries that need an operator, then other running ones, then finished ones. */
-export function recoveriesPage(recoveries: readonly ListedRecovery[], problems: readonly string[] = []): Html {
-  const running = recoveries.filter(({ status }) => status === 'running');
-  const ended = recoveries.filter(({ status }) => status !== 'running');
-  const waiting = (one: ListedRecovery) =>
-    one.unreadable !== undefined || runningBadge(one.waitingFor, one.phase).tone === 'warn' ? 0 : 1;
-  const rows = (some: readonly ListedRecovery[]) =>
-    some.map((one) => [
-      html`<a href="${recoveryPath(one.workflowId)}">${one.scenario}: ${one.target || one.cluster}</a>`,
-      one.cluster,
-      stateCell(one),
-      utc(one.startedAt.toISOString()),
-    ]);
-  const columns = ['Recovery', 'Cluster', 'State', 'Started'];
-  return html`<h1>Recoveries</h1>
-<div id="live" data-state="recoveries">
-${
-  running.length === 0
-    ? html`<p class="lead">No recovery is running.</p>`
-    : table('Running', columns, rows(running.toSorted((one, other) => waiting(one) - waiting(other))))
+export function recoveryTitle({ scenario, target, cluster }: ListedRecovery): string {
+  return `${scenario}: ${target || cluster}`;
 }
-${ended.length === 0 ? '' : table('Finished', columns, rows(ended))}${problems.map(warning)}</div>`;
+
+/** The run ended without a result, or with a result that leaves something broken. */
+export function hasFailed({ status, result }: ListedRecovery): boolean {
+  return status !== 'running' && status !== 'canceled' && (result === null || result === 'partial');
 }

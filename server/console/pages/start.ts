@@ -1,21 +1,21 @@
 import { type Html, html, type Shown } from '../../../client/reports/html/html.ts';
-import { list } from '../../../client/reports/html/page.ts';
 import type { Field } from '../fields.ts';
 import { hiddenFields } from '../frame.ts';
 
 export function startPage(scenarios: readonly { readonly slug: string; readonly summary: string }[]): Html {
   return html`<h1>Start a recovery</h1>
 <p>Every scenario starts with a dry run, so you can review the plan before anything changes.</p>
-${list(scenarios.map(({ slug, summary }) => html`<a href="/start/${slug}">${slug}</a><br />${summary}`))}`;
+<div class="cards">${scenarios.map(({ slug, summary }) => html`<div class="card choice"><a href="/start/${slug}">${slug}</a><p>${summary}</p></div>\n`)}</div>`;
 }
 
-/** `key` is the form's idempotency key, so a double submit starts one run. */
+/** `key` is the form's idempotency key, so a double submit starts one run. `preset` selects options of choices. */
 export function formPage(
   slug: string,
   summary: string,
   fields: readonly Field[],
-  { csrf, key }: { csrf: string; key: string },
+  { csrf, key, preset }: { csrf: string; key: string; preset: Readonly<Record<string, unknown>> },
 ): Html {
+  const control = (field: Field) => renderControl(field, preset[field.name]);
   const required = fields.filter((field) => field.required);
   const options = fields.filter((field) => !field.required);
   return html`<h1>${slug}</h1>
@@ -27,7 +27,7 @@ ${required.map(control)}${options.length === 0 ? '' : html`<details><summary>Opt
 </form>`;
 }
 
-function control({ name, required, description, kind }: Field): Html {
+function renderControl({ name, required, description, kind }: Field, preset: unknown): Html {
   const field = `input.${name}`;
   const must = required ? html` required` : '';
   const hint = description === '' ? '' : html`<br /><span class="quiet">${description}</span>`;
@@ -36,7 +36,7 @@ function control({ name, required, description, kind }: Field): Html {
       case 'yes':
         return html`<select name="${field}"><option value=""></option><option>yes</option><option>no</option></select>`;
       case 'choice':
-        return html`<select name="${field}"${must}>${required ? '' : html`<option value=""></option>`}${kind.options.map((option) => html`<option>${option}</option>`)}</select>`;
+        return html`<select name="${field}"${must}>${required ? '' : html`<option value=""></option>`}${kind.options.map((option) => html`<option${option === preset ? html` selected` : ''}>${option}</option>`)}</select>`;
       case 'number':
         return html`<input type="number" step="any" name="${field}"${must} />`;
       case 'text':

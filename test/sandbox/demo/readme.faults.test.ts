@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -17,7 +17,18 @@ afterAll(async () => {
 });
 
 it('`npm run demo` restores the database, and a dry run prints the steps that the README shows', async () => {
-  expect((await npm('run', 'demo')).stdout).toContain('all rows restored');
+  const demo = (await npm('run', 'demo')).stdout;
+  expect(demo).toContain('all rows restored');
+
+  const link = new URL(/http:\S+\/login\/link\S+/.exec(demo)[0]);
+  const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie').split(';')[0];
+  const open = async (path) => (await fetch(new URL(path, link), { headers: { cookie } })).text();
+  await expect.poll(() => open('/'), { timeout: 180_000, interval: 2_000 }).toMatch(/Readiness score: \d+ of 100/);
+  expect(await open('/history?result=recovered&from=2020-01-01')).toContain('volume-rebind: ');
+  const points = '/restore-points?namespace=production&pvc=data-db-0';
+  await expect.poll(() => open(points), { interval: 2_000 }).toMatch(/Verified 20.*name="input.asOf"/s);
+  for (const file of ['state.json', 'logs/rekindle-console.log'])
+    expect(readFileSync(join(directory, file), 'utf8')).not.toContain(link.searchParams.get('code'));
 
   await npm('run', 'sandbox', '--', 'break', 'volume-deleted');
   const input = '{namespace: production, pvc: data-db-0}';
@@ -36,4 +47,7 @@ it('`npm run demo` restores the database, and a dry run prints the steps that th
   const squeeze = (text) => text.replace(/ +/g, ' ');
   for (const row of rows) expect(squeeze(stdout)).toContain(squeeze(row));
   expect(stdout).toMatch(/data loss: \d/);
+
+  await npm('run', 'sandbox', '--', 'down');
+  await expect(fetch(link)).rejects.toThrow();
 });

@@ -13,9 +13,14 @@ export interface BackupsInput {
   readonly namespace: string | null;
   /** A PVC in that namespace; null means all. */
   readonly claim: string | null;
+  /** Lists up to `completeDepth` points per volume instead of the newest five. */
+  readonly complete?: true;
   /** Successful recoveries as listed by Temporal; null if they were not looked up. */
   readonly proofs: readonly RestoreProof[] | null;
 }
+
+/** Three weeks of hourly backups. */
+export const completeDepth = 500;
 
 /** A recovery that ended as `recovered`. */
 export interface RestoreProof {
@@ -110,6 +115,10 @@ export interface ClusterBackups {
 export const workflowType = 'clusterBackups';
 
 /** One listing per scope at a time. Concurrent callers share its result. */
-export function workflowId({ cluster, namespace, claim }: Omit<BackupsInput, 'proofs'>): string {
-  return boundedId(['backups', cluster, namespace, claim].filter((part) => part !== null).join('/'));
+export function workflowId({ cluster, namespace, claim, complete }: Omit<BackupsInput, 'proofs'>): string {
+  return boundedId(
+    [complete === true ? 'all-backups' : 'backups', cluster, namespace, claim]
+      .filter((part) => part !== null)
+      .join('/'),
+  );
 }

@@ -2,7 +2,7 @@ import type { VeleroHealth, VeleroTarget } from '../../../activities/velero/api/
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
 import { ownIdentity } from '../../engine/read-only-workflow.ts';
 import { type ReadResult, tryRead } from '../../engine/retries.ts';
-import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
+import { type BackupsInput, type ClusterBackups, completeDepth, type RestoreProof } from './contract.ts';
 import type { PointFacts, VeleroFacts } from './found-point.ts';
 import { listVolumeCopies, readBackupVolumeInfo } from './list-volume-copies.ts';
 import {
@@ -21,13 +21,14 @@ export async function listRestorePoints(input: BackupsInput, report: (what: stri
   const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
   const { veleroNamespace } = await readVeleroSettings({ cluster });
   const place = { cluster, veleroNamespace };
+  const depth = input.complete === true ? { keep: completeDepth } : {};
   report('Velero');
   const health = await tryRead(() => readVeleroHealth({ ...place, ...ownIdentity(), limitSeconds: healthSeconds }));
-  const velero = await readVeleroFacts(place, health, namespace);
+  const velero = await readVeleroFacts(place, health, namespace, depth);
   report('volume copies');
   const { claims, namespaces } = velero.standing;
   const copies = await listVolumeCopies({
-    ...{ place, velero: !isAbsent(health), settings, claims, saved: velero.saved },
+    ...{ place, velero: !isAbsent(health), settings, claims, saved: velero.saved, depth },
     // The requested namespace may have been deleted.
     namespaces: namespace === null ? namespaces : [namespace],
   });
@@ -45,9 +46,10 @@ async function readVeleroFacts(
   place: VeleroTarget,
   health: ReadResult<VeleroHealth>,
   namespace: string | null,
+  depth: { readonly keep?: number },
 ): Promise<VeleroFacts> {
   const withoutVelero = isAbsent(health);
-  const whole = await readBackupStanding({ ...place, ...(withoutVelero && { withoutVelero }) });
+  const whole = await readBackupStanding({ ...place, ...depth, ...(withoutVelero && { withoutVelero }) });
   const standing =
     namespace === null
       ? whole

@@ -32,29 +32,33 @@ export interface CopySearch {
   readonly saved: CoverageSources['saved'];
   /** Namespaces to search by tag as well, which is the only way to find snapshots of deleted PVCs. */
   readonly namespaces: readonly string[];
+  /** How many copies to list per volume. Default: the newest five. */
+  readonly depth?: { readonly keep?: number };
 }
 
 /** Every volume copy known to the cluster or EC2. One failing source does not hide the others. */
 export async function listVolumeCopies(looked: CopySearch): Promise<CopyFacts> {
-  const { place, velero, settings, claims, saved, namespaces } = looked;
+  const { place, velero, settings, claims, saved, namespaces, depth } = looked;
   const { region, snapshotCopies, otherClusters = [] } = settings;
   const [files, held, kasten, tools] = await Promise.all([
-    tryRead(async () => (velero ? listFileCopies(place) : { copies: [], omitted: 0 })),
-    tryRead(() => surveyClusterSnapshots({ cluster: place.cluster })),
-    tryRead(() => listKastenPoints({ cluster: place.cluster, withClaims: true })),
+    tryRead(async () => (velero ? listFileCopies({ ...place, ...depth }) : { copies: [], omitted: 0 })),
+    tryRead(() => surveyClusterSnapshots({ cluster: place.cluster, ...depth })),
+    tryRead(() => listKastenPoints({ cluster: place.cluster, withClaims: true, ...depth })),
     tryRead(() => findBackupTools({ cluster: place.cluster })),
   ]);
   const snapshotIds = ebsSnapshots([
     ...(held.kind === 'answer' ? held.answer.snapshots : []).map(({ handle }) => handle),
     ...Object.values(saved).flatMap((volumes) => (volumes ?? []).map(({ handle }) => handle)),
   ]);
-  const ebs = await tryRead(() => surveyEbs(region, { volumeIds: volumeIdsOf(claims), snapshotIds, namespaces }));
+  const ebs = await tryRead(() =>
+    surveyEbs(region, { volumeIds: volumeIdsOf(claims), snapshotIds, namespaces, ...depth }),
+  );
   const copies: CopyFacts['copies'][number][] = [];
   for (const other of (snapshotCopies?.regions ?? []).filter((one) => one !== region)) {
     // In another region only tags link a copy to its PVC.
     copies.push({
       region: other,
-      survey: await tryRead(() => surveyEbs(other, { volumeIds: [], snapshotIds: [], namespaces })),
+      survey: await tryRead(() => surveyEbs(other, { volumeIds: [], snapshotIds: [], namespaces, ...depth })),
     });
   }
   const ownNames = listOwnNames(place.cluster, settings);
@@ -64,7 +68,7 @@ export async function listVolumeCopies(looked: CopySearch): Promise<CopyFacts> {
 /** Queries in batches, so that each result fits into a Temporal payload. */
 async function surveyEbs(
   region: string,
-  { volumeIds, snapshotIds, namespaces }: Omit<SnapshotSurveyInput, 'region'>,
+  { volumeIds, snapshotIds, namespaces, ...depth }: Omit<SnapshotSurveyInput, 'region'>,
 ): Promise<SnapshotSurvey> {
   const surveys: SnapshotSurvey[] = [];
   const ids = Math.max(volumeIds.length, snapshotIds.length);
@@ -76,7 +80,7 @@ async function surveyEbs(
       snapshotIds: share(snapshotIds, idsAtOnce),
       namespaces: share(namespaces, namespacesAtOnce),
     };
-    surveys.push(await surveySnapshots({ region, ...input }));
+    surveys.push(await surveySnapshots({ region, ...input, ...depth }));
   }
   const [first, ...rest] = surveys as [SnapshotSurvey, ...SnapshotSurvey[]];
   const snapshots = new Map(surveys.flatMap((one) => one.snapshots.map((found) => [found.snapshotId, found])));

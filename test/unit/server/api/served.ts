@@ -22,10 +22,15 @@ interface Over {
   /** The artefact bucket; default: empty. */
   readonly store?: ReportStore;
   readonly readiness?: Api['readiness']['ask'];
+  readonly storedReadiness?: Api['storedReadiness']['get'];
+  readonly schedules?: Api['schedules']['list'];
+  readonly loginLink?: ServerParts['loginLink'];
   readonly backups?: Api['backups']['ask'];
   readonly burst?: number;
   readonly alerts?: string;
   readonly provider?: ServerParts['provider'];
+  /** Further fields of `prod`. */
+  readonly prod?: string;
   /** Beside `prod`. */
   readonly clusters?: string;
 }
@@ -48,6 +53,7 @@ export function served(over: Over = {}) {
     asking: (_doing: string, _workflowId: string, ask: () => unknown) => ask(),
     check: async () => ({ state: 'ok' }),
     list: did('list', []),
+    workers: async () => 1,
     describe: async () => ({ workflowId: 'w', runId: 'run', status: 'running' }),
     progress: async (workflowId: string) => progressOf({ workflowId }),
     report: async () => ({ version: 1 }),
@@ -62,7 +68,10 @@ export function served(over: Over = {}) {
     start: did('start', { workflowId: 'w', runId: 'run', repeated: false }),
   } as unknown as Api['starts'];
   const alerts = over.alerts === undefined ? '' : `, alerts: ${over.alerts}`;
-  const clusters = [prod, ...(over.clusters === undefined ? [] : [over.clusters])].join();
+  const clusters = [
+    over.prod === undefined ? prod : prod.replace(/}$/, `, ${over.prod}}`),
+    ...(over.clusters === undefined ? [] : [over.clusters]),
+  ].join();
   const inventory = parseInventory(`{version: 1, clusters: {${clusters}}${alerts}}`, 'rekindle.yaml');
   const emptyBucket = { list: async () => [], read: async () => null } as unknown as ReportStore;
   const archive = new ReportArchive(async () => over.store ?? emptyBucket, Object.keys(inventory.clusters));
@@ -73,7 +82,7 @@ export function served(over: Over = {}) {
       inventorySha256: 'a'.repeat(64),
       recoveries,
       history,
-      schedules: { list: async () => [] } as unknown as Api['schedules'],
+      schedules: { list: over.schedules ?? (async () => []) } as unknown as Api['schedules'],
       steering: steered as unknown as Api['steering'],
       starts,
       alertRules: validateAlertRules(inventory),
@@ -83,6 +92,7 @@ export function served(over: Over = {}) {
       historyLooks: new ProgressCache(history),
       endedReports: new ReportCache(history),
       readiness: { ask: over.readiness ?? (async () => null) },
+      storedReadiness: { get: over.storedReadiness ?? (async () => ({ result: null, running: false, failure: null })) },
       backups: { ask: over.backups ?? (async () => null) },
       metrics: new Metrics(),
       standing: { text: async () => '' },
@@ -91,6 +101,7 @@ export function served(over: Over = {}) {
     access: { callerOf: async (authorization) => callerOf(authorization) },
     sessions: new Sessions(null, { name: 'rekindle', secure: false, sameSite: 'lax' }),
     provider: over.provider ?? null,
+    ...(over.loginLink && { loginLink: over.loginLink }),
     uiAddress: (workflowId) => `https://temporal.example.com/${workflowId}`,
     proxies: 0,
     rateLimit: { max: over.burst ?? 1_000, timeWindow: 3_600_000 },
