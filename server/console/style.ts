@@ -49,6 +49,7 @@ h2 { font-size: 1.1rem; border: 0; padding: 0; margin: 1.75rem 0 .6rem; }
 @media (max-width: 44rem) {
   main { padding: .75rem .75rem 2rem; }
   h1 { font-size: 1.2rem; margin-bottom: .5rem; }
+  h2 { font-size: 1rem; margin: 1rem 0 .4rem; }
   .top > div { padding: 0 .25rem 0 .75rem; }
   .top a.brand { margin-right: .25rem; }
   .top nav > a, .top summary { padding: 0 .45rem; }
@@ -109,6 +110,7 @@ const dashboards = `
 b.good, a.good { color: var(--good); }
 b.warn, a.warn { color: var(--warn); }
 b.bad, a.bad { color: var(--bad); }
+.page-head .badge { margin-block: .1rem; }
 .stack { display: grid; grid-template-columns: minmax(0, 1fr); gap: 1rem; }
 .cards.wide { grid-template-columns: repeat(auto-fit, minmax(min(100%, 22rem), 1fr)); }
 .cards:has(> .cluster:only-child) { grid-template-columns: minmax(0, 1fr); }

@@ -50,7 +50,7 @@ readiness:
   --sizes N,...      critical namespaces (default 10,100,500); it needs no sandbox
 
 server:
-  --recoveries N     that Temporal holds (default 500); it needs no sandbox
+  --recoveries N     that Temporal holds (default 500; 0 measures only the console); it needs no sandbox
 
 scale:
   --workers N,...    worker processes of each round (default 1,2,4)

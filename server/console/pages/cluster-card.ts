@@ -2,7 +2,7 @@ import { type Html, html, type Shown, withCode } from '../../../client/reports/h
 import { type Badge, badge } from '../../../client/reports/html/page.ts';
 import type { Slug } from '../../../contracts/catalogue.ts';
 import { plural } from '../../../lib/text.ts';
-import { type ClusterReadiness, describeTarget } from '../../../workflows/services/readiness/contract.ts';
+import { type ClusterReadiness, describeTarget, listGaps } from '../../../workflows/services/readiness/contract.ts';
 import type { ClusterStatus } from '../cluster-monitor.ts';
 import { reportAddress } from '../cluster-reports.ts';
 import { formatSpan, pathWith, relativeTime } from '../components.ts';
@@ -63,7 +63,7 @@ export interface CardOptions {
 export function clusterCard(status: ClusterStatus, { rpoTargetSeconds, startable, now }: CardOptions): Html {
   const { cluster, result } = status;
   const details = pathWith('/readiness', { cluster });
-  const gaps = result ? listClusterGaps(result) : [];
+  const gaps = result ? listGaps(result) : [];
   const more = gaps.length + (result?.reasonsOmitted ?? 0) - gapsPerCard;
   return html`<article class="card cluster" aria-label="Cluster ${cluster}">${cardHead(status, html`<h3><a href="${details}">${cluster}</a></h3>`, now)}
 <dl class="facts">${fact('Worst RPO', describeWorstRpo(status, rpoTargetSeconds, now))}${fact('Last backup', describeLastBackup(status, now))}${fact('Last drill', describeLastDrill(status, now))}${fact('Next drill', describeNextDrill(status, now))}</dl>
@@ -83,7 +83,7 @@ function fact(name: string, { value, note = '', tone = 'plain' }: Fact): Html {
 }
 
 /** The age of the oldest "newest backup" at the time of the check. A target without a usable backup makes it unknown. */
-export function describeWorstRpo({ result, problem }: ClusterStatus, targetSeconds: number | null, now: number): Fact {
+function describeWorstRpo({ result, problem }: ClusterStatus, targetSeconds: number | null, now: number): Fact {
   const target = targetSeconds === null ? 'no target set' : `target ${formatSpan(targetSeconds)}`;
   if (!result || result.targets.length === 0) return { value: 'Unknown', note: target };
   const exposed = result.targets.find(
@@ -138,20 +138,6 @@ function describeNextDrill({ drillSchedule }: ClusterStatus, now: number): Fact 
   return { value: relativeTime(drillSchedule.next, now), note: drillSchedule.next.slice(0, 10) };
 }
 
-export interface ClusterGap {
-  readonly title: string;
-  readonly detail: string;
-  readonly next: string;
-}
-
-export function listClusterGaps(result: ClusterReadiness): readonly ClusterGap[] {
-  return result.reasons.map(({ targets, count, detail, next }) => ({
-    title: `${targets[0]}${count > 1 ? ` and ${count - 1} more` : ''}`,
-    detail,
-    next,
-  }));
-}
-
 /** The scenarios that can close a gap, with the labels of their buttons. */
 export const gapFixes = {
   'cluster-backup': 'Back up',
@@ -160,7 +146,12 @@ export const gapFixes = {
 } as const satisfies Partial<Record<Slug, string>>;
 
 /** Each gap has a button if its advice names a scenario that the caller may start, and otherwise a command. */
-export function gapList(cluster: string, gaps: readonly ClusterGap[], startable: readonly Slug[], full: boolean): Html {
+export function gapList(
+  cluster: string,
+  gaps: ReturnType<typeof listGaps>,
+  startable: readonly Slug[],
+  full: boolean,
+): Html {
   if (gaps.length === 0) return html`<p class="quiet small">The last check found no gaps.</p>`;
   const items = gaps.map(({ title, detail, next }) => {
     const [slug, label] = Object.entries(gapFixes).find(([slug]) => next.includes(slug.replace('recovery-', ''))) ?? [];

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { type Html, html, withCode } from '../../../client/reports/html/html.ts';
 import { list } from '../../../client/reports/html/page.ts';
 import { label } from '../../../contracts/name-schemas.ts';
+import { listGaps, listOutlooks } from '../../../workflows/services/readiness/contract.ts';
 import type { Api } from '../../api/operation.ts';
 import { listVisibleClusters } from '../../auth/authorize.ts';
 import type { Caller } from '../../auth/caller.ts';
@@ -9,7 +10,7 @@ import type { ClusterMonitor, ClusterStatus } from '../cluster-monitor.ts';
 import { emptyState, pathWith } from '../components.ts';
 import type { PageContent } from '../frame.ts';
 import { parseQuery } from '../query.ts';
-import { cardHead, gapList, listClusterGaps, sortWorstFirst } from './cluster-card.ts';
+import { cardHead, gapList, sortWorstFirst } from './cluster-card.ts';
 import { listStartableFixes } from './overview.ts';
 
 /** With several clusters on the page. A cluster's own page shows all of its gaps. */
@@ -47,10 +48,12 @@ function clusterSection(status: ClusterStatus, caller: Caller, limit: number, no
     return card(emptyState('No check has completed yet', advice));
   }
   const { parts, runbook, excluded, reasonsOmitted } = result;
-  const gaps = listClusterGaps(result);
+  const gaps = listGaps(result);
+  const covered = listOutlooks(result).filter(({ state }) => state === 'ok');
   return card(html`<dl class="facts">${parts.map(({ kind, ready, count, score, possible }) => html`<div><dt>${partNames[kind]}</dt><dd><b>${ready} of ${count} ready</b> ${score} of ${possible} points</dd></div>`)}</dl>
 ${gapList(cluster, gaps.slice(0, limit), listStartableFixes(caller, cluster), true)}
 ${gaps.length > limit ? html`<p><a href="${pathWith('/readiness', { cluster })}">All ${gaps.length} gaps</a></p>` : ''}${reasonsOmitted > 0 ? html`<p class="quiet small">${reasonsOmitted} further findings are not listed.</p>` : ''}
+${covered.map(({ title, detail }) => html`<p class="small"><strong>${title}</strong>: ${withCode(detail)}</p>`)}
 ${runbook === undefined ? '' : html`<p class="small">Runbook ${runbook.state}: ${withCode(runbook.detail)}</p>`}
 ${excluded.length === 0 ? '' : html`<details id="excluded-${cluster}" class="small"><summary>Not checked (${excluded.length})</summary>${list(excluded.map(withCode))}</details>`}`);
 }

@@ -87,7 +87,7 @@ async function suggestScopes({ monitor }: Viewer, cluster: string): Promise<{ bo
   const advice = emptyState('Choose a namespace or PVC', 'You can also enter the name of one that was deleted.');
   return {
     body: [advice, links('namespace', 'Namespaces'), links('claim', 'PVCs')],
-    live: !status?.result && status?.checking === true,
+    live: false,
   };
 }
 

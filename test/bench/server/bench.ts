@@ -9,6 +9,7 @@ import { type ServerProcess, startServerProcess, writeCallers } from '../../worl
 import { startTemporal } from '../../worlds/temporary-temporal.ts';
 import { renderHeading } from '../sections.ts';
 import { askFor, type Speed } from './ask-for.ts';
+import { benchOverview } from './overview.ts';
 
 const page = 50;
 const seconds = 15;
@@ -17,8 +18,15 @@ const asked = 50;
 /** Each may do 50 a second: together they are never held back. */
 const callers = 400;
 
-/** What `rekindle server` answers in a second with so many recoveries in Temporal, against the same questions without it. */
+/** With `count` 0, only the console is measured. */
 export async function benchServer(count: number): Promise<string> {
+  const api = count === 0 ? [] : [...(await benchApi(count)), ''];
+  const overview = await benchOverview();
+  return [...renderHeading('server'), ...api, ...overview].join('\n');
+}
+
+/** What `rekindle server` answers in a second with so many recoveries in Temporal, against the same questions without it. */
+async function benchApi(count: number): Promise<string[]> {
   const folder = mkdtempSync(join(tmpdir(), 'rekindle-bench-server-'));
   const temporal = await startTemporal();
   const world = await CliWorld.open(temporal.address, 'bench');
@@ -59,13 +67,12 @@ export async function benchServer(count: number): Promise<string> {
       ];
     }, world.settings());
     return [
-      ...renderHeading('server'),
       `16 concurrent callers for ${seconds} s, with ${count} recoveries. The baseline queries Temporal directly. The server's peak memory is ${Math.round(peakMiB())} MiB.`,
       '',
       '| Request | Ratio | Server, requests/s | p99 | Baseline, requests/s | p99 |',
       '|---|---|---|---|---|---|',
       ...rows,
-    ].join('\n');
+    ];
   } finally {
     await server?.kill();
     await world.close();

@@ -30,7 +30,14 @@ const reasons: readonly Reason[] = [
 /** `gaps` is from 0 (ready) to 3 (not ready). */
 export function readinessOf(cluster: string, gaps = 0, over: Partial<ClusterReadiness> = {}): ClusterReadiness {
   const readiness = gaps === 0 ? 'ready' : gaps < 3 ? 'partly' : 'not-ready';
-  const target = { readiness, recoverable: 'yes', fresh: 'yes', proved: 'yes', source: 'daily', provedAt: null } as const;
+  const target = {
+    readiness,
+    recoverable: 'yes',
+    fresh: 'yes',
+    proved: 'yes',
+    source: 'daily',
+    provedAt: null,
+  } as const;
   return {
     ...{ version: 1, cluster, madeAt: ago(4 * minute), readiness, score: 100 - 14 * gaps },
     parts: [{ kind: 'namespace', score: 100 - 14 * gaps, possible: 100, ready: 4 - gaps, count: 4 }],
@@ -74,7 +81,14 @@ export function pointOf(agoMs: number, over: Partial<RestorePoint> = {}): Restor
   const takenAt = ago(agoMs);
   return {
     ...{ kind: 'velero-backup', name: `daily-${takenAt.replaceAll(/\D/g, '').slice(0, 12)}`, maker: null, claim: null },
-    ...{ namespaces: ['shop'], takenAt, ageSeconds: agoMs / 1000, domain: 'region', region: 'us-east-1', account: null },
+    ...{
+      namespaces: ['shop'],
+      takenAt,
+      ageSeconds: agoMs / 1000,
+      domain: 'region',
+      region: 'us-east-1',
+      account: null,
+    },
     ...{ bucket: null, driver: null, sizeBytes: null, usable: true, because: null, provedAt: null },
     ...over,
   };
@@ -98,7 +112,9 @@ function samplePoints(): RestorePoint[] {
     const agoMs = index * day + 3 * hour;
     return [
       pointOf(agoMs, index === 2 ? { provedAt: ago(day) } : {}),
-      ...(index === 4 ? [pointOf(agoMs + day, { usable: false, because: 'Velero reports it as PartiallyFailed' })] : []),
+      ...(index === 4
+        ? [pointOf(agoMs + day, { usable: false, because: 'Velero reports it as PartiallyFailed' })]
+        : []),
       ...(index < 5 ? [pointOf(agoMs, { domain: 'elsewhere', region: 'us-west-2' })] : []),
       { ...snapshot('shop/data', agoMs), provedAt: index === 2 ? ago(day) : null },
       snapshot('shop/data', agoMs + 12 * hour),
@@ -115,13 +131,20 @@ export function clusterNames(count: number): string[] {
 }
 
 /** Options of `served` for `count` clusters in mixed states. `extraRuns` are listed as well. */
-export function fleetOf(count: number, extraRuns: readonly ListedRecovery[] = []): NonNullable<Parameters<typeof served>[0]> {
+export function fleetOf(
+  count: number,
+  extraRuns: readonly ListedRecovery[] = [],
+): NonNullable<Parameters<typeof served>[0]> {
   const names = clusterNames(count);
   const drillSeconds = [1_150, 1_240, 1_420, 2_050, 1_610, 1_730, 1_980, 1_540];
-  const drills = drillSeconds.map((_, index) => runOf('recovery-drill/prod/dr', (12 + 30 * index) * day, { target: 'prod in dr' }));
+  const drills = drillSeconds.map((_, index) =>
+    runOf('recovery-drill/prod/dr', (12 + 30 * index) * day, { target: 'prod in dr' }),
+  );
   const runs = [
     runOf('volume-rebind/prod/shop/data', 6 * minute, { ...awaitingApproval, target: 'claim shop/data' }),
-    ...names.map((name, index) => runOf(`cluster-backup/${name}/default`, 30 * minute + index * minute, { target: 'policy default' })),
+    ...names.map((name, index) =>
+      runOf(`cluster-backup/${name}/default`, 30 * minute + index * minute, { target: 'policy default' }),
+    ),
     ...names.slice(1, 2).map((name) => runOf(`recovery-drill/${name}/dr`, 20 * day)),
     ...drills,
     ...extraRuns,
@@ -133,7 +156,9 @@ export function fleetOf(count: number, extraRuns: readonly ListedRecovery[] = []
     const wanted = { recoveryTimeTargetSeconds: 1_800, recoveryPointTargetSeconds: 86_400 };
     return reportOf({ result: { status: 'recovered', summary: '' }, times: { ...times, ...measured, ...wanted } });
   };
-  const others = names.slice(1).map((name) => `${name}: {kind: eks, context: ${name}, region: us-east-1, buckets: {artefacts: abc}, ${targets}}`);
+  const others = names
+    .slice(1)
+    .map((name) => `${name}: {kind: eks, context: ${name}, region: us-east-1, buckets: {artefacts: abc}, ${targets}}`);
   return {
     prod: targets,
     ...(count > 1 && { clusters: others.join() }),
@@ -143,7 +168,10 @@ export function fleetOf(count: number, extraRuns: readonly ListedRecovery[] = []
       ...{ running: false, failure: null },
     }),
     schedules: async () =>
-      names.slice(0, 2).map((cluster) => ({ scenario: 'recovery-drill', cluster, next: ago(-18 * day) }) as StoredSchedule),
-    backups: async ({ claim }) => backupsOf(samplePoints().filter((point) => claim === null || point.claim === `shop/${claim}`)),
+      names
+        .slice(0, 2)
+        .map((cluster) => ({ scenario: 'recovery-drill', cluster, next: ago(-18 * day) }) as StoredSchedule),
+    backups: async ({ claim }) =>
+      backupsOf(samplePoints().filter((point) => claim === null || point.claim === `shop/${claim}`)),
   };
 }

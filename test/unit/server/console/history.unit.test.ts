@@ -32,10 +32,16 @@ it('filters by cluster, scenario, result and date, and hides child recoveries un
 });
 
 it('finds an old failure and the drills behind a thousand backups, and pages through the rest', async () => {
-  const backups = Array.from({ length: 1_000 }, (_, index) => runOf('etcd-backup/prod', (index + 2) * minute, { target: `n${index}` }));
-  const { rows, open } = await historyOf(fleetOf(1, [...backups, runOf('etcd-restore/prod', 400 * day, { result: 'partial' })]));
+  const backups = Array.from({ length: 1_000 }, (_, index) =>
+    runOf('etcd-backup/prod', (index + 2) * minute, { target: `n${index}` }),
+  );
+  const { rows, open } = await historyOf(
+    fleetOf(1, [...backups, runOf('etcd-restore/prod', 400 * day, { result: 'partial' })]),
+  );
   expect(await rows('result=partial')).toEqual(['etcd-restore: prod']);
-  expect((await open('/history')).body).toMatch(/Recovery time \(RTO\): 6 of 8 within the target of 30.min.*Data loss \(RPO\): 8 of 8/s);
+  expect((await open('/history')).body).toMatch(
+    /Recovery time \(RTO\): 6 of 8 within the target of 30.min.*Data loss \(RPO\): 8 of 8/s,
+  );
   expect((await rows('scenario=etcd-backup&page=5'))[0]).toBe('etcd-backup: n100');
 });
 

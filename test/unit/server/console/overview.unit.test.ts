@@ -44,7 +44,8 @@ it('shows an old result at once with its age, and replaces it when the backgroun
     ...stored(readinessOf('prod', 0, { madeAt: ago(4 * day) })),
     readiness: () => new Promise((resolve) => (finish = resolve)),
   });
-  for (const path of ['/', '/readiness']) expect(await text(path)).toMatch(/100 prod Checked 4 d ago · checking \? Outdated/);
+  for (const path of ['/', '/readiness'])
+    expect(await text(path)).toMatch(/100 prod Checked 4 d ago · checking \? Outdated/);
   finish(readinessOf('prod', 1));
   await expect.poll(text).toMatch(/86 prod Checked 4 min ago ! Partly ready/);
 });
@@ -58,7 +59,8 @@ it('checks a few of 50 clusters at a time, each once', async () => {
   for (const path of ['/', '/', '/readiness']) expect(await text(path)).not.toContain('✓ Ready');
   expect(await text()).toContain('50 not checked yet');
   expect(readiness).toHaveBeenCalledTimes(maxConcurrentChecks);
-  for (let index = 0; index < 50; index += 1) (await vi.waitUntil(() => finish[index], { interval: 1, timeout: 20_000 }))();
+  for (let index = 0; index < 50; index += 1)
+    (await vi.waitUntil(() => finish[index], { interval: 1, timeout: 20_000 }))();
   await expect.poll(text).toContain('50 ready');
   expect(readiness).toHaveBeenCalledTimes(50);
 });
@@ -80,7 +82,11 @@ it('starts no check without a worker, and says so', async () => {
 
 it('does not claim that all is calm while Temporal is unreachable', async () => {
   const fail = () => Promise.reject(new ClientError('unreachable', 'Temporal is unreachable'));
-  const { text } = await consoleOf({ recoveries: { list: fail, workers: fail }, storedReadiness: fail, schedules: fail });
+  const { text } = await consoleOf({
+    recoveries: { list: fail, workers: fail },
+    storedReadiness: fail,
+    schedules: fail,
+  });
   const page = await text();
   expect(page).toMatch(/could not be listed.*Check failed.*Last backup Unknown Last drill Unknown Next drill Unknown/);
   expect(page).not.toContain('No recovery needs attention');

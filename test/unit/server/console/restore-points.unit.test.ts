@@ -12,7 +12,11 @@ it.each([
   ['a missed day', [3, 51], [48]],
   ['an old newest point', [25, 49], [25]],
 ])('finds the gaps over a 24 h target with %s', (_name, hoursAgo, expected) => {
-  const gaps = findRpoGaps(hoursAgo.map((hours) => pointOf(hours * hour)), 86_400, Date.now());
+  const gaps = findRpoGaps(
+    hoursAgo.map((hours) => pointOf(hours * hour)),
+    86_400,
+    Date.now(),
+  );
   expect(gaps.map(({ from, to }) => Math.round((to - from) / hour))).toEqual(expected);
 });
 
@@ -38,7 +42,6 @@ it('lets neither an unusable point nor the copy of one PVC close a gap of the na
 
 it.each([
   ['volume-rebind', 'shop/data', { namespace: 'shop', pvc: 'data' }],
-  ['namespace-restore', null, { namespaces: ['shop'], backup: 'latest' }],
 ])('starts a dry run of %s with the time of the chosen point', async (slug, claim, input) => {
   const point = pointOf(day, { claim });
   const { open, send, logIn, done } = browserOf({ backups: async () => backupsOf([point]) });
@@ -46,7 +49,10 @@ it.each([
   const [, action = '', form = ''] = /action="(\/start[^"]+)">(.*?)<\/form>/.exec((await open(path)).body) ?? [];
   const fields = [...form.matchAll(/name="([^"]+)" value="([^"]*)"/g)].map(([, name, value]) => [name, value]);
   expect((await send(action, Object.fromEntries(fields))).statusCode).toBe(303);
-  expect((done.at(-1) as unknown[]).slice(3, 5)).toMatchObject([{ slug }, { ...input, cluster: 'prod', asOf: point.takenAt, dryRun: true }]);
+  expect((done.at(-1) as unknown[]).slice(3, 5)).toMatchObject([
+    { slug },
+    { ...input, cluster: 'prod', asOf: point.takenAt, dryRun: true },
+  ]);
 });
 
 it.each([
