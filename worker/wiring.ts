@@ -94,6 +94,7 @@ export function createAllActivities(
   };
   const restoring = {
     ...{ clusters, files, regions: artefacts, ec2: volumes, sealing: keys },
+    recycleBins: aws.recycleBins,
     contents: new BackupContentCache(tarArchives, { directory: tmpdir() }),
     stores: backupStoresOf(inventory),
     awsClusterName: (name: string) => {

@@ -4,7 +4,7 @@ import { ownValue } from '../../lib/objects.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { type Artifact, readRestorePointContents } from './artifacts.ts';
-import type { ChosenPoint, KastenPoint, KastenSurveyInput, SkippedPoint } from './contract.ts';
+import type { ChosenPoint, KastenPoint, KastenSurveyInput, NeighbourPoint, SkippedPoint } from './contract.ts';
 import { kastenKinds, profileKind } from './kinds.ts';
 import { joinPointsWithContents, labels, resolveProfile } from './translate.ts';
 
@@ -14,7 +14,7 @@ const maxCandidates = 10;
 export interface Search {
   readonly cluster: KubernetesPort;
   readonly signal: AbortSignal;
-  readonly input: Pick<KastenSurveyInput, 'backup' | 'profile' | 'namespaceMapping'>;
+  readonly input: Pick<KastenSurveyInput, 'backup' | 'profile' | 'namespaceMapping' | 'asOf'>;
   /** Filters and reorders the restore points, which are given best first. Default: all of them. */
   arrange?(points: readonly KastenPoint[]): readonly KastenPoint[];
   /** Selects artifacts of a restore point. Throws a refusal if none match. */
@@ -30,7 +30,7 @@ export interface RestorePointChoice {
 export async function choosePoint(
   search: Search,
   namespace: string,
-): Promise<{ chosen: RestorePointChoice | null; passedOver: SkippedPoint[] }> {
+): Promise<{ chosen: RestorePointChoice | null; passedOver: SkippedPoint[]; neighbours: NeighbourPoint[] }> {
   const { cluster, signal, input } = search;
   // Trust only the content's label: anyone with write access to the namespace can create a RestorePoint that refers to
   // any content.
@@ -51,7 +51,15 @@ export async function choosePoint(
     }),
   );
   wanted.sort(bestFirst);
-  for (const point of (search.arrange?.(wanted) ?? wanted).slice(0, maxCandidates)) {
+  const ordered = search.arrange?.(wanted) ?? wanted;
+  const isLater = ({ takenAt }: KastenPoint) => Date.parse(takenAt ?? '') > Date.parse(input.asOf ?? '');
+  const listNeighbours = (chosen?: KastenPoint): NeighbourPoint[] => {
+    const previous = ordered.find(({ takenAt }) => Date.parse(takenAt ?? '') < Date.parse(chosen?.takenAt ?? ''));
+    return [ordered.findLast(isLater), previous].flatMap((one) =>
+      one ? { name: one.name, takenAt: one.takenAt } : [],
+    );
+  };
+  for (const point of ordered.filter((one) => !isLater(one)).slice(0, maxCandidates)) {
     const marks = contents.find(({ metadata }) => metadata.name === point.content)?.metadata.labels ?? {};
     try {
       if (latest) assertEligibleAsLatest(marks);
@@ -60,13 +68,13 @@ export async function choosePoint(
       if (isLocal && input.profile !== null)
         throw new RekindleError('nothing-selected', 'it is a local snapshot, but `profile` requires an export');
       const profile = isLocal ? null : resolveProfile(input.profile ?? named, profiles);
-      return { chosen: await openRestorePoint(search, point, profile), passedOver };
+      return { chosen: await openRestorePoint(search, point, profile), passedOver, neighbours: listNeighbours(point) };
     } catch (error) {
       if (!(error instanceof RekindleError && isRefusal(error.code))) throw error;
       passedOver.push({ name: point.name, takenAt: point.takenAt, code: error.code, why: error.message });
     }
   }
-  return { chosen: null, passedOver };
+  return { chosen: null, passedOver, neighbours: listNeighbours() };
 }
 
 /** Prefers a backup's export to its snapshot, which may have been lost in the same incident. */

@@ -99,9 +99,18 @@ export interface SkippedPoint {
   readonly why: string;
 }
 
+export interface NeighbourPoint {
+  readonly name: string;
+  readonly takenAt: string | null;
+}
+
 export interface KastenPlan
   extends Pick<RestoreSurvey, 'counts' | 'samples' | 'list' | 'actionsSha256' | 'namespaces' | 'expected'> {
   readonly kind: 'planned';
+  /** With `asOf`: the restore points on either side of the chosen ones. */
+  readonly neighbours?: readonly NeighbourPoint[];
+  /** With `asOf`: at most 50 selected PVCs that exist, and so would keep newer data. */
+  readonly existingClaims?: readonly string[];
   /** Missing PVCs whose Released PV is retained, at most 50; absent: none. */
   readonly retained?: readonly { readonly claim: string; readonly volumeName: string }[];
   /** PVCs that exist without the saved data, at most 50; absent: none. */
@@ -118,6 +127,7 @@ export type KastenSurvey =
       readonly code: RefusalCode;
       readonly message: string;
       readonly passedOver: readonly SkippedPoint[];
+      readonly neighbours?: readonly NeighbourPoint[];
     };
 
 export interface ActionState {
@@ -175,6 +185,8 @@ export const kastenRestoreInputs = {
     namespaceMapping: labels,
     resources: texts.nullable(),
     selector: text.nullable(),
+    /** `latest` skips the restore points after this time. */
+    asOf: z.exactOptional(z.iso.datetime()),
     /** `name` or `namespace/name`. Null uses the export's own profile. */
     profile: text.nullable(),
     lists: z.object(store),

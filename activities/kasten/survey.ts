@@ -19,7 +19,7 @@ import { isRetained } from '../restore/volumes/lineage.ts';
 import type { Artifact } from './artifacts.ts';
 import { claims } from './artifacts.ts';
 import { choosePoint, type RestorePointChoice } from './choose-point.ts';
-import type { KastenPlan, KastenSurvey, KastenSurveyInput, SkippedPoint } from './contract.ts';
+import type { KastenPlan, KastenSurvey, KastenSurveyInput, NeighbourPoint, SkippedPoint } from './contract.ts';
 import { actionKinds, kastenKinds } from './kinds.ts';
 
 /** Maximum number of skipped restore points to report. */
@@ -54,26 +54,36 @@ async function survey(deps: PlanDependencies, input: KastenSurveyInput): Promise
   const search = { cluster, signal, input, select: (all: readonly Artifact[]) => selectArtifacts(all, input, live) };
   const chosen: RestorePointChoice[] = [];
   const passed: SkippedPoint[] = [];
+  const neighbours: NeighbourPoint[] = [];
   let refusal: readonly [RefusalCode, string] | undefined;
   for (const namespace of new Set(input.namespaces)) {
     const found = await choosePoint(search, namespace);
     passed.push(...found.passedOver);
+    neighbours.push(...found.neighbours);
     if (found.chosen === null) refusal ??= explainNoRestorePoint(input.backup, namespace, found.passedOver);
     else chosen.push(found.chosen);
   }
   const points = chosen.map(({ point }) => point);
+  const around = input.asOf === undefined ? {} : { neighbours: neighbours.slice(0, maxNamed) };
   if (refusal !== undefined) {
     const why =
       'K10 cannot restore all requested namespaces. To use this restore point, restore its namespace separately';
     const unused = points.map(({ name, takenAt }): SkippedPoint => ({ name, takenAt, code: 'no-backup', why }));
-    return buildRefusal(...refusal, [...passed, ...unused]);
+    return { ...buildRefusal(...refusal, [...passed, ...unused]), ...around };
   }
   const objects: PlannedObject[] = [];
   for (const { point, artifacts } of chosen)
     for (const artifact of artifacts) objects.push(await planArtifact(live, point, artifact));
   const mismatched = await findMismatchedClaims(live, chosen);
   const retained = await findRetainedVolumes(live, chosen, objects);
+  const existingClaims = objects
+    .flatMap(({ resource, action, namespace, name }) =>
+      resource === claims && action === 'keep' ? `${namespace}/${name}` : [],
+    )
+    .slice(0, maxListed);
   return {
+    ...around,
+    ...(input.asOf !== undefined && { existingClaims }),
     ...(retained.length > 0 && { retained }),
     ...(mismatched.length > 0 && { mismatched }),
     ...{ kind: 'planned', points, passedOver: passed.slice(0, maxNamed), ...summarize(objects) },

@@ -3,7 +3,7 @@ import { createYielder } from '../../lib/concurrency.ts';
 import { parseSelector } from '../kubernetes/api/label-selector.ts';
 import { parseResults } from '../velero/api/results.ts';
 import { backupSummary } from '../velero/api/translate.ts';
-import { parseNativeSnapshots, parseVolumeInfos } from '../velero/api/volume-infos.ts';
+import { parseNativeSnapshots, parseVolumeInfos, parseVolumeRecords } from '../velero/api/volume-infos.ts';
 import { assignEngines } from './apply/choose-engines.ts';
 import { dryRunCreations } from './apply/dry-run.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
@@ -94,7 +94,12 @@ export async function planSaved(
   const claims = await ClaimPlan.create(deps, input, {
     ...{ saved, selected, live, methods, storageClasses: given.storageClasses },
     snapshots: parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`),
+    infos: new Map(
+      parseVolumeRecords(infos, `BackupVolumeInfos of ${input.backup}`).map((one) => [one.pvName ?? '', one]),
+    ),
     savedAt: backupSummary(backup).startedAt,
+    completedAt: backupSummary(backup).completedAt,
+    claimSelector: includedResources?.includes('persistentvolumeclaims') === false ? null : (labelSelector ?? {}),
     // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
     isOwnBackup: location !== null && !location.startsWith('rekindle-from-'),
   });
@@ -167,6 +172,7 @@ export async function planSaved(
     ...(createOnlyResources.length > 0 && { createOnlyResources }),
     backup: backupSummary(backup),
     content,
+    ...(claims.overview.dataAt !== undefined && { dataAt: claims.overview.dataAt }),
     backupErrors: [
       ...damaged.map((file) => `${file} in the backup is damaged`),
       ...errors.map(({ namespace, text }) => (namespace === null ? text : `${namespace}: ${text}`)),

@@ -29,6 +29,8 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/faults/secured-temporal.faults.test.ts': 'test/workflow/mutual-tls.workflow.test.ts',
   'test/sandbox/lifecycle/repair.sandbox.test.ts': 'test/sandbox/lifecycle/temporary.sandbox.test.ts',
   'test/sandbox/matrix/velero-sample.velero.test.ts': 'test/sandbox/matrix/sample.sandbox.test.ts',
+  'test/sandbox/namespace-restore/earlier-data.velero.test.ts':
+    'test/unit/activities/restore/volumes/claim-data.unit.test.ts',
   'test/sandbox/namespace-restore/faulted.velero.test.ts': 'test/unit/workflows/scenarios/namespace-restore',
   'test/sandbox/namespace-restore/gitops.velero.test.ts': 'test/workflow/namespace-restore/verified.workflow.test.ts',
   'test/sandbox/namespace-restore/gone-velero.faults.test.ts': 'test/sandbox/namespace-restore/direct.velero.test.ts',

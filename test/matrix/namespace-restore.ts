@@ -19,6 +19,7 @@ import { restoredDirectly } from './situations/direct-restore.ts';
 import { fileSituations } from './situations/file-restore.ts';
 import { underGitOps } from './situations/gitops-restore.ts';
 import { kastenEntries, kastenSituations } from './situations/kasten-restore.ts';
+import { inRecycleBin } from './situations/recycle-bin.ts';
 import { retainedVolume } from './situations/retained-volume.ts';
 
 const cluster = 'prod';
@@ -171,6 +172,8 @@ const situations = {
     cancelledIn: 'watchRestore',
   }),
   'retained-volume': retainedVolume,
+  'binned-volume': inRecycleBin('EBS_VOLUME'),
+  'binned-snapshot': inRecycleBin('EBS_SNAPSHOT'),
   gitops: underGitOps(),
   'gitops-cancelled': underGitOps('applyObjects'),
   directly: restoredDirectly({ end: 'recovered' }),
@@ -220,6 +223,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     waitRestoredReady: gone,
     applyObjects: [{ situation: 'directly', writes: eachWave }],
     reserveVolumes: [{ situation: 'retained-volume', writes: ['PATCH .*/persistentvolumes/'] }],
+    restoreBinnedVolume: [{ situation: 'binned-volume' }],
+    restoreBinnedSnapshot: [{ situation: 'binned-snapshot' }],
     linkOwners: [{ situation: 'directly', writes: ['PATCH .*/secrets/'] }],
     takeBackCreated: [{ situation: 'cancelled-directly', writes: ['DELETE .*/services/', 'DELETE .*/secrets/'] }],
     pauseReconcilers: [{ situation: 'gitops', writes: ['PATCH .*/applicationsets/'] }],

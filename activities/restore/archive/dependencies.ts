@@ -1,5 +1,6 @@
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
+import type { RecycleBins } from '../../aws/recycle-bin/port.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
 import type { BulkClusters, KubernetesClusters } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -29,6 +30,8 @@ export interface RestoreDependencies {
   readonly regions: S3Regions;
   /** Shows whether an EBS volume exists and what it was created from. Absent: both are unknown. */
   readonly ec2?: Ec2Regions;
+  /** Absent: deleted volumes and snapshots are not searched for. */
+  readonly recycleBins?: RecycleBins;
   /** Encrypts the manifests of deleted objects. Without keys, nothing is deleted. */
   readonly sealing: () => KeyRing | null;
   readonly pace: ActivityRuntime;

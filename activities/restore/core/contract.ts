@@ -24,7 +24,13 @@ import type { BackupSummary, KopiaCopy, RestoreSummary } from '../../velero/api/
 import type { ClaimData, ClaimDataCheck, ClaimDataSurvey } from './volume-data-contract.ts';
 
 export type { ClaimDataOptions } from '../../../contracts/restore-selection.ts';
-export type { ClaimDataCheck, ClaimDataSurvey, ClaimReplacement, MismatchedClaim } from './volume-data-contract.ts';
+export type {
+  BinnedClaimVolume,
+  ClaimDataCheck,
+  ClaimDataSurvey,
+  ClaimReplacement,
+  MismatchedClaim,
+} from './volume-data-contract.ts';
 
 /**
  * What a restore does with one object.
@@ -268,6 +274,8 @@ export interface RestoreSurvey {
   readonly backup: BackupSummary;
   /** SHA-256 of the planned tarball. Absent in results of earlier releases. */
   readonly content?: string;
+  /** With `asOf`: the latest moment whose writes the selected PVCs' saved data can contain; null if unknown. */
+  readonly dataAt?: string | null;
   /** Errors of the backup itself, at most 20. */
   readonly backupErrors: readonly string[];
   readonly counts: Readonly<Record<PlannedAction, number>>;
@@ -337,6 +345,8 @@ export interface FoundBackup {
   readonly olderHoldsMore?: boolean;
   /** At most ten newer backups that were skipped, with the reason. For an unknown name, the existing names. */
   readonly others: readonly string[];
+  /** With `asOf`: the first usable backup after that time, and the one before the chosen backup. */
+  readonly neighbours?: readonly { readonly name: string; readonly dataAt: string }[];
 }
 
 export interface RestoreProgress extends RestoreSummary {
@@ -505,6 +515,8 @@ export const selection = {
   validate: z.exactOptional(z.literal('server')),
   volumeSource: z.exactOptional(z.enum(['newest', 'backup'])),
   replaceVolumes: z.exactOptional(texts),
+  /** Every selected PVC gets the backup's data, and the result has `dataAt`. */
+  asOf: z.exactOptional(z.iso.datetime()),
   /** Source zone to target zone. */
   zones: z.exactOptional(labels),
   lists: z.object(store),
@@ -533,6 +545,10 @@ export const wanted = {
   unreadable: z.exactOptional(labels),
   /** Backups that have no objects in a requested namespace. `latest` skips them. */
   empty: z.exactOptional(texts),
+  /** `latest` skips the backups that started after this time. */
+  asOf: z.exactOptional(z.iso.datetime()),
+  /** Backups that started by `asOf` and saved their volumes later, with that time. */
+  tooNew: z.exactOptional(labels),
 } as const;
 
 const webhooks = z.strictObject({

@@ -1,10 +1,12 @@
 import type { AttributesCheck, VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
+import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
 
 /**
  * The data that a PVC has after the restore.
  *
  * - `existing`     the PVC keeps its volume, which is the saved one or was restored from it
- * - `retained`     a PV that outlived the PVC and is newer than the backup
+ * - `retained`     a PV that outlived the PVC, or a volume from the Recycle Bin; both are newer than the backup
  * - `snapshot`     a volume created from the backup's EBS snapshot
  * - `copy`         a new volume that Velero fills from a CSI snapshot or a file-system backup
  * - `saved-volume` the saved PV is created again for the same volume, because the backup has no data
@@ -46,6 +48,17 @@ export interface ClaimReplacement {
   readonly capacity: string | null;
 }
 
+/** A saved volume that is restored from the Recycle Bin. */
+export interface BinnedClaimVolume extends Pick<BinnedVolume, 'volumeId' | 'zone' | 'sizeGiB'> {
+  readonly namespace: string;
+  readonly claim: string;
+  readonly attributesClassName?: string;
+  /** The saved PV, under its name in the cluster. */
+  readonly volume: PersistentVolume;
+  /** The cluster has that PV already. */
+  readonly hasPv: boolean;
+}
+
 /** The data of all selected PVCs. Every list is bounded; the stored plan has each PVC. */
 export interface ClaimDataSurvey<NewVolume> {
   /** One sentence for each PVC. */
@@ -58,6 +71,12 @@ export interface ClaimDataSurvey<NewVolume> {
   readonly replacements: readonly ClaimReplacement[];
   /** Volumes and PVs that this recovery creates for reserved PVCs, under their names in the cluster. */
   readonly newVolumes: readonly NewVolume[];
+  /** Each of the next three lists is absent if it would be empty. */
+  readonly binnedVolumes?: readonly BinnedClaimVolume[];
+  /** The backup's snapshots that must be restored from the Recycle Bin first. */
+  readonly binnedSnapshots?: readonly string[];
+  /** PVCs whose volume is being deleted and may then be in the Recycle Bin. */
+  readonly leaving?: readonly string[];
   /** Why the restore cannot start. */
   readonly obstacles: readonly string[];
   /** Why an operator must approve. */

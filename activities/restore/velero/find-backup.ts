@@ -14,7 +14,10 @@ import type { FindBackupInput, FoundBackup } from '../core/contract.ts';
 
 const maxOthers = 10;
 
-type BackupQuery = Pick<FindBackupInput, 'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable'>;
+type BackupQuery = Pick<
+  FindBackupInput,
+  'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable' | 'asOf' | 'tooNew'
+>;
 
 /**
  * Finds the named backup, or the newest completed one that covers the selection. If Velero is unavailable, reads the
@@ -54,6 +57,42 @@ export function chooseBackup(backups: readonly BackupObject[], wanted: BackupQue
     return { backup: backupSummary(named), others: [], lacks: describeMissingScope(backupScope(named.spec), wanted) };
   }
   const candidates = all.map((object) => candidateOf(object, wanted));
+  return wanted.asOf === undefined ? chooseLatest(candidates) : chooseAsOf(candidates, wanted.asOf, wanted.tooNew);
+}
+
+/** Chooses among the backups that started in time, and names the usable ones on either side. */
+function chooseAsOf(candidates: readonly Candidate[], asOf: string, tooNew: BackupQuery['tooNew'] = {}): FoundBackup {
+  const hasStarted = ({ object }: Candidate) => Date.parse(getStartTime(object)) <= Date.parse(asOf);
+  const getLateTime = ({ object }: Candidate) => ownValue(tooNew, object.metadata.name);
+  const found = chooseLatest(
+    candidates.filter(hasStarted).map((one) => {
+      const late = getLateTime(one);
+      return late === undefined ? one : { ...one, unfit: `it started before asOf, but has data from ${late}` };
+    }),
+  );
+  const index = candidates.findIndex(({ object }) => object.metadata.name === found.backup?.name);
+  const isLater = (one: Candidate) => !hasStarted(one) || getLateTime(one) !== undefined;
+  const next = candidates.findLast((one) => one.unfit === null && isLater(one));
+  const previous = candidates.find((one, at) => index >= 0 && at > index && one.unfit === null && !isLater(one));
+  const describe = ({ object }: Candidate, dataAt: string) => ({ name: object.metadata.name, dataAt });
+  const neighbours = [
+    ...(next === undefined ? [] : [describe(next, getLateTime(next) ?? getEndTime(next.object))]),
+    ...(previous === undefined ? [] : [describe(previous, getStartTime(previous.object))]),
+  ];
+  return { ...found, neighbours };
+}
+
+/** Velero truncates its times to seconds. An `asOf` of the result selects this backup. */
+function getEndTime(object: BackupObject): string {
+  const time = Date.parse(object.status?.completionTimestamp ?? getStartTime(object));
+  return Number.isNaN(time) ? '' : new Date(time + 999).toISOString();
+}
+
+function getStartTime({ status, metadata }: BackupObject): string {
+  return status?.startTimestamp ?? metadata.creationTimestamp ?? '';
+}
+
+function chooseLatest(candidates: readonly Candidate[]): FoundBackup {
   const fit = candidates.filter(({ unfit }) => unfit === null);
   const whole = fit.filter(({ lacks }) => lacks === null);
   const chosen = whole.find(({ volumes }) => volumes) ?? whole[0] ?? fit[0];
@@ -97,6 +136,6 @@ function describeSkipped({ object, unfit, lacks }: Candidate): string {
 }
 
 function newestFirst(left: BackupObject, right: BackupObject): number {
-  const when = ({ status, metadata }: BackupObject) => status?.startTimestamp ?? metadata.creationTimestamp ?? '';
-  return when(left) < when(right) ? 1 : when(left) > when(right) ? -1 : 0;
+  const [one, other] = [getStartTime(left), getStartTime(right)];
+  return one < other ? 1 : one > other ? -1 : 0;
 }

@@ -1,8 +1,11 @@
 /** Decides which data one PVC gets. */
+import { formatTime } from '../../../lib/text.ts';
+import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { ClaimData, MismatchedClaim } from '../core/volume-data-contract.ts';
 import { descendsFrom, getHandle, isFilledByRestore, isRetained, type SavedClaim } from './lineage.ts';
 import { findLoss, findRetainedVolume, type LiveStorage, type RetainedSearch, reservedAnnotation } from './retained.ts';
+import { type BinSearch, findBinnedVolume, type StorageWithBin } from './undelete.ts';
 
 export interface WantedClaim {
   /** `namespace/name` in the cluster. */
@@ -17,6 +20,8 @@ export interface WantedClaim {
   readonly wantsBackup: boolean;
   /** `replaceVolumes` names it. */
   readonly mayReplace: boolean;
+  /** `asOf`: it must get the backup's data, and nothing newer. */
+  readonly isPointInTime: boolean;
 }
 
 export interface DataChoice {
@@ -24,6 +29,9 @@ export interface DataChoice {
   /** Continues a sentence that begins with the PVC. */
   readonly description: string;
   readonly remedy?: MismatchedClaim['remedy'];
+  /** The saved volume, which is restored from the Recycle Bin. */
+  readonly binned?: BinnedVolume;
+  readonly isLeaving?: true;
   readonly obstacle?: string;
   readonly doubts?: readonly string[];
   readonly warnings?: readonly string[];
@@ -32,31 +40,92 @@ export interface DataChoice {
 const noRetained: RetainedSearch = { volume: null, doubts: [], rejected: [] };
 
 /** Null for a PVC that is about to get its data from an earlier restore. */
-export async function chooseData(wanted: WantedClaim, live: LiveStorage): Promise<DataChoice | null> {
+export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Promise<DataChoice | null> {
   const { claim, saved, current, isInPlace, wantsBackup } = wanted;
   const bound = current?.status?.phase === 'Bound' ? live.volumes.get(current.spec.volumeName ?? '') : undefined;
+  if (wanted.isPointInTime) return choosePointInTime(wanted, bound, live);
   if (current !== null && bound !== undefined && (await holdsSavedData(current, bound, saved, live)))
     return keepOrRollBack(wanted, bound, live);
   const search = isInPlace ? await findRetainedVolume(claim, saved, live) : noRetained;
   const retained = wantsBackup ? null : search.volume;
-  const choice =
-    current === null || (bound === undefined && canBind(current, saved, retained, live))
+  const inBin: BinSearch = isInPlace && !wantsBackup && retained === null ? await findBinnedVolume(saved, live) : {};
+  const choice = inBin.volume
+    ? chooseBinned(wanted, inBin.volume, bound, live)
+    : current === null || (bound === undefined && canBind(current, saved, retained, live))
       ? await chooseForUnbound(wanted, retained, live)
       : await chooseForMismatch(wanted, current, bound, retained, live);
   if (choice === null) return null;
   const skipped = wantsBackup && search.volume !== null ? search.volume.metadata.name : null;
   const warnings = [
-    ...search.rejected,
+    ...(inBin.volume ? [] : search.rejected),
+    ...(inBin.warnings ?? []),
     ...(skipped === null ? [] : [`retained PV ${skipped} has newer data than the backup; it is kept and not used`]),
   ];
   return {
     ...choice,
     warnings,
-    ...(choice.data.source === 'retained' && { doubts: search.doubts }),
+    doubts: [...(choice.data.source === 'retained' ? search.doubts : []), ...(inBin.doubts ?? [])],
+    ...(inBin.isLeaving && { isLeaving: true }),
+    ...(inBin.obstacle !== undefined && { obstacle: inBin.obstacle }),
     ...(skipped !== null &&
       saved.method === 'none' && {
         obstacle: `the backup has no data for it; remove \`volumeSource\` to bind retained PV ${skipped} again`,
       }),
+  };
+}
+
+/** Never keeps or rebinds a volume: even one that was created from the same snapshot has been written to since. */
+async function choosePointInTime(
+  wanted: WantedClaim,
+  bound: PersistentVolume | undefined,
+  live: LiveStorage,
+): Promise<DataChoice> {
+  const { saved, current, mayReplace } = wanted;
+  const leaveOut = 'Leave the PVC out with `selector` or `resources`';
+  const noData = `the backup has no data for it, and its volume is newer than \`asOf\`. ${leaveOut}`;
+  if (
+    current === null ||
+    (bound === undefined && saved.method === 'native-snapshot' && canBind(current, saved, null, live))
+  ) {
+    const choice = await chooseForUnbound(wanted, null, live);
+    return choice.data.source === 'saved-volume' ? { ...choice, obstacle: noData } : choice;
+  }
+  if (saved.snapshotId !== undefined && mayReplace)
+    return replace(await reserveSnapshot(wanted, saved.snapshotId, live), current, bound);
+  const obstacle =
+    saved.method === 'none'
+      ? noData
+      : saved.snapshotId === undefined
+        ? 'it exists, and only an EBS snapshot can replace its data in place. Use volume-rebind with `asOf`, or restore a copy with `namespaceMapping`'
+        : `\`asOf\` restores all selected PVCs together, but \`replaceVolumes\` does not name it. Remove \`replaceVolumes\`. ${leaveOut} to keep its data`;
+  return { data: { source: 'other' }, description: 'keeps its current data', obstacle };
+}
+
+/** Reuses a retained PV of the volume, such as one from an interrupted restore. */
+function chooseBinned(
+  wanted: WantedClaim,
+  binned: BinnedVolume,
+  bound: PersistentVolume | undefined,
+  live: LiveStorage,
+): DataChoice {
+  const { claim, current, mayReplace } = wanted;
+  const { volumeId: handle, deletedAt, expiresAt } = binned;
+  const own = live.volumesByClaim
+    .get(claim)
+    ?.find((one) => getHandle(one) === handle && !one.metadata.deletionTimestamp);
+  const volumeName = own?.metadata.name ?? findFreeName(wanted, live);
+  const offer: DataChoice = {
+    data: { source: 'retained', volumeName, handle },
+    description: `gets its volume ${handle} back from the Recycle Bin, with every write until its deletion at ${formatTime(deletedAt)}`,
+    binned,
+  };
+  if (current === null || (bound === undefined && (current.spec.volumeName || volumeName) === volumeName)) return offer;
+  if (mayReplace) return { ...replace(offer, current, bound), binned };
+  const state = bound === undefined ? 'will not bind to the saved volume' : `is bound to ${getHandle(bound)}`;
+  return {
+    data: { source: 'other' },
+    description: `${state}; its data is in ${handle}, which the Recycle Bin keeps until ${formatTime(expiresAt)}`,
+    remedy: 'replace',
   };
 }
 
@@ -196,23 +265,24 @@ function reserveRetained(volume: PersistentVolume): DataChoice {
 }
 
 /** Uses the PV that an earlier restore created from the snapshot and never bound, or else a new one under a free name. */
-export async function reserveSnapshot(
-  { claim, saved, isCopy }: WantedClaim,
-  snapshotId: string,
-  { volumes, volumesByClaim, ebs }: LiveStorage,
-): Promise<DataChoice> {
+export async function reserveSnapshot(wanted: WantedClaim, snapshotId: string, live: LiveStorage): Promise<DataChoice> {
+  const { volumesByClaim, ebs } = live;
   const description = `gets a new volume from snapshot ${snapshotId}`;
-  for (const spare of volumesByClaim.get(claim) ?? []) {
+  for (const spare of volumesByClaim.get(wanted.claim) ?? []) {
     const isUnused = spare.status?.phase === 'Available' && !(reservedAnnotation in (spare.metadata.annotations ?? {}));
     if (!isUnused || (await ebs.getSourceSnapshot(spare)) !== snapshotId) continue;
     const data = { source: 'snapshot', snapshotId, volumeName: spare.metadata.name, handle: getHandle(spare) } as const;
     return { data, description: `is bound to PV ${data.volumeName}, which was created from snapshot ${snapshotId}` };
   }
+  return { data: { source: 'snapshot', snapshotId, volumeName: findFreeName(wanted, live) }, description };
+}
+
+function findFreeName({ saved, isCopy }: WantedClaim, { volumes }: LiveStorage): string {
   const savedName = saved.claim.spec.volumeName ?? '';
   let count = isCopy ? 1 : 0;
   const name = () => (count === 0 ? savedName : `${savedName.slice(0, 230)}-restored-${count}`);
   while (volumes.has(name())) count += 1;
-  return { data: { source: 'snapshot', snapshotId, volumeName: name() }, description };
+  return name();
 }
 
 function replace(

@@ -1,6 +1,6 @@
 /** Whether a live volume holds the data that a backup saved. A PVC's name does not show it: GitOps recreates the name with an empty volume. */
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
+import type { Ec2Region, Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
 import { workflowAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
@@ -49,14 +49,14 @@ export class EbsVolumes {
     return found === null || typeof found === 'string' ? undefined : found.sourceSnapshotId;
   }
 
-  /** The tags of the snapshots that EC2 returns, by id. */
-  async listSnapshotTags(ids: readonly string[]): Promise<ReadonlyMap<string, Readonly<Record<string, string>>>> {
+  /** The snapshots that EC2 returns, by id. */
+  async listSnapshots(ids: readonly string[]): Promise<ReadonlyMap<string, Ec2Snapshot>> {
     const pages = await Promise.all(
       chunks(ids).map((some) =>
         this.#call((ec2) => ec2.snapshots({ owner: 'anyone', filters: { 'snapshot-id': some } }, this.#signal)),
       ),
     );
-    return new Map(pages.flatMap((page) => page ?? []).map(({ snapshotId, tags }) => [snapshotId, tags]));
+    return new Map(pages.flatMap((page) => page ?? []).map((snapshot) => [snapshot.snapshotId, snapshot]));
   }
 
   /** Ids of the snapshots and volumes that the volume was restored from, and the names of their PVs. */

@@ -2,23 +2,27 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
+import { type LabelSelector, selects } from '../../kubernetes/api/label-selector.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { BackupMethod, NativeSnapshot } from '../../velero/api/volume-infos.ts';
+import type { BackupMethod, NativeSnapshot, VolumeInfo } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import type { ClaimReplacement } from '../core/volume-data-contract.ts';
+import type { BinnedClaimVolume, ClaimReplacement } from '../core/volume-data-contract.ts';
 import { updatePlannedObject } from '../plan/plan-objects.ts';
 import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
 import { chooseData, type DataChoice, reserveSnapshot, type WantedClaim } from './choose-data.ts';
+import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, getHandle, originalNameAnnotation, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
+import { BinContents, describeUnread, type StorageWithBin } from './undelete.ts';
 import {
   findRestoredAttributes,
   findTaggedName,
@@ -31,6 +35,8 @@ const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
 /** Each entry passes through the workflow history. */
 const maxListed = 50;
+/** Each passes through the history with its PV, and has a step of its own. */
+const maxUndeleted = 200;
 const claimsAtOnce = 8;
 
 export interface ClaimSources {
@@ -39,7 +45,12 @@ export interface ClaimSources {
   readonly live: LiveKinds;
   readonly methods: ReadonlyMap<string, BackupMethod>;
   readonly snapshots: ReadonlyMap<string, NativeSnapshot>;
+  /** By PV name. */
+  readonly infos: ReadonlyMap<string, VolumeInfo>;
   readonly savedAt: string | null;
+  readonly completedAt: string | null;
+  /** Null if the selection includes no PVCs. */
+  readonly claimSelector: LabelSelector | null;
   readonly isOwnBackup: boolean;
   readonly storageClasses: Readonly<Record<string, string>>;
 }
@@ -50,7 +61,17 @@ interface PlannedClaim extends WantedClaim, DataChoice {
   readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName'>;
 }
 
+/** Findings that concern the selection as a whole. */
+interface Overview {
+  /** With `asOf`: see `RestoreSurvey.dataAt`. */
+  readonly dataAt?: string | null;
+  readonly binnedSnapshots?: readonly string[];
+  readonly doubts?: readonly string[];
+  readonly warnings?: readonly string[];
+}
+
 export class ClaimPlan {
+  readonly overview: Overview;
   /** By `namespace/name` in the backup. */
   readonly #claims: ReadonlyMap<string, PlannedClaim>;
   readonly #live: ReadonlyMap<string, PersistentVolume>;
@@ -62,17 +83,21 @@ export class ClaimPlan {
     live: ReadonlyMap<string, PersistentVolume>,
     input: SurveyInput,
     sources: ClaimSources,
+    overview: Overview,
   ) {
+    this.overview = overview;
     this.#claims = planned;
     this.#live = live;
     this.#input = input;
     this.#sources = sources;
   }
 
-  static async create(deps: RestoreDependencies, input: SurveyInput, sources: ClaimSources): Promise<ClaimPlan> {
-    const wanted = await listWantedClaims(input, sources);
-    if (wanted.length === 0) return new ClaimPlan(new Map(), new Map(), input, sources);
-    const live = await readStorage(deps, input, sources.savedAt);
+  static async create(deps: RestoreDependencies, input: SurveyInput, backup: ClaimSources): Promise<ClaimPlan> {
+    const wanted = await listWantedClaims(input, backup);
+    const pointInTime = input.asOf === undefined ? {} : await surveyPointInTime(deps, input, backup, wanted);
+    if (wanted.length === 0) return new ClaimPlan(new Map(), new Map(), input, backup, pointInTime);
+    const live = await readStorage(deps, input, backup);
+    const sources = await includeCsiSnapshots(backup, wanted, live);
     const limited = pLimit(claimsAtOnce);
     const planned = await Promise.all(
       wanted.map(async (one) => {
@@ -83,7 +108,8 @@ export class ClaimPlan {
       }),
     );
     const completed = await planVolumeSettings(deps, input, sources, planned.flat(), live);
-    return new ClaimPlan(new Map(completed), live.volumes, input, sources);
+    const binned = await findBinnedSnapshots(completed, sources, live);
+    return new ClaimPlan(new Map(completed), live.volumes, input, sources, { ...pointInTime, ...binned });
   }
 
   /** Adds to each volume what its PVC requests, and leaves out those that have a reserved PV. */
@@ -130,7 +156,11 @@ export class ClaimPlan {
     const all = [...this.#claims.values()];
     const named = new Set(all.map(({ claim }) => claim));
     const unknown = (this.#input.replaceVolumes ?? []).filter((claim) => !named.has(claim));
-    if (all.length === 0 && unknown.length === 0) return undefined;
+    const { binnedSnapshots = [], doubts = [], warnings = [] } = this.overview;
+    if (all.length + unknown.length + doubts.length === 0) return undefined;
+    const binnedVolumes = all.flatMap((one) => this.#planUndelete(one) ?? []);
+    const leaving = all.flatMap(({ claim, isLeaving }) => (isLeaving ? claim : [])).slice(0, maxListed);
+    const createsPv = binnedVolumes.length === 0 ? [] : [{ verb: 'create', group: '', resource: volumes }];
     const reserved = all.filter(({ data }) => data.volumeName !== undefined);
     const mismatched = all.filter(({ data }) => data.source === 'other');
     const newVolumes = reserved.filter(({ data }) => data.handle === undefined).map((one) => this.#planVolume(one));
@@ -152,7 +182,10 @@ export class ClaimPlan {
       ),
       ...(newVolumes.includes(undefined) ? ['the backup does not record the zone of a volume to create'] : []),
       ...(newVolumes.length > maxListed ? [`more than ${maxListed} volumes need a new PV: name fewer namespaces`] : []),
-      ...(reserved.length === 0 ? [] : await listMissingPermissions(cluster)),
+      ...(binnedVolumes.length > maxUndeleted
+        ? [`more than ${maxUndeleted} volumes are in the Recycle Bin: name fewer namespaces`]
+        : []),
+      ...(reserved.length === 0 ? [] : await listMissingPermissions(cluster, createsPv)),
     ];
     const bindings = JSON.stringify(reserved.map(({ claim, data }) => [claim, data]));
     return {
@@ -165,12 +198,19 @@ export class ClaimPlan {
       retainedCount: reserved.filter(({ data }) => data.source === 'retained').length,
       replacements: reserved.flatMap((one) => this.#planReplacement(one) ?? []),
       newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxListed),
+      ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxUndeleted) }),
+      ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
+      ...(leaving.length > 0 && { leaving }),
       obstacles: obstacles.slice(0, maxListed),
-      doubts: prefix(all, ({ doubts = [] }) => doubts),
+      doubts: [...doubts, ...describeMixedAges(all), ...prefix(all, (one) => one.doubts ?? [])],
       warnings: [
+        ...doubts,
+        ...warnings,
         ...prefix(all, ({ warnings = [] }) => warnings),
-        ...prefix(all, ({ mayReplace, data }) =>
-          mayReplace && data.replacesUid === undefined && !['existing', 'other'].includes(data.source)
+        ...prefix(all, ({ claim, data }) =>
+          this.#input.replaceVolumes?.includes(claim) &&
+          data.replacesUid === undefined &&
+          !['existing', 'other'].includes(data.source)
             ? '`replaceVolumes` has no effect, because the PVC has no volume to replace'
             : [],
         ),
@@ -216,17 +256,108 @@ export class ClaimPlan {
     };
   }
 
+  #planUndelete({ claim: path, saved, binned, data, savedVolumeName }: PlannedClaim): BinnedClaimVolume | undefined {
+    if (binned === undefined || saved.volume === undefined) return undefined;
+    const [namespace = '', claim = ''] = path.split('/');
+    const { volumeId, zone, sizeGiB } = binned;
+    const { volumeName: name = '' } = data;
+    const { metadata, spec } = saved.volume;
+    const annotations = { ...metadata.annotations, [originalNameAnnotation]: savedVolumeName };
+    const attributesClassName = saved.claim.spec.volumeAttributesClassName;
+    return {
+      ...{ volumeId, zone, sizeGiB, namespace, claim, hasPv: this.#live.has(name) },
+      ...(attributesClassName && { attributesClassName }),
+      volume: { metadata: { name, annotations, ...(metadata.labels && { labels: metadata.labels }) }, spec },
+    };
+  }
+
   #planReplacement(planned: PlannedClaim): ClaimReplacement | undefined {
     const { replacesUid: uid, volumeName } = planned.data;
     if (uid === undefined || volumeName === undefined) return undefined;
     const [namespace = '', name = ''] = planned.claim.split('/');
-    const volume = this.#live.get(volumeName) ?? this.#planVolume(planned)?.volume;
+    const volume = this.#live.get(volumeName) ?? (this.#planUndelete(planned) ?? this.#planVolume(planned))?.volume;
     const { storageClassName = '', capacity } = volume?.spec ?? {};
     return { namespace, name, uid, volumeName, storageClassName, capacity: capacity?.storage ?? null };
   }
 }
 
 type PlannedEntry = readonly [savedPath: string, PlannedClaim];
+
+/** The time of the saved data, and the PVCs that cannot go back to it because the backup does not have them. */
+async function surveyPointInTime(
+  { ec2, pace }: RestoreDependencies,
+  { namespaces, namespaceMapping, lists }: SurveyInput,
+  { saved, live, infos, completedAt, claimSelector }: ClaimSources,
+  wanted: readonly WantedClaim[],
+): Promise<Overview> {
+  const ebs = new EbsVolumes(ec2?.region(lists.region), pace.signal());
+  const savedClaims = wanted.map((one) => one.saved);
+  const dataAt = await findDataTime(savedClaims, infos, { completedAt }, ebs);
+  if (claimSelector === null) return { dataAt };
+  const names = namespaces ?? saved.flatMap(({ resource, name }) => (resource === 'namespaces' ? name : []));
+  const targets = new Set(names.map((name) => ownValue(namespaceMapping, name) ?? name));
+  const restored = new Set(wanted.map(({ claim }) => claim));
+  const doubts = ((await live.list(kinds.claim, {})) as readonly PersistentVolumeClaim[])
+    .filter(
+      ({ metadata, spec }) => targets.has(metadata.namespace ?? '') && spec.volumeName && !metadata.deletionTimestamp,
+    )
+    .filter((claim) => !isEphemeral(claim) && selects(claimSelector, claim.metadata.labels ?? {}))
+    .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
+    .filter((claim) => !restored.has(claim))
+    .map((claim) => `PVC ${claim} is not in the backup, and keeps data that is newer than \`asOf\``);
+  return { dataAt, doubts: doubts.slice(0, maxListed) };
+}
+
+/** Velero does not record the type of a CSI snapshot's volume, so its replacement gets the type of the live volume. */
+async function includeCsiSnapshots(
+  sources: ClaimSources,
+  wanted: readonly WantedClaim[],
+  live: LiveStorage,
+): Promise<ClaimSources> {
+  const snapshots = new Map(sources.snapshots);
+  for (const { saved, current } of wanted) {
+    if (saved.method !== 'csi-snapshot' || saved.snapshotId === undefined) continue;
+    const volume = live.volumes.get(current?.spec.volumeName ?? '');
+    const found = volume && (await live.ebs.get(volume));
+    const { type = 'gp3', iops = null } = typeof found === 'object' ? (found?.shape ?? {}) : {};
+    snapshots.set(saved.claim.spec.volumeName ?? '', { snapshotId: saved.snapshotId, type, iops, zone: null });
+  }
+  return { ...sources, snapshots };
+}
+
+/** The snapshots that the restore needs and that only the Recycle Bin has. */
+async function findBinnedSnapshots(
+  planned: readonly PlannedEntry[],
+  { infos }: ClaimSources,
+  { bin, ebs }: StorageWithBin,
+): Promise<Overview> {
+  if (bin === undefined) return {};
+  const needed = planned.flatMap(([, { data, savedVolumeName }]) => {
+    const isFromBackup = (data.source === 'snapshot' || data.source === 'copy') && data.handle === undefined;
+    return isFromBackup ? (findEbsSnapshotId(infos.get(savedVolumeName)) ?? []) : [];
+  });
+  const existing = await ebs.listSnapshots(needed);
+  const missing = new Set(needed.filter((id) => !existing.has(id)));
+  if (missing.size === 0) return {};
+  const binned = await bin.listSnapshots();
+  if (binned instanceof RekindleError) return { warnings: [describeUnread(binned, plural(missing.size, 'snapshot'))] };
+  return { binnedSnapshots: binned.flatMap(({ snapshotId }) => (missing.has(snapshotId) ? snapshotId : [])).sort() };
+}
+
+/** A database whose data and log volumes differ in age may not start, or may be corrupt. */
+function describeMixedAges(planned: readonly PlannedClaim[]): string[] {
+  return [...groupBy(planned, ({ claim }) => claim.split('/')[0] ?? '').values()].flatMap((group) => {
+    const newer = group.find(({ binned }) => binned !== undefined);
+    const older = group.find(({ data }) => data.source === 'snapshot' || data.source === 'copy');
+    return newer === undefined || older === undefined
+      ? []
+      : `PVC ${newer.claim} comes from the Recycle Bin, but PVC ${older.claim} from the older backup. If they must match, set \`volumeSource: backup\``;
+  });
+}
+
+function isEphemeral({ metadata }: PersistentVolumeClaim): boolean {
+  return metadata.ownerReferences?.some(({ kind }) => kind === 'Pod') ?? false;
+}
 
 /**
  * Adds the requested type and performance to each PVC that gets a volume from a snapshot. If Velero would create one of these volumes wrongly, all of
@@ -251,11 +382,11 @@ async function planVolumeSettings(
     sources.saved,
     savedClaims,
   );
-  const tags = await storage.ebs.listSnapshotTags(restored.map(({ snapshot }) => snapshot.snapshotId));
+  const described = await storage.ebs.listSnapshots(restored.map(({ snapshot }) => snapshot.snapshotId));
   const eksName = deps.awsClusterName?.(input.cluster);
   const assessed = restored.map(({ one, snapshot }) => {
     const attributes = findRestoredAttributes(one.saved, snapshot, classes, sources.storageClasses);
-    const inherited = tags.get(snapshot.snapshotId) ?? {};
+    const inherited = described.get(snapshot.snapshotId)?.tags ?? {};
     const awsClusterName = eksName ?? (sources.isOwnBackup ? findTaggedName(inherited) : undefined);
     const isMoved = (ownValue(input.zones, snapshot.zone ?? '') ?? snapshot.zone) !== snapshot.zone;
     const isByVelero = one.data.volumeName === undefined && !isMoved && (!input.ownVolumes || one.isCopy);
@@ -333,7 +464,9 @@ async function listMissingPermissions(
   ]);
   return missing.length === 0
     ? []
-    : [`the worker lacks permission to ${missing.join(' or ')}: apply deploy/rbac/namespace-restore-existing.yaml`];
+    : [
+        `the worker lacks permission to ${missing.join(' or ')}: apply deploy/rbac/namespace-restore-existing.yaml${further.length > 0 ? ' and volume-rebind.yaml' : ''}`,
+      ];
 }
 
 /** Leaves out PVCs that had no volume, those of generic ephemeral volumes, and those that are being deleted. */
@@ -345,25 +478,31 @@ async function listWantedClaims(input: SurveyInput, sources: ClaimSources): Prom
     if (one.resource !== claims || one.namespace === null) continue;
     const claim = one.object as PersistentVolumeClaim;
     const volumeName = claim.spec?.volumeName;
-    if (!volumeName || claim.metadata.ownerReferences?.some(({ kind }) => kind === 'Pod')) continue;
+    if (!volumeName || isEphemeral(claim)) continue;
     const namespace = ownValue(input.namespaceMapping, one.namespace) ?? one.namespace;
     const current = (await live.find(claims, namespace, one.name)) as PersistentVolumeClaim | null;
     if (live.silence(claims) !== null || current?.metadata.deletionTimestamp !== undefined) continue;
     const volume = savedVolumes.get(volumeName)?.object as PersistentVolume | undefined;
     const path = `${namespace}/${one.name}`;
+    const isPointInTime = input.asOf !== undefined;
+    // Velero restores a CSI snapshot only into a new PVC.
+    const replacesFromCsi = isPointInTime && current !== null && methods.get(volumeName) === 'csi-snapshot';
     wanted.push({
       claim: path,
       saved: {
         claim,
         volume: volume?.spec === undefined ? undefined : volume,
         method: methods.get(volumeName) ?? 'none',
-        snapshotId: snapshots.get(volumeName)?.snapshotId,
+        snapshotId: replacesFromCsi
+          ? findEbsSnapshotId(sources.infos.get(volumeName))
+          : snapshots.get(volumeName)?.snapshotId,
       },
       current,
       isCopy: namespace !== one.namespace,
       isInPlace: isOwnBackup && namespace === one.namespace,
       wantsBackup: input.volumeSource === 'backup',
-      mayReplace: input.replaceVolumes?.includes(path) ?? false,
+      mayReplace: input.replaceVolumes?.includes(path) ?? isPointInTime,
+      isPointInTime,
     });
   }
   return wanted;
@@ -372,8 +511,8 @@ async function listWantedClaims(input: SurveyInput, sources: ClaimSources): Prom
 async function readStorage(
   deps: RestoreDependencies,
   input: SurveyInput,
-  savedAt: string | null,
-): Promise<LiveStorage> {
+  { savedAt, isOwnBackup }: ClaimSources,
+): Promise<StorageWithBin> {
   const cluster = deps.clusters.cluster(input.cluster);
   const signal = deps.pace.signal();
   const { region } = input.lists;
@@ -384,6 +523,7 @@ async function readStorage(
     volumesByHandle: groupBy(all, getHandle),
     nodes: await cluster.list<Node>(kinds.node, {}, signal),
     ebs: new EbsVolumes(deps.ec2?.region(region), signal),
+    bin: isOwnBackup && deps.recycleBins ? new BinContents(deps.recycleBins.region(region), deps.pace) : undefined,
     region,
     savedAt,
   };

@@ -3,6 +3,7 @@ import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/cor
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
+import { findNewestAsOf } from '../../shared/velero/as-of.ts';
 import { findNewestReadable, isUsable } from '../../shared/velero/find-backup.ts';
 import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import {
@@ -15,12 +16,14 @@ import {
 } from '../../shared/velero/proxies.ts';
 import { chooseEngineOptions, defaultEngine, pickDataOptions } from '../../shared/velero/selection.ts';
 import { findMissingStagingRights, findSnapshots } from '../../shared/volumes/proxies.ts';
+import { includeBinned } from './claim-data/recycle-bin.ts';
 import { assessClaimData } from './claim-data/verify.ts';
 import type { RestoreFacts } from './model.ts';
 
 export type RestoringInput = RecoveryInput &
   RestoreSelection & {
-    readonly backup: string;
+    /** Default `latest`. */
+    readonly backup?: string;
     readonly verifyFiles?: boolean;
     readonly holdBackCustomResources?: boolean;
   };
@@ -32,7 +35,7 @@ export async function assess(
   { input, settings }: Admitted<RestoringInput>,
   context: ScenarioContext,
 ): Promise<RestoreFacts> {
-  const { cluster, backup } = input;
+  const { cluster, backup = 'latest' } = input;
   const { recoveryId, workflowId } = context;
   const velero = await readVeleroSettings({ cluster });
   const { veleroNamespace } = velero;
@@ -68,14 +71,16 @@ export async function assess(
       });
     return surveyUntilSettled(runSurvey, context);
   };
-  const { found, survey, ...broken } = await findNewestReadable(
-    backup,
-    (passed) =>
-      findBackup({
-        ...{ cluster, veleroNamespace, backup, namespaces, resources, ...passed },
-        ...(isWithoutVelero && { fromBucket: true }),
-      }),
-    surveyBackup,
+  const { found, survey, ...broken } = await findNewestAsOf(input.asOf, (limit) =>
+    findNewestReadable(
+      backup,
+      (passed) =>
+        findBackup({
+          ...{ cluster, veleroNamespace, backup, namespaces, resources, ...passed, ...limit },
+          ...(isWithoutVelero && { fromBucket: true }),
+        }),
+      surveyBackup,
+    ),
   );
   const permissions = survey?.files?.length
     ? { missingRights: await findMissingStagingRights({ cluster, kind: 'files' }) }
@@ -85,8 +90,6 @@ export async function assess(
   const { volumes = [] } = survey ?? {};
   if (volumes.length === 0) return facts;
   const { region } = settings;
-  return {
-    ...facts,
-    snapshots: await Promise.all(volumes.map(({ snapshotId }) => findSnapshots({ region, snapshotId }))),
-  };
+  const snapshots = await Promise.all(volumes.map(({ snapshotId }) => findSnapshots({ region, snapshotId })));
+  return { ...facts, snapshots: includeBinned(volumes, snapshots, survey) };
 }

@@ -8,8 +8,8 @@ import type { KastenTransform, RestoreSelection } from '../../../contracts/resto
 import { ownValue } from '../../../lib/objects.ts';
 
 export interface NamespaceRestoreInput extends RecoveryInput, RestoreSelection {
-  /** A name, or `latest` for the newest usable backup of either tool that contains the namespaces. */
-  readonly backup: string;
+  /** A name, or `latest` for the newest usable backup of either tool that contains the namespaces. Optional with `asOf`. */
+  readonly backup?: string;
   /** The only backup tool to consider. Default: both. */
   readonly tool?: 'velero' | 'kasten-k10';
   /** Velero only: reads file-system backups in full before changing anything. */

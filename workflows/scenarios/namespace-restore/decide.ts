@@ -4,6 +4,7 @@ import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { plural } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { checkStagingPermissions } from '../../shared/volumes/stage-copy.ts';
+import { describeAsOfChoice, findAsOfRefusal } from './as-of.ts';
 import type { RestoringInput } from './assess.ts';
 import {
   describeMismatch,
@@ -43,6 +44,7 @@ export function decide(
     return refuse('precondition-unmet', claimPlan.obstacles.join('; '), next);
   }
   const mismatchedClaims = listMismatchProblems(restart, survey.claimData, () => survey.backup.name);
+  const choice = describeAsOfChoice(input, facts, survey, now);
   const { counts, heldBack, createOnlyResources } = survey;
   const held =
     heldBack === undefined ? '' : `. ${describeHeldBack(heldBack)}. ${adviseAllowing(input.cluster, heldBack)}`;
@@ -74,7 +76,7 @@ export function decide(
         ? ''
         : `; ${plural(counts.keep, 'object differs', 'objects differ')} from it: ${listSamples(survey)}`;
     const message = `${plural(counts.same, 'object matches', 'objects match')} backup ${survey.backup.name}${differing}${held}`;
-    const notes = [...(survey.claimData?.warnings ?? []), ...listIgnoredOptions(input, survey)];
+    const notes = [...choice.warnings, ...(survey.claimData?.warnings ?? []), ...listIgnoredOptions(input, survey)];
     return { kind: 'nothing-to-do', code: 'nothing-to-restore', message: [message, ...notes].join('. ') };
   }
   const wholeBackup = input.namespaces === undefined;
@@ -126,6 +128,7 @@ export function decide(
     targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),
     ...(survey.content !== undefined && { content: survey.content }),
     claimsWithData: survey.claimsWithData,
+    ...(survey.claimData?.binnedSnapshots && { binnedSnapshots: survey.claimData.binnedSnapshots }),
     ...(claimPlan.work !== undefined && { claimData: claimPlan.work }),
     ...(mismatchedClaims.length > 0 && { mismatchedClaims }),
     dataFrom: claimPlan.isAllRetained ? 'now' : (survey.backup.startedAt ?? 'unknown'),
@@ -137,21 +140,30 @@ export function decide(
     kind: 'proceed',
     reason: `objects that are missing or differ from backup ${survey.backup.name}: ${changes} of ${all}`,
     work,
-    draft: extendDraft(draftPlan(work, survey, facts, now), claimPlan.approvalReasons, [
-      ...mismatchedClaims.map(describeMismatch),
-      ...claimPlan.warnings,
-      ...listGitOpsWarnings(survey),
-      ...listIgnoredOptions(input, survey, work),
-    ]),
+    draft: extendDraft(
+      draftPlan(work, survey, facts, now),
+      [...claimPlan.approvalReasons, ...choice.approvalReasons],
+      [
+        ...choice.warnings,
+        ...mismatchedClaims.map(describeMismatch),
+        ...claimPlan.warnings,
+        ...listGitOpsWarnings(survey),
+        ...listIgnoredOptions(input, survey, work),
+      ],
+    ),
   };
 }
 
 /** The first condition that prevents the whole restore, or null. */
-function findRefusal({ cluster, backup, namespaces }: RestoringInput, { health, found, survey }: RestoreFacts) {
+function findRefusal(input: RestoringInput, facts: RestoreFacts) {
+  const { cluster, backup = 'latest', namespaces } = input;
+  const { health, found, survey } = facts;
   // An unhealthy Velero is acceptable only if no object needs it.
   const { velero = null } = survey?.engines ?? {};
   if (health.kind === 'ill' && velero !== 0)
     return refuse(health.code, `${health.message}${explainVeleroNeed(survey)}`);
+  const tooLate = findAsOfRefusal(input, facts);
+  if (tooLate !== null) return tooLate;
   const chosen = found.backup;
   if (chosen === null) {
     const wanted =

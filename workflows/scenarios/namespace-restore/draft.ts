@@ -51,7 +51,7 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
       basis:
         takenAt === null
           ? 'the backup has no start time'
-          : `backup ${backup.name} was taken at ${formatTime(takenAt)} and contains no later changes`,
+          : `backup ${backup.name} was taken at ${formatTime(takenAt)} and contains no later changes${work.dataFrom === 'now' ? ' to objects; the PVCs get their own volumes back and lose no data' : ''}`,
     },
     preconditions: [
       ...listClaimPreconditions(survey),

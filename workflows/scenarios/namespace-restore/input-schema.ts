@@ -1,14 +1,22 @@
 import { z } from 'zod';
+import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { kastenProfile, kastenTransforms } from '../../../contracts/kasten-schemas.ts';
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../../shared/velero/input-schema.ts';
 
 /** Strict, so that a misspelt option does not silently get its default. */
-export const inputSchema = z.strictObject({
+const fields = z.strictObject({
   ...checkpointedInputFields,
-  backup: backupField.describe(
-    'A name, or `latest` for the newest usable Velero backup or K10 restore point that contains the namespaces.',
-  ),
+  backup: backupField
+    .optional()
+    .describe(
+      'A name, or `latest` for the newest usable Velero backup or K10 restore point that contains the namespaces. Required without `asOf`.',
+    ),
+  asOf: asOfSchema
+    .optional()
+    .describe(
+      'Restore the newest restore point at or before this time. Replaces the data of existing PVCs after approval, and keeps their PVs. Default: none.',
+    ),
   ...restoreSelectionFields,
   tool: z
     .enum(['velero', 'kasten-k10'])
@@ -32,4 +40,14 @@ export const inputSchema = z.strictObject({
   transforms: kastenTransforms
     .optional()
     .describe('K10 only: transforms to apply, in RestoreAction format. Default: none.'),
+});
+
+export const inputSchema = fields.superRefine(({ backup, asOf, volumeSource }, context) => {
+  const expect = (field: string, message: string) => context.addIssue({ code: 'custom', path: [field], message });
+  if (asOf === undefined) {
+    if (backup === undefined) expect('backup', '`latest` or the name of a backup, unless `asOf` is set');
+    return;
+  }
+  if ((backup ?? 'latest') !== 'latest') expect('backup', '`latest` or no value, because `asOf` selects the backup');
+  if (volumeSource === 'newest') expect('volumeSource', '`backup` or no value, because `asOf` never uses newer data');
 });

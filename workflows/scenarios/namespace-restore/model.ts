@@ -13,6 +13,7 @@ import type {
 } from '../../../activities/restore/core/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
+import type { TimedPoint } from '../../shared/restore-points/as-of.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
 import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
@@ -35,6 +36,8 @@ export interface RestoreFacts extends ClaimDataFacts {
   readonly unreadable?: readonly string[];
   /** Null when there is nothing to survey: no server, no backup, no usable location. */
   readonly survey: RestoreSurvey | null;
+  /** With `asOf`: the other tool's restore points around that time. */
+  readonly otherPoints?: readonly TimedPoint[];
   /** Permissions that the worker lacks for `verifyFiles`. */
   readonly missingRights?: readonly string[];
   /** The snapshots of the volumes that are created without Velero, in survey order; absent: none. */
@@ -129,6 +132,8 @@ export interface RestorePlanData {
   /** Names in the cluster; null for the whole cluster. */
   readonly targets: readonly string[] | null;
   readonly claimsWithData: number;
+  /** The backup's snapshots that are restored from the Recycle Bin first; absent: none. */
+  readonly binnedSnapshots?: readonly string[];
   /** Absent if no PV is reserved for a PVC. */
   readonly claimData?: ClaimVolumesPlanData;
   /** PVCs that exist without the saved data; absent: none. */

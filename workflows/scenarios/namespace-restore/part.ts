@@ -26,7 +26,7 @@ export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestorePlanDat
   {
     slug: 'namespace-restore',
     checkpointed: true,
-    target: (input) => restoreTarget(input, input.backup),
+    target: (input) => restoreTarget(input, input.backup ?? 'latest'),
     assess: assessTools,
     decide: chooseTool,
     identify: identifyPlan,

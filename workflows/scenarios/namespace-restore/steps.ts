@@ -15,6 +15,7 @@ import {
   settleRestores,
   waitRestoredReady,
 } from '../../shared/velero/proxies.ts';
+import { listRecycleBinSteps } from './claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from './claim-data/steps.ts';
 import { applyStep, buildListInput, ownersStep } from './direct-steps.ts';
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
@@ -37,6 +38,7 @@ export function steps(work: RestorePlanData, memory: RestoreStepState, context: 
 
 function listWritingSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
   return [
+    ...listRecycleBinSteps(work, context),
     ...listClaimDataSteps(work, memory, context),
     ...(work.recreated > 0 ? replaceSteps(work, memory, context) : []),
     ...work.waves.map((wave, index) => restoreStep(work, memory, context, index, wave)),

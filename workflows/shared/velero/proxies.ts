@@ -53,7 +53,7 @@ export const { reserveVolumes, applyObjects, linkOwners } = proxyActivities<Rest
 export const { takeBackCreated } = proxyActivities<RestoreActivities>(waiting(limits.takingBack));
 export const { waitRestoredReady } = proxyActivities<RestoreActivities>(waiting(limits.ready + margin));
 
-type Settling = Partial<Pick<RestoreSurvey, 'namespaces' | 'claims'>>;
+type Settling = Partial<Pick<RestoreSurvey, 'namespaces' | 'claims' | 'claimData'>>;
 
 const firstPauseSeconds = 5;
 const longestPauseSeconds = 20;
@@ -78,8 +78,12 @@ export async function surveyUntilSettled<Survey extends object & Settling>(
 }
 
 /** The terminating objects that are still worth waiting for. Pure. */
-export function listTerminating({ namespaces = [], claims = [] }: Settling, waitedSeconds: number): string[] {
+export function listTerminating(
+  { namespaces = [], claims = [], claimData }: Settling,
+  waitedSeconds: number,
+): string[] {
   const ending = waitedSeconds < limits.terminating ? namespaces.filter(({ state }) => state === 'terminating') : [];
-  const leaving = waitedSeconds < limits.leavingVolumes ? claims.filter((claim) => claim.leaving === true) : [];
-  return [...ending.map(({ name }) => name), ...leaving.map(({ claim }) => `the former volume of ${claim}`)];
+  const released = claims.flatMap(({ claim, leaving }) => (leaving === true ? claim : []));
+  const leaving = waitedSeconds < limits.leavingVolumes ? new Set([...released, ...(claimData?.leaving ?? [])]) : [];
+  return [...ending.map(({ name }) => name), ...[...leaving].map((claim) => `the former volume of ${claim}`)];
 }

@@ -4,12 +4,14 @@ import type { ClaimDataOptions, RestoreSurvey, SurveyInput } from '../../../acti
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type { EngineChoice, RestoreSelection } from '../../../contracts/restore-selection.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import { normalizeAsOf } from './as-of.ts';
 
 /** The options for a survey that the operator gave. */
-export function pickDataOptions({ volumeSource, replaceVolumes }: RestoreSelection): ClaimDataOptions {
+export function pickDataOptions({ volumeSource, replaceVolumes, asOf }: RestoreSelection): ClaimDataOptions {
   return {
     ...(volumeSource !== undefined && { volumeSource }),
     ...(replaceVolumes !== undefined && { replaceVolumes }),
+    ...(asOf !== undefined && { asOf: normalizeAsOf(asOf) }),
   };
 }
 

@@ -1,4 +1,4 @@
-import type { PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
 import type { PlannedVolume } from '../../../shared/volumes/snapshot-volume.ts';
 import type { VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
@@ -9,6 +9,8 @@ export interface ClaimVolumesPlanData {
   readonly reserved: { readonly count: number; readonly sha256: string };
   readonly retainedCount: number;
   readonly newVolumes: readonly NewVolume[];
+  /** Volumes from the Recycle Bin, which `retainedCount` includes; absent: none. */
+  readonly undeleted?: readonly UndeletedVolume[];
   readonly replacements: readonly Replacement[];
   /** The workloads that use the replaced PVCs, each once. */
   readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
@@ -18,6 +20,15 @@ export interface NewVolume {
   readonly volume: PlannedVolume;
   readonly object: VolumeObjectPlan;
   readonly formerPolicy: string;
+}
+
+export interface UndeletedVolume {
+  readonly volumeId: string;
+  /** Reserved for the PVC by name. */
+  readonly desired: PersistentVolume;
+  readonly formerPolicy: string;
+  /** The cluster has that PV already. */
+  readonly hasPv: boolean;
 }
 
 export interface Replacement {

@@ -4,6 +4,7 @@ import type { SnapshotCandidate } from '../../../../activities/aws/ec2/contract.
 import type { PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts } from '../../../../activities/kubernetes/volumes/contract.ts';
 import type {
+  BinnedClaimVolume,
   ClaimDataSurvey,
   ClaimReplacement,
   MismatchedClaim,
@@ -19,10 +20,10 @@ import { formatStartCommand } from '../../../../contracts/runbook.ts';
 import { plural } from '../../../../lib/text.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { planVolumeFromSnapshot, usableSnapshot } from '../../../shared/volumes/snapshot-volume.ts';
-import { planVolumeObject } from '../../../shared/volumes/volume-object.ts';
+import { planVolumeObject, volumeObject } from '../../../shared/volumes/volume-object.ts';
 import { quiesce } from '../../volume-rebind/part.ts';
 import type { ClaimDataFacts } from '../model.ts';
-import type { ClaimVolumesPlanData, MismatchProblem, NewVolume, Replacement } from './model.ts';
+import type { ClaimVolumesPlanData, MismatchProblem, NewVolume, Replacement, UndeletedVolume } from './model.ts';
 
 export interface ClaimDataPlan {
   /** Absent if the engines restore every PVC. */
@@ -62,10 +63,21 @@ export function planClaimData(
     return replacement;
   });
   const replaced = replacements.map(({ namespace, name }) => `${namespace}/${name}`).join(', ');
-  const names = newVolumes.map(({ object }) => object.name).join(', ');
+  const undeleted = (claimData.binnedVolumes ?? []).map(planUndeletedVolume);
+  const names = [
+    ...newVolumes.map(({ object }) => object.name),
+    ...undeleted.flatMap(({ desired, hasPv }) => (hasPv ? [] : desired.metadata.name)),
+  ].join(', ');
   return {
     ...(reserved.count > 0 && {
-      work: { reserved, retainedCount, newVolumes, replacements, workloads: [...workloads.values()] },
+      work: {
+        reserved,
+        retainedCount,
+        newVolumes,
+        replacements,
+        workloads: [...workloads.values()],
+        ...(undeleted.length > 0 && { undeleted }),
+      },
     }),
     obstacles,
     approvalReasons: [
@@ -85,9 +97,11 @@ export function planClaimData(
 
 /** Continues the plan's summary. */
 export function summarizeClaimData(work: ClaimVolumesPlanData | undefined): string {
-  const { retainedCount = 0, replacements = [] } = work ?? {};
-  const retained = retainedCount === 0 ? '' : `; rebind ${plural(retainedCount, 'retained PV')}`;
-  return `${retained}${replacements.length === 0 ? '' : `; replace the data of ${plural(replacements.length, 'existing PVC')}`}`;
+  const { retainedCount = 0, replacements = [], undeleted = [] } = work ?? {};
+  const rebound = retainedCount - undeleted.length;
+  const retained = rebound === 0 ? '' : `; rebind ${plural(rebound, 'retained PV')}`;
+  const binned = undeleted.length === 0 ? '' : `; restore ${plural(undeleted.length, 'volume')} from the Recycle Bin`;
+  return `${retained}${binned}${replacements.length === 0 ? '' : `; replace the data of ${plural(replacements.length, 'existing PVC')}`}`;
 }
 
 function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: SnapshotCandidate): NewVolume {
@@ -106,6 +120,13 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
     }),
     formerPolicy: saved.spec.persistentVolumeReclaimPolicy ?? 'Retain',
   };
+}
+
+function planUndeletedVolume({ volumeId, volume, hasPv, ...wanted }: BinnedClaimVolume): UndeletedVolume {
+  const object = planVolumeObject(volume, { ...wanted, name: volume.metadata.name });
+  const bound = volumeObject(object, { volumeId, zone: wanted.zone, claimUid: '' });
+  const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
+  return { volumeId, desired, hasPv, formerPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain' };
 }
 
 /** Keeps the live definition, so that GitOps finds its PVC. Returns the reason if the PVC cannot be replaced. */
@@ -145,7 +166,7 @@ export interface Restart {
 /** Fields that apply to one run and are omitted from a suggested command. */
 const runFields: ReadonlySet<string> = new Set([
   ...['cluster', 'dryRun', 'approval', 'reason'],
-  ...['planHash', 'discardCheckpoint', 'requestedBy', 'requestProof', 'requesterAccount'],
+  ...['asOf', 'planHash', 'discardCheckpoint', 'requestedBy', 'requestProof', 'requesterAccount'],
 ]);
 
 export function listMismatchProblems(

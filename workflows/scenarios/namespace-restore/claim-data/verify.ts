@@ -4,6 +4,7 @@ import type { Check } from '../../../engine/scenario.ts';
 import { findSnapshots, readClaimFacts } from '../../../shared/volumes/proxies.ts';
 import type { ClaimDataFacts } from '../model.ts';
 import type { MismatchProblem } from './model.ts';
+import { includeBinned } from './recycle-bin.ts';
 
 /** A PVC passes only if it is bound to the volume that the plan promised. Pure. */
 export function evaluateClaimData(bound: Judgement, data: ClaimDataCheck | undefined): Judgement {
@@ -46,5 +47,5 @@ export async function assessClaimData(
     Promise.all(newVolumes.map(({ snapshotId }) => findSnapshots({ region, snapshotId }))),
     Promise.all(replacements.map(({ namespace, name }) => readClaimFacts({ cluster, namespace, claim: name }))),
   ]);
-  return { newVolumeSnapshots, replacedClaims };
+  return { newVolumeSnapshots: includeBinned(newVolumes, newVolumeSnapshots, survey), replacedClaims };
 }

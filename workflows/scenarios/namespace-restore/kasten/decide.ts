@@ -4,6 +4,9 @@ import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts'
 import { isNarrowed } from '../../../../contracts/restore-point-key.ts';
 import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
+import { refuseAsOf, selectAsOf, type TimedPoint, warnOfFutureAsOf } from '../../../shared/restore-points/as-of.ts';
+import { describeChosen } from '../../../shared/velero/as-of.ts';
+import { describeSubject } from '../as-of.ts';
 import { describeMismatch, listMismatchProblems, refuseMismatch } from '../claim-data/plan.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { refuseIfTerminating } from '../decide.ts';
@@ -16,8 +19,23 @@ export function decideKasten(
   { input, settings }: Admitted<NamespaceRestoreInput>,
   survey: KastenSurvey,
   now: number,
+  veleroPoints: readonly TimedPoint[] = [],
 ): Verdict<KastenPlanData> {
-  if (survey.kind === 'refused') return refuse(survey.code, survey.message);
+  const { asOf } = input;
+  const around = [...listKastenNeighbours(survey), ...veleroPoints];
+  if (survey.kind === 'refused') {
+    const selection = asOf === undefined || survey.code !== 'no-backup' ? null : selectAsOf(around, asOf);
+    if (asOf === undefined || !selection?.next || selection.chosen || survey.passedOver.length > 0)
+      return refuse(survey.code, survey.message);
+    return refuseAsOf(selection, asOf, describeSubject(input));
+  }
+  if (survey.existingClaims?.length) {
+    return refuse(
+      'option-not-supported',
+      `\`asOf\` selects ${describePoints(survey.points)}, but K10 cannot replace the data of existing PVC ${survey.existingClaims.slice(0, 5).join(', ')}`,
+      'Use volume-rebind with `asOf` for each PVC, or restore a copy with `namespaceMapping`.',
+    );
+  }
   const { counts, samples, list, expected, namespaces } = survey;
   const refusal = refuseIfTerminating(namespaces);
   if (refusal !== null) return refusal;
@@ -32,7 +50,7 @@ export function decideKasten(
   const mismatchedClaims = listMismatchProblems(
     { slug: 'namespace-restore', input },
     { mismatched, mismatchedCount: mismatched.length },
-    (namespace) => survey.points.find(({ target }) => target === namespace)?.name ?? input.backup,
+    (namespace) => survey.points.find(({ target }) => target === namespace)?.name ?? input.backup ?? 'latest',
   );
   if (counts.create === 0 && mismatchedClaims.length > 0) return refuseMismatch(mismatchedClaims);
   if (counts.create === 0) {
@@ -58,10 +76,26 @@ export function decideKasten(
     work,
     draft: extendDraft(
       draftPlan(work, survey, now),
-      input.volumeSource === 'backup' ? [] : (survey.retained ?? []).slice(0, 5).map(describeRetained),
-      [...mismatchedClaims.map(describeMismatch), ...listIgnoredByKasten(input, work)],
+      input.volumeSource === 'backup' || asOf !== undefined
+        ? []
+        : (survey.retained ?? []).slice(0, 5).map(describeRetained),
+      [
+        ...(asOf === undefined
+          ? []
+          : [
+              describeChosen({ label: describePoints(points), dataAt: work.dataFrom }, around, asOf),
+              'K10 records when its backup started, and takes its snapshots shortly afterwards: choose an `asOf` that leaves time for that',
+              ...warnOfFutureAsOf(asOf, now),
+            ]),
+        ...mismatchedClaims.map(describeMismatch),
+        ...listIgnoredByKasten(input, work),
+      ],
     ),
   };
+}
+
+export function listKastenNeighbours({ neighbours = [] }: KastenSurvey): TimedPoint[] {
+  return neighbours.map((point) => ({ label: describePoints([point]), dataAt: point.takenAt }));
 }
 
 function describeRetained({ claim, volumeName }: { readonly claim: string; readonly volumeName: string }): string {

@@ -3,6 +3,7 @@ import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
+import { normalizeAsOf } from '../../../shared/velero/as-of.ts';
 import { surveyUntilSettled } from '../../../shared/velero/proxies.ts';
 import { assess } from '../assess.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
@@ -18,7 +19,7 @@ export async function assessTools(
   const { input } = admitted;
   const fitsKasten = findVeleroOnlyOptions(input) === null;
   if (findKastenOnlyOptions(input) !== null) return fitsKasten ? { kasten: await assessKasten(admitted, context) } : {};
-  const latest = input.backup === 'latest';
+  const latest = (input.backup ?? 'latest') === 'latest';
   // K10 is queried even if an option excludes it, so that the plan can name its newer restore points.
   const mayAsk = () => input.tool === undefined && input.namespaces !== undefined && patched('restore-by-kasten');
   let velero: RestoreFacts;
@@ -40,7 +41,8 @@ function assessKasten(
 ): Promise<KastenSurvey> {
   const {
     cluster,
-    backup,
+    backup = 'latest',
+    asOf,
     namespaces = [],
     resources = null,
     selector = null,
@@ -49,6 +51,15 @@ function assessKasten(
   } = input;
   const { recoveryId, workflowId } = context;
   const lists = { region: settings.region, bucket: settings.artefactBucket };
-  const wanted = { cluster, backup, namespaces, resources, selector, namespaceMapping, profile };
+  const wanted = {
+    cluster,
+    backup,
+    namespaces,
+    resources,
+    selector,
+    namespaceMapping,
+    profile,
+    ...(asOf !== undefined && { asOf: normalizeAsOf(asOf) }),
+  };
   return surveyUntilSettled(() => surveyKastenRestore({ ...wanted, lists, recoveryId, workflowId }), context);
 }

@@ -9,9 +9,10 @@ import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { ownValue } from '../../../../lib/objects.ts';
 import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
+import { listNeighbours } from '../../../shared/velero/as-of.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { decide } from '../decide.ts';
-import { decideKasten, describePoints, getOldestTime } from '../kasten/decide.ts';
+import { decideKasten, describePoints, getOldestTime, listKastenNeighbours } from '../kasten/decide.ts';
 import type { KastenPlanData, RestoreFacts, RestorePlanData, ToolFacts } from '../model.ts';
 
 type ToolVerdict = Verdict<RestorePlanData | KastenPlanData>;
@@ -25,6 +26,7 @@ interface Note {
 /** Refusals that mean a tool has no backup, rather than an unreachable one. */
 const noBackupCodes: readonly string[] = [
   'no-backup',
+  'as-of-too-early',
   'nothing-selected',
   'velero-not-installed',
   'kasten-not-installed',
@@ -44,7 +46,18 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
       ...noteSkippedPoints(kasten, getPointTime(kasten)),
     ]);
   }
-  const byVelero = decide(admitted, velero, now);
+  const kastenPoints = [
+    ...(kasten === undefined ? [] : listKastenNeighbours(kasten)),
+    ...(kasten?.kind === 'planned'
+      ? [{ label: describePoints(kasten.points), dataAt: getOldestTime(kasten.points) }]
+      : []),
+  ];
+  const { backup } = velero.found;
+  const veleroPoints = [
+    ...listNeighbours(velero.found),
+    ...(backup === null ? [] : [{ label: `Velero backup ${backup.name}`, dataAt: backup.startedAt }]),
+  ];
+  const byVelero = decide(admitted, { ...velero, otherPoints: kastenPoints }, now);
   const unreadable = (velero.unreadable ?? []).map((name) => ({
     line: `Velero backup ${name} cannot be read`,
     asks: true,
@@ -53,7 +66,7 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
   const ruledOut = kasten.kind === 'planned' && against !== null;
   const byKasten = ruledOut
     ? refuse('option-not-supported', `${against} needs Velero, which cannot restore ${describePoints(kasten.points)}`)
-    : decideKasten(admitted, kasten, now);
+    : decideKasten(admitted, kasten, now, veleroPoints);
   if (byVelero.kind === 'refuse' && byKasten.kind === 'refuse') return mergeRefusals(byVelero, byKasten);
 
   const veleroAt = Date.parse(velero.found.backup?.startedAt ?? '') || 0;
@@ -70,7 +83,7 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
       ...notes.map(({ line, asks }) => ({ line, asks: asks && against === null })),
     ]);
   }
-  if (input.backup !== 'latest') return byKasten;
+  if ((input.backup ?? 'latest') !== 'latest') return byKasten;
   // An object that the newer restore point never contained may still be missing.
   if (byKasten.kind === 'nothing-to-do' && byVelero.kind === 'proceed') {
     return addNotes(byVelero, [...unreadable, { line: `K10 finds nothing missing: ${byKasten.message}`, asks: true }]);
@@ -99,6 +112,7 @@ function findVeleroFlaw(verdict: Verdict<RestorePlanData>, { found, survey }: Re
 /** Uses the code of the tool that has a backup, and the messages of both. */
 function mergeRefusals(velero: ReturnType<typeof refuse>, kasten: ReturnType<typeof refuse>): ToolVerdict {
   if (kasten.code === 'kasten-not-installed' || kasten.message === velero.message) return velero;
+  if (kasten.code === 'as-of-too-early' && velero.code === 'no-backup') return kasten;
   const kastenFirst =
     velero.code === 'velero-not-installed' ||
     (noBackupCodes.includes(velero.code) && !noBackupCodes.includes(kasten.code));

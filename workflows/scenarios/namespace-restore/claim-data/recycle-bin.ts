@@ -1,0 +1,105 @@
+/** Restores deleted volumes and snapshots from the EBS Recycle Bin. A rollback never deletes them again. */
+import { proxyActivities } from '@temporalio/workflow';
+import type { SnapshotSearchResult } from '../../../../activities/aws/ec2/contract.ts';
+import type { RecycleBinActivities } from '../../../../activities/aws/recycle-bin/contract.ts';
+import type { RestoreSurvey, SnapshotVolume } from '../../../../activities/restore/core/contract.ts';
+import { quantityBytes } from '../../../../contracts/quantity.ts';
+import { plural } from '../../../../lib/text.ts';
+import { waiting } from '../../../engine/retries.ts';
+import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { limits, readVolume, restorePersistentVolume, swapPersistentVolume } from '../../../shared/volumes/proxies.ts';
+import type { RestorePlanData } from '../model.ts';
+import type { UndeletedVolume } from './model.ts';
+
+const limitSeconds = limits.volume;
+const { restoreBinnedVolume, restoreBinnedSnapshot } = proxyActivities<RecycleBinActivities>(
+  waiting(limitSeconds + 30),
+);
+
+/**
+ * Plans with a snapshot in the Recycle Bin as it will be after its restore. EC2 reports neither its size nor its key until
+ * then, so the size is the saved PV's, and the volume inherits the encryption. Pure.
+ */
+export function includeBinned(
+  volumes: readonly SnapshotVolume[],
+  results: readonly SnapshotSearchResult[],
+  survey: RestoreSurvey | null,
+): readonly SnapshotSearchResult[] {
+  return results.map((result, index) => {
+    const wanted = volumes[index];
+    if (wanted === undefined || !survey?.claimData?.binnedSnapshots?.includes(wanted.snapshotId)) return result;
+    const { snapshotId, volume } = wanted;
+    const { accountId: ownerAccountId, region } = result.vantage;
+    const sizeGiB = Math.ceil((quantityBytes(volume.spec.capacity?.storage) ?? 0) / 2 ** 30);
+    const candidate = {
+      ...{ snapshotId, ownerAccountId, region, sizeGiB, encrypted: false, kmsKeyId: null },
+      ...{ progressPercent: null, startedAt: null, completedAt: null, volumeId: null, description: '', tags: {} },
+      ...({
+        state: 'completed',
+        storageTier: 'standard',
+        clusters: [],
+        veleroBackup: null,
+        matches: ['named'],
+      } as const),
+    };
+    return { ...result, candidates: [candidate], missing: [] };
+  });
+}
+
+export function listRecycleBinSteps(work: RestorePlanData, context: ScenarioContext): Step[] {
+  const { binnedSnapshots, claimData } = work;
+  return [
+    ...(binnedSnapshots === undefined ? [] : [undeleteSnapshotsStep(work, binnedSnapshots)]),
+    ...(claimData?.undeleted ?? []).map((volume, index) => undeleteVolumeStep(work, context, volume, index)),
+  ];
+}
+
+function undeleteSnapshotsStep({ region }: RestorePlanData, snapshotIds: readonly string[]): Step {
+  return {
+    id: 'undelete-snapshots',
+    title: 'Restore the deleted EBS snapshots from the Recycle Bin',
+    target: snapshotIds.join(', '),
+    effect: 'create',
+    expectedSeconds: 2 * snapshotIds.length,
+    skippable: false,
+    undo: { kind: 'revert', title: 'Keep the snapshots', run: async () => 'restored snapshots are kept' },
+    run: async () => {
+      for (const snapshotId of snapshotIds) await restoreBinnedSnapshot({ region, snapshotId, limitSeconds });
+      return `restored ${plural(snapshotIds.length, 'snapshot')}`;
+    },
+  };
+}
+
+/** The PV comes first: once the volume has left the bin, only its PV tells a later restore to use it. */
+function undeleteVolumeStep(
+  { cluster, region }: RestorePlanData,
+  { recoveryId, workflowId }: ScenarioContext,
+  { volumeId, desired, formerPolicy, hasPv }: UndeletedVolume,
+  index: number,
+): Step {
+  const identity = { cluster, recoveryId, workflowId };
+  const pvName = desired.metadata.name;
+  const { namespace = '', name = '' } = desired.spec.claimRef ?? {};
+  return {
+    id: `undelete-volume-${index + 1}`,
+    title: 'Create a PV for the deleted EBS volume, and restore the volume from the Recycle Bin',
+    target: `${volumeId} for PVC ${namespace}/${name}`,
+    effect: 'create',
+    expectedSeconds: 5,
+    skippable: false,
+    undo: {
+      kind: 'revert',
+      title: 'Keep the restored volume and its PV, because they hold the newest data',
+      run: async () => {
+        const { state } = await readVolume({ region, volumeId });
+        if (state !== 'missing') return { left: `${volumeId} and its PV ${pvName}; a new restore uses them` };
+        return restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
+      },
+    },
+    run: async () => {
+      if (!hasPv) await swapPersistentVolume({ ...identity, oldUid: null, claim: null, desired, formerPolicy });
+      await restoreBinnedVolume({ region, volumeId, limitSeconds });
+      return `restored ${volumeId} as PV ${pvName}`;
+    },
+  };
+}
