@@ -9,6 +9,11 @@ export const procedure: Procedure = {
       cluster: name,
       input: { backup: 'latest', namespaces: ['NAMESPACE'] },
     },
+    {
+      when: 'To undo bad data, also replace the time with one before the damage',
+      cluster: name,
+      input: { asOf: '2000-01-01T00:00:00Z', namespaces: ['NAMESPACE'] },
+    },
     ...priorities.map(
       ({ priority, namespaces }): Start => ({
         when: `Critical namespaces with priority ${priority}`,
@@ -17,7 +22,7 @@ export const procedure: Procedure = {
       }),
     ),
   ],
-  byHand: (cluster) => [fromVelero(cluster)],
+  byHand: (cluster) => [fromVelero(cluster), fromRecycleBin(cluster)],
 };
 
 function fromVelero({ velero, kubectl, priorities }: NamedCluster): ByHand {
@@ -60,6 +65,28 @@ ${velero} restore describe "$RESTORE" --details`,
         commands: `
 ${velero} restore logs "$RESTORE" | grep -E 'level=(warning|error)'
 for NAMESPACE in \${NAMESPACES//,/ }; do ${kubectl} -n "$NAMESPACE" get deployments,statefulsets,daemonsets,pvc,pods; done`,
+      },
+    ],
+  };
+}
+
+function fromRecycleBin({ aws }: NamedCluster): ByHand {
+  return {
+    title: 'restore deleted EBS volumes and snapshots from the Recycle Bin',
+    steps: [
+      {
+        what: 'Before you restore a backup, look for the volumes of its PVs and for its snapshots.',
+        commands: `
+${aws} ec2 list-volumes-in-recycle-bin
+${aws} ec2 list-snapshots-in-recycle-bin`,
+        note: 'Restore a snapshot that the backup needs with `restore-snapshot-from-recycle-bin --snapshot-id`.',
+      },
+      {
+        what: 'Restore each volume. It keeps its ID and has every write until its deletion.',
+        commands: `
+VOLUME=
+${aws} ec2 restore-volume-from-recycle-bin --volume-id "\${VOLUME:?}"`,
+        note: 'Create its PV, with the reclaim policy `Retain`, and its PVC. Then restore the namespace: Velero keeps both.',
       },
     ],
   };

@@ -2,6 +2,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { SnapshotCandidate } from '../../../../../activities/aws/ec2/contract.ts';
 import { volumeRequest } from '../../../../../activities/aws/ec2/creation-request.ts';
+import type { BinnedVolume } from '../../../../../activities/aws/recycle-bin/contract.ts';
+import type { RecycleBin } from '../../../../../activities/aws/recycle-bin/port.ts';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import { openSaved } from '../../../../../activities/restore/archive/open-saved.ts';
@@ -25,7 +27,9 @@ let ec2: FakeEc2Region;
 let savedId: string;
 let snapshotId: string;
 
-const deps = () => ({ ...world.deps, ec2: ec2.regions });
+let bin: RecycleBin;
+
+const deps = () => ({ ...world.deps, ec2: ec2.regions, recycleBins: { region: () => bin } });
 
 function volumeOf(name: string, volumeHandle: string, phase: string, spec: object = {}): KubernetesObject {
   const csi = { driver: 'ebs.csi.aws.com', volumeHandle };
@@ -74,6 +78,14 @@ async function plan(change: Partial<SurveyInput> = {}) {
 beforeEach(() => {
   world = new SavedBackup();
   ec2 = new FakeEc2Region();
+  const [none, unexpected] = [async () => [], () => Promise.reject(new Error('a plan changes nothing'))];
+  bin = {
+    listVolumes: none,
+    listSnapshots: none,
+    listRules: none,
+    restoreVolume: unexpected,
+    restoreSnapshot: unexpected,
+  };
   savedId = blank();
   snapshotId = ec2.addSnapshot({ volumeId: savedId }).snapshotId;
   for (const kind of [kinds.claim, kinds.volume, kinds.namespace, kinds.pod])
@@ -144,6 +156,94 @@ describe('a PVC that exists', () => {
 
   it('must be selected to be replaced', async () => {
     expect((await plan({ replaceVolumes: ['shop/typo'] })).obstacles).toEqual([expect.stringContaining('shop/typo')]);
+  });
+});
+
+describe('with asOf', () => {
+  const asOf = '2026-01-02T00:00:00.000Z';
+
+  it.each<[string, () => void]>([
+    ['its original volume', () => bind(savedName, savedId)],
+    ['a volume from the same snapshot', () => bind('pv', restoredFrom(snapshotId))],
+    ['other data', () => bind('pv', blank())],
+  ])('a PVC on %s is replaced from the snapshot', async (_what, arrange) => {
+    arrange();
+    expect(await plan({ asOf })).toMatchObject({ data: { snapshotId }, replacements: [ref], obstacles: [] });
+  });
+
+  it('a retained PV is not used', async () => {
+    release();
+    expect((await plan({ asOf })).data).toMatchObject({ source: 'snapshot', snapshotId });
+  });
+
+  it.each(['', 'PodVolumeBackup'])('a PVC that a backup by %j cannot replace blocks the restore', async (method) => {
+    save(method);
+    bind(savedName, savedId);
+    expect((await plan({ asOf })).obstacles).toHaveLength(1);
+  });
+
+  it('a PVC that the backup lacks needs approval', async () => {
+    world.cluster.add(kinds.claim, { metadata: { namespace: 'shop', name: 'later' }, spec: { volumeName: 'pv' } });
+    expect((await plan({ asOf })).doubts).toEqual([expect.stringContaining('shop/later')]);
+  });
+
+  it('the data is as old as the snapshot, not as the start of the backup', async () => {
+    const startedAt = '2026-01-01T00:20:00.000Z';
+    snapshotId = ec2.addSnapshot({ volumeId: savedId, startedAt }).snapshotId;
+    save('NativeSnapshot');
+    expect((await plan({ asOf })).survey.dataAt).toBe(startedAt);
+  });
+});
+
+describe('a volume in the Recycle Bin', () => {
+  const retention = { deletedAt: '2026-01-01T12:00:00.000Z', expiresAt: '2999-01-01T00:00:00.000Z' };
+  const put = (change: Partial<BinnedVolume> = {}) => {
+    const shape = { zone: 'us-east-1a', type: 'gp3', sizeGiB: 8, iops: null, throughputMiBps: null };
+    const volume = { ...shape, ...retention, volumeId: savedId, createdAt: null, sourceSnapshotId: null, ...change };
+    bin = { ...bin, listVolumes: async () => [volume] };
+  };
+
+  beforeEach(() => {
+    savedId = 'vol-0123456789abcdef0';
+    save('NativeSnapshot');
+    put();
+  });
+
+  it('is used instead of the snapshot', async () => {
+    expect(await plan()).toMatchObject({
+      data: { source: 'retained', handle: savedId, volumeName: savedName },
+      binnedVolumes: [{ volumeId: savedId, hasPv: false }],
+      ...{ newVolumes: [], obstacles: [], doubts: [] },
+    });
+  });
+
+  it.each<Partial<SurveyInput>>([
+    { volumeSource: 'backup' },
+    { asOf: '2026-01-02T00:00:00.000Z' },
+    { namespaceMapping: { shop: 'copy' } },
+  ])('is not used with %j', async (option) => {
+    expect((await plan(option)).data?.source).toBe('snapshot');
+  });
+
+  it('is not used after its retention period', async () => {
+    put({ expiresAt: new Date(world.pace.now() - 1).toISOString() });
+    expect((await plan()).data?.source).toBe('snapshot');
+  });
+
+  it('is not restored while a PV would delete it again', async () => {
+    release(savedName, savedId, { persistentVolumeReclaimPolicy: 'Delete' });
+    expect(await plan()).toMatchObject({ leaving: [path], obstacles: [expect.stringContaining(savedId)] });
+  });
+
+  it.each([
+    ['forbidden', 'warnings'],
+    ['unavailable', 'doubts'],
+  ] as const)('that is %s is listed in the %s', async (code, list) => {
+    bin = { ...bin, listVolumes: () => Promise.reject(new RekindleError(code, 'no')) };
+    expect(await plan()).toMatchObject({
+      data: { source: 'snapshot' },
+      [list]: [expect.stringContaining('could not be checked')],
+    });
   });
 });
 
