@@ -27,9 +27,12 @@ let ec2: FakeEc2Region;
 let savedId: string;
 let snapshotId: string;
 
-let bin: RecycleBin;
+let bin: RecycleBin | undefined;
 
-const deps = () => ({ ...world.deps, ec2: ec2.regions, recycleBins: { region: () => bin } });
+function deps() {
+  const opened = bin;
+  return { ...world.deps, ec2: ec2.regions, ...(opened && { recycleBins: { region: () => opened } }) };
+}
 
 function volumeOf(name: string, volumeHandle: string, phase: string, spec: object = {}): KubernetesObject {
   const csi = { driver: 'ebs.csi.aws.com', volumeHandle };
@@ -78,14 +81,7 @@ async function plan(change: Partial<SurveyInput> = {}) {
 beforeEach(() => {
   world = new SavedBackup();
   ec2 = new FakeEc2Region();
-  const [none, unexpected] = [async () => [], () => Promise.reject(new Error('a plan changes nothing'))];
-  bin = {
-    listVolumes: none,
-    listSnapshots: none,
-    listRules: none,
-    restoreVolume: unexpected,
-    restoreSnapshot: unexpected,
-  };
+  bin = undefined;
   savedId = blank();
   snapshotId = ec2.addSnapshot({ volumeId: savedId }).snapshotId;
   for (const kind of [kinds.claim, kinds.volume, kinds.namespace, kinds.pod])
@@ -196,11 +192,19 @@ describe('with asOf', () => {
 });
 
 describe('a volume in the Recycle Bin', () => {
+  const [none, unexpected] = [async () => [], () => Promise.reject(new Error('a plan changes nothing'))];
+  const empty: RecycleBin = {
+    listVolumes: none,
+    listSnapshots: none,
+    listRules: none,
+    restoreVolume: unexpected,
+    restoreSnapshot: unexpected,
+  };
   const retention = { deletedAt: '2026-01-01T12:00:00.000Z', expiresAt: '2999-01-01T00:00:00.000Z' };
   const put = (change: Partial<BinnedVolume> = {}) => {
     const shape = { zone: 'us-east-1a', type: 'gp3', sizeGiB: 8, iops: null, throughputMiBps: null };
     const volume = { ...shape, ...retention, volumeId: savedId, createdAt: null, sourceSnapshotId: null, ...change };
-    bin = { ...bin, listVolumes: async () => [volume] };
+    bin = { ...empty, listVolumes: async () => [volume] };
   };
 
   beforeEach(() => {
@@ -239,7 +243,7 @@ describe('a volume in the Recycle Bin', () => {
     ['forbidden', 'warnings'],
     ['unavailable', 'doubts'],
   ] as const)('that is %s is listed in the %s', async (code, list) => {
-    bin = { ...bin, listVolumes: () => Promise.reject(new RekindleError(code, 'no')) };
+    bin = { ...empty, listVolumes: () => Promise.reject(new RekindleError(code, 'no')) };
     expect(await plan()).toMatchObject({
       data: { source: 'snapshot' },
       [list]: [expect.stringContaining('could not be checked')],
