@@ -1,21 +1,38 @@
+import { getAwsAccess } from '../../config/aws-access.ts';
 import { type CopyDestination, listCopyDestinations } from '../../config/copy-destinations.ts';
 import type { Inventory } from '../../config/schema.ts';
+import { isCompleteCopy } from '../../contracts/offsite-copies.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { newestOfEach } from '../../lib/newest-of-each.ts';
 import { findCluster } from '../admission/admission.ts';
-import type { OffsiteActivities, OffsiteCopy, OffsiteCopySummary } from './contract.ts';
+import type { S3Regions } from '../aws/s3/port.ts';
+import type { KubernetesClusters } from '../kubernetes/api/port.ts';
+import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
+import type { OffsiteActivities, OffsiteCopy, OffsiteCopySummary, OffsiteTarget, OffsiteVolume } from './contract.ts';
+import { copySnapshots, type Route, releaseSource, requireOffsite } from './copy-snapshots.ts';
+import { discardCopies, expireCopies } from './expire-copies.ts';
+import { finishCopy } from './finish-copy.ts';
 import type { SiteOpener } from './port.ts';
-import { newestFirst, openDestination, readCopies } from './stored-copies.ts';
+import { getFinishedBackup, listFinishedBackups, readVolumes, type SourceCluster } from './source-backup.ts';
+import { type Destination, listCopiedBackups, newestFirst, openDestination, readCopies, readManifest } from './stored-copies.ts';
 
 export interface OffsiteDependencies {
   readonly inventory: Inventory;
   readonly openSite: SiteOpener;
+  readonly clusters: KubernetesClusters;
+  readonly stores: S3Regions;
+  readonly pace?: ActivityRuntime;
 }
 
 /** Keep a result below Temporal's payload limit. */
 const maxCopies = 1_000;
 const maxMessages = 20;
+const maxSurveyed = 20;
+const maxPerClaim = 3;
+/** A backlog must not delay the next backup for long. Later runs copy the rest. */
+const maxBackupsPerRun = 5;
 
-export function createOffsiteActivities({ inventory, openSite }: OffsiteDependencies): OffsiteActivities {
+export function createOffsiteActivities({ inventory, openSite, clusters, stores, pace = activityRuntime }: OffsiteDependencies): OffsiteActivities {
   function listDestinations(cluster: string): CopyDestination[] {
     findCluster(inventory, cluster);
     return listCopyDestinations(inventory, cluster);
@@ -49,7 +66,97 @@ export function createOffsiteActivities({ inventory, openSite }: OffsiteDependen
     return { destinations: destinations.length, copies: copies.sort(newestFirst), unread };
   }
 
+  async function openRoute(to: Destination): Promise<Route> {
+    const from = await openSite(getAwsAccess(findCluster(inventory, to.settings.cluster)));
+    requireOffsite(from, to);
+    const isShared = from.accountId !== to.site.accountId;
+    return { from, to, pace, receiver: isShared ? await openSite({ region: from.region, role: to.settings.role }) : null };
+  }
+
+  function openSource(cluster: string): SourceCluster {
+    const { region, velero } = findCluster(inventory, cluster);
+    return { kubernetes: clusters.cluster(cluster), veleroNamespace: velero.namespace, region, stores, signal: pace.signal() };
+  }
+
+  /** A backup that is past the copies' retention is copied only if it is the newest. */
+  async function listUncopied(to: Destination): Promise<string[]> {
+    const { cluster, policy, ttlHours } = to.settings;
+    const copied = new Set(await listCopiedBackups(to));
+    return (await listFinishedBackups(openSource(cluster), policy))
+      .sort(newestFirst)
+      .filter(({ takenAt }, index) => index === 0 || pace.now() - Date.parse(takenAt) < ttlHours * 3_600_000)
+      .flatMap(({ backup }) => (copied.has(backup) ? [] : backup))
+      .slice(0, maxBackupsPerRun);
+  }
+
+  async function readTarget(settings: CopyDestination): Promise<OffsiteTarget> {
+    const { id: destination, region, accountId, ttlHours, lockDays } = settings;
+    const target = { destination, region, accountId, ttlHours, lockDays };
+    try {
+      const { to } = await openRoute(await openDestination(openSite, settings));
+      if (settings.bucket !== null) await requireObjectLock(to);
+      return { ...target, uncopied: await listUncopied(to), problem: null };
+    } catch (error) {
+      if (!(error instanceof RekindleError)) throw error;
+      return { ...target, uncopied: [], problem: error.message };
+    }
+  }
+
   return {
+    /** Safe to retry: reads only. */
+    readOffsiteTargets: async ({ cluster, policy }) =>
+      Promise.all(listDestinations(cluster).filter((one) => one.policy === policy).map(readTarget)),
+
+    /** Safe to retry: creates the bucket only if it is missing. */
+    async prepareOffsiteBucket(input) {
+      const { to } = await openRoute(await open(input));
+      await requireObjectLock(to).catch((error: unknown) => {
+        if (to.settings.bucket !== null || !(error instanceof RekindleError) || error.code !== 'bucket-missing') throw error;
+        return to.bucket.create();
+      });
+      return { uncopied: await listUncopied(to) };
+    },
+
+    /** Safe to retry: finds earlier copies by their tags. */
+    async copyOffsiteSnapshots({ backup, recoveryId, ...place }) {
+      const source = openSource(place.cluster);
+      const route = await openRoute(await open(place));
+      if ((await readManifest(route.to, backup)) !== null) return { total: 0, pending: 0, failed: 0, failures: [] };
+      const { volumes } = await readVolumes(source, await getFinishedBackup(source, place.policy, backup));
+      return copySnapshots({ ...route, backup, recoveryId }, volumes);
+    },
+
+    /** Safe to retry: skips stored files and locked snapshots, and never replaces a manifest. */
+    async finishOffsiteCopy({ backup, ...place }) {
+      const source = openSource(place.cluster);
+      const route = await openRoute(await open(place));
+      if ((await readManifest(route.to, backup)) !== null) return;
+      await finishCopy(route, source, await getFinishedBackup(source, place.policy, backup));
+    },
+
+    /** Safe to retry: finds the snapshots by their tags, and deletes those last. */
+    releaseOffsiteSource: async (input) => ({ released: await releaseSource(await openRoute(await open(input))) }),
+
+    /** Safe to retry: deletes what is left. */
+    discardOffsiteCopies: async (input) => discardCopies(await open(input), input.recoveryId),
+
+    /** Safe to retry: chooses again among the copies that are left. */
+    expireOffsiteCopies: async (input) => expireCopies(await open(input), pace.now()),
+
+    /** Safe to retry: reads only. */
+    async surveyOffsiteCopies({ cluster }) {
+      const { copies, ...rest } = await readAll(cluster);
+      const { kept, omitted } = newestOfEach(copies.flatMap(listVolumes), {
+        groupOf: ({ namespace, claim }) => `${namespace}/${claim}`,
+        takenAt: ({ takenAt }) => takenAt,
+        isGood: ({ damage }) => damage === null,
+        most: maxPerClaim,
+      });
+      const summaries = copies.map(summarize);
+      const lastGood = summaries.find(isCompleteCopy);
+      return { ...rest, copies: summaries.filter((one, index) => index < maxSurveyed || one === lastGood), volumes: kept, omitted };
+    },
+
     /** Safe to retry: reads only. */
     async listOffsiteCopies({ cluster, namespaces = [] }) {
       const { copies, ...rest } = await readAll(cluster);
@@ -66,13 +173,29 @@ export function createOffsiteActivities({ inventory, openSite }: OffsiteDependen
   };
 }
 
+/** Also throws `bucket-missing`. */
+async function requireObjectLock({ bucket, location, settings }: Destination): Promise<void> {
+  const { objectLock } = await bucket.objects.protection(location.bucket);
+  if (objectLock || settings.lockDays === null) return;
+  throw new RekindleError('precondition-unmet', `lockDays needs S3 Object Lock, which s3://${location.bucket} does not have`, {
+    advice: 'Enable Object Lock on the bucket, or remove `lockDays`.',
+  });
+}
+
+function listVolumes({ volumes, location: { accountId, region }, backup, lockedUntil, damage }: OffsiteCopy): OffsiteVolume[] {
+  return volumes.map(({ namespace, claim, snapshotId, sourceSnapshotId, takenAt, sizeGiB }) => ({
+    ...{ namespace, claim, snapshotId, sourceSnapshotId, takenAt, sizeGiB, accountId, region, backup, lockedUntil },
+    damage: damage[0] ?? null,
+  }));
+}
+
 function summarize(copy: OffsiteCopy): OffsiteCopySummary {
   const { location, policy, backup, phase, takenAt, copiedAt, lockedUntil, volumes, omitted, damage } = copy;
   const newest = volumes.reduce((time, volume) => Math.max(time, Date.parse(volume.takenAt)), Date.parse(takenAt));
   return {
     ...{ location, policy, backup, phase, takenAt, copiedAt, lockedUntil },
     volumeCount: volumes.length,
-    omittedCount: omitted.length,
+    omittedCount: omitted.filter((one) => !one.notBackedUp).length,
     newestDataAt: new Date(newest).toISOString(),
     isIntact: damage.length === 0,
   };

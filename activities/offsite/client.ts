@@ -140,7 +140,8 @@ async function connect(access: AwsAccess, forcePathStyle: boolean): Promise<Site
       }),
     lockSnapshot: (SnapshotId, LockDuration) =>
       call('EC2 LockSnapshot', SnapshotId, true, async () => {
-        await ec2.send(new LockSnapshotCommand({ SnapshotId, LockMode: 'compliance', LockDuration }));
+        const command = new LockSnapshotCommand({ SnapshotId, LockMode: 'compliance', LockDuration });
+        return (await ec2.send(command)).LockExpiresOn?.toISOString() ?? '';
       }),
     listLocks: (snapshotIds) =>
       call('EC2 DescribeLockedSnapshots', `${snapshotIds.length} snapshots`, false, async () => {

@@ -4,7 +4,7 @@
  */
 import { z } from 'zod';
 import type { Input } from '../runtime/checked-inputs.ts';
-import { anyNamespace, awsId, count, name, objectName, ofCluster, region, text } from '../runtime/input-fields.ts';
+import { anyNamespace, awsId, count, name, objectName, ofCluster, recoveryId, region, text } from '../runtime/input-fields.ts';
 
 const time = z.iso.datetime();
 const short = z.string().max(2_048);
@@ -48,8 +48,8 @@ export const manifestSchema = z.object({
   /** Names in `<prefix>/backups/<backup>/`. */
   files: z.array(z.object({ name: short, bytes: count })).max(100),
   volumes: z.array(copiedVolume).max(20_000),
-  /** PVCs in the backup whose data is not in the copy. */
-  omitted: z.array(z.object({ ...pvc, reason: short })).max(20_000),
+  /** PVCs in the backup whose data is not in the copy. With `notBackedUp`, it is not in the original either. */
+  omitted: z.array(z.object({ ...pvc, reason: short, notBackedUp: z.exactOptional(z.literal(true)) })).max(20_000),
 });
 
 export type OffsiteManifest = Input<typeof manifestSchema>;
@@ -74,6 +74,7 @@ export interface OffsiteCopy extends OffsiteManifest {
 export interface OffsiteCopySummary
   extends Pick<OffsiteCopy, 'location' | 'policy' | 'backup' | 'phase' | 'takenAt' | 'copiedAt' | 'lockedUntil'> {
   readonly volumeCount: number;
+  /** PVCs whose data is in the original backup only. */
   readonly omittedCount: number;
   /** The time of the newest snapshot, or of the backup if it has none. */
   readonly newestDataAt: string;
@@ -89,14 +90,83 @@ export interface OffsiteListing {
   readonly unread: readonly string[];
 }
 
-export interface OffsiteActivities {
-  /** Calls only the destinations, with their own credentials. `cluster` is the source. */
-  listOffsiteCopies(input: Input<typeof offsiteInputs.listOffsiteCopies>): Promise<OffsiteListing>;
-  /** Calls only the destination. Throws `not-found`. */
-  readOffsiteCopy(input: Input<typeof offsiteInputs.readOffsiteCopy>): Promise<OffsiteCopy>;
+/** An off-site snapshot as a restore point of its PVC. */
+export interface OffsiteVolume
+  extends Pick<CopiedVolume, 'namespace' | 'claim' | 'snapshotId' | 'sourceSnapshotId' | 'takenAt' | 'sizeGiB'>,
+    Pick<OffsiteLocation, 'accountId' | 'region'>,
+    Pick<OffsiteCopy, 'backup' | 'lockedUntil'> {
+  /** Why the copy of its backup is not intact, or null. */
+  readonly damage: string | null;
 }
 
+export interface OffsiteSurvey extends OffsiteListing {
+  /** The newest few of each PVC. */
+  readonly volumes: readonly OffsiteVolume[];
+  readonly omitted: number;
+}
+
+/** A destination of one policy. */
+export interface OffsiteTarget {
+  readonly destination: string;
+  readonly region: string;
+  /** Null: the account of the worker. */
+  readonly accountId: string | null;
+  readonly ttlHours: number;
+  readonly lockDays: number | null;
+  /** The backups that the next run copies, newest first. */
+  readonly uncopied: readonly string[];
+  /** Why copies will fail, or null. */
+  readonly problem: string | null;
+}
+
+export interface CopyProgress {
+  readonly total: number;
+  readonly pending: number;
+  readonly failed: number;
+  /** At most 20. */
+  readonly failures: readonly string[];
+}
+
+export interface Expiry {
+  readonly deleted: number;
+  /** Copies that were due, each with the reason why it remains. */
+  readonly kept: readonly string[];
+}
+
+type InputOf<Name extends keyof typeof offsiteInputs> = Input<(typeof offsiteInputs)[Name]>;
+
+export interface OffsiteActivities {
+  /** Like `listOffsiteCopies`, with only the newest copies, and with their snapshots. */
+  surveyOffsiteCopies(input: InputOf<'surveyOffsiteCopies'>): Promise<OffsiteSurvey>;
+  readOffsiteTargets(input: InputOf<'readOffsiteTargets'>): Promise<readonly OffsiteTarget[]>;
+  /** Creates the default bucket, or checks the configured one. */
+  prepareOffsiteBucket(input: InputOf<'prepareOffsiteBucket'>): Promise<Pick<OffsiteTarget, 'uncopied'>>;
+  /** Works for up to a minute. Call it until nothing is pending. */
+  copyOffsiteSnapshots(input: InputOf<'copyOffsiteSnapshots'>): Promise<CopyProgress>;
+  /** Copies Velero's files, locks the copy and writes its manifest. */
+  finishOffsiteCopy(input: InputOf<'finishOffsiteCopy'>): Promise<void>;
+  /** Stops sharing snapshots with the destination, and deletes those that were re-encrypted for it. */
+  releaseOffsiteSource(input: InputOf<'releaseOffsiteSource'>): Promise<{ readonly released: number }>;
+  /** Deletes the unfinished copies of a run. */
+  discardOffsiteCopies(input: InputOf<'discardOffsiteCopies'>): Promise<Expiry>;
+  expireOffsiteCopies(input: InputOf<'expireOffsiteCopies'>): Promise<Expiry>;
+  /** Calls only the destinations, with their own credentials. `cluster` is the source. */
+  listOffsiteCopies(input: InputOf<'listOffsiteCopies'>): Promise<OffsiteListing>;
+  /** Calls only the destination. Throws `not-found`. */
+  readOffsiteCopy(input: InputOf<'readOffsiteCopy'>): Promise<OffsiteCopy>;
+}
+
+const place = { ...ofCluster, policy: name, destination: text } as const;
+
 export const offsiteInputs = {
+  surveyOffsiteCopies: z.strictObject(ofCluster),
+  readOffsiteTargets: z.strictObject({ ...ofCluster, policy: name }),
+  prepareOffsiteBucket: z.strictObject(place),
+  copyOffsiteSnapshots: z.strictObject({ ...place, backup: objectName, recoveryId }),
+  finishOffsiteCopy: z.strictObject({ ...place, backup: objectName }),
+  releaseOffsiteSource: z.strictObject(place),
+  discardOffsiteCopies: z.strictObject({ ...place, recoveryId }),
+  expireOffsiteCopies: z.strictObject(place),
   listOffsiteCopies: z.strictObject({
     ...ofCluster,
     /** Only copies that have objects of all these namespaces. */

@@ -21,7 +21,7 @@ export interface ObjectVersion {
 export interface Site {
   readonly accountId: string;
   readonly region: string;
-  readonly ec2: Pick<Ec2Region, 'snapshots' | 'volumesLike' | 'deleteSnapshot'>;
+  readonly ec2: Ec2Region;
   readonly permissions: SnapshotPermissions;
   /** S3 rejects these calls if the bucket belongs to another account. */
   openBucket(name: string): SiteBucket;
@@ -29,8 +29,8 @@ export interface Site {
   copySnapshot(request: CopyRequest): Promise<string | null>;
   /** Why a snapshot is in state `error`. */
   getStateMessage(snapshotId: string): Promise<string>;
-  /** In compliance mode, without a cooling-off period. */
-  lockSnapshot(snapshotId: string, days: number): Promise<void>;
+  /** In compliance mode, without a cooling-off period. Returns when the lock expires. */
+  lockSnapshot(snapshotId: string, days: number): Promise<string>;
   /** When the locks in force expire, by snapshot ID. */
   listLocks(snapshotIds: readonly string[]): Promise<ReadonlyMap<string, string>>;
 }

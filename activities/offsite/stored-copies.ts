@@ -14,6 +14,7 @@ export const offsiteTags = {
   policy: 'rekindle.io/backup-policy',
   backup: 'rekindle.io/offsite-backup',
   destination: 'rekindle.io/offsite-destination',
+  run: 'rekindle.io/copied-by',
   source: 'rekindle.io/source-snapshot',
   claim: 'rekindle.io/source-pvc',
   takenAt: 'rekindle.io/taken-at',
@@ -76,17 +77,21 @@ export async function listCopiedBackups({ bucket, location, settings }: Destinat
   }
 }
 
-/** The snapshots that were copied for this destination, of one backup or of all. */
-export function listCopiedSnapshots(
-  site: Site,
-  { settings }: Destination,
-  backup?: string,
-): Promise<readonly Ec2Snapshot[]> {
+export function describeCopy(sourceSnapshotId: string): string {
+  return `Rekindle off-site copy of ${sourceSnapshotId}`;
+}
+
+/**
+ * The cluster's snapshot copies in `site`, of one backup or of all. Velero passes tags on to restored volumes and their
+ * snapshots, so only the description identifies a copy.
+ */
+export async function listCopiedSnapshots(site: Site, { settings }: Destination, backup?: string): Promise<Ec2Snapshot[]> {
   const filters = {
     [`tag:${offsiteTags.cluster}`]: [settings.cluster],
     ...(backup !== undefined && { [`tag:${offsiteTags.backup}`]: [backup] }),
   };
-  return site.ec2.snapshots({ owner: 'self', filters });
+  const tagged = await site.ec2.snapshots({ owner: 'self', filters });
+  return tagged.filter(({ description, tags }) => description.endsWith(describeCopy(tags[offsiteTags.source] ?? '')));
 }
 
 /** Reads the manifests, and compares each with the files and snapshots that exist now. Newest data first. */

@@ -46,6 +46,8 @@ export interface ActivityRuntime {
    * Absent: no limit.
    */
   ends?(): number;
+  /** Counts from 1. Absent: the first attempt. */
+  attempt?(): number;
   /** Rejects on cancellation. */
   sleep(milliseconds: number): Promise<void>;
   /** Aborted on cancellation. Pass it to reads. */
@@ -90,6 +92,7 @@ export const activityRuntime: ActivityRuntime = {
     const inOne = info.startToCloseTimeoutMs > 0 ? info.startToCloseTimeoutMs : Number.POSITIVE_INFINITY;
     return getAttemptStart(context) + Math.min(inAll, inOne) - resultMarginMs;
   },
+  attempt: () => Context.current().info.attempt,
   sleep: (milliseconds) => Context.current().sleep(milliseconds),
   signal: () => {
     const { cancellationSignal } = Context.current();

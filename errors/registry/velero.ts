@@ -6,6 +6,7 @@ export const veleroCodes = {
     'The target cluster already has a different Backup with this name. Choose another backup, or delete that Backup object.',
   ),
   'nothing-to-promote': nothingToDo('No object is waiting for promotion. Nothing was changed.'),
+  'nothing-to-copy': nothingToDo('No backup of the policy is waiting for its off-site copy. Nothing was changed.'),
   'policy-unknown': refusal("Use a policy from the cluster's `policies.backups` in the inventory."),
   'velero-not-installed': refusal(
     'Install Velero with access to the backup bucket: `velero install --provider aws --plugins velero/velero-plugin-for-aws:v1.14.3 --bucket BUCKET --backup-location-config region=REGION --secret-file FILE`. If it is installed, set `velero.namespace` in the inventory.',

@@ -96,9 +96,10 @@ export async function shareSnapshots(
   return { alreadyShared };
 }
 
+/** `target` is null if it creates no volumes from the snapshots. */
 export async function unshareSnapshots(
   source: SnapshotAccount,
-  target: SnapshotAccount,
+  target: SnapshotAccount | null,
   recoveryId: string,
   pace: ActivityRuntime,
 ): Promise<{ released: number }> {
@@ -109,7 +110,7 @@ export async function unshareSnapshots(
     return ofSnapshot === snapshotId ? [{ snapshotId, accountId }] : [];
   });
   const ids = held.map(({ snapshotId }) => snapshotId);
-  await waitForVolumes(target, ids, pace);
+  if (target !== null) await waitForVolumes(target, ids, pace);
   await forEachLimited(held, snapshotsAtOnce, async ({ snapshotId, accountId }) => {
     const own = `${snapshotId}/${accountId}`;
     await source.permissions.setTag(snapshotId, key, `${own}${releasing}`);

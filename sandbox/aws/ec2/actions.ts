@@ -5,6 +5,7 @@ import { attachmentActions } from './attachment-actions.ts';
 import { instanceActions } from './instance-actions.ts';
 import { instanceDescribes } from './instance-describes.ts';
 import { snapshotActions } from './snapshot-actions.ts';
+import { snapshotLockActions } from './snapshot-locks.ts';
 import { snapshotTierActions } from './snapshot-tiers.ts';
 import { tagActions } from './tag-actions.ts';
 import { volumeActions } from './volume-actions.ts';
@@ -18,6 +19,7 @@ export const ec2Actions: Actions = {
   ...volumeModificationActions,
   ...attachmentActions,
   ...snapshotActions,
+  ...snapshotLockActions,
   ...snapshotTierActions,
   ...recycleBinActions,
   ...instanceActions,

@@ -9,6 +9,7 @@ import { getSnapshotEnd } from '../zones/outage.ts';
 import { type Filterable, filterTest, readFilters } from './filters.ts';
 import { checkedId, requestedIds, requestedPage, requestedTags, stopDryRun } from './request.ts';
 import {
+  getLockState,
   liesIn,
   mayUse,
   type Snapshot,
@@ -23,6 +24,9 @@ import { requiredVolume } from './volume-actions.ts';
 
 /** What AWS shows as the source of a copied snapshot: an id that belongs to no volume. */
 const arbitraryVolumeId = 'vol-ffffffff';
+
+/** For each destination region of an account. */
+const maxConcurrentCopies = 20;
 
 function snapshotNotFound(id: string): AwsFailure {
   return new AwsFailure('InvalidSnapshot.NotFound', `The snapshot '${id}' does not exist.`);
@@ -103,21 +107,37 @@ const copySnapshot: Action = async (world, parameters) => {
     throw new AwsFailure('IncorrectState', `Snapshot is in invalid state - ${state}`);
   const tags = requestedTags(parameters, 'snapshot');
   stopDryRun(parameters);
+  const isLocal = (one: Snapshot) => one.ownerId === world.accountId && liesIn(one, world.region);
+  const running = [...world.snapshots.values()].filter(
+    (one) => isLocal(one) && one.volumeId === arbitraryVolumeId && snapshotState(one, world.now()) === 'pending',
+  );
+  if (running.length >= maxConcurrentCopies) {
+    const message = `Too many snapshot copies in progress. The limit is ${maxConcurrentCopies} for this destination region.`;
+    throw new AwsFailure('ResourceLimitExceeded', message);
+  }
   const encrypted = source.encrypted || parameters.boolean('Encrypted') === true;
-  const kmsKeyId = parameters.get('KmsKeyId') ?? source.kmsKeyId;
+  const kmsKeyId =
+    parameters.get('KmsKeyId') ??
+    (isLocal(source) ? source.kmsKeyId : undefined) ??
+    awsManagedEbsKey(world.accountId, world.region);
   const copy = snapshotOf(world, parameters, world.now(), tags, arbitraryVolumeId, {
     size: source.volumeSize,
     encrypted,
     ...(encrypted && kmsKeyId !== undefined && { kmsKeyId }),
   });
   world.snapshots.put(copy.id, copy);
-  await saveData(world, copy.id, () => world.directories.copySnapshot(copy.id, source.id));
+  // KMS keys are regional, and EC2 checks the key only after it has accepted the call.
+  const keyRegion = /^arn:[^:]+:kms:([^:]+):/.exec(kmsKeyId)?.[1] ?? world.region;
+  if (keyRegion !== world.region) world.snapshots.put(copy.id, { ...copy, failed: 'Given key ID is not accessible' });
+  else await saveData(world, copy.id, () => world.directories.copySnapshot(copy.id, source.id));
   return { snapshotId: copy.id, tagSet: tagSet(tags) };
 };
 
 const deleteSnapshot: Action = (world, parameters) => {
   const snapshot = ownSnapshot(world, parameters.required('SnapshotId'));
   stopDryRun(parameters);
+  if (snapshot.lock !== undefined && getLockState(snapshot.lock, world.now()) !== 'expired')
+    throw new AwsFailure('SnapshotLocked', `The snapshot '${snapshot.id}' is locked and cannot be deleted.`);
   if (binSnapshot(world, snapshot)) return succeeded;
   world.snapshots.delete(snapshot.id);
   if (snapshot.dataReady) void world.directories.deleteSnapshot(snapshot.id);

@@ -29,6 +29,20 @@ export interface Snapshot {
   readonly fastRestoreZones?: readonly string[];
   /** Accounts that may make volumes from it, besides the owner. */
   readonly sharedWith: readonly string[];
+  readonly lock?: SnapshotLock;
+}
+
+export interface SnapshotLock {
+  readonly mode: 'governance' | 'compliance';
+  readonly createdAt: number;
+  readonly expiresAt: number;
+  readonly days?: number;
+  readonly coolOffHours?: number;
+}
+
+export function getLockState({ mode, createdAt, expiresAt, coolOffHours = 0 }: SnapshotLock, now: number) {
+  if (now >= expiresAt) return 'expired';
+  return now < createdAt + coolOffHours * 3_600_000 ? 'compliance-cooloff' : mode;
 }
 
 export const SnapshotState = { pending: 'pending', completed: 'completed', error: 'error' } as const;

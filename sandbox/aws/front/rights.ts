@@ -140,6 +140,7 @@ function ofEc2(
     }
     case 'DescribeSnapshotAttribute':
     case 'RestoreSnapshotFromRecycleBin':
+    case 'LockSnapshot':
     case 'RestoreSnapshotTier':
     case 'DeleteSnapshot':
       return [onSnapshot(parameters.get('SnapshotId'))];

@@ -32,7 +32,12 @@ export function s3Requests({ operation, path, query, headers }: S3Call, accountI
   const prefix = query.get('prefix');
   const context = { 'aws:ResourceAccount': accountId, ...(prefix !== null && { 's3:prefix': prefix }) };
   const locked = headers['x-amz-object-lock-mode'] !== undefined;
-  return [actions[operation] ?? operation, ...(locked ? ['PutObjectRetention'] : [])].map((action) => ({
+  const name = operation === 'DeleteObject' && query.has('versionId') ? 'DeleteObjectVersion' : operation;
+  const implied = [
+    ...(locked ? ['PutObjectRetention'] : []),
+    ...(headers['x-amz-bucket-object-lock-enabled'] === 'true' ? ['PutBucketObjectLockConfiguration', 'PutBucketVersioning'] : []),
+  ];
+  return [actions[name] ?? name, ...implied].map((action) => ({
     action: `s3:${action}`,
     resource,
     context,

@@ -8,12 +8,13 @@ import { listVolumeCopies, readBackupVolumeInfo } from '../../shared/restore-poi
 import { listKastenPoints } from '../../shared/restore-points/proxies.ts';
 import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import type { ClusterBackupInput } from './contract.ts';
-import type { BackupFacts, KastenFacts } from './model.ts';
+import type { BackupFacts, KastenFacts, OffsiteFacts } from './model.ts';
 import {
   findSnapshots,
   limits,
   readBackupPolicy,
   readBackupStanding,
+  readOffsiteTargets,
   readSavedVolumes,
   readVeleroHealth,
   readVeleroInstallation,
@@ -23,10 +24,12 @@ import { snapshotsOf } from './safeguards.ts';
 export async function assess(
   { input, settings }: Admitted<ClusterBackupInput>,
   { recoveryId, workflowId }: ScenarioContext,
-): Promise<BackupFacts | KastenFacts> {
+): Promise<BackupFacts | KastenFacts | OffsiteFacts> {
   const { cluster, policy: name = 'default' } = input;
   const holder = { recoveryId, workflowId };
   const policy = await readBackupPolicy({ cluster, policy: name });
+  const offsite = policy.hasCopies ? await readOffsiteTargets({ cluster, policy: name }) : [];
+  if (input.copyOnly) return { copyOnly: true, policy, offsite };
   if (policy.kasten !== undefined) return assessKasten(cluster, policy, policy.kasten);
   const place = { cluster, veleroNamespace: policy.veleroNamespace };
   const health = await readVeleroHealth({ ...place, ...holder, limitSeconds: limits.health });
@@ -38,7 +41,7 @@ export async function assess(
     settings.region,
     Object.values(saved).flatMap((volumes) => volumes ?? []),
   );
-  const facts = { policy, health, installation, standing, saved, completedSnapshots };
+  const facts = { policy, health, installation, standing, saved, completedSnapshots, ...(offsite.length > 0 && { offsite }) };
   // Runs of earlier releases did not query other backup tools.
   if (!patched('cluster-backup-copies')) return facts;
   const { claims, namespaces } = standing;

@@ -9,6 +9,8 @@ export interface ClusterBackupInput extends RecoveryInput {
   readonly policy?: string;
   /** A PVC (`shop/data`) to test-restore from the new backup, regardless of the policy. */
   readonly restoreTest?: string;
+  /** Takes no backup, and copies the policy's existing backups off-site. */
+  readonly copyOnly?: boolean;
 }
 
 export const workflowType = 'clusterBackup';

@@ -17,7 +17,8 @@ import {
   volumePolicy,
   volumePolicyName,
 } from './copy-conditions.ts';
-import type { BackupFacts, BackupPlanData, ClaimRoute, KastenPlanData } from './model.ts';
+import type { BackupFacts, BackupPlanData, ClaimRoute, CopyPlanData, KastenPlanData } from './model.ts';
+import { offsiteConditions, offsiteWarnings, planDestinations } from './offsite.ts';
 
 /** Plans the backup, or refuses if Velero is unhealthy. Pure. */
 export function decide(
@@ -72,6 +73,7 @@ export function decide(
       ...(policy.keepLastGood && { keepHours: policy.ttlHours }),
       ...((policy.restoreTest || tested !== undefined) && { restoreTest: { claim: restoreTest ?? null } }),
       ...(policy.require?.includes('other-region') && { offsiteHours: policy.ttlHours }),
+      ...(facts.offsite !== undefined && { offsite: planDestinations(facts.offsite) }),
       ...(policy.require?.includes('object-lock') && {
         locked: { region: location.region ?? region, bucket: location.bucket },
       }),
@@ -93,7 +95,7 @@ function draft(
   bucket: string,
   versionWarnings: readonly Precondition[],
 ): PlanDraft {
-  const { policy, installation, standing } = facts;
+  const { policy, installation, standing, offsite = [] } = facts;
   const scope = policy.namespaces === null ? 'all namespaces' : policy.namespaces.join(', ');
   const oldest = coverage.filter(({ claims: count, backup }) => count > 0 || backup !== null);
   const ages = oldest.map(({ ageSeconds }) => ageSeconds);
@@ -116,6 +118,7 @@ function draft(
       ...coverage.map(coverageCondition),
       ...copyConditions(facts),
       ...toolConditions(facts),
+      ...offsiteConditions(offsite),
       ...broken.map(repositoryCondition),
       ...versionWarnings,
     ],
@@ -126,6 +129,13 @@ function draft(
       ...(standing?.schedules ?? [])
         .filter(({ phase }) => phase === 'FailedValidation')
         .map(({ name }) => `Schedule ${name} failed Velero's validation and creates no backups.`),
+      ...claims
+        .filter(({ route }) => route === 'file-system' || (route === 'csi-snapshot' && policy.moveSnapshotData))
+        .flatMap((claim) => (offsite.length === 0 ? [] : `PVC ${pathOf(claim)} will not be in the off-site copy: its data goes to Velero's file repository.`)),
+      ...offsiteWarnings(offsite),
+      ...(offsite.length > 0 && policy.schedule !== null
+        ? ['Run `rekindle schedules apply` once, so that the backups of the Velero Schedule are copied off-site within 15 min.']
+        : []),
       'A Velero backup cannot be cancelled once it has started.',
     ],
   };
@@ -154,8 +164,8 @@ function repositoryCondition({ name, phase, message }: { name: string; phase: st
 }
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: BackupPlanData | KastenPlanData): unknown {
-  if ('runs' in work) return work;
+export function identifyPlan(work: BackupPlanData | KastenPlanData | CopyPlanData): unknown {
+  if ('runs' in work || 'copyOnly' in work) return work;
   return { ...work, claims: work.claims.map(({ why: _why, ...claim }) => claim) };
 }
 

@@ -1,5 +1,6 @@
 import type { BackupPolicyFacts } from '../../../activities/admission/contract.ts';
 import type { ActionState, KastenPoints } from '../../../activities/kasten/contract.ts';
+import type { OffsiteTarget } from '../../../activities/offsite/contract.ts';
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type {
   BackupInventory,
@@ -24,6 +25,28 @@ export interface BackupFacts {
   readonly completedSnapshots: readonly string[];
   /** Volume copies across all tools; absent if they were not queried. */
   readonly copies?: CopyFacts;
+  /** Absent if the policy has no off-site destination. */
+  readonly offsite?: readonly OffsiteTarget[];
+}
+
+/** For a run with `copyOnly`. */
+export interface OffsiteFacts {
+  readonly copyOnly: true;
+  readonly policy: BackupPolicyFacts;
+  readonly offsite: readonly OffsiteTarget[];
+}
+
+export type OffsitePlan = Omit<OffsiteTarget, 'uncopied' | 'problem'>;
+
+export interface CopyPlanData extends Pick<BackupPlanData, 'cluster' | 'policy'> {
+  readonly copyOnly: true;
+  readonly offsite: readonly OffsitePlan[];
+}
+
+/** What a run did for one destination. */
+export interface CopyResult {
+  readonly copied: readonly string[];
+  readonly failures: readonly { readonly because: string; readonly next: string }[];
 }
 
 /** For a K10 policy. `runs` has the cluster itself first, then the importing cluster. */
@@ -60,6 +83,8 @@ export interface BackupPlanData {
   readonly offsiteHours?: number;
   /** The bucket that must have object lock. */
   readonly locked?: { readonly region: string; readonly bucket: string };
+  /** Absent if the policy has no off-site destination. */
+  readonly offsite?: readonly OffsitePlan[];
 }
 
 export interface KastenRun {
@@ -98,6 +123,8 @@ export interface BackupStepState {
   tested?: RestoreTest;
   /** Whether the test may have created its scratch namespace. */
   staged?: true;
+  /** By destination. */
+  offsite?: Record<string, CopyResult>;
   /** For K10: when the backup began, and how each run ended. */
   startedAt?: string;
   runs?: Record<number, ActionState>;

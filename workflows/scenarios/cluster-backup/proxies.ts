@@ -2,10 +2,11 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { KastenActivities } from '../../../activities/kasten/contract.ts';
+import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
 import type { S3Activities } from '../../../activities/storage/reports/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
-import { changing, reading, waiting } from '../../engine/retries.ts';
+import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts in seconds. */
 export const limits = {
@@ -17,6 +18,10 @@ export const limits = {
   backup: 4 * 3_600,
   /** The first snapshot of a large volume takes hours; an incremental one takes minutes. */
   snapshots: 4 * 3_600,
+  /** The first off-site copy of a volume transfers all of its data. */
+  copies: 24 * 3_600,
+  /** Streaming a backup's files through the worker. */
+  files: 3_600,
 } as const;
 
 const margin = 15;
@@ -37,3 +42,13 @@ export const { waitBackup } = proxyActivities<VeleroActivities>({
 export const { readBucketProtection } = proxyActivities<S3Activities>(reading);
 export const { startKastenRun } = proxyActivities<KastenActivities>(changing);
 export const { watchKastenRun } = proxyActivities<KastenActivities>(waiting(limits.backup + margin));
+export const { readOffsiteTargets, readOffsiteCopy } = proxyActivities<OffsiteActivities>(reading);
+/** An unreachable destination is reported after a minute. */
+export const { prepareOffsiteBucket } = proxyActivities<OffsiteActivities>({ ...changing, scheduleToCloseTimeout: '1 minute' });
+export const { copyOffsiteSnapshots, expireOffsiteCopies } = proxyActivities<OffsiteActivities>({ ...changing, startToCloseTimeout: '5 minutes' });
+/** Enough attempts for a frozen worker's ten open polls, but an outage does not take the whole hour. */
+export const { finishOffsiteCopy } = proxyActivities<OffsiteActivities>({
+  ...waiting(limits.files),
+  retry: { ...changing.retry, maximumAttempts: 30 },
+});
+export const { releaseOffsiteSource, discardOffsiteCopies } = proxyActivities<OffsiteActivities>(undoing);

@@ -123,7 +123,7 @@ export function checkOffsiteCopies(
     detail: [`${detail}; no copy found for ${lacking.slice(0, mostNamed).join(', ')}`, ...unread.slice(0, 3)].join(
       '; not read: ',
     ),
-    next: 'Copy snapshots to a region listed in `snapshotCopies`, or use `moveSnapshotData` with a bucket in another region.',
+    next: 'Add `copies` to the policy, copy snapshots to a region listed in `snapshotCopies`, or use `moveSnapshotData` with a bucket in another region.',
   };
 }
 

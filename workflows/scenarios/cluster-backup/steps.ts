@@ -6,6 +6,7 @@ import { plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { BackupPlanData, BackupStepState, ClaimRoute } from './model.ts';
+import { offsiteSteps } from './offsite.ts';
 import {
   createBackup,
   ensureBackupSchedule,
@@ -88,6 +89,7 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
       },
     },
     ...keepStep(work, memory, context),
+    ...offsiteSteps(work, memory, context),
     ...restoreTestStep(work, memory, context),
   ];
 }

@@ -3,6 +3,7 @@ import { plural } from '../../../lib/text.ts';
 import type { Check } from '../../engine/scenario.ts';
 import { explainUnsaved } from '../../shared/velero/coverage.ts';
 import type { BackupPlanData, BackupStepState } from './model.ts';
+import { offsiteChecks } from './offsite.ts';
 import { restoreTestChecks } from './restore-test.ts';
 import { requiredChecks } from './safeguards.ts';
 
@@ -17,6 +18,7 @@ export function verify(work: BackupPlanData, memory: BackupStepState): readonly 
   return [
     checkBackupStatus(work, memory),
     ...namespaces.map((namespace) => checkPvcProtection(namespace, work, memory)),
+    ...offsiteChecks(work, memory),
     ...requiredChecks(work, memory),
     ...restoreTestChecks(memory),
   ];

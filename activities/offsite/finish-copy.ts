@@ -1,0 +1,114 @@
+import { formats } from '../../errors/formats.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
+import { forEachLimited } from '../../lib/concurrency.ts';
+import { describeStore } from '../velero/api/stored-backups.ts';
+import { type CopiedVolume, manifestSchema, type OffsiteManifest } from './contract.ts';
+import { inspectSnapshots, listCopiesBySource, type Route } from './copy-snapshots.ts';
+import { type FinishedBackup, readNamespaces, readVolumes, type SourceCluster } from './source-backup.ts';
+import { callsAtOnce, getBackupFolder, getManifestKey } from './stored-copies.ts';
+
+const dayMs = 86_400_000;
+/** A file of an earlier attempt is kept if its lock ends at most this much earlier. S3 times have a resolution of 1 s. */
+const lockSlackMs = 3_600_000;
+/** EC2 takes at most 200 values in one filter. */
+const valuesPerFilter = 200;
+
+/** Copies Velero's files, locks everything, and writes the manifest last. The snapshots must be copied already. */
+export async function finishCopy(route: Route, source: SourceCluster, backup: FinishedBackup): Promise<void> {
+  const { from, to, pace } = route;
+  const { cluster, policy, lockDays } = to.settings;
+  const { volumes, omitted } = await describeVolumes(route, source, backup);
+  const namespaces = await readNamespaces(source, backup);
+  const lockEnd = () => (lockDays === null ? null : new Date(pace.now() + lockDays * dayMs));
+  const { files, lockEnds } = await copyFiles(route, source, backup, lockEnd());
+  if (lockDays !== null) lockEnds.push(...(await lockSnapshots(route, volumes, lockDays)));
+  const manifest: OffsiteManifest = manifestSchema.parse({
+    version: formats['offsite-manifest'].current,
+    ...{ cluster, policy, backup: backup.backup, phase: backup.phase, takenAt: backup.takenAt },
+    copiedAt: new Date(pace.now()).toISOString(),
+    lockedUntil: lockDays === null ? null : new Date(Math.min(...lockEnds)).toISOString(),
+    source: { accountId: from.accountId, region: from.region },
+    ...{ namespaces, files, volumes, omitted },
+  });
+  await to.bucket.objects.putIfAbsent({
+    bucket: to.location.bucket,
+    key: getManifestKey(to, backup.backup),
+    body: JSON.stringify(manifest, null, 2),
+    contentType: 'application/json',
+    metadata: {},
+    lockedUntil: lockEnd(),
+  });
+}
+
+async function describeVolumes(route: Route, source: SourceCluster, backup: FinishedBackup) {
+  const { from, to, pace } = route;
+  const saved = await readVolumes(source, backup);
+  const { sources, omitted } = await inspectSnapshots(route, saved.volumes);
+  const copies = await listCopiesBySource(to.site, to, backup.backup);
+  // Velero records no zone or type for a CSI snapshot.
+  const volumeIds = sources.flatMap(({ volume, snapshot }) => (volume.zone === null ? (snapshot.volumeId ?? []) : []));
+  const originals = [];
+  for (let start = 0; start < volumeIds.length; start += valuesPerFilter)
+    originals.push(...(await from.ec2.volumesLike({ 'volume-id': volumeIds.slice(start, start + valuesPerFilter) }, pace.signal())));
+  const byId = new Map(originals.map((volume) => [volume.volumeId, volume]));
+  const volumes = sources.map(({ volume, snapshot }): CopiedVolume => {
+    const [copy] = copies.get(snapshot.snapshotId) ?? [];
+    if (copy?.state !== 'completed')
+      throw new RekindleError('snapshot-unusable', `${snapshot.snapshotId} has no completed copy in ${to.site.region}`);
+    const original = byId.get(snapshot.volumeId ?? '');
+    return {
+      ...volume,
+      ...(original !== undefined && { zone: original.zone, volumeType: original.shape.type, iops: original.shape.iops }),
+      snapshotId: copy.snapshotId,
+      takenAt: snapshot.startedAt ?? backup.takenAt,
+      sizeGiB: copy.sizeGiB,
+      kmsKeyId: copy.kmsKeyId,
+    };
+  });
+  return { volumes, omitted: [...omitted, ...saved.omitted] };
+}
+
+/** Streams each file through the worker, so that neither account needs access to the other's bucket. */
+async function copyFiles({ to, pace }: Route, source: SourceCluster, { store, backup }: FinishedBackup, lockedUntil: Date | null) {
+  const [origin, target] = [source.stores.region(store.region), to.bucket.objects];
+  const { bucket } = to.location;
+  const [fromFolder, toFolder] = [getBackupFolder(store, backup), getBackupFolder(to.location, backup)];
+  const files = (await origin.list(store.bucket, fromFolder, pace.signal())).map(({ key, bytes }) => ({
+    name: key.slice(fromFolder.length),
+    bytes,
+  }));
+  const missing = (name: string) =>
+    new RekindleError('velero-file-missing', `${describeStore(store)} has no ${name} for backup ${backup}`);
+  for (const required of [record, `${backup}.tar.gz`])
+    if (!files.some(({ name }) => name === required)) throw missing(required);
+  const earlier = new Map((await target.list(bucket, toFolder, pace.signal())).map((one) => [one.key, one]));
+  const lockEnds = lockedUntil === null ? [] : [lockedUntil.getTime()];
+  // Velero lists a backup as soon as its record exists.
+  for (const { name, bytes } of files.toSorted((left, right) => Number(left.name === record) - Number(right.name === record))) {
+    const key = `${toFolder}${name}`;
+    const stored = earlier.get(key);
+    const ageMs = pace.now() - Date.parse(stored?.storedAt ?? '');
+    if (stored?.bytes === bytes && (lockedUntil === null || ageMs < lockSlackMs)) {
+      if (lockedUntil !== null) lockEnds.push(lockedUntil.getTime() - lockSlackMs - ageMs);
+      continue;
+    }
+    pace.report(`copying ${name} to s3://${bucket}`);
+    const file = await origin.download(store.bucket, `${fromFolder}${name}`, pace.signal());
+    if (file === null) throw missing(name);
+    const object = { bucket, key, body: file.body, contentType: 'application/octet-stream', metadata: {}, lockedUntil };
+    await target.upload(object, pace.signal()).finally(() => file.body.destroy());
+  }
+  return { files, lockEnds };
+}
+
+const record = 'velero-backup.json';
+
+/** Returns when each lock ends, as EC2 reports it. */
+async function lockSnapshots({ to: { site } }: Route, volumes: readonly CopiedVolume[], days: number): Promise<number[]> {
+  const ids = [...new Set(volumes.map(({ snapshotId }) => snapshotId))];
+  const locks = new Map(await site.listLocks(ids));
+  await forEachLimited(ids, callsAtOnce, async (id) => {
+    if (!locks.has(id)) locks.set(id, await site.lockSnapshot(id, days));
+  });
+  return [...locks.values()].map((end) => Date.parse(end));
+}
