@@ -127,7 +127,12 @@ export function createAllActivities(
     losses: createLossActivities({ clusters, regions: volumes }),
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
-    offsite: createOffsiteActivities({ inventory, clusters, stores: artefacts, openSite: connectSites(inventory.aws.s3ForcePathStyle) }),
+    offsite: createOffsiteActivities({
+      inventory,
+      clusters,
+      stores: artefacts,
+      openSite: connectSites(inventory.aws.s3ForcePathStyle),
+    }),
     quotas: createQuotaActivities({ regions: aws.quotas }),
     recycleBin: createRecycleBinActivities({ bins: aws.recycleBins, ec2: volumes }),
     zonalShifts: createZonalShiftActivities({ clusters: connectZonalShifts(inventory) }),

@@ -81,6 +81,9 @@ function buildRunSettings(inventory: Inventory, cluster: Cluster, approvalTimeou
     ...(inventory.notifications !== undefined && {
       notifications: buildNotificationSettings(inventory.notifications, cluster.contacts ?? inventory.contacts),
     }),
+    ...(Object.values(cluster.policies?.backups ?? {}).some(({ copies }) => copies?.length) && {
+      hasOffsiteCopies: true,
+    }),
     ...(cluster.snapshotCopies !== undefined && { snapshotCopies: cluster.snapshotCopies }),
     checkedNamespaces: [...new Set(cluster.consistencyChecks.map(({ namespace }) => namespace))].sort(),
   };

@@ -14,7 +14,14 @@ import { discardCopies, expireCopies } from './expire-copies.ts';
 import { finishCopy } from './finish-copy.ts';
 import type { SiteOpener } from './port.ts';
 import { getFinishedBackup, listFinishedBackups, readVolumes, type SourceCluster } from './source-backup.ts';
-import { type Destination, listCopiedBackups, newestFirst, openDestination, readCopies, readManifest } from './stored-copies.ts';
+import {
+  type Destination,
+  listCopiedBackups,
+  newestFirst,
+  openDestination,
+  readCopies,
+  readManifest,
+} from './stored-copies.ts';
 
 export interface OffsiteDependencies {
   readonly inventory: Inventory;
@@ -32,7 +39,13 @@ const maxPerClaim = 3;
 /** A backlog must not delay the next backup for long. Later runs copy the rest. */
 const maxBackupsPerRun = 5;
 
-export function createOffsiteActivities({ inventory, openSite, clusters, stores, pace = activityRuntime }: OffsiteDependencies): OffsiteActivities {
+export function createOffsiteActivities({
+  inventory,
+  openSite,
+  clusters,
+  stores,
+  pace = activityRuntime,
+}: OffsiteDependencies): OffsiteActivities {
   function listDestinations(cluster: string): CopyDestination[] {
     findCluster(inventory, cluster);
     return listCopyDestinations(inventory, cluster);
@@ -70,12 +83,23 @@ export function createOffsiteActivities({ inventory, openSite, clusters, stores,
     const from = await openSite(getAwsAccess(findCluster(inventory, to.settings.cluster)));
     requireOffsite(from, to);
     const isShared = from.accountId !== to.site.accountId;
-    return { from, to, pace, receiver: isShared ? await openSite({ region: from.region, role: to.settings.role }) : null };
+    return {
+      from,
+      to,
+      pace,
+      receiver: isShared ? await openSite({ region: from.region, role: to.settings.role }) : null,
+    };
   }
 
   function openSource(cluster: string): SourceCluster {
     const { region, velero } = findCluster(inventory, cluster);
-    return { kubernetes: clusters.cluster(cluster), veleroNamespace: velero.namespace, region, stores, signal: pace.signal() };
+    return {
+      kubernetes: clusters.cluster(cluster),
+      veleroNamespace: velero.namespace,
+      region,
+      stores,
+      signal: pace.signal(),
+    };
   }
 
   /** A backup that is past the copies' retention is copied only if it is the newest. */
@@ -105,13 +129,18 @@ export function createOffsiteActivities({ inventory, openSite, clusters, stores,
   return {
     /** Safe to retry: reads only. */
     readOffsiteTargets: async ({ cluster, policy }) =>
-      Promise.all(listDestinations(cluster).filter((one) => one.policy === policy).map(readTarget)),
+      Promise.all(
+        listDestinations(cluster)
+          .filter((one) => one.policy === policy)
+          .map(readTarget),
+      ),
 
     /** Safe to retry: creates the bucket only if it is missing. */
     async prepareOffsiteBucket(input) {
       const { to } = await openRoute(await open(input));
       await requireObjectLock(to).catch((error: unknown) => {
-        if (to.settings.bucket !== null || !(error instanceof RekindleError) || error.code !== 'bucket-missing') throw error;
+        if (to.settings.bucket !== null || !(error instanceof RekindleError) || error.code !== 'bucket-missing')
+          throw error;
         return to.bucket.create();
       });
       return { uncopied: await listUncopied(to) };
@@ -154,7 +183,12 @@ export function createOffsiteActivities({ inventory, openSite, clusters, stores,
       });
       const summaries = copies.map(summarize);
       const lastGood = summaries.find(isCompleteCopy);
-      return { ...rest, copies: summaries.filter((one, index) => index < maxSurveyed || one === lastGood), volumes: kept, omitted };
+      return {
+        ...rest,
+        copies: summaries.filter((one, index) => index < maxSurveyed || one === lastGood),
+        volumes: kept,
+        omitted,
+      };
     },
 
     /** Safe to retry: reads only. */
@@ -177,12 +211,22 @@ export function createOffsiteActivities({ inventory, openSite, clusters, stores,
 async function requireObjectLock({ bucket, location, settings }: Destination): Promise<void> {
   const { objectLock } = await bucket.objects.protection(location.bucket);
   if (objectLock || settings.lockDays === null) return;
-  throw new RekindleError('precondition-unmet', `lockDays needs S3 Object Lock, which s3://${location.bucket} does not have`, {
-    advice: 'Enable Object Lock on the bucket, or remove `lockDays`.',
-  });
+  throw new RekindleError(
+    'precondition-unmet',
+    `lockDays needs S3 Object Lock, which s3://${location.bucket} does not have`,
+    {
+      advice: 'Enable Object Lock on the bucket, or remove `lockDays`.',
+    },
+  );
 }
 
-function listVolumes({ volumes, location: { accountId, region }, backup, lockedUntil, damage }: OffsiteCopy): OffsiteVolume[] {
+function listVolumes({
+  volumes,
+  location: { accountId, region },
+  backup,
+  lockedUntil,
+  damage,
+}: OffsiteCopy): OffsiteVolume[] {
   return volumes.map(({ namespace, claim, snapshotId, sourceSnapshotId, takenAt, sizeGiB }) => ({
     ...{ namespace, claim, snapshotId, sourceSnapshotId, takenAt, sizeGiB, accountId, region, backup, lockedUntil },
     damage: damage[0] ?? null,

@@ -4,7 +4,17 @@
  */
 import { z } from 'zod';
 import type { Input } from '../runtime/checked-inputs.ts';
-import { anyNamespace, awsId, count, name, objectName, ofCluster, recoveryId, region, text } from '../runtime/input-fields.ts';
+import {
+  anyNamespace,
+  awsId,
+  count,
+  name,
+  objectName,
+  ofCluster,
+  recoveryId,
+  region,
+  text,
+} from '../runtime/input-fields.ts';
 
 const time = z.iso.datetime();
 const short = z.string().max(2_048);

@@ -48,7 +48,11 @@ export interface SourceSnapshot {
 
 /** Separates the snapshots that can be copied, now or when they are completed, from those that never can. */
 export async function inspectSnapshots({ from, to, receiver, pace }: Route, volumes: readonly SourceVolume[]) {
-  const found = await findSnapshots(from.ec2, volumes.map((one) => one.sourceSnapshotId), pace.signal());
+  const found = await findSnapshots(
+    from.ec2,
+    volumes.map((one) => one.sourceSnapshotId),
+    pace.signal(),
+  );
   const managedKeys = new Set<string | null>();
   for (const key of new Set(receiver === null ? [] : [...found.values()].flatMap(({ kmsKeyId }) => kmsKeyId ?? [])))
     if (await from.permissions.isAwsManagedKey(key)) managedKeys.add(key);
@@ -105,11 +109,17 @@ export async function copySnapshots(job: CopyJob, volumes: readonly SourceVolume
     }
     const failures = [...staged.failures, ...copied.failures];
     const pending = sources.length - copied.completed.size - failures.length;
-    const progress = { total: sources.length, pending, failed: failures.length, failures: failures.slice(0, maxFailures) };
+    const progress = {
+      total: sources.length,
+      pending,
+      failed: failures.length,
+      failures: failures.slice(0, maxFailures),
+    };
     if (pending === 0 || !mayStart) return progress;
     pace.report(`${copied.completed.size} of ${sources.length} snapshots copied to ${to.site.region}`);
     await pace.sleep(pauseMs);
-    if (sources.some(({ snapshot }) => snapshot.state === 'pending')) ({ sources } = await inspectSnapshots(job, volumes));
+    if (sources.some(({ snapshot }) => snapshot.state === 'pending'))
+      ({ sources } = await inspectSnapshots(job, volumes));
   }
 }
 

@@ -58,14 +58,18 @@ export async function expireCopies(to: Destination, now: number): Promise<Expiry
   const snapshots = groupBy(await listCopiedSnapshots(to.site, to), ({ tags }) => tags[offsiteTags.backup] ?? '');
   const known = new Set([...copies, ...unread].map(({ backup }) => backup));
   const folder = folderOf(to.location, 'backups');
-  const files = groupBy(await to.bucket.objects.list(to.location.bucket, folder), ({ key }) => key.slice(folder.length).split('/')[0] ?? '');
+  const files = groupBy(
+    await to.bucket.objects.list(to.location.bucket, folder),
+    ({ key }) => key.slice(folder.length).split('/')[0] ?? '',
+  );
   const isOld = (time: string | null) => now - Date.parse(time ?? '') > Math.max(ttlHours, leftoverHours) * hourMs;
   const isLeftover = (backup: string) =>
     !known.has(backup) &&
     backup.startsWith(`rekindle-${policy}-`) &&
     (files.get(backup) ?? []).every(({ storedAt }) => isOld(storedAt)) &&
     (snapshots.get(backup) ?? []).every(
-      ({ tags, startedAt }) => tags[offsiteTags.destination] === id && tags[offsiteTags.policy] === policy && isOld(startedAt),
+      ({ tags, startedAt }) =>
+        tags[offsiteTags.destination] === id && tags[offsiteTags.policy] === policy && isOld(startedAt),
     );
   const hasIntactCopy = own.some(({ damage }) => damage.length === 0);
   const leftovers = hasIntactCopy ? [...new Set([...snapshots.keys(), ...files.keys()])].filter(isLeftover) : [];
@@ -102,11 +106,16 @@ async function deleteCopy(to: Destination, backup: string, snapshots: readonly E
     for (const version of await bucket.listVersions(manifestKey))
       if (version.key === manifestKey) await bucket.deleteVersion(version);
     await forEachLimited(ids, callsAtOnce, (id) => site.ec2.deleteSnapshot(id));
-    await forEachLimited(await bucket.listVersions(getBackupFolder(location, backup)), callsAtOnce, bucket.deleteVersion);
+    await forEachLimited(
+      await bucket.listVersions(getBackupFolder(location, backup)),
+      callsAtOnce,
+      bucket.deleteVersion,
+    );
     return null;
   } catch (error) {
     // S3 reports a locked version as AccessDenied.
-    if (error instanceof RekindleError && error.code === 'forbidden') return `locked, or not permitted: ${error.message}`;
+    if (error instanceof RekindleError && error.code === 'forbidden')
+      return `locked, or not permitted: ${error.message}`;
     throw error;
   }
 }

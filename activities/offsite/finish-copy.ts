@@ -49,7 +49,9 @@ async function describeVolumes(route: Route, source: SourceCluster, backup: Fini
   const volumeIds = sources.flatMap(({ volume, snapshot }) => (volume.zone === null ? (snapshot.volumeId ?? []) : []));
   const originals = [];
   for (let start = 0; start < volumeIds.length; start += valuesPerFilter)
-    originals.push(...(await from.ec2.volumesLike({ 'volume-id': volumeIds.slice(start, start + valuesPerFilter) }, pace.signal())));
+    originals.push(
+      ...(await from.ec2.volumesLike({ 'volume-id': volumeIds.slice(start, start + valuesPerFilter) }, pace.signal())),
+    );
   const byId = new Map(originals.map((volume) => [volume.volumeId, volume]));
   const volumes = sources.map(({ volume, snapshot }): CopiedVolume => {
     const [copy] = copies.get(snapshot.snapshotId) ?? [];
@@ -58,7 +60,11 @@ async function describeVolumes(route: Route, source: SourceCluster, backup: Fini
     const original = byId.get(snapshot.volumeId ?? '');
     return {
       ...volume,
-      ...(original !== undefined && { zone: original.zone, volumeType: original.shape.type, iops: original.shape.iops }),
+      ...(original !== undefined && {
+        zone: original.zone,
+        volumeType: original.shape.type,
+        iops: original.shape.iops,
+      }),
       snapshotId: copy.snapshotId,
       takenAt: snapshot.startedAt ?? backup.takenAt,
       sizeGiB: copy.sizeGiB,
@@ -69,7 +75,12 @@ async function describeVolumes(route: Route, source: SourceCluster, backup: Fini
 }
 
 /** Streams each file through the worker, so that neither account needs access to the other's bucket. */
-async function copyFiles({ to, pace }: Route, source: SourceCluster, { store, backup }: FinishedBackup, lockedUntil: Date | null) {
+async function copyFiles(
+  { to, pace }: Route,
+  source: SourceCluster,
+  { store, backup }: FinishedBackup,
+  lockedUntil: Date | null,
+) {
   const [origin, target] = [source.stores.region(store.region), to.bucket.objects];
   const { bucket } = to.location;
   const [fromFolder, toFolder] = [getBackupFolder(store, backup), getBackupFolder(to.location, backup)];
@@ -84,7 +95,9 @@ async function copyFiles({ to, pace }: Route, source: SourceCluster, { store, ba
   const earlier = new Map((await target.list(bucket, toFolder, pace.signal())).map((one) => [one.key, one]));
   const lockEnds = lockedUntil === null ? [] : [lockedUntil.getTime()];
   // Velero lists a backup as soon as its record exists.
-  for (const { name, bytes } of files.toSorted((left, right) => Number(left.name === record) - Number(right.name === record))) {
+  for (const { name, bytes } of files.toSorted(
+    (left, right) => Number(left.name === record) - Number(right.name === record),
+  )) {
     const key = `${toFolder}${name}`;
     const stored = earlier.get(key);
     const ageMs = pace.now() - Date.parse(stored?.storedAt ?? '');
@@ -104,7 +117,11 @@ async function copyFiles({ to, pace }: Route, source: SourceCluster, { store, ba
 const record = 'velero-backup.json';
 
 /** Returns when each lock ends, as EC2 reports it. */
-async function lockSnapshots({ to: { site } }: Route, volumes: readonly CopiedVolume[], days: number): Promise<number[]> {
+async function lockSnapshots(
+  { to: { site } }: Route,
+  volumes: readonly CopiedVolume[],
+  days: number,
+): Promise<number[]> {
   const ids = [...new Set(volumes.map(({ snapshotId }) => snapshotId))];
   const locks = new Map(await site.listLocks(ids));
   await forEachLimited(ids, callsAtOnce, async (id) => {

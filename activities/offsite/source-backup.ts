@@ -53,7 +53,11 @@ export async function getFinishedBackup(source: SourceCluster, policy: string, n
   throw new RekindleError('not-found', `Backup ${name} of policy ${policy} was deleted, or has not finished`);
 }
 
-async function readFile(source: SourceCluster, { store, backup }: FinishedBackup, kind: 'BackupVolumeInfos' | 'BackupResourceList') {
+async function readFile(
+  source: SourceCluster,
+  { store, backup }: FinishedBackup,
+  kind: 'BackupVolumeInfos' | 'BackupResourceList',
+) {
   const file = await openStored(source.stores, store, backup, kind, source.signal);
   if (file !== null) return readGzipText(file.body, `${kind} of ${backup}`);
   throw new RekindleError('velero-file-missing', `${describeStore(store)} has no ${kind} of ${backup}`, {

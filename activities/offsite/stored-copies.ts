@@ -85,7 +85,11 @@ export function describeCopy(sourceSnapshotId: string): string {
  * The cluster's snapshot copies in `site`, of one backup or of all. Velero passes tags on to restored volumes and their
  * snapshots, so only the description identifies a copy.
  */
-export async function listCopiedSnapshots(site: Site, { settings }: Destination, backup?: string): Promise<Ec2Snapshot[]> {
+export async function listCopiedSnapshots(
+  site: Site,
+  { settings }: Destination,
+  backup?: string,
+): Promise<Ec2Snapshot[]> {
   const filters = {
     [`tag:${offsiteTags.cluster}`]: [settings.cluster],
     ...(backup !== undefined && { [`tag:${offsiteTags.backup}`]: [backup] }),

@@ -1,7 +1,7 @@
 import type { CalendarSpec, ScheduleOptions } from '@temporalio/client';
 import { approvalFor } from '../../config/approval.ts';
 import { checkInput } from '../../config/check-input.ts';
-import { watchSlug } from '../../config/schema/schedules.ts';
+import { scheduleSchema, watchSlug } from '../../config/schema/schedules.ts';
 import type { Inventory, Schedule } from '../../config/schema.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
@@ -22,7 +22,7 @@ export const madeBy = 'rekindle schedules apply';
 
 /** A schedule as the inventory declares it. */
 export interface DesiredSchedule {
-  /** `<scenario>/<cluster>` */
+  /** `<scenario>/<cluster>`, or `cluster-backup/<cluster>/copies/<policy>` */
   readonly id: string;
   readonly scenario: Slug | typeof watchSlug;
   readonly cluster: string;
@@ -33,6 +33,15 @@ export interface DesiredSchedule {
 
 export function scheduleId(scenario: string, cluster: string): string {
   return `${scenario}/${cluster}`;
+}
+
+/** Whether `schedules apply` gives this ID to a schedule of the scenario and cluster. */
+export function isOwnScheduleId(id: string, scenario: string, cluster: string): boolean {
+  return id === scheduleId(scenario, cluster) || id.startsWith(copySchedulePrefix(cluster));
+}
+
+function copySchedulePrefix(cluster: string): string {
+  return `${scheduleId('cluster-backup', cluster)}/copies/`;
 }
 
 /**
@@ -61,12 +70,27 @@ export function listDesiredSchedules(inventory: Inventory, only?: string): Desir
       problems.push(...found);
       if (found.length === 0) wanted.push(buildScenarioSchedule(inventory, scenario, cluster, schedule));
     }
+    wanted.push(...listCopySchedules(inventory, cluster));
   }
   if (problems.length === 0) return wanted;
   const lines = problems.map((problem) => `  ${problem}`);
   throw new ClientError(
     'schedule-not-valid',
     ['the inventory has invalid schedules; nothing was changed:', ...lines].join('\n'),
+  );
+}
+
+/** A policy's Velero Schedule runs without Rekindle, so its backups are copied off-site on a schedule of their own. */
+function listCopySchedules(inventory: Inventory, cluster: string): DesiredSchedule[] {
+  const scenario = scenarios.find(({ slug }) => slug === 'cluster-backup');
+  return Object.entries(inventory.clusters[cluster]?.policies?.backups ?? {}).flatMap(
+    ([policy, { schedule, copies }]) => {
+      if (scenario === undefined || schedule === undefined || !copies?.length) return [];
+      const id = `${copySchedulePrefix(cluster)}${policy}`;
+      const input = { requestedBy: `schedule ${id}`, policy, copyOnly: true };
+      const built = buildScenarioSchedule(inventory, scenario, cluster, scheduleSchema.parse({ every: '15m', input }));
+      return { ...built, id, options: { ...built.options, scheduleId: id } };
+    },
   );
 }
 

@@ -3,7 +3,7 @@ import { recoveryAttributes } from '../../contracts/recovery/search-attributes.t
 import type { Unreadable } from '../../contracts/recovery/unreadable.ts';
 import { canonicalJson } from '../../lib/canonical-json.ts';
 import { findUndecodable } from '../../temporal/codec/tolerant-client.ts';
-import { madeBy, scheduleId } from './desired-schedules.ts';
+import { isOwnScheduleId, madeBy } from './desired-schedules.ts';
 
 /** A schedule as stored in Temporal. */
 export interface StoredSchedule {
@@ -38,7 +38,7 @@ export function toStoredSchedule(description: ScheduleDescription): StoredSchedu
     id,
     scenario,
     cluster,
-    ours: memo?.madeBy === madeBy && id === scheduleId(scenario, cluster),
+    ours: memo?.madeBy === madeBy && isOwnScheduleId(id, scenario, cluster),
     paused: state.paused,
     note: state.note === undefined || state.note === '' ? null : state.note,
     overlap: policies.overlap ?? 'SKIP',

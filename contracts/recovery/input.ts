@@ -57,6 +57,8 @@ export interface RunSettings {
   readonly artefactBucket: string;
   readonly targets: { readonly recoveryTimeSeconds: number | null; readonly recoveryPointSeconds: number | null };
   readonly contacts: readonly string[];
+  /** Set if a backup policy has off-site destinations. */
+  readonly hasOffsiteCopies?: true;
   /** Other regions and accounts to search for copies of EBS snapshots. */
   readonly snapshotCopies?: { readonly regions: readonly string[]; readonly accounts: readonly string[] };
   /** Namespaces that have consistency checks in the inventory. Absent in runs of earlier releases. */

@@ -7,6 +7,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/workflow/console/every-screen.workflow.test.ts': 'test/workflow/console/dashboards.workflow.test.ts',
   'test/sandbox/demo/readme.faults.test.ts': 'test/sandbox/cli/cli.sandbox.test.ts',
   'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/workflows/scenarios/cluster-backup',
+  'test/sandbox/cluster-backup/offsite.faults.test.ts': 'test/unit/activities/offsite',
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
   'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',
   'test/sandbox/cross-cluster-restore/second-account.faults.test.ts': 'test/unit/activities/aws/snapshot-sharing',

@@ -4,6 +4,7 @@ import { matrix as chaosDrills } from './chaos-drills.ts';
 import { matrix as etcdWhole } from './etcd-whole.ts';
 import { matrix as karpenter } from './karpenter.ts';
 import { matrix as movedData } from './moved-data.ts';
+import { matrix as offsiteCopies } from './offsite-copies.ts';
 import { matrix as readiness } from './readiness.ts';
 import { matrix as rebindSources } from './rebind-sources.ts';
 import { matrix as runbook } from './runbook.ts';
@@ -20,6 +21,7 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   rebindSources,
   backupPolicies,
   movedData,
+  offsiteCopies,
   secondAccount,
   karpenter,
 ];

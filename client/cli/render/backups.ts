@@ -29,6 +29,7 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
         healthy === false ? style.bad(detail) : detail,
       ]),
     ]),
+    ...offsiteLines(found, style),
     ...unread.map((line) => style.warn(`  not read: ${line}`)),
     ...exposedLines(found, style),
     '',
@@ -39,6 +40,14 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
     ...(more > 0 ? [`and ${more} older`] : []),
     ...unusable.map(({ name, because }) => `${name}: ${because}`),
   ];
+}
+
+function offsiteLines({ offsite }: ClusterBackups, style: Style): string[] {
+  if (offsite === undefined) return [];
+  const { destinations, rpoSeconds } = offsite;
+  const label = `  Off-site (${plural(destinations, 'destination')})`;
+  if (rpoSeconds === null) return [style.warn(`${label}: no complete copy`)];
+  return [`${label}: the data of the newest complete copy is ${duration(rpoSeconds)} old`];
 }
 
 function exposedLines({ exposed, exposedOmitted, claims }: ClusterBackups, style: Style): string[] {

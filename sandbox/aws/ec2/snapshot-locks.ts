@@ -1,5 +1,5 @@
 /** Snapshot locks, as the EC2 API model describes LockSnapshot, UnlockSnapshot and DescribeLockedSnapshots. */
-import { type Action, type Actions } from '../front/action.ts';
+import type { Action, Actions } from '../front/action.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { page } from '../wire/pages.ts';
 import { filterTest, readFilters } from './filters.ts';
@@ -18,7 +18,8 @@ function lockXml({ id }: Snapshot, lock: SnapshotLock, now: number) {
     lockState: getLockState(lock, now),
     lockDuration: lock.days,
     coolOffPeriod: lock.coolOffHours,
-    coolOffPeriodExpiresOn: lock.coolOffHours === undefined ? undefined : new Date(lock.createdAt + lock.coolOffHours * hour),
+    coolOffPeriodExpiresOn:
+      lock.coolOffHours === undefined ? undefined : new Date(lock.createdAt + lock.coolOffHours * hour),
     lockCreatedOn: new Date(lock.createdAt),
     lockDurationStartTime: new Date(lock.createdAt),
     lockExpiresOn: new Date(lock.expiresAt),
@@ -37,8 +38,10 @@ const lockSnapshot: Action = (world, parameters) => {
   if (coolOffHours !== undefined && (mode === 'governance' || coolOffHours < 1 || coolOffHours > 72))
     throw invalid('CoolOffPeriod must be 1 to 72 hours, and applies only to compliance mode.');
   const expiresAt = days === undefined ? Date.parse(date ?? '') : now + days * day;
-  if (!(expiresAt >= now + day && expiresAt <= now + 36_500 * day)) throw invalid('The lock must last 1 to 36500 days.');
-  if (snapshotState(snapshot, now) === 'error') throw new AwsFailure('IncorrectState', 'Snapshot is in invalid state - error');
+  if (!(expiresAt >= now + day && expiresAt <= now + 36_500 * day))
+    throw invalid('The lock must last 1 to 36500 days.');
+  if (snapshotState(snapshot, now) === 'error')
+    throw new AwsFailure('IncorrectState', 'Snapshot is in invalid state - error');
   const { lock: before } = snapshot;
   const isFinal = before !== undefined && getLockState(before, now) === 'compliance';
   if (isFinal && (mode !== 'compliance' || coolOffHours !== undefined || expiresAt < before.expiresAt))
@@ -79,7 +82,10 @@ const describeLockedSnapshots: Action = (world, parameters) => {
   );
   const shown = page(found, ({ snapshot }) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
   return {
-    snapshotSet: shown.entries.map(({ snapshot, lock }) => ({ ownerId: snapshot.ownerId, ...lockXml(snapshot, lock, now) })),
+    snapshotSet: shown.entries.map(({ snapshot, lock }) => ({
+      ownerId: snapshot.ownerId,
+      ...lockXml(snapshot, lock, now),
+    })),
     nextToken: shown.nextToken,
   };
 };

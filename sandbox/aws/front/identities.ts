@@ -66,7 +66,7 @@ function identityOfSession({ role }: Session, region: string): Identity {
   if (role.cluster.name === drCluster.name) files.push('chaos-drills');
   const identity = known.get(key) ?? {
     name: role.arn,
-    policies: files.map((file) => filledIn(file, cluster, role.accountId)),
+    policies: [...files.map((file) => filledIn(file, cluster, role.accountId)), ...offsitePolicies(role.accountId)],
   };
   known.set(key, identity);
   return identity;
@@ -78,7 +78,15 @@ function policiesOf(role: Role): readonly (readonly Statement[])[] {
   const ofBuckets = allClusters.map((cluster) => filledIn('orchestrator-buckets', cluster));
   const fetching = allClusters.map((cluster) => filledIn('snapshot-fetch', cluster));
   const rest = [filledIn('chaos-drills', drCluster), filledIn('assume-cluster-roles', drCluster)];
-  return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest] : own;
+  return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest, ...offsitePolicies(accountId)] : own;
+}
+
+/** Either account may copy any cluster's backups, and receive them in either region. */
+function offsitePolicies(account: string): readonly (readonly Statement[])[] {
+  return allClusters.flatMap((cluster) => [
+    filledIn('offsite-source', cluster, account),
+    ...[homeRegion, standbyRegion].map((region) => filledIn('offsite-destination', { ...cluster, region }, account)),
+  ]);
 }
 
 /** Covers the cluster's names with and without `up --with eks`, and the inventory name that `rekindle init --eks` chooses. */
@@ -90,6 +98,7 @@ function filledIn(
   const filled = readFileSync(join(repositoryRoot, 'deploy', 'iam', `${file}.json`), 'utf8')
     .replaceAll('VELERO_BUCKET', veleroBucket)
     .replaceAll('VELERO_PREFIX/', '')
+    .replaceAll('COPY_BUCKET', 'rekindle-copies-*')
     .replaceAll('ARTEFACT_BUCKET', ownBuckets?.artefacts ?? buckets.artefacts.name)
     .replaceAll('ETCD_BUCKET', ownBuckets?.etcd ?? buckets.etcd.name)
     .replaceAll('PEER_ID', account === accountId ? secondAccountId : accountId)

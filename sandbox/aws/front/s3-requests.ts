@@ -35,7 +35,9 @@ export function s3Requests({ operation, path, query, headers }: S3Call, accountI
   const name = operation === 'DeleteObject' && query.has('versionId') ? 'DeleteObjectVersion' : operation;
   const implied = [
     ...(locked ? ['PutObjectRetention'] : []),
-    ...(headers['x-amz-bucket-object-lock-enabled'] === 'true' ? ['PutBucketObjectLockConfiguration', 'PutBucketVersioning'] : []),
+    ...(headers['x-amz-bucket-object-lock-enabled'] === 'true'
+      ? ['PutBucketObjectLockConfiguration', 'PutBucketVersioning']
+      : []),
   ];
   return [actions[name] ?? name, ...implied].map((action) => ({
     action: `s3:${action}`,

@@ -41,7 +41,15 @@ export async function assess(
     settings.region,
     Object.values(saved).flatMap((volumes) => volumes ?? []),
   );
-  const facts = { policy, health, installation, standing, saved, completedSnapshots, ...(offsite.length > 0 && { offsite }) };
+  const facts = {
+    policy,
+    health,
+    installation,
+    standing,
+    saved,
+    completedSnapshots,
+    ...(offsite.length > 0 && { offsite }),
+  };
   // Runs of earlier releases did not query other backup tools.
   if (!patched('cluster-backup-copies')) return facts;
   const { claims, namespaces } = standing;

@@ -36,7 +36,7 @@ export function copyConditions({ standing, copies, saved, health }: BackupFacts)
     condition(
       "PVCs with a copy outside the cluster's region",
       exposed,
-      'Copy the snapshots to another region, or move their data to a backup bucket in another region.',
+      'Add `copies` to the backup policy, or move the data to a backup bucket in another region.',
     ),
   ];
 }

@@ -131,10 +131,16 @@ function draft(
         .map(({ name }) => `Schedule ${name} failed Velero's validation and creates no backups.`),
       ...claims
         .filter(({ route }) => route === 'file-system' || (route === 'csi-snapshot' && policy.moveSnapshotData))
-        .flatMap((claim) => (offsite.length === 0 ? [] : `PVC ${pathOf(claim)} will not be in the off-site copy: its data goes to Velero's file repository.`)),
+        .flatMap((claim) =>
+          offsite.length === 0
+            ? []
+            : `PVC ${pathOf(claim)} will not be in the off-site copy: its data goes to Velero's file repository.`,
+        ),
       ...offsiteWarnings(offsite),
       ...(offsite.length > 0 && policy.schedule !== null
-        ? ['Run `rekindle schedules apply` once, so that the backups of the Velero Schedule are copied off-site within 15 min.']
+        ? [
+            'Run `rekindle schedules apply` once, so that the backups of the Velero Schedule are copied off-site within 15 min.',
+          ]
         : []),
       'A Velero backup cannot be cancelled once it has started.',
     ],

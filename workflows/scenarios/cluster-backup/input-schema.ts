@@ -12,5 +12,8 @@ export const inputSchema = z.strictObject({
     .regex(/^[-a-z0-9]{1,63}\/[-a-z0-9.]{1,253}$/, 'a PVC as namespace/name')
     .optional()
     .describe('PVC (namespace/name) to test-restore from the new backup. Default: as set in the policy.'),
-  copyOnly: z.boolean().optional().describe('Take no backup; copy the policy’s existing backups to its off-site destinations.'),
+  copyOnly: z
+    .boolean()
+    .optional()
+    .describe('Take no backup; copy the policy’s existing backups to its off-site destinations.'),
 });

@@ -53,8 +53,12 @@ export function offsiteWarnings(targets: readonly OffsiteTarget[]): string[] {
 }
 
 /** Plans a run that takes no backup. Pure. */
-export function decideCopies({ cluster, restoreTest }: ClusterBackupInput, { policy, offsite }: OffsiteFacts): Verdict<CopyPlanData> {
-  if (restoreTest !== undefined) return refuse('invalid-input', 'restoreTest needs a new backup, and copyOnly takes none');
+export function decideCopies(
+  { cluster, restoreTest }: ClusterBackupInput,
+  { policy, offsite }: OffsiteFacts,
+): Verdict<CopyPlanData> {
+  if (restoreTest !== undefined)
+    return refuse('invalid-input', 'restoreTest needs a new backup, and copyOnly takes none');
   if (offsite.length === 0) return refuse('invalid-input', `copyOnly: policy ${policy.name} has no \`copies\``);
   if (offsite.every(({ problem, uncopied }) => problem === null && uncopied.length === 0))
     return { kind: 'nothing-to-do', code: 'nothing-to-copy', message: `Policy ${policy.name} has no backup to copy` };
@@ -73,7 +77,11 @@ export function decideCopies({ cluster, restoreTest }: ClusterBackupInput, { pol
 
 type CopyWork = Pick<CopyPlanData, 'cluster' | 'policy'> & { readonly offsite?: readonly OffsitePlan[] };
 
-export function offsiteSteps({ cluster, policy, offsite = [] }: CopyWork, memory: BackupStepState, context: ScenarioContext): Step[] {
+export function offsiteSteps(
+  { cluster, policy, offsite = [] }: CopyWork,
+  memory: BackupStepState,
+  context: ScenarioContext,
+): Step[] {
   const { recoveryId } = context;
   return offsite.flatMap((plan, index): Step[] => {
     const place = { cluster, policy, destination: plan.destination };
@@ -87,7 +95,10 @@ export function offsiteSteps({ cluster, policy, offsite = [] }: CopyWork, memory
         async run() {
           const result = await copyBackups(place, memory.outcome?.backup.name ?? null, context);
           memory.offsite = { ...memory.offsite, [plan.destination]: result };
-          return [`${plural(result.copied.length, 'backup')} copied`, ...result.failures.map(({ because }) => because)].join('; ');
+          return [
+            `${plural(result.copied.length, 'backup')} copied`,
+            ...result.failures.map(({ because }) => because),
+          ].join('; ');
         },
         undo: {
           kind: 'revert',
@@ -105,7 +116,8 @@ export function offsiteSteps({ cluster, policy, offsite = [] }: CopyWork, memory
         title: `Delete off-site copies older than ${plan.ttlHours} h, except locked ones and the last good one`,
         ...{ target, effect: 'delete', expectedSeconds: 5, skippable: true, undo: null },
         async run() {
-          if (!memory.offsite?.[plan.destination]?.copied.length) return 'nothing deleted, because no new copy was created';
+          if (!memory.offsite?.[plan.destination]?.copied.length)
+            return 'nothing deleted, because no new copy was created';
           const expiry = await tryRead(() => expireOffsiteCopies(place));
           if (expiry.kind === 'silence') return `failed, and the next run tries again: ${expiry.because}`;
           const { deleted, kept } = expiry.answer;
@@ -144,7 +156,11 @@ async function copyBackups(place: Place, own: string | null, context: ScenarioCo
   return { copied, failures };
 }
 
-async function copyBackup(copy: Place & { readonly backup: string }, deadline: number, { recoveryId, report }: ScenarioContext) {
+async function copyBackup(
+  copy: Place & { readonly backup: string },
+  deadline: number,
+  { recoveryId, report }: ScenarioContext,
+) {
   for (let round = 1; ; round += 1) {
     const { total, pending, failed, failures } = await copyOffsiteSnapshots({ ...copy, recoveryId });
     if (pending === 0 && failed === 0) break;
@@ -164,26 +180,42 @@ async function copyBackup(copy: Place & { readonly backup: string }, deadline: n
 /** Reads each new copy back with the destination's credentials, as a restore would. */
 export function offsiteChecks({ cluster, offsite = [] }: CopyWork, memory: BackupStepState): Check[] {
   return offsite.map((plan) =>
-    check(`off-site copy in ${describeDestination(plan)}`, 'S3 manifest; EC2 DescribeSnapshots', async (): Promise<Judgement> => {
-      const { destination } = plan;
-      const result = memory.offsite?.[destination];
-      if (result === undefined) return { outcome: 'unknown', detail: 'the copy step was skipped' };
-      const failures = [...result.failures];
-      const details: string[] = [];
-      for (const backup of result.copied) {
-        const { volumes, omitted, damage, lockedUntil, location } = await readOffsiteCopy({ cluster, destination, backup });
-        const lacking = omitted.filter((one) => !one.notBackedUp).map((one) => `${one.namespace}/${one.claim}: ${one.reason}`);
-        const faults = [...damage, ...lacking].slice(0, mostNamed);
-        if (faults.length > 0) {
-          const next = 'Fix the named cause and take a new backup. Only EBS snapshots are copied; other PVCs need a Velero bucket in another region.';
-          failures.push({ because: `the copy of ${backup} is incomplete: ${faults.join('; ')}`, next });
+    check(
+      `off-site copy in ${describeDestination(plan)}`,
+      'S3 manifest; EC2 DescribeSnapshots',
+      async (): Promise<Judgement> => {
+        const { destination } = plan;
+        const result = memory.offsite?.[destination];
+        if (result === undefined) return { outcome: 'unknown', detail: 'the copy step was skipped' };
+        const failures = [...result.failures];
+        const details: string[] = [];
+        for (const backup of result.copied) {
+          const { volumes, omitted, damage, lockedUntil, location } = await readOffsiteCopy({
+            cluster,
+            destination,
+            backup,
+          });
+          const lacking = omitted
+            .filter((one) => !one.notBackedUp)
+            .map((one) => `${one.namespace}/${one.claim}: ${one.reason}`);
+          const faults = [...damage, ...lacking].slice(0, mostNamed);
+          if (faults.length > 0) {
+            const next =
+              'Fix the named cause and take a new backup. Only EBS snapshots are copied; other PVCs need a Velero bucket in another region.';
+            failures.push({ because: `the copy of ${backup} is incomplete: ${faults.join('; ')}`, next });
+          }
+          const lock = lockedUntil === null ? '' : `, locked until ${formatTime(lockedUntil)}`;
+          details.push(
+            `${backup}: ${plural(volumes.length, 'snapshot')}, files in s3://${location.bucket}/${location.prefix}${lock}`,
+          );
         }
-        const lock = lockedUntil === null ? '' : `, locked until ${formatTime(lockedUntil)}`;
-        details.push(`${backup}: ${plural(volumes.length, 'snapshot')}, files in s3://${location.bucket}/${location.prefix}${lock}`);
-      }
-      const [first] = failures;
-      if (first !== undefined) return { outcome: 'disproved', detail: failures.map(({ because }) => because).join('; '), next: first.next };
-      return details.length === 0 ? { outcome: 'unknown', detail: 'there was no backup to copy' } : { outcome: 'proved', detail: details.join('; ') };
-    }),
+        const [first] = failures;
+        if (first !== undefined)
+          return { outcome: 'disproved', detail: failures.map(({ because }) => because).join('; '), next: first.next };
+        return details.length === 0
+          ? { outcome: 'unknown', detail: 'there was no backup to copy' }
+          : { outcome: 'proved', detail: details.join('; ') };
+      },
+    ),
   );
 }

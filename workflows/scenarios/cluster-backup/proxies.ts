@@ -44,8 +44,14 @@ export const { startKastenRun } = proxyActivities<KastenActivities>(changing);
 export const { watchKastenRun } = proxyActivities<KastenActivities>(waiting(limits.backup + margin));
 export const { readOffsiteTargets, readOffsiteCopy } = proxyActivities<OffsiteActivities>(reading);
 /** An unreachable destination is reported after a minute. */
-export const { prepareOffsiteBucket } = proxyActivities<OffsiteActivities>({ ...changing, scheduleToCloseTimeout: '1 minute' });
-export const { copyOffsiteSnapshots, expireOffsiteCopies } = proxyActivities<OffsiteActivities>({ ...changing, startToCloseTimeout: '5 minutes' });
+export const { prepareOffsiteBucket } = proxyActivities<OffsiteActivities>({
+  ...changing,
+  scheduleToCloseTimeout: '1 minute',
+});
+export const { copyOffsiteSnapshots, expireOffsiteCopies } = proxyActivities<OffsiteActivities>({
+  ...changing,
+  startToCloseTimeout: '5 minutes',
+});
 /** Enough attempts for a frozen worker's ten open polls, but an outage does not take the whole hour. */
 export const { finishOffsiteCopy } = proxyActivities<OffsiteActivities>({
   ...waiting(limits.files),

@@ -7,7 +7,15 @@ import type { ClusterBackupInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import { decideKasten } from './kasten/decide.ts';
 import { kastenChecks, kastenSteps } from './kasten/steps.ts';
-import type { BackupFacts, BackupPlanData, BackupStepState, CopyPlanData, KastenFacts, KastenPlanData, OffsiteFacts } from './model.ts';
+import type {
+  BackupFacts,
+  BackupPlanData,
+  BackupStepState,
+  CopyPlanData,
+  KastenFacts,
+  KastenPlanData,
+  OffsiteFacts,
+} from './model.ts';
 import { decideCopies, offsiteChecks, offsiteSteps } from './offsite.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
@@ -29,13 +37,13 @@ const scenario: Scenario<
   scopes: ({ policy }) => [`velero/backups/${policy}`],
   memory: () => ({ attempt: 1, outcome: null, completedSnapshots: [], gone: [] }),
   steps: (work, ...rest) => {
- if ('copyOnly' in work) return offsiteSteps(work, ...rest);
- return 'runs' in work ? kastenSteps(work, ...rest) : steps(work, ...rest);
-},
+    if ('copyOnly' in work) return offsiteSteps(work, ...rest);
+    return 'runs' in work ? kastenSteps(work, ...rest) : steps(work, ...rest);
+  },
   verify: (work, memory) => {
- if ('copyOnly' in work) return offsiteChecks(work, memory);
- return 'runs' in work ? kastenChecks(work, memory) : verify(work, memory);
-},
+    if ('copyOnly' in work) return offsiteChecks(work, memory);
+    return 'runs' in work ? kastenChecks(work, memory) : verify(work, memory);
+  },
 };
 
 export async function clusterBackup(input: ClusterBackupInput, carry?: ContinueAsNewState): Promise<RecoveryResult> {

@@ -4,6 +4,7 @@
  */
 
 import type { InstalledTool } from '../../../activities/backup-tools/contract.ts';
+import type { OffsiteListing } from '../../../activities/offsite/contract.ts';
 import type { SnapshotMaker } from '../../../contracts/backup-tools.ts';
 import { boundedId } from '../../../contracts/recovery/identity.ts';
 
@@ -41,6 +42,7 @@ export const pointKinds = {
   'volume-snapshot': 'VolumeSnapshot',
   'ebs-snapshot': 'EBS snapshot',
   'k10-restore-point': 'K10 restore point',
+  'offsite-copy': 'Off-site copy',
 } as const;
 
 export type PointKind = keyof typeof pointKinds;
@@ -80,6 +82,19 @@ export interface RestorePoint {
   readonly because: string | null;
   /** The last successful restore from it; null if none is recorded. */
   readonly provedAt: string | null;
+  /** Only for an off-site copy, which cross-cluster-restore restores. `backup` is the Velero backup that it belongs to. */
+  readonly offsite?: {
+    readonly region: string;
+    readonly accountId: string;
+    readonly backup: string;
+    readonly lockedUntil: string | null;
+  };
+}
+
+/** The newest off-site copies of the whole cluster, and the newest complete one. */
+export interface OffsiteStanding extends OffsiteListing {
+  /** The age of the data in the newest complete copy of any policy; null if there is none. */
+  readonly rpoSeconds: number | null;
 }
 
 /** A PVC with no usable copy, or whose copies share a failure domain with the cluster. */
@@ -110,6 +125,8 @@ export interface ClusterBackups {
   readonly exposedOmitted: number;
   /** Sources that could not be read. Restore points may be missing, and exposed PVCs may in fact be protected. */
   readonly unread: readonly string[];
+  /** Absent if no backup policy has `copies`, or if the listing failed, which `unread` then reports. */
+  readonly offsite?: OffsiteStanding;
 }
 
 export const workflowType = 'clusterBackups';

@@ -57,10 +57,11 @@ function explainMissingCopy({ namespace }: ScopeClaim, [newest]: readonly FoundP
   return `${found}${perhaps}${unsure}`;
 }
 
+const offsiteSource = 'off-site copies';
 const kastenSource = 'Kasten K10 restore points';
 
 /** The sources that could not be read, with the reason. */
-export function listUnreadSources({ locations, files, held, ebs, copies, kasten, tools, saved }: PointFacts) {
+export function listUnreadSources({ locations, files, held, ebs, copies, kasten, tools, saved, offsite }: PointFacts) {
   const sources: Readonly<Record<string, ReadResult<unknown>>> = {
     'Velero storage locations': locations,
     'Velero file-system copies': files,
@@ -69,6 +70,7 @@ export function listUnreadSources({ locations, files, held, ebs, copies, kasten,
     ...Object.fromEntries(copies.map(({ region, survey }) => [`EBS snapshots in ${region}`, survey])),
     [kastenSource]: kasten,
     'other backup tools': tools,
+    ...(offsite !== undefined && { [offsiteSource]: offsite }),
   };
   const ill = tools.kind === 'answer' ? tools.answer.tools.find(({ tool }) => tool === 'kasten-k10') : undefined;
   return [
@@ -80,6 +82,7 @@ export function listUnreadSources({ locations, files, held, ebs, copies, kasten,
         ? [{ source: `the volumes of ${backup}`, because: 'Velero did not return the volume info' }]
         : [],
     ),
+    ...(offsite?.kind === 'answer' ? offsite.answer.unread.map((because) => ({ source: offsiteSource, because })) : []),
     // K10 is installed but unhealthy, so its list is incomplete.
     ...(ill?.healthy === false ? [{ source: kastenSource, because: ill.detail }] : []),
   ];

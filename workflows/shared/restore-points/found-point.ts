@@ -2,6 +2,7 @@ import type { SnapshotSurvey } from '../../../activities/aws/ec2/contract.ts';
 import type { FoundTools } from '../../../activities/backup-tools/contract.ts';
 import type { KastenPoints } from '../../../activities/kasten/contract.ts';
 import type { CsiSnapshotSummaries } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { OffsiteSurvey } from '../../../activities/offsite/contract.ts';
 import type { StorageLocationSummary } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
 import { formatTime } from '../../../lib/text.ts';
@@ -78,6 +79,8 @@ export interface CopyFacts {
   /** Copies in other regions that the inventory names. */
   readonly copies: readonly { readonly region: string; readonly survey: ReadResult<SnapshotSurvey> }[];
   readonly kasten: ReadResult<KastenPoints>;
+  /** Absent if no backup policy has `copies`. */
+  readonly offsite?: ReadResult<OffsiteSurvey>;
   /** Other backup tools in the cluster. */
   readonly tools: ReadResult<FoundTools>;
 }

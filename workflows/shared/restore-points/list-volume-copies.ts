@@ -14,6 +14,7 @@ import {
   listFileCopies,
   listKastenPoints,
   surveyClusterSnapshots,
+  surveyOffsiteCopies,
   surveySnapshots,
 } from './proxies.ts';
 
@@ -26,7 +27,10 @@ export interface CopySearch {
   readonly place: VeleroTarget;
   /** Whether Velero is installed. */
   readonly velero: boolean;
-  readonly settings: Pick<RunSettings, 'region' | 'snapshotCopies' | 'otherClusters' | 'awsClusterName'>;
+  readonly settings: Pick<
+    RunSettings,
+    'region' | 'snapshotCopies' | 'otherClusters' | 'awsClusterName' | 'hasOffsiteCopies'
+  >;
   readonly claims: readonly ScopeClaim[];
   /** The backups' volume info, which links snapshots to PVCs when nothing else does. */
   readonly saved: CoverageSources['saved'];
@@ -61,8 +65,23 @@ export async function listVolumeCopies(looked: CopySearch): Promise<CopyFacts> {
       survey: await tryRead(() => surveyEbs(other, { volumeIds: [], snapshotIds: [], namespaces, ...depth })),
     });
   }
+  const offsite = settings.hasOffsiteCopies && {
+    offsite: await tryRead(() => surveyOffsiteCopies({ cluster: place.cluster })),
+  };
   const ownNames = listOwnNames(place.cluster, settings);
-  return { cluster: place.cluster, region, ownNames, otherClusters, files, held, ebs, copies, kasten, tools };
+  return {
+    cluster: place.cluster,
+    region,
+    ownNames,
+    otherClusters,
+    files,
+    held,
+    ebs,
+    copies,
+    kasten,
+    tools,
+    ...offsite,
+  };
 }
 
 /** Queries in batches, so that each result fits into a Temporal payload. */

@@ -7,6 +7,7 @@ import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
 import { driverOf, type FoundPoint, flagCopiesOlderThanPvc, lastOf, newestFirst, noLocation } from './found-point.ts';
 import { kastenPoints } from './kasten-points.ts';
+import { offsitePoints } from './offsite-points.ts';
 import { snapshotPoints } from './snapshot-points.ts';
 
 /** The restore points of all tools, newest first. `proofs` are successful recoveries. */
@@ -19,6 +20,7 @@ export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): re
     ...copies.map((copy) => inLife(fileCopyPoint(copy, facts))),
     ...snapshotPoints(facts, proofs),
     ...kastenPoints(facts),
+    ...offsitePoints(facts).map(inLife),
   ];
   const known = new Set([...points.map(({ name }) => name), ...copies.flatMap(({ handle }) => handle ?? [])]);
   const byVelero = Object.entries(saved).flatMap(([backup, volumes]) =>

@@ -4,6 +4,7 @@ import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { BackupToolActivities } from '../../../activities/backup-tools/contract.ts';
 import type { KastenActivities } from '../../../activities/kasten/contract.ts';
 import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
 import { shortReadOptions } from '../../engine/retries.ts';
@@ -19,3 +20,4 @@ export const { findBackupTools } = proxyActivities<BackupToolActivities>(shortRe
 export const { listKastenPoints } = proxyActivities<KastenActivities>(shortReadOptions);
 export const { surveyClusterSnapshots } = proxyActivities<SnapshotActivities>(shortReadOptions);
 export const { surveySnapshots } = proxyActivities<Ec2Activities>(shortReadOptions);
+export const { surveyOffsiteCopies } = proxyActivities<OffsiteActivities>(shortReadOptions);

@@ -5,6 +5,7 @@ import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
 import { claimsWithData, exposedClaims, listUnreadSources } from './exposed-claims.ts';
 import type { FoundPoint, PointFacts } from './found-point.ts';
 import { withLatePolicies } from './kasten-points.ts';
+import { summarizeOffsite } from './offsite-points.ts';
 import { pointsOf } from './points.ts';
 
 /** Keeps the result below Temporal's 2 MiB payload limit. */
@@ -33,6 +34,7 @@ export function summarizeRestorePoints(
   const points = all.filter(inScope);
   const exposed = exposedClaims(facts, all).filter((one) => path === null || one.claim === path);
   const known = claimsWithData(facts.standing.claims).filter((one) => claim === null || one.name === claim);
+  const offsite = summarizeOffsite(facts, now);
   return {
     ...{ version: 1, cluster, namespace, claim, madeAt: new Date(now).toISOString() },
     velero: describeVelero(health),
@@ -46,6 +48,7 @@ export function summarizeRestorePoints(
     exposed: exposed.slice(0, mostExposed),
     exposedOmitted: Math.max(0, exposed.length - mostExposed),
     unread: unreadOf(facts),
+    ...(offsite !== null && { offsite }),
   };
 }
 
@@ -60,9 +63,9 @@ function ageOf({ takenAt }: Pick<FoundPoint, 'takenAt'>, now: number): number | 
 }
 
 /** Counts the older copies that the activities omitted. */
-function omittedBefore({ files, held, ebs, copies, kasten }: PointFacts): number {
-  return [files, held, ebs, kasten, ...copies.map(({ survey }) => survey)].reduce(
-    (sum, one) => sum + (one.kind === 'answer' ? one.answer.omitted : 0),
+function omittedBefore({ files, held, ebs, copies, kasten, offsite }: PointFacts): number {
+  return [files, held, ebs, kasten, offsite, ...copies.map(({ survey }) => survey)].reduce(
+    (sum, one) => sum + (one?.kind === 'answer' ? one.answer.omitted : 0),
     0,
   );
 }

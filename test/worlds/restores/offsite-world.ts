@@ -1,0 +1,38 @@
+/** Off-site copies of `prod`'s backups in the second account and the standby region, and an administrator's view of them. */
+import { EC2Client, paginateDescribeSnapshots, type Snapshot } from '@aws-sdk/client-ec2';
+import { ListObjectVersionsCommand, S3Client } from '@aws-sdk/client-s3';
+import { getDefaultCopyBucket } from '../../../config/copy-destinations.ts';
+import { secondAccountId, standbyRegion } from '../../../sandbox/aws/account.ts';
+import { sandboxCredentials, secondAccountKeyId } from '../../../sandbox/environment-file.ts';
+import type { Sandbox } from '../../../sandbox/sandbox.ts';
+
+/** An entry of a policy's `copies`. The external ID comes from cluster `dr` (`up --with regions`). */
+export const offsite = { region: standbyRegion, roleArn: `arn:aws:iam::${secondAccountId}:role/rekindle-dr` } as const;
+export const offsiteBucket = getDefaultCopyBucket(secondAccountId, standbyRegion);
+
+/** Clients for the standby region. Default: as the administrator of the second account. */
+export function openDestination(sandbox: Sandbox, accessKeyId: string = secondAccountKeyId) {
+  const connection = {
+    endpoint: sandbox.awsEndpoint,
+    region: standbyRegion,
+    credentials: { ...sandboxCredentials, accessKeyId },
+  };
+  const [ec2, s3] = [new EC2Client(connection), new S3Client({ ...connection, forcePathStyle: true })];
+  return {
+    ec2,
+    s3,
+    async listSnapshots(backup: string): Promise<Snapshot[]> {
+      const Filters = [{ Name: 'tag:rekindle.io/offsite-backup', Values: [backup] }];
+      const found: Snapshot[] = [];
+      for await (const { Snapshots = [] } of paginateDescribeSnapshots({ client: ec2 }, { Filters }))
+        found.push(...Snapshots);
+      return found;
+    },
+    /** Every version of the backup's files and manifest. */
+    async listFiles(backup: string) {
+      const list = (Prefix: string) => s3.send(new ListObjectVersionsCommand({ Bucket: offsiteBucket, Prefix }));
+      const pages = await Promise.all([`velero/prod/backups/${backup}/`, `manifests/prod/${backup}.json`].map(list));
+      return pages.flatMap(({ Versions = [] }) => Versions);
+    },
+  };
+}
