@@ -152,6 +152,7 @@ clusters:
         default:
           schedule: 17 2 * * *
           ttlHours: 168
+          # copies: [{ region: eu-west-1, roleArn: "arn:aws:iam::444455556666:role/rekindle-copies", lockDays: 14 }]
     # Apply with `npx rekindle schedules apply`.
     schedules:
       etcd-backup:

@@ -1,3 +1,4 @@
+import { type CopyDestination, getDefaultCopyBucket, listCopyDestinations } from '../../../config/copy-destinations.ts';
 import { type BackupPolicy, defaultBackupPolicy } from '../../../config/schema.ts';
 import { quote } from '../../../lib/shell-quote.ts';
 import type { NamedCluster, Procedure, Step } from '../../shared/by-hand/procedure.ts';
@@ -26,8 +27,51 @@ ${cluster.velero} backup logs "\${BACKUP:?}" | grep -E 'level=(warning|error)'`,
         },
       ],
     },
+    ...listCopyDestinations(cluster.inventory, cluster.name).map((destination) => ({
+      title: `copy a backup of policy ${destination.policy} to ${destination.id}`,
+      steps: copySteps(cluster, destination),
+    })),
   ],
 };
+
+function copySteps({ aws, velero, facts }: NamedCluster, destination: CopyDestination): Step[] {
+  const { region, accountId, bucket, prefix, kmsKeyId, lockDays, role } = destination;
+  const there = `aws --region ${region} --profile "\${DESTINATION_PROFILE:?}"`;
+  const isShared = accountId !== null && role?.roleArn !== facts.roleArn;
+  const share = (operation: string) =>
+    isShared
+      ? [
+          `${aws} ec2 modify-snapshot-attribute --snapshot-id "\${SNAPSHOT:?}" --attribute createVolumePermission --operation-type ${operation} --user-ids ${accountId}`,
+        ]
+      : [];
+  const { velero: source = '${VELERO_BUCKET:?}', veleroPrefix } = facts.buckets;
+  const folder = [source, veleroPrefix?.replace(/^\/+|\/+$/g, ''), 'backups'].filter(Boolean).join('/');
+  const target = bucket ?? getDefaultCopyBucket(accountId ?? '${ACCOUNT:?}', region);
+  return [
+    {
+      what: 'Copy each EBS snapshot of the backup, at most 20 at a time.',
+      commands: [
+        'BACKUP= SNAPSHOT= DESTINATION_PROFILE=',
+        `${velero} backup describe "\${BACKUP:?}" --details`,
+        ...share('add'),
+        `COPY=$(${there} ec2 copy-snapshot --source-region ${facts.region} --source-snapshot-id "\${SNAPSHOT:?}" --encrypted${kmsKeyId === null ? '' : ` --kms-key-id ${quote(kmsKeyId)}`} --description "$BACKUP $SNAPSHOT" --query SnapshotId --output text)`,
+        `${there} ec2 wait snapshot-completed --snapshot-ids "$COPY"`,
+        ...share('remove'),
+        ...(lockDays === null
+          ? []
+          : [`${there} ec2 lock-snapshot --snapshot-id "$COPY" --lock-mode compliance --lock-duration ${lockDays}`]),
+      ].join('\n'),
+      note: 'Repeat the wait until it succeeds. A snapshot under `aws/ebs` must first be copied under a customer managed key to be shared.',
+    },
+    {
+      what: "Copy Velero's files.",
+      commands: `
+${aws} s3 sync "s3://${folder}/\${BACKUP:?}/" "$BACKUP"
+${there} s3 sync "$BACKUP" "s3://${target}/${prefix}/backups/$BACKUP/"`,
+      note: 'Delete the local folder, which contains Secrets. This copy has no manifest and its files are not locked. Rekindle does not list it, and may delete its files after a week.',
+    },
+  ];
+}
 
 function policiesOf({ facts }: NamedCluster): [string, BackupPolicy][] {
   const { default: usual = defaultBackupPolicy, ...others } = facts.policies?.backups ?? {};
