@@ -35,7 +35,7 @@ ${cluster.velero} backup logs "\${BACKUP:?}" | grep -E 'level=(warning|error)'`,
 };
 
 function copySteps({ aws, velero, facts }: NamedCluster, destination: CopyDestination): Step[] {
-  const { region, accountId, bucket, prefix, kmsKeyId, lockDays, role } = destination;
+  const { region, accountId, bucket, kmsKeyId, lockDays, role } = destination;
   const there = `aws --region ${region} --profile "\${DESTINATION_PROFILE:?}"`;
   const isShared = accountId !== null && role?.roleArn !== facts.roleArn;
   const share = (operation: string) =>
@@ -44,9 +44,9 @@ function copySteps({ aws, velero, facts }: NamedCluster, destination: CopyDestin
           `${aws} ec2 modify-snapshot-attribute --snapshot-id "\${SNAPSHOT:?}" --attribute createVolumePermission --operation-type ${operation} --user-ids ${accountId}`,
         ]
       : [];
-  const { velero: source = '${VELERO_BUCKET:?}', veleroPrefix } = facts.buckets;
+  const { velero: source = `\${VELERO_BUCKET:?}`, veleroPrefix } = facts.buckets;
   const folder = [source, veleroPrefix?.replace(/^\/+|\/+$/g, ''), 'backups'].filter(Boolean).join('/');
-  const target = bucket ?? getDefaultCopyBucket(accountId ?? '${ACCOUNT:?}', region);
+  const target = bucket ?? getDefaultCopyBucket(accountId ?? `\${ACCOUNT:?}`, region);
   return [
     {
       what: 'Copy each EBS snapshot of the backup, at most 20 at a time.',
@@ -67,8 +67,8 @@ function copySteps({ aws, velero, facts }: NamedCluster, destination: CopyDestin
       what: "Copy Velero's files.",
       commands: `
 ${aws} s3 sync "s3://${folder}/\${BACKUP:?}/" "$BACKUP"
-${there} s3 sync "$BACKUP" "s3://${target}/${prefix}/backups/$BACKUP/"`,
-      note: 'Delete the local folder, which contains Secrets. This copy has no manifest and its files are not locked. Rekindle does not list it, and may delete its files after a week.',
+${there} s3 sync "$BACKUP" "s3://${target}/by-hand/${destination.cluster}/backups/$BACKUP/"`,
+      note: 'Delete the local folder, which contains Secrets. The files are not locked, and Rekindle neither lists nor expires this copy.',
     },
   ];
 }
