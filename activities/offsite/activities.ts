@@ -13,7 +13,7 @@ import { copySnapshots, type Route, releaseSource, requireOffsite } from './copy
 import { discardCopies, expireCopies } from './expire-copies.ts';
 import { finishCopy } from './finish-copy.ts';
 import type { SiteOpener } from './port.ts';
-import { getFinishedBackup, listFinishedBackups, readVolumes, type SourceCluster } from './source-backup.ts';
+import { getFinishedBackup, listFinishedBackups, readContent, type SourceCluster } from './source-backup.ts';
 import {
   type Destination,
   listCopiedBackups,
@@ -151,7 +151,7 @@ export function createOffsiteActivities({
       const source = openSource(place.cluster);
       const route = await openRoute(await open(place));
       if ((await readManifest(route.to, backup)) !== null) return { total: 0, pending: 0, failed: 0, failures: [] };
-      const { volumes } = await readVolumes(source, await getFinishedBackup(source, place.policy, backup));
+      const { volumes } = await readContent(source, await getFinishedBackup(source, place.policy, backup));
       return copySnapshots({ ...route, backup, recoveryId }, volumes);
     },
 

@@ -55,7 +55,7 @@ export async function inspectSnapshots({ from, to, receiver, pace }: Route, volu
   );
   const managedKeys = new Set<string | null>();
   for (const key of new Set(receiver === null ? [] : [...found.values()].flatMap(({ kmsKeyId }) => kmsKeyId ?? [])))
-    if (await from.permissions.isAwsManagedKey(key)) managedKeys.add(key);
+    if (await isAwsManaged(from, key)) managedKeys.add(key);
   const sources: SourceSnapshot[] = [];
   const omitted: OmittedVolume[] = [];
   for (const volume of volumes) {
@@ -71,6 +71,14 @@ export async function inspectSnapshots({ from, to, receiver, pace }: Route, volu
     else sources.push({ volume, snapshot, needsStaging });
   }
   return { sources, omitted };
+}
+
+/** If the key cannot be read, EC2 decides when the snapshot is shared. */
+function isAwsManaged({ permissions }: Site, key: string): Promise<boolean> {
+  return permissions.isAwsManagedKey(key).catch((error: unknown) => {
+    if (error instanceof RekindleError && !error.retryable) return false;
+    throw error;
+  });
 }
 
 /** The copies of each source snapshot: completed before pending before failed, then oldest first. */

@@ -31,7 +31,9 @@ export function selectExpired<Copy extends Judged>(copies: readonly Copy[], ttlH
   const sorted = copies.toSorted(newestFirst);
   const intact = sorted.filter(({ damage }) => damage.length === 0);
   const pathOf = ({ namespace, claim }: { namespace: string; claim: string }) => `${namespace}/${claim}`;
-  const newestWith = new Map(intact.toReversed().flatMap((copy) => copy.volumes.map((one) => [pathOf(one), copy])));
+  const newestWith = new Map(
+    intact.toReversed().flatMap((copy) => copy.volumes.map((one) => [pathOf(one), copy] as const)),
+  );
   const [latest] = sorted;
   const needed = new Set([
     intact[0],

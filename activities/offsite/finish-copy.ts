@@ -4,7 +4,7 @@ import { forEachLimited } from '../../lib/concurrency.ts';
 import { describeStore } from '../velero/api/stored-backups.ts';
 import { type CopiedVolume, manifestSchema, type OffsiteManifest } from './contract.ts';
 import { inspectSnapshots, listCopiesBySource, type Route } from './copy-snapshots.ts';
-import { type FinishedBackup, readNamespaces, readVolumes, type SourceCluster } from './source-backup.ts';
+import { type FinishedBackup, readContent, type SourceCluster } from './source-backup.ts';
 import { callsAtOnce, getBackupFolder, getManifestKey } from './stored-copies.ts';
 
 const dayMs = 86_400_000;
@@ -17,8 +17,7 @@ const valuesPerFilter = 200;
 export async function finishCopy(route: Route, source: SourceCluster, backup: FinishedBackup): Promise<void> {
   const { from, to, pace } = route;
   const { cluster, policy, lockDays } = to.settings;
-  const { volumes, omitted } = await describeVolumes(route, source, backup);
-  const namespaces = await readNamespaces(source, backup);
+  const { namespaces, volumes, omitted } = await describeContent(route, source, backup);
   const lockEnd = () => (lockDays === null ? null : new Date(pace.now() + lockDays * dayMs));
   const { files, lockEnds } = await copyFiles(route, source, backup, lockEnd());
   if (lockDays !== null) lockEnds.push(...(await lockSnapshots(route, volumes, lockDays)));
@@ -40,9 +39,9 @@ export async function finishCopy(route: Route, source: SourceCluster, backup: Fi
   });
 }
 
-async function describeVolumes(route: Route, source: SourceCluster, backup: FinishedBackup) {
+async function describeContent(route: Route, source: SourceCluster, backup: FinishedBackup) {
   const { from, to, pace } = route;
-  const saved = await readVolumes(source, backup);
+  const saved = await readContent(source, backup);
   const { sources, omitted } = await inspectSnapshots(route, saved.volumes);
   const copies = await listCopiesBySource(to.site, to, backup.backup);
   // Velero records no zone or type for a CSI snapshot.
@@ -71,7 +70,7 @@ async function describeVolumes(route: Route, source: SourceCluster, backup: Fini
       kmsKeyId: copy.kmsKeyId,
     };
   });
-  return { volumes, omitted: [...omitted, ...saved.omitted] };
+  return { namespaces: saved.namespaces, volumes, omitted: [...omitted, ...saved.omitted] };
 }
 
 /** Streams each file through the worker, so that neither account needs access to the other's bucket. */

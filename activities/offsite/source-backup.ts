@@ -65,15 +65,21 @@ async function readFile(
   });
 }
 
-export async function readNamespaces(source: SourceCluster, backup: FinishedBackup): Promise<string[]> {
-  const text = await readFile(source, backup, 'BackupResourceList');
-  const items = parseBackupList(text, `BackupResourceList of ${backup.backup}`);
-  return [...new Set(items.flatMap(({ namespace }) => namespace ?? []))].sort();
-}
-
-export async function readVolumes(source: SourceCluster, backup: FinishedBackup) {
-  const text = await readFile(source, backup, 'BackupVolumeInfos');
-  return classifyVolumes(parseVolumeRecords(text, `BackupVolumeInfos of ${backup.backup}`));
+/** With cluster resources, Velero also snapshots the PVs of PVCs that the policy excludes. Their data is not copied. */
+export async function readContent(source: SourceCluster, backup: FinishedBackup) {
+  const [list, infos] = await Promise.all([
+    readFile(source, backup, 'BackupResourceList'),
+    readFile(source, backup, 'BackupVolumeInfos'),
+  ]);
+  const items = parseBackupList(list, `BackupResourceList of ${backup.backup}`);
+  const claims = new Set(
+    items.flatMap(({ type, namespace, name }) => (type === 'v1/PersistentVolumeClaim' ? `${namespace}/${name}` : [])),
+  );
+  const records = parseVolumeRecords(infos, `BackupVolumeInfos of ${backup.backup}`);
+  return {
+    namespaces: [...new Set(items.flatMap(({ namespace }) => namespace ?? []))].sort(),
+    ...classifyVolumes(records.filter(({ pvcNamespace, pvcName }) => claims.has(`${pvcNamespace}/${pvcName}`))),
+  };
 }
 
 /** Separates the PVCs whose data is in an EBS snapshot from the others. Pure. */

@@ -107,6 +107,10 @@ async function takeEncryptedBackup(policy: keyof typeof policies): Promise<strin
   return name;
 }
 
+async function listShares(backup: string) {
+  return (await readSharing(sandbox, prod, backup)).flatMap(({ accounts, tags }) => [...accounts, ...tags]);
+}
+
 async function readManifest(backup: string) {
   const { Body } = await destination.s3.send(new GetObjectCommand({ Bucket, Key: `manifests/prod/${backup}.json` }));
   return manifestSchema.parse(JSON.parse((await Body?.transformToString()) ?? ''));
@@ -117,7 +121,10 @@ it('copies a backup to another region and account, where no credentials can dele
   const { result, text, backup } = await run('locked');
   expect(result.status, text).toBe('recovered');
   expect((await prod.front.journal({ after })).filter(({ denied }) => denied !== undefined)).toEqual([]);
-  const [original] = await prod.cloud.snapshots({ 'tag:velero.io/backup': backup });
+  const [original] = await prod.cloud.snapshots({
+    'tag:velero.io/backup': backup,
+    'tag:kubernetes.io/created-for/pvc/namespace': one,
+  });
   const [copy, ...others] = await destination.listSnapshots(backup);
   expect(others).toEqual([]);
   expect(copy).toMatchObject({
@@ -133,7 +140,7 @@ it('copies a backup to another region and account, where no credentials can dele
       takenAt: original?.StartTime?.toISOString(),
     },
   ]);
-  expect(await readSharing(sandbox, prod, backup)).toMatchObject([{ accounts: [], tags: [] }]);
+  expect(await listShares(backup)).toEqual([]);
 
   const files = await destination.listFiles(backup);
   expect(files.length).toBeGreaterThan(5);
@@ -205,7 +212,7 @@ it('ends as partial, without a manifest, if a copy ends in state error', async (
   expect(result.status, text).toBe('partial');
   expect(text).toMatch(/state error: Given key ID is not accessible/);
   expect(await destination.listFiles(backup)).toEqual([]);
-  expect(await readSharing(sandbox, prod, backup)).toMatchObject([{ accounts: [], tags: [] }]);
+  expect(await listShares(backup)).toEqual([]);
 });
 
 it('copies the backups of the Velero Schedule', async () => {

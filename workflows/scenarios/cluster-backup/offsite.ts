@@ -93,7 +93,9 @@ export function offsiteSteps(
         title: `Copy the EBS snapshots and Velero files off-site${lock}`,
         ...{ target, effect: 'create', expectedSeconds: 600, skippable: true },
         async run() {
-          const result = await copyBackups(place, memory.outcome?.backup.name ?? null, context);
+          const { name = null, phase } = memory.outcome?.backup ?? {};
+          const hasData = phase === 'Completed' || phase === 'PartiallyFailed';
+          const result = await copyBackups(place, hasData ? name : null, context);
           memory.offsite = { ...memory.offsite, [plan.destination]: result };
           return [
             `${plural(result.copied.length, 'backup')} copied`,
