@@ -8,6 +8,7 @@
  * The owner of a volume in use is recorded by whoever runs it in `<root>/volumes/<vol-id>.owner.json`.
  */
 import { execFile } from 'node:child_process';
+import { existsSync, renameSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -73,7 +74,23 @@ export class VolumeDirectories {
 
   /** Never fails: what could not be removed is said in the log, and is out of the way in any case. */
   async deleteVolume(volumeId: string): Promise<void> {
-    await this.inTurn(volumeId, () => remove(this.volume(volumeId)));
+    await this.inTurn(volumeId, async () => {
+      await remove(this.volume(volumeId));
+      await remove(this.binnedVolume(volumeId));
+    });
+  }
+
+  /** Moves the data out of its owner's reach while the volume is in the Recycle Bin. */
+  binVolume(volumeId: string): void {
+    if (existsSync(this.volume(volumeId))) renameSync(this.volume(volumeId), this.binnedVolume(volumeId));
+  }
+
+  restoreVolume(volumeId: string): void {
+    if (existsSync(this.binnedVolume(volumeId))) renameSync(this.binnedVolume(volumeId), this.volume(volumeId));
+  }
+
+  private binnedVolume(volumeId: string): string {
+    return `${this.volume(volumeId)}.binned`;
   }
 
   async deleteSnapshot(snapshotId: string): Promise<void> {

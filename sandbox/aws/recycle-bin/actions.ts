@@ -16,6 +16,7 @@ export function binVolume(world: World, id: string): boolean {
   const binned = findRetention(world, 'EBS_VOLUME', homeRegion, { ...volume, attachments: [] });
   if (binned === null) return false;
   world.binnedVolumes.put(id, binned);
+  world.directories.binVolume(id);
   return world.volumes.delete(id);
 }
 
@@ -75,6 +76,7 @@ const restoreVolume: Action = (world, parameters) => {
   const binned = world.binnedVolumes.get(id);
   if (!binned) throw new AwsFailure('InvalidVolume.NotFound', `The volume '${id}' is not in the Recycle Bin.`);
   stopDryRun(parameters);
+  world.directories.restoreVolume(id);
   world.volumes.put(id, binned.resource);
   world.binnedVolumes.delete(id);
   return succeeded;

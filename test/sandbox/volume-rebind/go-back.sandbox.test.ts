@@ -60,7 +60,7 @@ it('asOf brings back the state before a table was dropped, and then an earlier o
   await snapshotVolume(ground.access, namespace, pvc, handle);
 
   const early = await ground.recover({ namespace, pvc, asOf: '2020-01-01T00:00:00Z' });
-  expect(early.result).toMatchObject({ status: 'refused', code: 'as-of-too-early' });
+  expect(early.result).toMatchObject({ status: 'refused', reason: 'as-of-too-early' });
   const ended = await recoverWithApproval({ namespace, pvc, asOf });
 
   expect(ended.result.status).toBe('recovered');
