@@ -18,7 +18,7 @@ export interface DemoConsole {
 }
 
 /** Replaces any earlier console, its token and its link. `sandbox down` stops it. */
-export async function startConsole({ context, env }: Sandbox): Promise<DemoConsole> {
+export async function startConsole({ context, env }: Pick<Sandbox, 'context' | 'env'>): Promise<DemoConsole> {
   const name = 'rekindle-console';
   await stopProcess(context, name);
   const writeSecret = (file: string, text: string): string => {

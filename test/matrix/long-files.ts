@@ -5,6 +5,7 @@
  */
 export const longFiles: Readonly<Record<string, string>> = {
   'test/workflow/console/every-screen.workflow.test.ts': 'test/workflow/console/dashboards.workflow.test.ts',
+  'test/workflow/console/demo-console.workflow.test.ts': 'test/unit/server/console',
   'test/sandbox/demo/readme.faults.test.ts': 'test/sandbox/cli/cli.sandbox.test.ts',
   'test/sandbox/cluster-backup/csi.velero.test.ts': 'test/unit/workflows/scenarios/cluster-backup',
   'test/sandbox/cluster-backup/offsite.faults.test.ts': 'test/unit/activities/offsite',

@@ -29,6 +29,8 @@ export function findRpoGaps(points: readonly RestorePoint[], targetSeconds: numb
 /** A daily backup that starts a few seconds later than the day before does not miss a 24 h target. */
 const scheduleJitterSeconds = 60;
 
+const dayFormat = new Intl.DateTimeFormat('en-US', { month: 'short', day: 'numeric', timeZone: 'UTC' });
+
 export interface Lane {
   readonly title: string;
   readonly points: readonly RestorePoint[];
@@ -50,7 +52,7 @@ export function timeAxis(
 ): Html {
   const scale = scaleUtc([from, to], [2, 98]).clamp(true);
   const x = (time: number | Date) => `${scale(time).toFixed(2)}%`;
-  const ticks = scale.ticks(4).filter((tick) => scale(tick) > 7 && scale(tick) < 84);
+  const ticks = scale.ticks(3).filter((tick) => scale(tick) > 7 && scale(tick) < 84);
   const grid = ticks.map((tick) => html`<line x1="${x(tick)}" x2="${x(tick)}" y1="0" y2="100%" />`);
   const drawLane = ({ title, points, gaps }: Lane) => {
     const bands = gaps
@@ -76,7 +78,7 @@ export function timeAxis(
   };
   const labels = ticks.map((tick) => {
     const text = formatMinute(tick);
-    return html`<text class="tick" x="${x(tick)}" y="14" text-anchor="middle">${text.endsWith('00:00') ? text.slice(5, 10) : text.slice(11)}</text>`;
+    return html`<text class="tick" x="${x(tick)}" y="14" text-anchor="middle">${text.endsWith('00:00') ? dayFormat.format(tick) : text.slice(11)}</text>`;
   });
   return html`<div class="axis">${lanes.map(drawLane)}<svg aria-hidden="true" height="20">${labels}<text class="tick" x="99%" y="14" text-anchor="end">now</text></svg></div>
 <p class="legend"><span class="key usable">Restore point</span> <span class="key offsite">Off-site</span> <span class="key verified">Verified</span> <span class="key unusable">Unusable</span> <span class="key gap">Gap over the RPO target</span></p>`;

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Client, defaultPayloadConverter } from '@temporalio/client';
+import type { Client } from '@temporalio/client';
 import pMap from 'p-map';
 import { RecoveryHistory } from '../../../client/reports/recovery-history.ts';
 import { ReportArchive } from '../../../client/reports/report-archive.ts';
@@ -18,6 +18,7 @@ import { workflowId as readinessId } from '../../../workflows/services/readiness
 import { reportOf } from '../../unit/client/reports/html/report-of.ts';
 import { clusterNames, hour, readinessOf } from '../../unit/server/console/fleet.ts';
 import { writeCallers } from '../../worlds/server-process.ts';
+import { storeRun } from '../../worlds/store-run.ts';
 import { startTemporal } from '../../worlds/temporary-temporal.ts';
 import { renderTable } from '../sections.ts';
 
@@ -189,28 +190,4 @@ async function seed(client: Client, names: readonly string[], count: number): Pr
     findUnfinished: async () => null,
     close: () => {},
   };
-}
-
-type RunOptions = Pick<Parameters<Client['workflow']['start']>[1], 'workflowId' | 'typedSearchAttributes'>;
-
-/** Starts a workflow and completes a task directly, which costs far less than a worker. Returns the run id. */
-async function storeRun(client: Client, options: RunOptions, result: unknown): Promise<string> {
-  const { namespace } = client.options;
-  // Runs with different results must not take each other's tasks.
-  const name = result === null ? 'seed' : options.workflowId;
-  const { firstExecutionRunId } = await client.workflow.start('seed', {
-    ...options,
-    taskQueue: name,
-    workflowTaskTimeout: '2 minutes',
-  });
-  let taskToken: Uint8Array = new Uint8Array();
-  while (taskToken.length === 0)
-    ({ taskToken } = await client.workflowService.pollWorkflowTaskQueue({ namespace, taskQueue: { name } }));
-  const payloads = [defaultPayloadConverter.toPayload(result)];
-  const completeWorkflow = 4;
-  await client.workflowService.respondWorkflowTaskCompleted({
-    ...{ namespace, taskToken },
-    commands: [{ commandType: completeWorkflow, completeWorkflowExecutionCommandAttributes: { result: { payloads } } }],
-  });
-  return firstExecutionRunId;
 }
