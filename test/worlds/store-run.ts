@@ -14,8 +14,7 @@ export async function storeRun(client: Client, options: RunOptions, result: unkn
   });
   const poll = () => client.workflowService.pollWorkflowTaskQueue({ namespace, taskQueue: { name } });
   let taskToken: Uint8Array = new Uint8Array();
-  while (taskToken.length === 0)
-    ({ taskToken } = await client.withDeadline(Date.now() + 70_000, poll));
+  while (taskToken.length === 0) ({ taskToken } = await client.withDeadline(Date.now() + 70_000, poll));
   const payloads = [defaultPayloadConverter.toPayload(result)];
   const completeWorkflow = 4;
   await client.workflowService.respondWorkflowTaskCompleted({

@@ -243,6 +243,9 @@ function dryRunForm({ caller, csrf }: Viewer, { cluster, namespace = '' }: Selec
   const { claim, takenAt, usable } = point;
   const scenario = claim === null ? 'namespace-restore' : 'volume-rebind';
   if (!usable || takenAt === null || !hasRole(caller, 'operator', { scenario, clusters: [cluster] })) return '';
+  // Neither scenario reads the copies of a backup policy, so `asOf` would select another point.
+  if (point.offsite !== undefined)
+    return html`<a class="button small" href="${pathWith('/start/cross-cluster-restore', { fromCluster: cluster })}">Restore elsewhere</a>`;
   const input =
     claim === null
       ? { namespaces: namespace, backup: 'latest' }

@@ -37,8 +37,8 @@ export interface Lane {
   readonly gaps: readonly Period[];
 }
 
-export function isOffsite({ domain }: RestorePoint): boolean {
-  return domain === 'elsewhere';
+export function isOffsite({ domain, offsite }: RestorePoint): boolean {
+  return domain === 'elsewhere' || offsite !== undefined;
 }
 
 /**

@@ -42,6 +42,7 @@ it('lets neither an unusable point nor the copy of one PVC close a gap of the na
 
 it.each([
   ['volume-rebind', 'shop/data', { namespace: 'shop', pvc: 'data' }],
+  ['namespace-restore', null, { namespaces: ['shop'], backup: 'latest' }],
 ])('starts a dry run of %s with the time of the chosen point', async (slug, claim, input) => {
   const point = pointOf(day, { claim });
   const { open, send, logIn, done } = browserOf({ backups: async () => backupsOf([point]) });
