@@ -1,6 +1,8 @@
 import { tmpdir } from 'node:os';
 import { Context } from '@temporalio/activity';
 import { createInventoryActivities } from '../activities/admission/activities.ts';
+import { findCluster } from '../activities/admission/admission.ts';
+import { getAccount } from '../activities/admission/offsite-access.ts';
 import { createEc2Activities } from '../activities/aws/ec2/activities.ts';
 import { connectEks } from '../activities/aws/eks/client.ts';
 import type { EksApi, ManagedNodeGroup } from '../activities/aws/eks/port.ts';
@@ -143,6 +145,10 @@ export function createAllActivities(
       databases,
       volumes,
       machines,
+      locate: (name) => {
+        const cluster = findCluster(inventory, name);
+        return { region: cluster.region, accountId: getAccount(cluster) };
+      },
       mayBreak: (cluster) => ownValue(inventory.clusters, cluster)?.drill === true,
       probing: (source, cluster) => ({
         endpoints: ownValue(inventory.clusters, source)?.drills.outOfReach ?? [],

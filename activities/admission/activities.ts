@@ -7,16 +7,13 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ownValue } from '../../lib/objects.ts';
 import { admit, findCluster } from './admission.ts';
 import type { BackupPolicyFacts, InventoryActivities } from './contract.ts';
+import { findOffsiteAccess, getAccount } from './offsite-access.ts';
 
 export interface InventoryDependencies {
   readonly inventory: Inventory;
   readonly inputSchemas: Readonly<Partial<Record<Slug, z.ZodType>>>;
   /** Whether this worker can save checkpoints. */
   readonly checkpoints?: boolean;
-}
-
-function getAccount({ roleArn }: Cluster): string | undefined {
-  return roleArn?.split(':')[4];
 }
 
 export function createInventoryActivities({
@@ -41,6 +38,10 @@ export function createInventoryActivities({
       const foreignClusters = Object.entries(inventory.clusters)
         .filter(([, other]) => getAccount(other) !== getAccount(source))
         .map(([name]) => name);
+      const offsite = Object.keys(inventory.clusters).flatMap((target) => {
+        const access = findOffsiteAccess(inventory, cluster, target);
+        return access === undefined ? [] : [[target, access] as const];
+      });
       return {
         region,
         bucket: buckets.velero ?? null,
@@ -48,6 +49,7 @@ export function createInventoryActivities({
         readCredential: velero.readCredential ?? null,
         artefactBucket: buckets.artefacts,
         ...(foreignClusters.length > 0 && { foreignClusters }),
+        ...(offsite.length > 0 && { offsite: Object.fromEntries(offsite) }),
       };
     },
     async readBackupPolicy({ cluster, policy }) {

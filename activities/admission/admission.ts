@@ -4,10 +4,12 @@ import { getAwsClusterName } from '../../config/aws-access.ts';
 import { checkInput } from '../../config/check-input.ts';
 import type { ApprovalMode, Cluster, Contact, Inventory } from '../../config/schema.ts';
 import { unknownCluster } from '../../config/settings.ts';
+import { type BackupSource, usesOffsiteCopies } from '../../contracts/backup-source.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { NotificationSettings } from '../../contracts/notifications/contract.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { findOffsiteAccess } from './offsite-access.ts';
 
 /**
  * Validates a recovery's input and applies the inventory's defaults. The input overrides the inventory, except that it
@@ -29,11 +31,23 @@ export function admit(inventory: Inventory, schema: z.ZodType, slug: Slug, given
     settings: {
       ...buildRunSettings(inventory, cluster, approval.timeoutSeconds),
       ...getClusterNames(inventory, input.cluster, cluster),
+      ...(slug === 'recovery-drill' && getOffsiteDrillSettings(inventory, input)),
       fourEyes: approval.fourEyes,
       ...(approval.fourEyes && { comparesAccounts: true }),
       ...getProofSettings(inventory, approval),
     },
   };
+}
+
+/** A drill from off-site copies must work without the source's region, so its report goes to the drill cluster's bucket. */
+function getOffsiteDrillSettings(
+  inventory: Inventory,
+  input: RecoveryInput & { readonly drillCluster?: string; readonly backupSource?: BackupSource },
+) {
+  const { cluster, drillCluster = '', backupSource } = input;
+  if (!usesOffsiteCopies(backupSource, findOffsiteAccess(inventory, cluster, drillCluster))) return {};
+  const { region, buckets } = findCluster(inventory, drillCluster);
+  return { region, artefactBucket: buckets.artefacts };
 }
 
 /** Clusters in different regions or accounts can have the same EKS name. */

@@ -55,6 +55,15 @@ export interface BackupStoreFacts {
   readonly artefactBucket: string;
   /** Clusters that may be in another AWS account, judging by `roleArn`. Absent: none. */
   readonly foreignClusters?: readonly string[];
+  /** By the clusters in whose region and account a backup policy keeps copies. Absent: none. */
+  readonly offsite?: Readonly<Record<string, OffsiteAccess>>;
+}
+
+export interface OffsiteAccess {
+  /** IDs of the destinations. */
+  readonly destinations: readonly string[];
+  /** The source's own snapshots are in another region or account, so a restore uses the copies unless told otherwise. */
+  readonly isDefault: boolean;
 }
 
 export interface VeleroSettings {

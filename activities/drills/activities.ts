@@ -15,7 +15,7 @@ export { defaultProbeImage } from './probe.ts';
 import type { ConsistencyCheck } from '../../config/schema.ts';
 import { ownValue } from '../../lib/objects.ts';
 import { createDatabaseActivities } from '../databases/activities.ts';
-import type { CheckDataInput, CheckedData } from './contract.ts';
+import type { CheckDataInput, CheckedData, InspectDrillClusterInput, WorkerNode } from './contract.ts';
 
 export interface DrillDependencies {
   readonly databases: DatabaseDependencies;
@@ -24,6 +24,8 @@ export interface DrillDependencies {
   readonly probing: (source: string, cluster: string) => ProbeSettings;
   /** Whether the inventory allows fault injection in the cluster. */
   readonly mayBreak: (cluster: string) => boolean;
+  /** The inventory's region and account of a cluster. The account is null without `roleArn`. */
+  readonly locate?: (cluster: string) => { readonly region: string; readonly accountId: string | null };
   readonly machines: AutoScalingRegions;
   readonly pace?: ActivityRuntime;
 }
@@ -33,14 +35,29 @@ export function createDrillActivities({
   volumes,
   probing,
   mayBreak,
+  locate,
   machines,
   pace = activityRuntime,
 }: DrillDependencies): DrillActivities {
   const open = (name: string) => databases.clusters.cluster(name);
+
+  /** Counts the nodes in another region than the source, or else those that EC2 finds in another account. */
+  async function countElsewhere({ source, cluster }: InspectDrillClusterInput, nodes: readonly WorkerNode[]) {
+    if (locate === undefined) return 0;
+    const [from, to] = [locate(source), locate(cluster)];
+    if (from.region !== to.region) return nodes.filter(({ zone }) => zone.startsWith(to.region)).length;
+    if (from.accountId === null || to.accountId === null || from.accountId === to.accountId) return 0;
+    const instanceIds = nodes.map(({ instanceId }) => instanceId);
+    const found = await machines.region(to.region).machines(instanceIds, pace.signal());
+    return found.filter(({ state }) => state !== 'missing' && state !== 'unknown').length;
+  }
+
   return {
     /** Read-only. */
     surveyDrillGround: async (input) => ({
-      ...(await inspectDrillCluster(open(input.source), open(input.cluster), input, pace.signal())),
+      ...(await inspectDrillCluster(open(input.source), open(input.cluster), input, pace.signal(), (nodes) =>
+        countElsewhere(input, nodes),
+      )),
       mayBreak: mayBreak(input.cluster),
     }),
 
@@ -75,7 +92,7 @@ export function createDrillActivities({
 
     /** Read-only. */
     findDrillRemains: (input) => {
-      const backups = databases.regions.region(input.store.region);
+      const backups = databases.regions.region(input.store?.region ?? input.region);
       return findDrillResources(open(input.cluster), volumes.region(input.region), backups, input, pace.signal());
     },
 

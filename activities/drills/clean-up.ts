@@ -199,7 +199,10 @@ export async function findDrillResources(
     ec2Volumes: await listExistingVolumes(ec2, volumeIds, signal),
     // Velero writes restore results next to the backup whatever the location's access mode, if its credentials allow
     // it.
-    bucketObjects: (await backups.list(store.bucket, `${folderOf(store, 'restores')}rekindle-${recoveryId}`, signal))
+    bucketObjects: (store
+      ? await backups.list(store.bucket, `${folderOf(store, 'restores')}rekindle-${recoveryId}`, signal)
+      : []
+    )
       .map(({ key }) => key)
       .slice(0, maxNames),
   };

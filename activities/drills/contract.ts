@@ -29,6 +29,12 @@ export type NamesInDrill = Readonly<Record<string, string>>;
 export interface DrillClusterFacts {
   /** Both clusters have the same `kube-system` UID. */
   readonly sameCluster: boolean;
+  /** Present if an optional source did not answer. The comparisons with the source are then empty. */
+  readonly unreachableSource?: {
+    /** The drill cluster's nodes that are known to run outside the source's region or account. */
+    readonly nodesElsewhere: number;
+    readonly nodes: number;
+  };
   /** Machines that are nodes of both, at most 20. */
   readonly sharedNodes: readonly string[];
   readonly nodes: { readonly source: number; readonly drill: number };
@@ -120,6 +126,8 @@ export interface DrillActivities {
 
 const namesInDrill = z.record(name, name);
 const between = { source: name, ...ofCluster } as const;
+/** Set in a drill from off-site copies, which continues if the source does not answer. */
+const optionalSource = { isSourceOptional: z.exactOptional(z.literal(true)) } as const;
 const object = z.object({ name: objectName, uid: text });
 const remains = z.object({
   namespaces: z.array(z.object({ name, uid: text })),
@@ -144,15 +152,22 @@ const remains = z.object({
 export const drillInputs = {
   surveyDrillGround: z.strictObject({
     ...between,
+    ...optionalSource,
     /** Namespaces to create in the drill cluster. */
     namespaces: z.array(name),
     /** Identifies earlier drills between the same two clusters, which may have left resources behind. */
     workflowId,
   }),
-  findEarlierDrills: z.strictObject({ ...between, ...store }),
-  isolateNamespaces: z.strictObject({ ...between, ...identity, namespaces: namesInDrill }),
+  findEarlierDrills: z.strictObject({
+    ...between,
+    ...store,
+    /** The bucket is the drill cluster's, whose role may list only its own reports. */
+    isOwnBucket: z.exactOptional(z.literal(true)),
+  }),
+  isolateNamespaces: z.strictObject({ ...between, ...optionalSource, ...identity, namespaces: namesInDrill }),
   probeProduction: z.strictObject({
     ...between,
+    ...optionalSource,
     ...identity,
     /** In the drill cluster. */
     namespace: name,
@@ -182,8 +197,8 @@ export const drillInputs = {
     recoveryId,
     /** EBS volumes found earlier, which must no longer exist. */
     volumeIds: z.array(awsId),
-    /** The source's Velero bucket, which must contain nothing from the drill. */
-    store: z.object(backupStore),
+    /** The source's Velero bucket, which must contain nothing from the drill. Absent for off-site copies. */
+    store: z.exactOptional(z.object(backupStore)),
   }),
   removeDrillRemains: z.strictObject({
     ...ofCluster,

@@ -40,11 +40,11 @@ export interface ReportStore {
 /** The newest drills between the same two clusters, excluding dry runs. */
 export async function listEarlierDrills(
   { regions, keys }: ReportStore,
-  { source, cluster, region, bucket }: FindEarlierInput,
+  { source, cluster, region, bucket, isOwnBucket }: FindEarlierInput,
   signal: AbortSignal,
 ): Promise<EarlierDrills> {
   const store = regions.region(region);
-  const listed = await store.list(bucket, `reports/recovery-drill/${source}/`, signal);
+  const listed = await store.list(bucket, `reports/recovery-drill/${source}/${isOwnBucket ? cluster : ''}`, signal);
   const reports = listed.filter(({ key }) => key.endsWith('/report.json')).sort(newestFirst);
   const drills: EarlierDrill[] = [];
   const skipped: string[] = [];

@@ -3,6 +3,7 @@ import { getRecoveryId, workflowAnnotation } from '../kubernetes/api/annotations
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import type { DrillClusterFacts, InspectDrillClusterInput, Leftover, WorkerNode } from './contract.ts';
+import { readSource } from './optional-source.ts';
 
 const maxNames = 20;
 const maxWorkers = 500;
@@ -16,19 +17,28 @@ interface NodeObject extends KubernetesObject {
 export async function inspectDrillCluster(
   source: KubernetesPort,
   drill: KubernetesPort,
-  { namespaces: wanted, workflowId }: InspectDrillClusterInput,
+  input: InspectDrillClusterInput,
   signal: AbortSignal,
+  countElsewhere: (workers: readonly WorkerNode[]) => Promise<number> = async () => 0,
 ): Promise<Omit<DrillClusterFacts, 'mayBreak'>> {
   const system = { name: 'kube-system' };
-  const [ownUid, otherUid, ownNodes, otherNodes, namespaces] = await Promise.all([
-    source.read(kinds.namespace, system, signal).then((found) => found?.metadata.uid ?? null),
+  const { namespaces: wanted, workflowId } = input;
+  const [own, otherUid, otherNodes, namespaces] = await Promise.all([
+    readSource(input, signal, (limited) =>
+      Promise.all([source.read(kinds.namespace, system, limited), source.list<NodeObject>(kinds.node, {}, limited)]),
+    ),
     drill.read(kinds.namespace, system, signal).then((found) => found?.metadata.uid ?? null),
-    source.list<NodeObject>(kinds.node, {}, signal),
     drill.list<NodeObject>(kinds.node, {}, signal),
     drill.list(kinds.namespace, {}, signal),
   ]);
+  const [ownSystem, ownNodes = []] = own ?? [];
+  const ownUid = ownSystem?.metadata.uid ?? null;
   const machines = new Set(ownNodes.flatMap(machineOf));
+  const instances = otherNodes.flatMap(instanceOf);
   return {
+    ...(own === undefined && {
+      unreachableSource: { nodesElsewhere: await countElsewhere(instances), nodes: instances.length },
+    }),
     // Without a UID, assume that they are the same cluster.
     sameCluster: ownUid === null || otherUid === null || ownUid === otherUid,
     sharedNodes: otherNodes
@@ -56,12 +66,16 @@ function machineOf({ spec, status }: NodeObject): string[] {
 const controlPlane = ['node-role.kubernetes.io/control-plane', 'node-role.kubernetes.io/master'];
 
 /** Only EC2 nodes, with a provider id like `aws:///us-east-1a/i-0123`. */
+function instanceOf({ metadata, spec }: NodeObject): WorkerNode[] {
+  const [, zone, instanceId] = /^aws:\/\/\/([a-z0-9-]+)\/(i-[0-9a-f]+)$/.exec(spec?.providerID ?? '') ?? [];
+  return zone === undefined || instanceId === undefined ? [] : [{ name: metadata.name, instanceId, zone }];
+}
+
 export function workerOf(node: NodeObject): WorkerNode[] {
-  const { name, labels = {} } = node.metadata;
-  const [, zone, instanceId] = /^aws:\/\/\/([a-z0-9-]+)\/(i-[0-9a-f]+)$/.exec(node.spec?.providerID ?? '') ?? [];
-  if (zone === undefined || instanceId === undefined || controlPlane.some((label) => label in labels)) return [];
+  const { labels = {} } = node.metadata;
+  if (controlPlane.some((label) => label in labels)) return [];
   // EC2 does not let a user stop an instance of EKS Auto Mode.
-  return labels['eks.amazonaws.com/compute-type'] === 'auto' ? [] : [{ name, instanceId, zone }];
+  return labels['eks.amazonaws.com/compute-type'] === 'auto' ? [] : instanceOf(node);
 }
 
 /** Temporal adds the time to the id of a run that a schedule starts. */

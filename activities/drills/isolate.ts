@@ -5,6 +5,7 @@ import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotation
 import { kind, kinds } from '../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import type { IsolateInput } from './contract.ts';
+import { readSource } from './optional-source.ts';
 
 const policyName = 'rekindle-drill';
 export const probePod = 'rekindle-drill-probe';
@@ -28,14 +29,17 @@ export interface ApiAddress {
 export async function isolate(
   source: KubernetesPort,
   drill: KubernetesPort,
-  { namespaces, recoveryId, workflowId }: IsolateInput,
+  input: IsolateInput,
   signal: AbortSignal,
 ): Promise<string> {
+  const { namespaces, recoveryId, workflowId } = input;
+  const originals = await readSource(input, signal, (limited) =>
+    Promise.all(Object.keys(namespaces).map((name) => source.read(kinds.namespace, { name }, limited))),
+  );
   const own = await apiAddresses(drill, signal);
   const marks = recoveryAnnotations({ recoveryId, workflowId });
-  for (const [from, name] of Object.entries(namespaces)) {
-    const original = await source.read(kinds.namespace, { name: from }, signal);
-    const labels = { ...labelsOf(original), [drillLabel]: recoveryId };
+  for (const [index, name] of Object.values(namespaces).entries()) {
+    const labels = { ...labelsOf(originals?.[index] ?? null), [drillLabel]: recoveryId };
     await createOnce(drill, { metadata: { name, labels, annotations: marks } }, recoveryId);
     const policy = {
       metadata: { namespace: name, name: policyName, annotations: marks },

@@ -9,6 +9,7 @@ import { isReady } from '../kubernetes/workloads/workload-status.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
 import type { ProbeAnswer, ProbeInput } from './contract.ts';
 import { apiAddresses, probePod } from './isolate.ts';
+import { readSource } from './optional-source.ts';
 
 const script = readFileSync(new URL('./scripts/reach.sh', import.meta.url), 'utf8');
 
@@ -46,7 +47,9 @@ export async function probeProduction(
 ): Promise<ProbeAnswer> {
   const until = getWaitDeadline(pace, pace.began(), input.limitSeconds);
   const [control] = (await apiAddresses(drill, pace.signal())).toReversed();
-  const asked = [endpointOf(await source.getServer()), ...settings.endpoints, instanceMetadata];
+  // The address of an EKS cluster comes from its region.
+  const server = await readSource(input, pace.signal(), () => source.getServer());
+  const asked = [...(server === undefined ? [] : [endpointOf(server)]), ...settings.endpoints, instanceMetadata];
   const questions = [...(control === undefined ? [] : [`${control.address}:${control.port}`]), ...asked];
   let answeredAt: number | null = null;
   for (;;) {

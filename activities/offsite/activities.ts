@@ -60,8 +60,10 @@ export function createOffsiteActivities({
   }
 
   /** An unreachable destination must not hide the others. */
-  async function readAll(cluster: string) {
-    const destinations = [...new Map(listDestinations(cluster).map((one) => [one.id, one])).values()];
+  async function readAll(cluster: string, only?: readonly string[]) {
+    const destinations = [...new Map(listDestinations(cluster).map((one) => [one.id, one])).values()].filter(
+      ({ id }) => only?.includes(id) ?? true,
+    );
     const copies: OffsiteCopy[] = [];
     const unread: string[] = [];
     await Promise.all(
@@ -192,8 +194,8 @@ export function createOffsiteActivities({
     },
 
     /** Safe to retry: reads only. */
-    async listOffsiteCopies({ cluster, namespaces = [] }) {
-      const { copies, ...rest } = await readAll(cluster);
+    async listOffsiteCopies({ cluster, namespaces = [], destinations }) {
+      const { copies, ...rest } = await readAll(cluster, destinations);
       const matching = copies.filter((copy) => namespaces.every((name) => copy.namespaces.includes(name)));
       return { ...rest, copies: matching.slice(0, maxCopies).map(summarize) };
     },

@@ -181,6 +181,8 @@ export const offsiteInputs = {
     ...ofCluster,
     /** Only copies that have objects of all these namespaces. */
     namespaces: z.exactOptional(z.array(name)),
+    /** Only these destinations, by ID. A restore must not wait for one in a lost region. */
+    destinations: z.exactOptional(z.array(text)),
   }),
   readOffsiteCopy: z.strictObject({ ...ofCluster, destination: text, backup: objectName }),
 };

@@ -534,6 +534,8 @@ export const selection = {
   holdBack: z.exactOptional(z.boolean()),
   /** The snapshots may belong to another AWS account, which does not share their tags. */
   isOtherAccount: z.exactOptional(z.boolean()),
+  /** Every PVC that gets a volume from a snapshot gets a reserved PV, because no engine could create it. */
+  reserveAll: z.exactOptional(z.boolean()),
 } as const;
 
 export const wanted = {

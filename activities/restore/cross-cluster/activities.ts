@@ -38,11 +38,12 @@ export function createBackupStoreActivities({
 
   return {
     /** Safe to retry: reads only. */
-    async findStoredBackup({ store, ...wanted }) {
+    async findStoredBackup({ store, only, ...wanted }) {
       const { backup } = wanted;
       const named = backup === 'latest' ? null : await readStoredBackup(deps.regions, store, backup, pace.signal());
       // If the name is unknown, list all backups to suggest alternatives.
-      const all = named === null ? await listStoredBackups(deps.regions, store, pace.signal()) : [named];
+      const stored = named === null ? await listStoredBackups(deps.regions, store, pace.signal()) : [named];
+      const all = stored.filter(({ metadata }) => only?.includes(metadata.name) ?? true);
       const chosen = chooseBackup(all, wanted);
       const object = all.find(({ metadata }) => metadata.name === chosen.backup?.name);
       return { ...chosen, sourceVersion: object?.metadata.annotations?.[sourceVersion] ?? null };

@@ -7,12 +7,15 @@ import type { NeededSnapshots } from '../../aws/snapshot-sharing/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   anyNamespace,
+  awsId,
   backupStore,
+  count,
   identity,
   labels,
   name,
   objectName,
   ofCluster,
+  region,
   seconds,
   text,
   texts,
@@ -45,6 +48,20 @@ export interface StoredSurvey extends RestoreSurvey {
   readonly movedWorkloads: readonly string[];
   /** Up to 50 workloads whose required zones have no node after the mapping. */
   readonly unplacedWorkloads: readonly string[];
+  /** Present if every volume has a reserved PV, and is in `claimData` instead of `movedVolumes`. */
+  readonly reservesAll?: true;
+  /** Present for an off-site copy. */
+  readonly relocation?: Relocation;
+}
+
+export interface Relocation {
+  /** The mappings that the survey added to those of the input. */
+  readonly zones: Readonly<Record<string, string>>;
+  readonly storageClasses: Readonly<Record<string, string>>;
+  /** Restored StorageClasses that lose their KMS key. */
+  readonly classesWithoutKey: readonly string[];
+  /** Up to 50 selected PVCs whose data is only in the original backup. */
+  readonly uncopiedClaims: readonly string[];
 }
 
 export interface TargetFacts {
@@ -109,6 +126,15 @@ const neutralising = z.object({
   zones: labels,
 });
 
+const copiedSnapshot = z.object({
+  /** The PV's name. */
+  volume: objectName,
+  snapshotId: awsId,
+  zone: z.string().nullable(),
+  volumeType: z.string().nullable(),
+  iops: count.nullable(),
+});
+
 export const backupStoreInputs = {
   ensureIngressClass: z.strictObject({ ...ofCluster, ...identity }),
   recordHeldBack: z.strictObject({
@@ -125,7 +151,12 @@ export const backupStoreInputs = {
     /** Target namespaces. Null means all, including cluster-scoped objects. */
     namespaces: texts.nullable(),
   }),
-  findStoredBackup: z.strictObject({ store, ...wanted }),
+  findStoredBackup: z.strictObject({
+    store,
+    ...wanted,
+    /** In a store of off-site copies: the finished ones. The others are ignored. */
+    only: z.exactOptional(z.array(objectName)),
+  }),
   surveyStoredBackup: z.strictObject({
     ...veleroPlace,
     ...identity,
@@ -134,6 +165,10 @@ export const backupStoreInputs = {
     neutralising,
     /** Requests `neededSnapshots`. */
     listSnapshots: z.exactOptional(z.literal(true)),
+    /** Allows reserved PVs in place of `movedVolumes`, which are at most 50 and keep their namespace. */
+    mayReserve: z.exactOptional(z.literal(true)),
+    /** The store holds off-site copies. */
+    offsite: z.exactOptional(z.object({ sourceRegion: region, snapshots: z.array(copiedSnapshot) })),
   }),
   readTarget: z.strictObject({ ...veleroPlace, backup: text }),
   ensureReadOnlyLocation: location,
@@ -152,6 +187,7 @@ export const backupStoreInputs = {
   }),
 };
 
+export type CopiedSnapshot = Input<typeof copiedSnapshot>;
 export type FindStoredInput = Input<typeof backupStoreInputs.findStoredBackup>;
 export type SurveyStoredInput = Input<typeof backupStoreInputs.surveyStoredBackup>;
 export type LocationInput = Input<typeof backupStoreInputs.ensureReadOnlyLocation>;

@@ -3,6 +3,7 @@ import { ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Node, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { readyCondition } from '../../kubernetes/nodes/node-objects.ts';
 import { zoneOf } from '../../kubernetes/nodes/scheduling.ts';
 import { getStoredBackup } from '../../velero/api/stored-backups.ts';
 import {
@@ -21,27 +22,54 @@ import { selectObjects } from '../plan/select-objects.ts';
 import { planSaved } from '../survey.ts';
 import { getSkipReason } from '../transform/skipped-objects.ts';
 import { mapVolumeZones, snapshotVolumes } from '../velero/snapshot-volumes.ts';
-import type { StoredSurvey, SurveyStoredInput } from './contract.ts';
+import type { Relocation, StoredSurvey, SurveyStoredInput } from './contract.ts';
 import { mergeRules, namesPlaceholderClass, neutralise, type Patch, type PatchedObject, specOf } from './neutralise.ts';
+import {
+  chooseStorageClasses,
+  chooseZones,
+  isRegionLabel,
+  listUncopiedClaims,
+  listVolumeZones,
+  mapClaimTemplates,
+  relocateStorageClasses,
+  removeRegion,
+  replaceSnapshots,
+  storageClassResource,
+} from './relocate.ts';
 
 const maxNamed = 50;
 
 /** Plans the restore of a backup in a bucket against the target cluster. */
-export async function surveyStoredBackup(deps: RestoreDependencies, input: SurveyStoredInput): Promise<StoredSurvey> {
+export async function surveyStoredBackup(deps: RestoreDependencies, given: SurveyStoredInput): Promise<StoredSurvey> {
   const { pace, regions } = deps;
-  const backup = await getStoredBackup(regions, input.store, input.backup, pace.signal());
-  const opened = await openFound(deps, { backup, files: bucketFiles(deps, input.store, input.backup) });
+  const { offsite } = given;
+  const file = `BackupVolumeInfos of ${given.backup}`;
+  const backup = await getStoredBackup(regions, given.store, given.backup, pace.signal());
+  const original = await openFound(deps, { backup, files: bucketFiles(deps, given.store, given.backup) });
+  const opened = offsite ? { ...original, infos: replaceSnapshots(original.infos, file, offsite.snapshots) } : original;
   const { objects: saved, infos } = opened;
   const meant = saved.filter(
-    ({ namespace }) => input.namespaces === null || namespace === null || input.namespaces.includes(namespace),
+    ({ namespace }) => given.namespaces === null || namespace === null || given.namespaces.includes(namespace),
   );
+  const cluster = deps.clusters.cluster(given.cluster);
+  const snapshots = parseNativeSnapshots(infos, file);
+  const defaults = offsite && (await chooseMappings(cluster, given, meant, snapshots, pace.signal()));
+  const zones = { ...defaults?.zones, ...given.neutralising.zones };
+  const storageClasses = { ...defaults?.storageClasses, ...given.neutralising.storageClasses };
+  const input = { ...given, neutralising: { ...given.neutralising, zones, storageClasses } };
   const { outward } = input.neutralising;
   const dependents = outward ? findDependents(meant, deps.allowedCustomResources?.(input.cluster) ?? []) : undefined;
   const { rules, changes } = neutralise(meant, input.neutralising, dependents);
   // Controller-owned objects are recreated from their template, not restored.
   const made = meant.filter((saved) => getSkipReason(saved, { usesCsiSnapshots: false }) === null);
-  const moved = zoneChanges(made, input.neutralising.zones);
-  const modifiers = [...input.modifiers, ...rules, ...mergeRules(moved)];
+  const topology = { ...zones, ...(offsite && { [offsite.sourceRegion]: input.lists.region }) };
+  const moved = zoneChanges(made, topology);
+  const classes = offsite ? relocateStorageClasses(made, topology) : [];
+  const templates = offsite ? mapClaimTemplates(made, storageClasses) : [];
+  const modifiers = [...input.modifiers, ...rules, ...mergeRules([...moved, ...classes, ...templates])];
+  const movedCount = mapVolumeZones(snapshotVolumes(meant, snapshots), zones).length;
+  const isRemapped = Object.keys(input.namespaceMapping).length > 0;
+  const reserveAll = offsite !== undefined || (input.mayReserve === true && movedCount > (isRemapped ? 0 : maxNamed));
   const { survey, claims } = await planSaved(
     deps,
     {
@@ -49,6 +77,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
       modifiers,
       holdBack: outward,
       zones: input.neutralising.zones,
+      reserveAll,
       isOtherAccount: input.listSnapshots ?? false,
     },
     opened,
@@ -60,14 +89,33 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
     resources: survey.includedResources,
     labelSelector: survey.labelSelector,
   });
-  const cluster = deps.clusters.cluster(input.cluster);
-  const snapshots = parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`);
-  const { zones, storageClasses } = input.neutralising;
   const inOthers = mapVolumeZones(claims.completeVolumes(snapshotVolumes(selected, snapshots, storageClasses)), zones);
   const toMove = await filterAbsentVolumes(cluster, inOthers, pace.signal());
-  const unusedOptions = [...(survey.unusedOptions ?? []), ...describeUnusedZones(selected, snapshots, zones)];
+  const unusedOptions = [
+    ...(survey.unusedOptions ?? []),
+    ...describeUnusedZones(selected, snapshots, given.neutralising.zones),
+  ];
+  const { claimData } = survey;
   return {
     ...survey,
+    ...(reserveAll && { reservesAll: true }),
+    ...(offsite &&
+      claimData && {
+        claimData: {
+          ...claimData,
+          newVolumes: claimData.newVolumes.map((one) => ({ ...one, volume: removeRegion(one.volume) })),
+        },
+      }),
+    ...(offsite &&
+      defaults && {
+        relocation: {
+          ...defaults,
+          classesWithoutKey: classes
+            .filter(({ saved: one, patch }) => 'parameters' in patch && selected.includes(one))
+            .map(({ saved: one }) => one.name),
+          uncopiedClaims: listUncopiedClaims(selected, original.infos, offsite.snapshots).slice(0, maxNamed),
+        },
+      }),
     ...(unusedOptions.length > 0 && { unusedOptions }),
     ...(input.listSnapshots && listNeededSnapshots(selected, infos, survey)),
     rules: modifiers,
@@ -79,6 +127,36 @@ export async function surveyStoredBackup(deps: RestoreDependencies, input: Surve
     movedVolumeCount: toMove.length,
     movedWorkloads: moved.slice(0, maxNamed).map(({ saved: one }) => nameOf(one)),
     unplacedWorkloads: await findUnschedulableWorkloads(cluster, selected, input.neutralising.zones, pace.signal()),
+  };
+}
+
+/** The zones and StorageClasses that the target lacks and the input does not map, each with a replacement. */
+async function chooseMappings(
+  cluster: KubernetesPort,
+  { namespaces, resources, selector, neutralising }: SurveyStoredInput,
+  saved: readonly SavedObject[],
+  snapshots: ReadonlyMap<string, NativeSnapshot>,
+  signal: AbortSignal,
+): Promise<Pick<Relocation, 'zones' | 'storageClasses'>> {
+  const [nodes, live] = await Promise.all([
+    cluster.list<Node>(kinds.node, {}, signal),
+    cluster.list(kinds.storageClass, {}, signal),
+  ]);
+  const usable = nodes.filter((node) => !node.spec.unschedulable && readyCondition(node)?.status === 'True');
+  const volumes = snapshotVolumes(saved, snapshots);
+  // The zones of all PVs count, so that restores of different namespaces get the same mapping.
+  const sourceZones = [
+    ...listVolumeZones(saved),
+    ...volumes.map(({ zone }) => zone),
+    ...saved.flatMap((one) => listRequiredZones(one)),
+  ];
+  const targetZones = (usable.length > 0 ? usable : nodes).flatMap((node) => zoneOf(node) ?? []);
+  const isWhole = namespaces === null && resources === null && selector === null;
+  const restored = saved.flatMap(({ resource, name }) => (isWhole && resource === storageClassResource ? name : []));
+  const used = volumes.map(({ claim }) => claim.spec.storageClassName ?? '');
+  return {
+    zones: chooseZones(sourceZones, targetZones, neutralising.zones),
+    storageClasses: chooseStorageClasses(used, restored, live, neutralising.storageClasses),
   };
 }
 
@@ -197,7 +275,7 @@ const podSpecs: Readonly<Record<string, readonly string[]>> = {
   'cronjobs.batch': ['jobTemplate', 'spec', 'template', 'spec'],
 };
 
-/** Patches that map the zones in node selectors and node affinities. */
+/** Patches that map the zones and regions in node selectors and node affinities. */
 export function zoneChanges(saved: readonly SavedObject[], mapping: ZoneMapping): readonly PatchedObject[] {
   return saved.flatMap((object) => {
     const path = podSpecs[object.resource];
@@ -234,7 +312,7 @@ function placementOf(object: SavedObject, path: readonly string[]): Placement | 
 function placementPatch({ nodeSelector = {}, affinity }: Placement, mapping: ZoneMapping): Patch | null {
   const selector = Object.fromEntries(
     Object.entries(nodeSelector).flatMap(([key, zone]) => {
-      const to = isZoneLabel(key) ? ownValue(mapping, zone) : undefined;
+      const to = isZoneLabel(key) || isRegionLabel(key) ? ownValue(mapping, zone) : undefined;
       return to === undefined ? [] : [[key, to]];
     }),
   );
@@ -264,7 +342,7 @@ function mapTermZones(term: Term, mapping: ZoneMapping): Term {
   return {
     ...term,
     matchExpressions: term.matchExpressions.map((requirement) =>
-      isZoneLabel(requirement.key) && requirement.values !== undefined
+      (isZoneLabel(requirement.key) || isRegionLabel(requirement.key)) && requirement.values !== undefined
         ? { ...requirement, values: [...new Set(requirement.values.map((zone) => ownValue(mapping, zone) ?? zone))] }
         : requirement,
     ),

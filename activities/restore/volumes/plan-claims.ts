@@ -37,6 +37,8 @@ const volumes = 'persistentvolumes';
 const maxListed = 50;
 /** Each passes through the history with its PV, and has a step of its own. */
 const maxUndeleted = 200;
+/** With `reserveAll`. The survey and the plan must each fit into one Temporal payload of 2 MB. */
+const maxReserved = 500;
 const claimsAtOnce = 8;
 
 export interface ClaimSources {
@@ -172,6 +174,7 @@ export class ClaimPlan {
       this.#live.get(savedVolumeName)?.status?.phase === 'Released';
     const isDuplicated = ({ savedVolumeName, data, isCopy }: PlannedClaim) =>
       isCopy || (data.volumeName !== savedVolumeName && !this.#live.has(savedVolumeName));
+    const maxNew = this.#input.reserveAll ? maxReserved : maxListed;
     const obstacles = [
       ...unknown.map((claim) => `\`replaceVolumes\` names ${claim}, which is not a bound PVC of the selected objects`),
       ...prefix(all, ({ obstacle }) => obstacle ?? []),
@@ -181,7 +184,7 @@ export class ClaimPlan {
           `Velero would wait for Released PV ${savedVolumeName} to be deleted. Use \`engine: direct\`, or restore this PVC first with \`selector\``,
       ),
       ...(newVolumes.includes(undefined) ? ['the backup does not record the zone of a volume to create'] : []),
-      ...(newVolumes.length > maxListed ? [`more than ${maxListed} volumes need a new PV: name fewer namespaces`] : []),
+      ...(newVolumes.length > maxNew ? [`more than ${maxNew} volumes need a new PV: name fewer namespaces`] : []),
       ...(binnedVolumes.length > maxUndeleted
         ? [`more than ${maxUndeleted} volumes are in the Recycle Bin: name fewer namespaces`]
         : []),
@@ -197,7 +200,7 @@ export class ClaimPlan {
       reserved: { count: reserved.length, sha256: createHash('sha256').update(bindings).digest('hex') },
       retainedCount: reserved.filter(({ data }) => data.source === 'retained').length,
       replacements: reserved.flatMap((one) => this.#planReplacement(one) ?? []),
-      newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxListed),
+      newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxNew),
       ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxUndeleted) }),
       ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
       ...(leaving.length > 0 && { leaving }),
@@ -398,14 +401,15 @@ async function planVolumeSettings(
       ...listForeignTags(inherited, awsClusterName ?? (sources.isOwnBackup ? undefined : input.cluster)),
     ];
     const settings = { ...(attributes && { attributes }), ...(awsClusterName && { awsClusterName }) };
-    return { one, snapshot, settings, defects: isByVelero ? defects : [] };
+    return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
   const hasDefects = assessed.some(({ defects }) => defects.length > 0);
   const obstacle = hasDefects ? await findReservationObstacle(port, input, savedClaims) : undefined;
   const completed = new Map<PlannedClaim, PlannedClaim>();
   for (const { one, snapshot, settings, defects } of assessed) {
     const { attributes } = settings;
-    const isReserved = hasDefects && obstacle === undefined && one.data.volumeName === undefined;
+    const isReserved =
+      (input.reserveAll || (hasDefects && obstacle === undefined)) && one.data.volumeName === undefined;
     const { data, description } = isReserved ? await reserveSnapshot(one, snapshot.snapshotId, storage) : one;
     const defect = `Velero would create its volume with ${defects.join(', ')}`;
     const remedy = obstacle === undefined ? 'so Rekindle creates it' : `and Rekindle cannot create it: ${obstacle}`;

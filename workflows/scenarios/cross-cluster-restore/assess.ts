@@ -1,6 +1,7 @@
 import { isCancellation, patched } from '@temporalio/workflow';
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
 import type { FoundStoredBackup, StoredSurvey } from '../../../activities/restore/cross-cluster/contract.ts';
+import { usesOffsiteCopies } from '../../../contracts/backup-source.ts';
 import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { ownValue } from '../../../lib/objects.ts';
@@ -17,7 +18,8 @@ import { chooseEngineOptions, pickDataOptions } from '../../shared/velero/select
 import { findSnapshots } from '../../shared/volumes/proxies.ts';
 import { assessClaimData } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
-import type { CrossFacts } from './model.ts';
+import { type CrossFacts, getStore } from './model.ts';
+import { assessCopies, findCopyRefusal, omitCopyTags, readCopiedSnapshots, restrictToCopies } from './offsite.ts';
 import {
   findEarlierDrills,
   findStoredBackup,
@@ -30,7 +32,7 @@ import {
 import { assessSharing, includeShared } from './share-snapshots.ts';
 
 /**
- * Reads the source's bucket and the target cluster. The source cluster is never contacted, and the target's Velero has
+ * Reads the source's bucket, or its off-site copies, and the target cluster. The source cluster is never contacted, and the target's Velero has
  * not synced the backup yet.
  */
 export async function assess(
@@ -54,15 +56,18 @@ export async function assess(
   }
   const veleroHealth = await readVeleroHealth({ ...place, recoveryId, workflowId, limitSeconds: restoring.health });
   const health = evaluateVeleroHealth(veleroHealth, { cluster, location: null, access: 'read' });
-  const { bucket, prefix } = source;
-  if (health.kind === 'ill' || bucket === null) {
-    return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised: null };
+  const usesCopies = usesOffsiteCopies(input.backupSource, ownValue(source.offsite ?? {}, cluster));
+  const offsite = usesCopies ? await assessCopies(input, source) : undefined;
+  const known = { velero, health, source, ...(offsite && { offsite }), snapshots: [], neutralised: null };
+  const store = getStore({ source, ...(offsite && { offsite }) });
+  if (health.kind === 'ill' || store === null || (offsite && findCopyRefusal(input, offsite, { survey: null }))) {
+    return { ...known, found: null, target: null, survey: null };
   }
-  const store = { region: source.region, bucket, ...(prefix !== undefined && { prefix }) };
   const resources = input.resources ?? null;
   const surveyBackup = async (found: FoundStoredBackup): Promise<StoredSurvey | null> => {
     if (!isUsable(found)) return null;
     const { name } = found.backup;
+    const copied = offsite?.location && (await readCopiedSnapshots(input, offsite.location, name));
     const runSurvey = () =>
       surveyStoredBackup({
         ...place,
@@ -82,7 +87,8 @@ export async function assess(
         ...(input.includeFinished !== undefined && { includeFinished: input.includeFinished }),
         ...(input.validate !== undefined && { validate: input.validate }),
         lists: { region: settings.region, bucket: settings.artefactBucket },
-        ...(source.foreignClusters?.includes(cluster) && { listSnapshots: true }),
+        ...(copied ? { offsite: copied } : source.foreignClusters?.includes(cluster) && { listSnapshots: true }),
+        ...(input.zoneMapping !== undefined && { mayReserve: true }),
         ...pickDataOptions(input),
         ...chooseEngineOptions(input, veleroHealth),
       });
@@ -90,13 +96,18 @@ export async function assess(
   };
   const { found, survey } = await findNewestContaining(
     backup,
-    (empty) => findStoredBackup({ store, backup, namespaces, resources, empty }),
+    (empty) =>
+      findStoredBackup({ store, backup, namespaces, resources, empty, ...(offsite && restrictToCopies(offsite)) }),
     surveyBackup,
   );
   if (survey === null || found.backup === null) {
-    return { velero, health, source, found, target: null, survey: null, snapshots: [], neutralised: null };
+    return { ...known, found, target: null, survey: null };
   }
   const target = await readTarget({ ...place, backup: found.backup.name });
+  if (offsite !== undefined) {
+    const { newVolumeSnapshots = [], ...claims } = await assessClaimData(cluster, settings.region, survey);
+    return { ...known, ...claims, found, target, survey, newVolumeSnapshots: omitCopyTags(newVolumeSnapshots) };
+  }
   const snapshots = await Promise.all(
     survey.movedVolumes.map(({ snapshotId }) => findSnapshots({ region: settings.region, snapshotId })),
   );

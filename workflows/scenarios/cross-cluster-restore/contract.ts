@@ -1,4 +1,5 @@
 /** Restores one cluster's Velero backup into another cluster. External side effects stay disabled until a promotion. */
+import type { BackupSource } from '../../../contracts/backup-source.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
 
@@ -10,6 +11,10 @@ export interface CrossClusterRestoreInput extends RecoveryInput, RestoreSelectio
   readonly toCluster: string;
   /** A backup name, or `latest` for the newest completed backup that contains the namespaces. */
   readonly backup: string;
+  /** With `latest`: the newest backup at or before this time (RFC 3339). */
+  readonly asOf?: string;
+  /** Default: `auto`. */
+  readonly backupSource?: BackupSource;
   /**
    * Suspends CronJobs, disables load balancers, Ingresses and DNS records, and holds back custom resources. Default:
    * true.

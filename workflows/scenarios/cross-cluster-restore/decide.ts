@@ -4,12 +4,14 @@ import type { PlanDraft, Precondition, Verdict } from '../../../contracts/recove
 import { plural } from '../../../lib/text.ts';
 import { medians } from '../../engine/eta.ts';
 import { refuse } from '../../engine/scenario.ts';
+import type { BaselinesOfData } from '../../shared/database-checks/check-recovered.ts';
 import { decide as decideRestore, identifyVeleroRestore, needsVelero } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { adviseRestoring, buildRestoreInput, describePending } from './held-back.ts';
 import type { CrossFacts } from './model.ts';
-import { type CrossPlanData, locationName, type VolumeMove } from './model.ts';
+import { type CrossPlanData, getStore, locationName, type VolumeMove } from './model.ts';
 import { describeMove, movePreconditions, planVolumeMoves } from './move-volumes.ts';
+import { describeCopy, findCopyRefusal, listSkippedCopies } from './offsite.ts';
 
 /** Plans the restore or promotion. The objects are planned as in namespace-restore. Pure. */
 export function decide(
@@ -20,22 +22,22 @@ export function decide(
   const { input } = admitted;
   const { fromCluster, toCluster } = input;
   if (facts.neutralised !== null) return decidePromotion(input, facts.neutralised, facts.pending ?? []);
-  const { source, found, survey, target, health, sharing } = facts;
-  const { bucket } = source;
+  const { source, found, survey, target, health, sharing, offsite } = facts;
+  const store = getStore(facts);
   if (health.kind === 'ill') return refuse(health.code, health.message);
-  if (bucket === null) {
+  const copyRefusal = offsite && findCopyRefusal(input, offsite, facts);
+  if (copyRefusal) return copyRefusal;
+  if (store === null) {
     return refuse(
       'precondition-unmet',
       `the inventory has no Velero bucket for ${fromCluster} (buckets.velero)`,
       `Set \`buckets.velero\` of ${fromCluster} in the inventory to the bucket of its Velero backups.`,
     );
   }
-  const name = locationName(fromCluster);
-  const from = target?.backupFrom ?? null;
-  if (from !== null && from !== name) {
-    const message = `${toCluster} already has a Backup named ${found?.backup?.name}, from location ${from}; Velero would restore that one instead`;
-    return refuse('backup-name-taken', message);
-  }
+  const name = locationName(fromCluster, offsite !== undefined);
+  const from = target?.backupFrom ?? name;
+  const nameTaken = `${toCluster} already has a Backup named ${found?.backup?.name}, from location ${from}; Velero would restore that one instead`;
+  if (from !== name && offsite === undefined) return refuse('backup-name-taken', nameTaken);
   if (sharing?.obstacles.length) {
     const problems = sharing.obstacles.map(({ problem }) => problem).join('; ');
     const message = `${toCluster} cannot use EBS snapshots of backup ${found?.backup?.name}: ${problems}`;
@@ -48,22 +50,37 @@ export function decide(
   const restart = { slug: 'cross-cluster-restore', input } as const;
   const verdict = decideRestore(restoring, { ...shared, found: found ?? none }, now, restart);
   if (verdict.kind !== 'proceed') return verdict;
-  const store = { region: source.region, bucket, ...(source.prefix !== undefined && { prefix: source.prefix }) };
+  // A standby may have synced the original backup. That matters only if Velero restores something.
+  if (from !== name && needsVelero(verdict.work)) {
+    const next = `Delete BackupStorageLocation ${from} and its Backup objects with kubectl, which leaves the bucket unchanged. Then re-run the restore.`;
+    return refuse('backup-name-taken', nameTaken, next);
+  }
   const moves = planVolumeMoves(toCluster, survey?.movedVolumes ?? [], facts.snapshots);
   // The baseline row counts were recorded in the source cluster.
-  const countedIn = { cluster: fromCluster, region: source.region, bucket: source.artefactBucket };
+  const countedIn = {
+    ...{ cluster: fromCluster, region: source.region, bucket: source.artefactBucket },
+    ...(offsite && { isUnavailable: true }),
+  } satisfies BaselinesOfData;
+  const draft = draftPlan(verdict.draft, input, facts, moves);
   const restoreInput = buildRestoreInput(input, verdict.work);
   return {
     ...verdict,
     work: {
       kind: 'restore',
       // Without Velero the backup is read directly from the source's bucket, so no sync is needed.
-      restore: { ...verdict.work, countedIn, ...(!needsVelero(verdict.work) && { store }) },
+      restore: { ...verdict.work, countedIn, ...((offsite || !needsVelero(verdict.work)) && { store }) },
       location: {
         name,
         store,
-        credential: source.readCredential,
+        credential: offsite ? null : source.readCredential,
       },
+      ...(offsite?.location && {
+        offsite: {
+          destination: offsite.location.destination,
+          skippedCopies: listSkippedCopies(input, offsite, verdict.work.backup).length + offsite.unread.length,
+        },
+      }),
+      ...(survey?.reservesAll && { batchesVolumes: true }),
       moves,
       ...(sharing !== undefined &&
         sharing.toShare.length > 0 && {
@@ -73,14 +90,14 @@ export function decide(
       ...(restoreInput !== undefined && { followUp: { fromCluster, restoreInput } }),
       ...(facts.drills !== undefined && { rehearsed: medians(facts.drills) }),
     },
-    draft: draftPlan(verdict.draft, input, facts, moves),
+    draft: offsite ? describeCopy(draft, input, offsite, facts) : draft,
   };
 }
 
 function draftPlan(
   base: PlanDraft,
   input: CrossClusterRestoreInput,
-  { found, survey, target, source, snapshots, sharing }: CrossFacts,
+  { found, survey, target, source, snapshots, sharing, offsite }: CrossFacts,
   moves: readonly VolumeMove[],
 ): PlanDraft {
   const { fromCluster, toCluster, neutralise = true } = input;
@@ -90,7 +107,9 @@ function draftPlan(
   const movedWorkloads = survey?.movedWorkloads ?? [];
   return {
     ...base,
-    summary: `${base.summary}. The backup is from ${fromCluster}, and its bucket ${source.bucket} is used read-only`,
+    summary: offsite
+      ? base.summary
+      : `${base.summary}. The backup is from ${fromCluster}, and its bucket ${source.bucket} is used read-only`,
     preconditions: [
       ...base.preconditions,
       checkWorkloadZones(survey?.unplacedWorkloads ?? []),
@@ -181,6 +200,7 @@ function checkWorkloadZones(unplaced: readonly string[]): Precondition {
 const restoreOnlyOptions = [
   ...['resources', 'selector', 'existing', 'modifiers', 'restoreStatus', 'engine', 'validate', 'onCancel'],
   ...['volumeSource', 'replaceVolumes', 'neutralise', 'replicas', 'storageClassMapping', 'zoneMapping'],
+  ...['asOf', 'backupSource'],
 ];
 
 function listIgnoredByPromotion(input: CrossClusterRestoreInput): string[] {

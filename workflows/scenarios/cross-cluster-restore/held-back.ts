@@ -15,7 +15,7 @@ export function buildRestoreInput(
 ): RestoreInput | undefined {
   if (heldBack === undefined) return undefined;
   const { fromCluster, toCluster, namespaces, selector, namespaceMapping, modifiers, restoreStatus } = input;
-  const { includeFinished } = input;
+  const { includeFinished, backupSource } = input;
   const optional = Object.entries({
     namespaces,
     selector,
@@ -23,6 +23,7 @@ export function buildRestoreInput(
     modifiers,
     restoreStatus,
     includeFinished,
+    backupSource,
   });
   return {
     ...{ fromCluster, toCluster, backup },

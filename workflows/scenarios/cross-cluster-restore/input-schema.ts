@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { backupSourceDescription, backupSources } from '../../../contracts/backup-source.ts';
 import { label, subdomain, zone } from '../../../contracts/name-schemas.ts';
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../../shared/velero/input-schema.ts';
@@ -12,6 +13,7 @@ export const inputSchema = z
     fromCluster: clusterName.describe('The cluster that was backed up. It may be unreachable.'),
     toCluster: clusterName.describe('The cluster to restore into. Must equal `cluster`.'),
     backup: backupField,
+    backupSource: z.enum(backupSources).optional().describe(backupSourceDescription),
     ...restoreSelectionFields,
     neutralise: z
       .boolean()
@@ -26,11 +28,15 @@ export const inputSchema = z
     storageClassMapping: z
       .record(className, className)
       .optional()
-      .describe('Maps StorageClasses in the backup to those of the target. Default: unchanged.'),
+      .describe(
+        'Maps StorageClasses in the backup to those of the target. Default: unchanged; from an off-site copy, a missing class becomes the default EBS class.',
+      ),
     zoneMapping: z
       .record(zone, zone)
       .optional()
-      .describe('Maps zones in the backup to those of the target, for volumes and workloads. Default: unchanged.'),
+      .describe(
+        'Maps zones in the backup to those of the target, for volumes and workloads. Default: unchanged; from an off-site copy, a zone without nodes becomes one with nodes.',
+      ),
     promote: z
       .boolean()
       .optional()

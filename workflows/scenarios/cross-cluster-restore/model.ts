@@ -2,6 +2,7 @@ import type { BackupStoreFacts, VeleroSettings } from '../../../activities/admis
 import type { CreateVolumeInput, SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
 import type { SharingPlan } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
+import type { OffsiteCopySummary, OffsiteLocation } from '../../../activities/offsite/contract.ts';
 import type { NamespaceOfClaims } from '../../../activities/restore/core/contract.ts';
 import type {
   FoundStoredBackup,
@@ -21,6 +22,8 @@ export interface CrossFacts extends ClaimDataFacts {
   readonly velero: VeleroSettings;
   readonly health: HealthVerdict;
   readonly source: BackupStoreFacts;
+  /** Present if the restore uses off-site copies. */
+  readonly offsite?: OffsiteFacts;
   readonly found: FoundStoredBackup | null;
   readonly target: TargetFacts | null;
   /** Null when there is nothing to survey. */
@@ -37,6 +40,19 @@ export interface CrossFacts extends ClaimDataFacts {
   readonly drills?: readonly EarlierDrill[];
 }
 
+export interface OffsiteFacts {
+  /** The inventory's destinations in the target's region and account. */
+  readonly destinations: readonly string[];
+  /** Null if none has a finished copy. */
+  readonly location: OffsiteLocation | null;
+  /** The finished copies in that location, newest data first. */
+  readonly copies: readonly Pick<OffsiteCopySummary, 'backup' | 'takenAt' | 'copiedAt'>[];
+  /** By backup: what its copy lacks of the selection. */
+  readonly damaged: Readonly<Record<string, string>>;
+  /** Destinations and manifests that could not be read. */
+  readonly unread: readonly string[];
+}
+
 /** One EC2 result for each moved volume, in the same order. */
 export type SnapshotResults = readonly SnapshotSearchResult[];
 
@@ -50,6 +66,10 @@ export type CrossPlanData =
         readonly store: BackupStore;
         readonly credential: { readonly secret: string; readonly key: string } | null;
       };
+      /** Present if `location` holds off-site copies. Counts the newer copies that are incomplete or unreadable. */
+      readonly offsite?: { readonly destination: string; readonly skippedCopies: number };
+      /** Present if the volumes are created in batches. */
+      readonly batchesVolumes?: true;
       /** Volumes that the recovery creates itself, in other zones than Velero would use. */
       readonly moves: readonly VolumeMove[];
       /** EBS snapshots that the source's account shares with the target's during the recovery. */
@@ -92,7 +112,14 @@ export interface CrossStepState extends RestoreStepState {
   gone?: readonly string[];
 }
 
-/** The name of the BackupStorageLocation for the source's bucket. */
-export function locationName(fromCluster: string): string {
-  return `rekindle-from-${fromCluster}`;
+/** The name of the BackupStorageLocation for the source's bucket, or for that of its off-site copies. */
+export function locationName(fromCluster: string, isOffsite = false): string {
+  return `rekindle-from-${fromCluster}${isOffsite ? '-offsite' : ''}`;
+}
+
+/** The Velero store that the restore reads. Null if there is none. */
+export function getStore({ source, offsite }: Pick<CrossFacts, 'source' | 'offsite'>): BackupStore | null {
+  const place = offsite === undefined ? source : offsite.location;
+  if (place === null || place.bucket === null) return null;
+  return { region: place.region, bucket: place.bucket, ...(place.prefix !== undefined && { prefix: place.prefix }) };
 }

@@ -13,6 +13,8 @@ import { verify } from './verify.ts';
 
 export { identifyPlan as identifyCrossRestore } from './decide.ts';
 export type { CrossFacts, CrossPlanData, CrossStepState } from './model.ts';
+export { getStore } from './model.ts';
+export { assessCopies, restrictToCopies } from './offsite.ts';
 export { releaseSnapshots } from './share-snapshots.ts';
 export { locationSteps } from './steps.ts';
 

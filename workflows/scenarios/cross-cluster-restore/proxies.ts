@@ -2,6 +2,7 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { SnapshotSharingActivities } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { DrillActivities } from '../../../activities/drills/contract.ts';
+import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import { changing, reading, surveying, undoing, waiting } from '../../engine/retries.ts';
 
@@ -21,6 +22,7 @@ export const { findEarlierDrills } = proxyActivities<DrillActivities>(waiting(li
 export const { readBackupStore } = proxyActivities<InventoryActivities>(reading);
 export const { findStoredBackup, readTarget, listNeutralised, listHeldBack } =
   proxyActivities<BackupStoreActivities>(reading);
+export const { listOffsiteCopies, readOffsiteCopy } = proxyActivities<OffsiteActivities>(surveying);
 export const { surveyStoredBackup } = proxyActivities<BackupStoreActivities>(surveying);
 export const { ensureReadOnlyLocation, ensureNamespace, ensureIngressClass, recordHeldBack, promoteNeutralised } =
   proxyActivities<BackupStoreActivities>(changing);

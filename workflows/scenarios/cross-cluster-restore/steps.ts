@@ -11,6 +11,7 @@ import {
 } from '../../shared/volumes/proxies.ts';
 import { volumeObject } from '../../shared/volumes/volume-object.ts';
 import { needsVelero, steps as restoreSteps } from '../namespace-restore/part.ts';
+import { batchVolumeSteps } from './batch-steps.ts';
 import type { CrossPlanData, CrossStepState, VolumeMove } from './model.ts';
 import { describeMove } from './move-volumes.ts';
 import {
@@ -28,12 +29,13 @@ import { sharingSteps } from './share-snapshots.ts';
 /** Adds the source's bucket as a read-only storage location, then continues as namespace-restore does. */
 export function steps(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
   if (work.kind === 'promote') return [promoteStep(work, memory, context)];
+  const restoring = restoreSteps(work.restore, memory, context);
   return [
     ...(needsVelero(work.restore) ? locationSteps(work, context) : []),
     ...neutralisationSteps(work, context),
     ...sharingSteps(work, context),
     ...volumeSteps(work, memory, context),
-    ...restoreSteps(work.restore, memory, context),
+    ...(work.batchesVolumes ? batchVolumeSteps(restoring) : restoring),
   ].map((step) => withMeasuredDuration(step, work.rehearsed));
 }
 
@@ -69,7 +71,7 @@ function neutralisationSteps(
 
 /** Makes the source's backup available to the target's Velero. */
 export function locationSteps(
-  { restore, location }: CrossPlanData & { kind: 'restore' },
+  { restore, location, offsite }: CrossPlanData & { kind: 'restore' },
   { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   const { cluster, veleroNamespace, backup } = restore;
@@ -78,7 +80,7 @@ export function locationSteps(
   return [
     {
       id: 'location',
-      title: 'Add the source’s bucket as a read-only backup storage location',
+      title: `Add the ${offsite ? 'off-site' : 'source’s'} bucket as a read-only backup storage location`,
       target: `BackupStorageLocation ${veleroNamespace}/${name} for s3://${store.bucket}`,
       effect: 'create',
       expectedSeconds: 1,

@@ -1,16 +1,25 @@
 import { isCancellation, patched } from '@temporalio/workflow';
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
 import type { NamesInDrill } from '../../../activities/drills/contract.ts';
+import { usesOffsiteCopies } from '../../../contracts/backup-source.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
+import { ownValue } from '../../../lib/objects.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { admitRecovery } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
 import { isUsable } from '../../shared/velero/find-backup.ts';
 import type { CrossClusterRestoreInput } from '../cross-cluster-restore/contract.ts';
-import { type CrossFacts, type CrossPlanData, scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
+import {
+  assessCopies,
+  type CrossFacts,
+  type CrossPlanData,
+  scenario as crossClusterRestore,
+  getStore,
+  restrictToCopies,
+} from '../cross-cluster-restore/part.ts';
 import type { RecoveryDrillInput } from './contract.ts';
 
 import { checkClusterIsolation } from './isolation.ts';
@@ -78,17 +87,24 @@ async function collectFacts(
   const { criticalNamespaces } = await readVeleroSettings({ cluster: source });
   const store = await readBackupStore({ cluster: source });
   const namespaces = input.namespaces ?? criticalNamespaces.map(({ name }) => name);
+  const usesCopies = usesOffsiteCopies(input.backupSource, ownValue(store.offsite ?? {}, cluster));
   const earlier = await findEarlierDrills({
-    ...{ source, cluster },
+    ...{ source, cluster, ...(usesCopies && { isOwnBucket: true }) },
     ...{ region: settings.region, bucket: settings.artefactBucket },
   });
   const nothing = { ground: null, etcdHosts: [], names: {}, restore: null, silence: null };
-  const none = { ...nothing, namespaces, store, earlier };
+  const none = { ...nothing, namespaces, store, earlier, ...(usesCopies && { usesCopies }) };
   const begun = { source, cluster, backup: input.backup ?? 'latest', isolation: [], previous: earlier.drills };
   context.record(newRecord(begun));
   if (namespaces.length === 0) return none;
   const { workflowId } = context;
-  const ground = await surveyDrillGround({ source, cluster, workflowId, namespaces: namespaces.flatMap(drillNames) });
+  const ground = await surveyDrillGround({
+    source,
+    cluster,
+    workflowId,
+    namespaces: namespaces.flatMap(drillNames),
+    ...(usesCopies && { isSourceOptional: true }),
+  });
   const isolation = checkClusterIsolation(input, ground);
   context.record(newRecord({ ...begun, isolation }));
   const names = namesInDrill(namespaces, ground.taken);
@@ -96,7 +112,8 @@ async function collectFacts(
   const free = Object.values(names).every((name) => !ground.taken.includes(name));
   const allowed = input.kind === undefined || ground.mayBreak;
   const etcdHosts = input.kind === 'etcd' ? (await readControlPlane({ cluster })).hosts : [];
-  if (!apart || !free || !allowed || store.bucket === null) return { ...none, ground, etcdHosts, names };
+  if (!apart || !free || !allowed || (store.bucket === null && !usesCopies))
+    return { ...none, ground, etcdHosts, names };
   const { restore, restoreFacts } = await planRestore(input, { names, store, recoveryId: context.recoveryId }, context);
   if (restore.kind === 'proceed' && restore.work.kind === 'restore') {
     const { backup } = restore.work.restore;
@@ -120,11 +137,12 @@ async function planRestore(
   const { cluster: fromCluster, drillCluster: toCluster } = input;
   const namespaces = Object.keys(names);
   const renamed = Object.fromEntries(Object.entries(names).filter(([from, to]) => from !== to));
-  const drawn = input.backup === 'random' ? await randomBackup(store, namespaces, recoveryId, empty) : null;
+  const drawn = input.backup === 'random' ? await randomBackup(input, store, namespaces, recoveryId, empty) : null;
   const wanted: CrossClusterRestoreInput = {
     ...{ cluster: toCluster, fromCluster, toCluster, namespaces },
     backup: drawn ?? input.backup ?? 'latest',
     ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
+    ...(input.backupSource !== undefined && { backupSource: input.backupSource }),
     modifiers: isolationModifiers,
   };
   const request = { slug: crossClusterRestore.slug, input: wanted as unknown as Record<string, unknown> };
@@ -148,13 +166,18 @@ const unknownBackup = 'rekindle.any.backup';
  * `latest`.
  */
 async function randomBackup(
-  { region, bucket, prefix }: BackupStoreFacts,
+  { cluster: fromCluster, drillCluster: toCluster, backupSource }: RecoveryDrillInput,
+  source: BackupStoreFacts,
   namespaces: readonly string[],
   recoveryId: string,
   empty: readonly string[],
 ): Promise<string> {
-  const store = { region, bucket: bucket ?? '', ...(prefix !== undefined && { prefix }) };
-  const from = { store, namespaces };
+  const offsite = usesOffsiteCopies(backupSource, ownValue(source.offsite ?? {}, toCluster))
+    ? await assessCopies({ fromCluster, toCluster, namespaces, backup: 'latest' }, source)
+    : undefined;
+  const store = getStore({ source, ...(offsite && { offsite }) });
+  if (store === null) return 'latest';
+  const from = { store, namespaces, ...(offsite && restrictToCopies(offsite)) };
   const { others } = await findStoredBackup({ ...from, backup: unknownBackup });
   const start = others.length === 0 ? 0 : Number.parseInt(recoveryId.slice(-8), 16) % others.length;
   for (const name of [...others.slice(start), ...others.slice(0, start)]) {

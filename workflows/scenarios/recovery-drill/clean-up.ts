@@ -63,14 +63,21 @@ export async function removeLeftovers(work: DrillPlanData, context: ScenarioCont
 
 /** Appends the volumes that it finds to `volumeIds`. */
 async function remove(
-  { cluster, store, restore: { restore } }: DrillPlanData,
+  { cluster, store, restore: { restore, offsite } }: DrillPlanData,
   recoveryId: string,
   volumeIds: string[],
   context: ScenarioContext,
 ): Promise<{ readonly remains: DrillResources; readonly description: string }> {
   const { region, veleroNamespace } = restore;
   const find = async () => {
-    const found = await findDrillRemains({ cluster, region, veleroNamespace, recoveryId, volumeIds, store });
+    const found = await findDrillRemains({
+      cluster,
+      region,
+      veleroNamespace,
+      recoveryId,
+      volumeIds,
+      ...(offsite === undefined && { store }),
+    });
     const ids = found.volumes.flatMap(({ volumeId }) => volumeId ?? []);
     volumeIds.push(...ids.filter((id) => !volumeIds.includes(id)));
     return found;
@@ -168,11 +175,15 @@ function checkCleanup(
     ...(restore.needsIngressClass
       ? [none('no IngressClass', names(remains.ingressClasses ?? []), 'the drill left no unused placeholder')]
       : []),
-    none(
-      'nothing in the bucket of the source',
-      remains.bucketObjects,
-      `s3://${store.bucket} has no files of the drill's restores`,
-    ),
+    ...(restore.offsite
+      ? []
+      : [
+          none(
+            'nothing in the bucket of the source',
+            remains.bucketObjects,
+            `s3://${store.bucket} has no files of the drill's restores`,
+          ),
+        ]),
   ];
 }
 

@@ -2,6 +2,7 @@
  * Simulates the loss of a cluster by restoring its backup into isolated namespaces of another cluster. It measures
  * recovery time and data loss, then deletes everything that it created.
  */
+import type { BackupSource } from '../../../contracts/backup-source.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
 /** Failures that a drill can inject once the restored namespaces are running. */
@@ -15,6 +16,8 @@ export interface RecoveryDrillInput extends RecoveryInput {
   readonly drillCluster: string;
   /** `latest` (default), `random` (one of the ten newest usable backups), or a name. */
   readonly backup?: string;
+  /** Default: `auto`. */
+  readonly backupSource?: BackupSource;
   /** Default: the critical namespaces of the inventory. */
   readonly namespaces?: readonly string[];
   /** The failure to inject; default: none. Requires `drill: true` on the drill cluster. */

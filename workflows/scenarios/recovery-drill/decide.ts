@@ -40,8 +40,7 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
       `${cluster} has no ${input.kind === 'etcd' ? 'etcd host' : `spare ${input.kind}`} in which to inject the failure`,
     );
   }
-  const { bucket } = store;
-  if (bucket === null || restore === null) {
+  if (restore === null || (store.bucket === null && !facts.usesCopies)) {
     return refuse(
       'precondition-unmet',
       `the inventory has no Velero bucket for ${source} (buckets.velero)`,
@@ -58,11 +57,18 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
       `Run this kind of drill in a cluster in the account of ${source}.`,
     );
   }
+  if (input.kind === 'namespace' && facts.usesCopies) {
+    return refuse(
+      'drill-kind-impossible',
+      'namespace-restore, which recovers from this kind of failure, cannot use off-site copies',
+      `Run this kind of drill in a cluster in the region of ${source}, with \`"backupSource":"original"\`.`,
+    );
+  }
   // A drill is never promoted.
   const { followUp: _followUp, ...rehearsal } = restore.work;
   const work: DrillPlanData = {
     ...{ source, cluster, names, isolation },
-    store: { region: store.region, bucket, ...(store.prefix !== undefined && { prefix: store.prefix }) },
+    store: rehearsal.location.store,
     restore: rehearsal,
     leftovers: ground.leftovers.map(({ recoveryId }) => recoveryId),
     previous: earlier.drills,
@@ -83,20 +89,25 @@ function draftOf(
   const { approvalBecause, ...rest } = base;
   return {
     ...rest,
-    summary: `Simulate the loss of ${Object.keys(names).join(', ')} of ${source}: restore backup ${restore.restore.backup} into isolated namespaces of ${cluster}, then delete them and their volumes. ${source} is not changed`,
+    summary: `Simulate the loss of ${Object.keys(names).join(', ')} of ${source}: restore ${restore.offsite ? 'the off-site copy of ' : ''}backup ${restore.restore.backup} into isolated namespaces of ${cluster}, then delete them and their volumes. ${source} is not changed`,
     recoveryPoint: { ...base.recoveryPoint, ifLostNow: true },
     preconditions: [
       ...base.preconditions,
-      {
-        name: "access to the source's backup bucket is read-only",
-        blocking: true,
-        fix: `Create a Secret with read-only credentials for the bucket, and set it as \`velero.readCredential\` of ${source} in the inventory.`,
-        met: credential !== null,
-        detail:
-          credential === null
-            ? `the inventory has no velero.readCredential for ${source}, so Velero would write the drill's results to ${store.bucket}`
-            : `${cluster} reads ${store.bucket} with the credential ${credential.secret}`,
-      },
+      // A restore from off-site copies does not use the source's bucket.
+      ...(restore.offsite
+        ? []
+        : [
+            {
+              name: "access to the source's backup bucket is read-only",
+              blocking: true,
+              fix: `Create a Secret with read-only credentials for the bucket, and set it as \`velero.readCredential\` of ${source} in the inventory.`,
+              met: credential !== null,
+              detail:
+                credential === null
+                  ? `the inventory has no velero.readCredential for ${source}, so Velero would write the drill's results to ${store.bucket}`
+                  : `${cluster} reads ${store.bucket} with the credential ${credential.secret}`,
+            },
+          ]),
     ],
     warnings: [
       ...(chaos === null ? [] : [`Failure injected in ${cluster}: ${chaos.victim}`]),

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { backupSourceDescription, backupSources } from '../../../contracts/backup-source.ts';
 import { label, subdomain } from '../../../contracts/name-schemas.ts';
 import { recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { drillKinds } from './contract.ts';
@@ -12,6 +13,7 @@ export const inputSchema = z
     backup: subdomain('`latest`, `random` or the name of a Velero backup')
       .optional()
       .describe('Backup name, `latest`, or `random` (one of the ten newest usable). Default: `latest`.'),
+    backupSource: z.enum(backupSources).optional().describe(backupSourceDescription),
     namespaces: z
       .array(label('the name of a namespace'))
       .min(1, 'at least one namespace')

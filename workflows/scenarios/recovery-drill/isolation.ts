@@ -8,8 +8,14 @@ type Clusters = Pick<RecoveryDrillInput, 'cluster' | 'drillCluster'>;
 /** Checks that the drill cluster and the source share neither an API server nor nodes, whatever their names are. */
 export function checkClusterIsolation(
   { cluster: source, drillCluster: cluster }: Clusters,
-  { sameCluster, sharedNodes, nodes }: DrillClusterFacts,
+  { sameCluster, sharedNodes, nodes, unreachableSource }: DrillClusterFacts,
 ): readonly DrillFinding[] {
+  if (unreachableSource !== undefined) {
+    const { nodesElsewhere, nodes: all } = unreachableSource;
+    const outcome = all > 0 && nodesElsewhere === all ? 'proved' : 'unknown';
+    const detail = `${source} is unreachable; ${nodesElsewhere} of ${plural(all, 'EC2 node')} of ${cluster} are known to run in another region or account`;
+    return [{ question: 'another region or account', outcome, detail }];
+  }
   return [
     {
       question: 'another API server',

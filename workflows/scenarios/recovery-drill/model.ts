@@ -12,6 +12,8 @@ export interface DrillFacts {
   /** By their names in the source cluster. */
   readonly namespaces: readonly string[];
   readonly store: BackupStoreFacts;
+  /** Present if the drill restores off-site copies. */
+  readonly usesCopies?: true;
   readonly earlier: EarlierDrills;
   /** Null if no namespace is selected. */
   readonly ground: DrillClusterFacts | null;
@@ -31,7 +33,7 @@ export interface DrillPlanData {
   readonly source: string;
   readonly cluster: string;
   readonly names: NamesInDrill;
-  /** The source cluster's Velero backup store. */
+  /** The source cluster's Velero backup store, or that of its off-site copies. */
   readonly store: BackupStore;
   readonly restore: CrossPlanData & { readonly kind: 'restore' };
   /** Ids of drills that ended without cleaning up. */

@@ -70,6 +70,10 @@ function startRecoveryClock(memory: DrillStepState, context: ScenarioContext): v
   context.record(memory.record);
 }
 
+function getSourceOptions({ restore }: DrillPlanData): { readonly isSourceOptional?: true } {
+  return restore.offsite === undefined ? {} : { isSourceOptional: true };
+}
+
 function prepareStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   const { source, cluster, names, leftovers } = work;
   const { recoveryId, workflowId } = context;
@@ -88,7 +92,14 @@ function prepareStep(work: DrillPlanData, memory: DrillStepState, context: Scena
     run: async () => {
       context.record(memory.record);
       const before = await removeLeftovers(work, context);
-      const isolated = await isolateNamespaces({ source, cluster, namespaces: names, recoveryId, workflowId });
+      const isolated = await isolateNamespaces({
+        source,
+        cluster,
+        namespaces: names,
+        recoveryId,
+        workflowId,
+        ...getSourceOptions(work),
+      });
       return `${before}${isolated}`;
     },
   };
@@ -119,14 +130,24 @@ function checkIsolationStep(work: DrillPlanData, memory: DrillStepState, context
 }
 
 async function probe(
-  { source, cluster, names }: DrillPlanData,
+  work: DrillPlanData,
   { recoveryId, workflowId }: ScenarioContext,
   from: 'probe' | 'restored',
   limitSeconds: number,
 ): Promise<readonly DrillFinding[]> {
+  const { source, cluster, names } = work;
   return Promise.all(
     Object.values(names).map(async (namespace) => {
-      const asked = { source, cluster, namespace, from, limitSeconds, recoveryId, workflowId };
+      const asked = {
+        source,
+        cluster,
+        namespace,
+        from,
+        limitSeconds,
+        recoveryId,
+        workflowId,
+        ...getSourceOptions(work),
+      };
       const when = from === 'probe' ? 'before the restore' : 'after the restore';
       return evaluateProbe(`production is unreachable from ${namespace} ${when}`, await probeProduction(asked));
     }),
@@ -224,14 +245,15 @@ export interface NamedData {
 
 /** Runs the source's checks on the restored data, against the source's last baseline before the backup. */
 async function checkNamedData(
-  { source, cluster, names: namespaces, restore: { restore } }: DrillPlanData,
+  { source, cluster, names: namespaces, restore: { restore, offsite } }: DrillPlanData,
   { record: { declaredAt } }: DrillStepState,
   { recoveryId, settings }: ScenarioContext,
 ): Promise<NamedData> {
   const { dataFrom } = restore;
   const checked = await checkDrillData({ source, cluster, namespaces, recoveryId, limitSeconds: limits.data });
   const place = { cluster: source, region: settings.region, bucket: settings.artefactBucket };
-  const known = checked.length > 0 && dataFrom !== 'unknown';
+  // The baselines are in the source's bucket, which a drill from off-site copies does not call.
+  const known = checked.length > 0 && dataFrom !== 'unknown' && offsite === undefined;
   const wanted = checked.map(({ check: { namespace, name } }) => ({ namespace, name }));
   // Without a baseline, only the check's own findings count.
   const found = known ? await searchBaseline({ ...place, before: dataFrom, checks: wanted }) : noBaseline;

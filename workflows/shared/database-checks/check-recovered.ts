@@ -36,6 +36,8 @@ export interface BaselinesOfData {
   readonly bucket: string;
   /** The source cluster; absent if it is the same. */
   readonly cluster?: string;
+  /** The bucket must not be called, because its region may be lost. */
+  readonly isUnavailable?: boolean;
   /** Maps source namespaces to their new names. Others keep their names. */
   readonly namespaceMapping?: Readonly<Record<string, string>>;
 }
@@ -118,7 +120,7 @@ async function baselineOf(
   checks: readonly LocatedCheck[],
   { cluster, baselines, dataFrom }: Pick<RecoveredData, 'cluster' | 'baselines' | 'dataFrom'>,
 ): Promise<BaselineSearch> {
-  if (dataFrom === 'unknown') return noBaseline;
+  if (dataFrom === 'unknown' || baselines.isUnavailable) return noBaseline;
   const { region, bucket, cluster: source = cluster, namespaceMapping = {} } = baselines;
   const before = dataFrom === 'now' ? null : dataFrom;
   const former = new Map(Object.entries(namespaceMapping).map(([from, to]) => [to, from]));
