@@ -12,6 +12,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/controllers/controllers.sandbox.test.ts': 'test/sandbox/volume-rebind/recovered.sandbox.test.ts',
   'test/sandbox/controllers/nodes.sandbox.test.ts': 'test/sandbox/node-replacement/replaced.sandbox.test.ts',
   'test/sandbox/cross-cluster-restore/second-account.faults.test.ts': 'test/unit/activities/aws/snapshot-sharing',
+  'test/sandbox/cross-cluster-restore/offsite.faults.test.ts': 'test/unit/workflows/scenarios/cross-cluster-restore',
   'test/sandbox/cross-cluster-restore/attributes.velero.test.ts':
     'test/unit/activities/restore/volumes/claim-data.unit.test.ts',
   'test/sandbox/etcd-restore/fallback.velero.test.ts': 'test/workflow/etcd-restore/velero-fallback.workflow.test.ts',
