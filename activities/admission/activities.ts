@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import { closestName } from '../../config/closest-name.ts';
+import { findOffsiteAccess, getAccount } from '../../config/offsite-access.ts';
 import type { Cluster, Inventory } from '../../config/schema.ts';
 import { defaultBackupPolicy } from '../../config/schema.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
@@ -7,7 +8,6 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ownValue } from '../../lib/objects.ts';
 import { admit, findCluster } from './admission.ts';
 import type { BackupPolicyFacts, InventoryActivities } from './contract.ts';
-import { findOffsiteAccess, getAccount } from './offsite-access.ts';
 
 export interface InventoryDependencies {
   readonly inventory: Inventory;

@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import { approvalFor } from '../../config/approval.ts';
 import { getAwsClusterName } from '../../config/aws-access.ts';
 import { checkInput } from '../../config/check-input.ts';
+import { findOffsiteAccess } from '../../config/offsite-access.ts';
 import type { ApprovalMode, Cluster, Contact, Inventory } from '../../config/schema.ts';
 import { unknownCluster } from '../../config/settings.ts';
 import { type BackupSource, usesOffsiteCopies } from '../../contracts/backup-source.ts';
@@ -9,7 +10,6 @@ import type { Slug } from '../../contracts/catalogue.ts';
 import type { NotificationSettings } from '../../contracts/notifications/contract.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { findOffsiteAccess } from './offsite-access.ts';
 
 /**
  * Validates a recovery's input and applies the inventory's defaults. The input overrides the inventory, except that it

@@ -3,6 +3,7 @@
  * memory, so all are safe to retry.
  */
 import { z } from 'zod';
+import type { OffsiteAccess } from '../../contracts/backup-source.ts';
 import { slugs } from '../../contracts/catalogue.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Input } from '../runtime/checked-inputs.ts';
@@ -57,13 +58,6 @@ export interface BackupStoreFacts {
   readonly foreignClusters?: readonly string[];
   /** By the clusters in whose region and account a backup policy keeps copies. Absent: none. */
   readonly offsite?: Readonly<Record<string, OffsiteAccess>>;
-}
-
-export interface OffsiteAccess {
-  /** IDs of the destinations. */
-  readonly destinations: readonly string[];
-  /** The source's own snapshots are in another region or account, so a restore uses the copies unless told otherwise. */
-  readonly isDefault: boolean;
 }
 
 export interface VeleroSettings {

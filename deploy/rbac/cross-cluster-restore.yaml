@@ -34,7 +34,7 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets]
     verbs: [get, patch]
-  # Zone-mapped PVs are bound to their PVCs before Velero starts.
+  # Zone-mapped and off-site PVs are bound to their PVCs before Velero starts.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get, create]

@@ -1,30 +1,34 @@
 /** cross-cluster-restore from off-site copies: whatever happens to the worker, each PVC gets one volume, or none after a cancel. */
 import { kinds } from '../../activities/kubernetes/api/kinds.ts';
-import type { RecoveryResult, RecoveryStatus } from '../../contracts/recovery/result.ts';
+import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, readMark } from '../../sandbox/seed/light-workloads.ts';
 import * as backup from '../../workflows/scenarios/cluster-backup/contract.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import { withAdditions } from '../worlds/own-inventory.ts';
+import { openRecoveryGround, resultOf } from '../worlds/recovery-in-namespace.ts';
 import { buildOffsitePolicy } from '../worlds/restores/offsite-world.ts';
 import { openPort } from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };
 
+const inventory = (name: string) => ({ policies: { backups: { [name]: buildOffsitePolicy([name]) } } });
+
 function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
   return {
     workflowId: (name) => `${workflowId(clusters)}/${name}`,
     ...(cancelledIn !== undefined && { cancelledIn }),
-    inventory: (name) => ({ policies: { backups: { [name]: buildOffsitePolicy([name]) } } }),
-    async prepare({ sandbox, access, temporal }, namespace) {
+    inventory,
+    async prepare({ sandbox, access }, namespace) {
       // Two volumes make a batch.
       const workloads = await deployLightWorkloads(access, namespace, 2);
       const input = { cluster: 'prod', policy: namespace };
-      const copied: RecoveryResult = await temporal.client.workflow.execute(backup.workflowType, {
-        workflowId: backup.workflowId(input),
-        taskQueue: temporal.settings.inventory.temporal.taskQueue,
-        args: [input],
-      });
+      // The lane's worker has only the permissions of the restore.
+      const { REKINDLE_CONFIG = '' } = withAdditions(sandbox.env, [inventory(namespace)]);
+      const ground = await openRecoveryGround(sandbox, `${namespace}-backup`, { REKINDLE_CONFIG });
+      const started = ground.start(backup.workflowType, backup.workflowId(input), input);
+      const copied = await started.then(resultOf).finally(() => ground.close());
       if (copied.status !== 'recovered') throw new Error(`the backup ended ${JSON.stringify(copied)}`);
       return {
         input: { ...clusters, backup: 'latest', namespaces: [namespace], approval: 'automatic' },

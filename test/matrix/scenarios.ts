@@ -6,6 +6,7 @@ import { matrix as karpenter } from './karpenter.ts';
 import { matrix as movedData } from './moved-data.ts';
 import { matrix as offsiteCopies } from './offsite-copies.ts';
 import { matrix as readiness } from './readiness.ts';
+import { matrix as offsiteRestore } from './offsite-restore.ts';
 import { matrix as rebindSources } from './rebind-sources.ts';
 import { matrix as runbook } from './runbook.ts';
 import type { ScenarioMatrix } from './scenario-matrix.ts';
@@ -23,6 +24,7 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   movedData,
   offsiteCopies,
   secondAccount,
+  offsiteRestore,
   karpenter,
 ];
 

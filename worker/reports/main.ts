@@ -10,6 +10,7 @@ import {
   readReportMarkdown,
 } from '../../activities/storage/reports/stored-reports.ts';
 import { readKeyFile } from '../../config/keys/key-file.ts';
+import { findOffsiteAccess } from '../../config/offsite-access.ts';
 import type { Settings } from '../../config/settings.ts';
 import { parseWorkflowId, type ReportStore } from '../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
@@ -32,10 +33,37 @@ export function openReportStore(
     const { region, buckets } = findCluster(inventory, cluster);
     return { s3: regions.region(region), bucket: buckets.artefacts, keys };
   };
+  /** A drill from off-site copies saves its report in the drill cluster's bucket. */
+  const listStandbys = (cluster: string, scenario: string): string[] =>
+    Object.keys(inventory.clusters).filter(
+      (name) =>
+        scenario === 'recovery-drill' &&
+        findOffsiteAccess(inventory, cluster, name) !== undefined &&
+        bucketOf(name).bucket !== bucketOf(cluster).bucket,
+    );
+  const readFromEither = async <T>(workflowId: string, read: (bucket: ReportBucket) => Promise<T | null>) => {
+    const { cluster = '', scenario = '', next = '' } = parseWorkflowId(workflowId) ?? {};
+    if (!listStandbys(cluster, scenario).includes(next)) return read(bucketOf(cluster));
+    // Without permission to list the whole bucket, S3 reports a missing object as forbidden.
+    const found = await read(bucketOf(next)).catch((error: unknown) => {
+      if (error instanceof RekindleError && error.code === 'forbidden') return null;
+      throw error;
+    });
+    return found ?? read(bucketOf(cluster));
+  };
   return {
-    list: async (cluster, scenario) => listReports(bucketOf(cluster), cluster, scenario),
-    read: async (recovery) => readReport(bucketOf(clusterOf(recovery.workflowId)), recovery),
-    readMarkdown: async (recovery) => readReportMarkdown(bucketOf(clusterOf(recovery.workflowId)), recovery),
+    async list(cluster, scenario) {
+      const listings = [
+        listReports(bucketOf(cluster), cluster, scenario),
+        ...listStandbys(cluster, scenario).map((name) => listReports(bucketOf(name), cluster, scenario, name)),
+      ];
+      // The reports in one region must stay readable while the other is down.
+      const settled = await Promise.allSettled(listings);
+      const entries = settled.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
+      return entries.length > 0 ? entries : (await Promise.all(listings)).flat();
+    },
+    read: (recovery) => readFromEither(recovery.workflowId, (bucket) => readReport(bucket, recovery)),
+    readMarkdown: (recovery) => readFromEither(recovery.workflowId, (bucket) => readReportMarkdown(bucket, recovery)),
     async findUnfinished(workflowId) {
       // Checkpoints are encrypted, so an installation without keys has none.
       if (keys === null) return null;

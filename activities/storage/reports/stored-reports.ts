@@ -29,9 +29,10 @@ export async function listReports(
   { s3, bucket }: ReportBucket,
   cluster: string,
   scenario: string,
+  drillCluster?: string,
 ): Promise<readonly ReportEntry[]> {
   // No trailing slash: the id of a scheduled run can continue with a time, as in `etcd-backup/prod-2026-12-26T03:00:00Z`.
-  const objects = await s3.list(bucket, `reports/${scenario}/${cluster}`);
+  const objects = await s3.list(bucket, `reports/${scenario}/${cluster}${drillCluster ? `/${drillCluster}` : ''}`);
   return objects.flatMap(({ key, storedAt }): ReportEntry[] => {
     const { workflowId, recoveryId } = reportKey.exec(key)?.groups ?? {};
     if (workflowId === undefined || recoveryId === undefined) return [];

@@ -150,7 +150,10 @@ describe('with the source region down and its backups deleted', { timeout: 600_0
     const target = `${database}-again`;
     const options = { namespaceMapping: { [database]: target } };
     const named = await restore(database, { ...options, backup: name });
-    expect(named.result).toMatchObject({ status: 'refused', message: expect.stringContaining(`${newest?.SnapshotId}`) });
+    expect(named.result).toMatchObject({
+      status: 'refused',
+      message: expect.stringContaining(`${newest?.SnapshotId}`),
+    });
     const { report, log } = await restore(database, { ...options, dryRun: true });
     expect(report.plan?.approvalBecause, log).toContain(`the newer copy of ${name} is incomplete`);
     expect(await openPort(sandbox, 'dr').read<KubernetesObject>(kinds.namespace, { name: target })).toBeNull();

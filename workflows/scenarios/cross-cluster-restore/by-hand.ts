@@ -1,3 +1,10 @@
+import {
+  type CopyDestination,
+  getDefaultCopyBucket,
+  getManifestFolder,
+  listCopyDestinations,
+} from '../../../config/copy-destinations.ts';
+import { findOffsiteAccess } from '../../../config/offsite-access.ts';
 import { quote } from '../../../lib/shell-quote.ts';
 import {
   type ByHand,
@@ -38,15 +45,18 @@ function getCriticalNamespaces({ priorities }: NamedCluster): { readonly namespa
 function describeRestoreInto(source: NamedCluster, target: NamedCluster): ByHand {
   const { velero, kubectl } = target;
   const location = `by-hand-${source.name}`;
-  const near = source.facts.region === target.facts.region;
+  const copies = findCopies(source, target);
+  const near = source.facts.region === target.facts.region && copies === undefined;
   const without = near ? '' : ' --exclude-resources persistentvolumeclaims,persistentvolumes';
   return {
     title: `restore into ${inCode(target.name)}`,
     before: `The lost cluster is never contacted; every Kubernetes command runs against ${inCode(target.name)}. If ${inCode(source.name)} is still running, stop its workloads first, so that the two clusters do not write to the same external systems.`,
     steps: [
-      {
-        what: 'Add the source’s bucket as a read-only backup storage location.',
-        commands: `
+      copies
+        ? copyLocationStep(target, location, copies)
+        : {
+            what: 'Add the source’s bucket as a read-only backup storage location.',
+            commands: `
 BUCKET=${source.facts.buckets.velero === undefined ? '' : quote(source.facts.buckets.velero)}
 ${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(source.facts.buckets.veleroPrefix)} --config region=${quote(source.facts.buckets.veleroRegion ?? source.facts.region)} --access-mode ReadOnly${credentialFlag(source)}
 sleep 90
@@ -54,13 +64,13 @@ ${velero} backup-location get ${location}
 ${velero} backup get --selector velero.io/storage-location=${location}
 
 BACKUP=`,
-        note:
-          'The location must be `Available`. Without `ReadOnly`, this cluster would delete the source’s expired backups. If the backups are under a prefix in the bucket, ' +
-          'add `--prefix`.',
-      },
+            note:
+              'The location must be `Available`. Without `ReadOnly`, this cluster would delete the source’s expired backups. If the backups are under a prefix in the bucket, ' +
+              'add `--prefix`.',
+          },
       holdBackStep(target),
-      ...(source.account === target.account ? [] : [shareSnapshotsStep(source, target)]),
-      ...(near ? [] : crossRegionVolumeSteps(source, target)),
+      ...(source.account === target.account || copies ? [] : [shareSnapshotsStep(source, target)]),
+      ...(copies ? copiedVolumeSteps(target, copies) : near ? [] : crossRegionVolumeSteps(source, target)),
       {
         what: 'Restore the namespaces. If there are several priorities, run this once for each, in order.',
         commands: `
@@ -71,7 +81,7 @@ ${velero} restore describe "$RESTORE" --details
 for NAMESPACE in \${NAMESPACES//,/ }; do ${kubectl} -n "$NAMESPACE" get deployments,statefulsets,pvc,pods,services,ingresses,cronjobs; done`,
         note: near
           ? 'Velero creates EBS volumes in their original zones, so this cluster needs nodes there.'
-          : 'PVCs and PVs are excluded, because a snapshot cannot be used in another region. You created them in the previous step.',
+          : 'PVCs and PVs are excluded, because the backup names snapshots that cannot be used here. You created them in the previous step.',
       },
       {
         what: 'Verify the restore, then promote it: resume the CronJobs, restore the Service types and Ingress classes, and update DNS.',
@@ -83,6 +93,52 @@ done`,
       },
     ],
   };
+}
+
+/** The off-site destination that a restore into the target uses by default. */
+function findCopies({ inventory, name }: NamedCluster, target: NamedCluster): CopyDestination | undefined {
+  const access = findOffsiteAccess(inventory, name, target.name);
+  return listCopyDestinations(inventory, name).find(({ id }) => access?.isDefault && access.destinations.includes(id));
+}
+
+function copyLocationStep({ aws, velero }: NamedCluster, location: string, copies: CopyDestination): Step {
+  const { bucket, accountId, region, prefix, cluster } = copies;
+  const account = accountId ?? `$(${aws} sts get-caller-identity --query Account --output text)`;
+  return {
+    what: 'Add the off-site copies as a read-only backup storage location, and choose a backup that has a manifest.',
+    commands: `
+BUCKET=${bucket === null ? getDefaultCopyBucket(account, region) : quote(bucket)}
+${velero} backup-location create ${location} --provider aws --bucket "\${BUCKET:?}"${prefixFlag(prefix)} --config region=${quote(region)} --access-mode ReadOnly
+${aws} s3 ls "s3://\${BUCKET:?}/${getManifestFolder(cluster)}"
+sleep 90
+${velero} backup get --selector velero.io/storage-location=${location}
+
+BACKUP=`,
+    note: 'No command calls the source’s region or account. A copy without a manifest is unfinished. This cluster’s Velero needs `deploy/iam/offsite-reader.json`.',
+  };
+}
+
+/** Velero's files name the source's snapshots. The manifest names their copies. */
+function copiedVolumeSteps(target: NamedCluster, { cluster }: CopyDestination): Step[] {
+  return [
+    {
+      what: 'List the copied snapshots. Repeat the rest of this step, and the next two, for each PVC.',
+      commands: `
+${target.aws} s3 cp "s3://\${BUCKET:?}/${getManifestFolder(cluster)}\${BACKUP:?}.json" - | jq '{takenAt, omitted, volumes: [.volumes[] | {namespace, claim, snapshotId, sizeGiB}]}'
+${target.kubectl} get nodes -L topology.kubernetes.io/zone
+
+NAMESPACE=
+CLAIM=
+SNAPSHOT=
+SIZE=
+ZONE=
+${target.aws} ec2 describe-snapshots --snapshot-ids "\${SNAPSHOT:?}" --query 'Snapshots[0].State' --output text
+${target.kubectl} create namespace "\${NAMESPACE:?}"`,
+      note: 'The snapshot must be `completed`. `takenAt` is the time of the data, and the copy has no data for the PVCs under `omitted`. Workloads that select a zone of the source need a new selector.',
+    },
+    createVolumeStep(target),
+    createClaimStep(target),
+  ];
 }
 
 function credentialFlag({ facts }: NamedCluster): string {

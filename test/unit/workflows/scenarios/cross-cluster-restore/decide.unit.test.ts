@@ -1,13 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../../activities/aws/ec2/contract.ts';
+import type { OffsiteCopy } from '../../../../../activities/offsite/contract.ts';
 import type { SnapshotVolume } from '../../../../../activities/restore/core/contract.ts';
 import type { StoredSurvey } from '../../../../../activities/restore/cross-cluster/contract.ts';
 import { withMeasuredDuration } from '../../../../../workflows/engine/eta.ts';
 import type { ScenarioContext, Step } from '../../../../../workflows/engine/scenario.ts';
+import { batchVolumeSteps } from '../../../../../workflows/scenarios/cross-cluster-restore/batch-steps.ts';
 import { workflowId } from '../../../../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/cross-cluster-restore/decide.ts';
 import { inputSchema } from '../../../../../workflows/scenarios/cross-cluster-restore/input-schema.ts';
 import type { CrossFacts } from '../../../../../workflows/scenarios/cross-cluster-restore/model.ts';
+import { listRelevantDamage } from '../../../../../workflows/scenarios/cross-cluster-restore/offsite.ts';
 import { scenario } from '../../../../../workflows/scenarios/cross-cluster-restore/part.ts';
 import { evaluatePromotion } from '../../../../../workflows/scenarios/cross-cluster-restore/verify.ts';
 import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
@@ -332,4 +335,75 @@ it('expects of each step what drills between the two clusters have measured', ()
   const [step, other] = [{ id: 'restore-1', expectedSeconds: 5 } as Step, { id: 'sync', expectedSeconds: 60 } as Step];
   const { rehearsed } = work as { readonly rehearsed?: Readonly<Record<string, number>> };
   expect([step, other].map((one) => withMeasuredDuration(one, rehearsed).expectedSeconds)).toEqual([77, 60]);
+});
+
+describe('from off-site copies', () => {
+  const store = { region: 'us-west-2', bucket: 'copies', prefix: 'velero/prod' };
+  const copy = (name: string) => ({ backup: name, takenAt: '2026-01-01T12:00:00Z', copiedAt: '2026-01-01T23:00:00Z' });
+  const offsite: NonNullable<CrossFacts['offsite']> = {
+    destinations: ['us-west-2/2'],
+    location: { destination: 'us-west-2/2', accountId: '2', ...store },
+    copies: [copy('newer'), copy(backup.name), copy('older')],
+    damaged: {},
+    unread: [],
+  };
+  const relocation = { zones: {}, storageClasses: {}, classesWithoutKey: [], uncopiedClaims: ['shop/files'] };
+
+  it('uses nothing of the source, counts data loss from the original backup, and says what is left', () => {
+    const readCredential = { secret: 'of-prod', key: 'cloud' };
+    const { work, draft } = proceeding({ offsite, source: { ...facts.source, bucket: null, readCredential } });
+    expect(work).toMatchObject({
+      location: { name: 'rekindle-from-prod-offsite', store, credential: null },
+      restore: { store, countedIn: { isUnavailable: true } },
+    });
+    expect(draft.recoveryPoint).toEqual(proceeding().draft.recoveryPoint);
+    expect(draft.summary).toMatch(/"promote":true.*switch DNS to dr/);
+    expect(draft.approvalBecause).toBeUndefined();
+  });
+
+  it('needs approval if a newer copy is damaged or unreadable, but not for an older one', () => {
+    const reason = (changes: object) => proceeding({ offsite: { ...offsite, ...changes } }).draft.approvalBecause;
+    expect(reason({ damaged: { newer: 'snap-1 is missing' } })).toContain('snap-1 is missing');
+    expect(reason({ unread: ['bad manifest'] })).toContain('bad manifest');
+    expect(reason({ damaged: { older: 'snap-1 is missing' } })).toBeUndefined();
+  });
+
+  it.each([
+    ['without a destination', { destinations: [], location: null }, 'latest', 'precondition-unmet'],
+    ['before the first copy', { location: null }, 'latest', 'no-backup'],
+    ['a backup without a finished copy', {}, 'uncopied', 'no-backup'],
+    ['a damaged copy', { damaged: { newer: 'snap-1 is missing' } }, 'newer', 'backup-not-usable'],
+  ])('refuses %s', (_name, changes, name, code) => {
+    expect(decided({ offsite: { ...offsite, ...changes } }, { backup: name })).toMatchObject({ kind: 'refuse', code });
+  });
+
+  it('refuses a PVC whose data was not copied', () => {
+    expect(decided({ offsite, survey: { ...survey, relocation } })).toMatchObject({
+      kind: 'refuse',
+      message: expect.stringContaining('shop/files'),
+    });
+  });
+
+  it('ignores damage outside the selected namespaces', () => {
+    const volumes = [{ namespace: 'blog', snapshotId: 'snap-1' }] as OffsiteCopy['volumes'];
+    const damage = ['snapshot snap-1 of blog/data is missing', 'file a.gz is missing'];
+    expect(listRelevantDamage({ damage, volumes }, ['shop'])).toEqual(damage.slice(1));
+    expect(listRelevantDamage({ damage, volumes }, undefined)).toEqual(damage);
+  });
+
+  it('creates volumes in batches, and waits for a whole batch before it fails', async () => {
+    const ended: number[] = [];
+    const steps = Array.from({ length: 30 }, (_, index) => ({
+      id: `create-volume-${index + 1}`,
+      run: async () => {
+        if (index === 0) throw new Error('no capacity');
+        await new Promise((resolve) => setImmediate(resolve));
+        return String(ended.push(index));
+      },
+    })) as unknown as Step[];
+    const batches = batchVolumeSteps([...steps, { id: 'reserve-volumes' } as Step]);
+    expect(batches.map(({ id }) => id)).toEqual(['create-volumes-1', 'create-volumes-2', 'reserve-volumes']);
+    await expect(batches[0]?.run()).rejects.toThrow('no capacity');
+    expect(ended).toHaveLength(24);
+  });
 });

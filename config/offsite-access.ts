@@ -1,8 +1,9 @@
 /** Which off-site copies of one cluster another cluster can restore, judging by the inventory alone. */
-import { listCopyDestinations } from '../../config/copy-destinations.ts';
-import type { Cluster, Inventory } from '../../config/schema.ts';
-import { ownValue } from '../../lib/objects.ts';
-import type { OffsiteAccess } from './contract.ts';
+
+import type { OffsiteAccess } from '../contracts/backup-source.ts';
+import { ownValue } from '../lib/objects.ts';
+import { listCopyDestinations } from './copy-destinations.ts';
+import type { Cluster, Inventory } from './schema.ts';
 
 /** Null without `roleArn`: the account of the process, which the inventory does not name. */
 export function getAccount({ roleArn }: Cluster): string | null {
