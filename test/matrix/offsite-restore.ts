@@ -7,13 +7,13 @@ import * as backup from '../../workflows/scenarios/cluster-backup/contract.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { withAdditions } from '../worlds/own-inventory.ts';
 import { openRecoveryGround, resultOf } from '../worlds/recovery-in-namespace.ts';
-import { buildOffsitePolicy } from '../worlds/restores/offsite-world.ts';
+import { offsite } from '../worlds/restores/offsite-world.ts';
 import { openPort } from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };
 
-const inventory = (name: string) => ({ policies: { backups: { [name]: buildOffsitePolicy([name]) } } });
+const inventory = (name: string) => ({ policies: { backups: { [name]: { namespaces: [name], copies: [offsite] } } } });
 
 function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
   return {

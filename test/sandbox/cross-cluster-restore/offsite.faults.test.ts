@@ -16,7 +16,7 @@ import * as crossCluster from '../../../workflows/scenarios/cross-cluster-restor
 import * as drill from '../../../workflows/scenarios/recovery-drill/contract.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { buildOffsitePolicy } from '../../worlds/restores/offsite-world.ts';
+import { offsite } from '../../worlds/restores/offsite-world.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { runRekindle } from '../cli/run-rekindle.ts';
 import { ownSandbox } from '../own-sandbox.ts';
@@ -73,7 +73,10 @@ beforeAll(async () => {
   await sandbox.heal('region-down');
   const prod = await openCluster(sandbox.context);
   dr = await openCluster(sandbox.context, 'dr');
-  const backups = { [database]: buildOffsitePolicy([database]), [files]: buildOffsitePolicy([files]) };
+  const backups = {
+    [database]: { namespaces: [database], copies: [offsite] },
+    [files]: { namespaces: [files], copies: [offsite] },
+  };
   const configured = withInventory(sandbox, 'offsite', (inventory) => ({
     ...inventory,
     clusters: {

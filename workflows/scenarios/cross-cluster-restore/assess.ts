@@ -6,6 +6,7 @@ import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
+import { findNewestAsOf } from '../../shared/velero/as-of.ts';
 import { findNewestContaining, isUsable } from '../../shared/velero/find-backup.ts';
 import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import {
@@ -40,7 +41,7 @@ export async function assess(
   context: ScenarioContext,
 ): Promise<CrossFacts> {
   const { recoveryId, workflowId } = context;
-  const { cluster, backup, namespaces = null } = input;
+  const { cluster, backup = 'latest', namespaces = null } = input;
   const source = await readBackupStore({ cluster: input.fromCluster });
   const velero = await readVeleroSettings({ cluster });
   const { veleroNamespace } = velero;
@@ -94,11 +95,21 @@ export async function assess(
       });
     return surveyUntilSettled(runSurvey, context);
   };
-  const { found, survey } = await findNewestContaining(
-    backup,
-    (empty) =>
-      findStoredBackup({ store, backup, namespaces, resources, empty, ...(offsite && restrictToCopies(offsite)) }),
-    surveyBackup,
+  const { found, survey } = await findNewestAsOf(input.asOf, (limit) =>
+    findNewestContaining(
+      backup,
+      (empty) =>
+        findStoredBackup({
+          store,
+          backup,
+          namespaces,
+          resources,
+          empty,
+          ...limit,
+          ...(offsite && restrictToCopies(offsite)),
+        }),
+      surveyBackup,
+    ),
   );
   if (survey === null || found.backup === null) {
     return { ...known, found, target: null, survey: null };

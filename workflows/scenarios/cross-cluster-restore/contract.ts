@@ -9,10 +9,8 @@ export interface CrossClusterRestoreInput extends RecoveryInput, RestoreSelectio
   readonly fromCluster: string;
   /** The same as `cluster`. */
   readonly toCluster: string;
-  /** A backup name, or `latest` for the newest completed backup that contains the namespaces. */
-  readonly backup: string;
-  /** With `latest`: the newest backup at or before this time (RFC 3339). */
-  readonly asOf?: string;
+  /** A backup name, or `latest` for the newest completed backup that contains the namespaces. Optional with `asOf`. */
+  readonly backup?: string;
   /** Default: `auto`. */
   readonly backupSource?: BackupSource;
   /**

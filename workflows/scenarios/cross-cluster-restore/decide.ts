@@ -207,7 +207,7 @@ function listIgnoredByPromotion(input: CrossClusterRestoreInput): string[] {
   const ignored = Object.keys(input).filter(
     (name) =>
       restoreOnlyOptions.includes(name) ||
-      (name === 'backup' && input.backup !== 'latest') ||
+      (name === 'backup' && (input.backup ?? 'latest') !== 'latest') ||
       (name === 'namespaceMapping' && input.namespaces === undefined),
   );
   const scope = `all neutralised objects ${input.namespaces === undefined ? 'in the cluster' : 'in the named namespaces'}`;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { backupSourceDescription, backupSources } from '../../../contracts/backup-source.ts';
 import { label, subdomain, zone } from '../../../contracts/name-schemas.ts';
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
@@ -12,7 +13,12 @@ export const inputSchema = z
     ...checkpointedInputFields,
     fromCluster: clusterName.describe('The cluster that was backed up. It may be unreachable.'),
     toCluster: clusterName.describe('The cluster to restore into. Must equal `cluster`.'),
-    backup: backupField,
+    backup: backupField.optional().describe(`${backupField.description} Required without \`asOf\`.`),
+    asOf: asOfSchema
+      .optional()
+      .describe(
+        'Restore the newest backup or off-site copy at or before this time. Replaces the data of existing PVCs after approval, and keeps their PVs. Default: none.',
+      ),
     backupSource: z.enum(backupSources).optional().describe(backupSourceDescription),
     ...restoreSelectionFields,
     neutralise: z
@@ -49,4 +55,16 @@ export const inputSchema = z
   .refine(({ fromCluster, toCluster }) => fromCluster !== toCluster, {
     path: ['fromCluster'],
     message: 'must differ from `toCluster`; use namespace-restore within one cluster',
+  })
+  .refine(({ backup, asOf }) => backup !== undefined || asOf !== undefined, {
+    path: ['backup'],
+    message: '`latest` or the name of a backup, unless `asOf` is set',
+  })
+  .refine(({ backup = 'latest', asOf }) => backup === 'latest' || asOf === undefined, {
+    path: ['backup'],
+    message: '`latest` or no value, because `asOf` selects the backup',
+  })
+  .refine(({ volumeSource, asOf }) => volumeSource !== 'newest' || asOf === undefined, {
+    path: ['volumeSource'],
+    message: '`backup` or no value, because `asOf` never uses newer data',
   });

@@ -21,7 +21,7 @@ const maxNamed = 5;
 
 /** Lists the copies in the target's region and account, and finds those that lack something of the selection. */
 export async function assessCopies(input: Selection, source: BackupStoreFacts): Promise<OffsiteFacts> {
-  const { fromCluster: cluster, backup, namespaces } = input;
+  const { fromCluster: cluster, backup = 'latest', namespaces } = input;
   const destinations = ownValue(source.offsite ?? {}, input.toCluster)?.destinations ?? [];
   if (destinations.length === 0) return { destinations, location: null, copies: [], damaged: {}, unread: [] };
   const listing = await listOffsiteCopies({ cluster, destinations });
@@ -43,7 +43,7 @@ export async function assessCopies(input: Selection, source: BackupStoreFacts): 
 
 /** Policies may copy to different buckets in one account. The bucket with the best copy of the namespaces is used. */
 async function chooseLocation(input: Selection, destinations: readonly string[], listing: OffsiteListing) {
-  const { fromCluster: cluster, backup, namespaces, asOf } = input;
+  const { fromCluster: cluster, backup = 'latest', namespaces, asOf } = input;
   const narrows = destinations.length > 1 && namespaces !== undefined;
   const { copies } = narrows ? await listOffsiteCopies({ cluster, destinations, namespaces }) : listing;
   const isWanted = (one: OffsiteCopySummary) =>
@@ -95,7 +95,7 @@ const orOriginal = 'If the source’s bucket and snapshots are usable, re-run wi
 
 /** Why no copy can be restored, or null. Pure. */
 export function findCopyRefusal(input: Selection, offsite: OffsiteFacts, { survey }: Pick<CrossFacts, 'survey'>) {
-  const { fromCluster, toCluster, backup } = input;
+  const { fromCluster, toCluster, backup = 'latest' } = input;
   const { destinations, location, copies, damaged, unread } = offsite;
   if (destinations.length === 0) {
     return refuse(
@@ -128,7 +128,7 @@ export function findCopyRefusal(input: Selection, offsite: OffsiteFacts, { surve
 
 /** The damaged copies that would have been chosen instead of the restored one. Pure. */
 export function listSkippedCopies(
-  { backup, asOf }: Selection,
+  { backup = 'latest', asOf }: Selection,
   { copies, damaged }: OffsiteFacts,
   chosen: string,
 ): readonly string[] {
@@ -159,7 +159,7 @@ export function describeCopy(
   const { zones, storageClasses, classesWithoutKey = [] } = survey?.relocation ?? {};
   const copy = copies.find((one) => one.backup === backup);
   const skipped = listSkippedCopies(input, offsite, backup).slice(0, maxNamed);
-  const unknown = input.backup === 'latest' ? unread.slice(0, maxNamed) : [];
+  const unknown = (input.backup ?? 'latest') === 'latest' ? unread.slice(0, maxNamed) : [];
   const approvalBecause = [
     ...(draft.approvalBecause === undefined ? [] : [draft.approvalBecause]),
     ...skipped.map((name) => `the newer copy of ${name} is incomplete (${ownValue(damaged, name)})`),

@@ -24,7 +24,7 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
   target: (input) =>
     input.promote === true
       ? `what was restored from ${input.fromCluster}`
-      : restoreTarget(input, `${input.backup} of ${input.fromCluster}`),
+      : restoreTarget(input, `${input.backup ?? 'latest'} of ${input.fromCluster}`),
   assess,
   decide,
   identify: identifyPlan,
