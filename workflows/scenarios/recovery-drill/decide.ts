@@ -2,7 +2,7 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
 import { medians } from '../../engine/eta.ts';
 import { refuse } from '../../engine/scenario.ts';
-import { identifyCrossRestore } from '../cross-cluster-restore/part.ts';
+import { getStore, identifyCrossRestore } from '../cross-cluster-restore/part.ts';
 import { noCancelWarning } from '../namespace-restore/part.ts';
 import { chaosOf } from './chaos/victim.ts';
 import type { RecoveryDrillInput } from './contract.ts';
@@ -68,7 +68,7 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
   const { followUp: _followUp, ...rehearsal } = restore.work;
   const work: DrillPlanData = {
     ...{ source, cluster, names, isolation },
-    store: rehearsal.location.store,
+    store: (!facts.usesCopies && getStore({ source: store })) || rehearsal.location.store,
     restore: rehearsal,
     leftovers: ground.leftovers.map(({ recoveryId }) => recoveryId),
     previous: earlier.drills,
