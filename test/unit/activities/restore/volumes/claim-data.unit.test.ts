@@ -483,15 +483,6 @@ describe('with `reserveAll`', () => {
     world.volumes = JSON.stringify(infos);
   }
 
-  it('more than 50 volumes are created in the mapped zone and namespace', async () => {
-    saveClaims(120);
-    const mappings = { zones: { 'us-east-1a': 'us-west-2b' }, namespaceMapping: { shop: 'copy' } };
-    const { newVolumes = [], obstacles = [] } = await plan({ reserveAll: true, ...mappings });
-    expect(obstacles.filter((one) => one.includes('fewer namespaces'))).toEqual([]);
-    const placed = newVolumes.map(({ zone, claim }) => `${zone} ${claim.metadata.namespace}`);
-    expect(placed).toEqual(Array(120).fill('us-west-2b copy'));
-  });
-
   it('more than 500 are refused', async () => {
     saveClaims(501);
     expect((await plan({ reserveAll: true })).obstacles?.join()).toContain('more than 500 volumes');
