@@ -11,6 +11,7 @@ export const catalogue = {
   'etcd-backup': 'Snapshot a healthy etcd member, test-restore the snapshot and upload it to S3',
   'etcd-restore': 'Repair etcd, or restore it from a snapshot on every control-plane host',
   'node-replacement': 'Replace dead nodes in waves, adding capacity first, or scale up',
+  'zone-evacuation': 'Move workloads and volumes out of an impaired Availability Zone, or end that evacuation',
   'cluster-backup': 'Back up the cluster with Velero or Kasten K10, and report unprotected PVCs',
   'config-backup': 'Back up or restore RBAC, NetworkPolicies and kube-system, encrypted',
   'namespace-restore': 'Restore namespaces from a Velero or Kasten K10 backup, and verify each object',

@@ -20,6 +20,7 @@ const priorityKeys: Readonly<Partial<Record<Slug, number>>> = {
   'etcd-restore': 1,
   'cluster-recovery': 2,
   'node-replacement': 2,
+  'zone-evacuation': 2,
   'cluster-backup': 4,
   'config-backup': 4,
   'consistency-check': 4,

@@ -17,6 +17,7 @@ import { autoscalingInputs } from '../activities/kubernetes/node-groups/contract
 import { nodeInputs } from '../activities/kubernetes/nodes/contract.ts';
 import { outcomeInputs } from '../activities/kubernetes/outcome/contract.ts';
 import { claimInputs } from '../activities/kubernetes/volumes/contract.ts';
+import { zoneInputs } from '../activities/kubernetes/zones/contract.ts';
 import { notificationInputs } from '../activities/notifications/contract.ts';
 import { offsiteInputs } from '../activities/offsite/contract.ts';
 import { restoreInputs } from '../activities/restore/core/contract.ts';
@@ -39,6 +40,7 @@ export const activityInputs = {
   nodes: nodeInputs,
   karpenter: karpenterInputs,
   autoscaling: autoscalingInputs,
+  zones: zoneInputs,
   losses: lossInputs,
   outcome: outcomeInputs,
   notifications: notificationInputs,

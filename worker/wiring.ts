@@ -26,6 +26,7 @@ import { withAccountCheck } from '../activities/kubernetes/nodes/account-check.t
 import { createNodeActivities } from '../activities/kubernetes/nodes/activities.ts';
 import { createOutcomeActivities } from '../activities/kubernetes/outcome/activities.ts';
 import { createClaimActivities } from '../activities/kubernetes/volumes/activities.ts';
+import { createZoneActivities } from '../activities/kubernetes/zones/activities.ts';
 import { createNotificationActivities } from '../activities/notifications/activities.ts';
 import { outbox } from '../activities/notifications/client.ts';
 import { createOffsiteActivities } from '../activities/offsite/activities.ts';
@@ -105,6 +106,12 @@ export function createAllActivities(
     },
     allowedCustomResources: (cluster: string) => ownValue(inventory.clusters, cluster)?.allowedCustomResources ?? [],
   };
+  const nodeGroups = {
+    regions: machines,
+    clusters,
+    groupsOf: (cluster: string) => ownValue(inventory.clusters, cluster)?.autoScalingGroups ?? [],
+    listNodeGroups: createNodeGroupLister(inventory),
+  };
   const systems = {
     inventory: createInventoryActivities({ inventory, inputSchemas, checkpoints: codecKeyFile !== null }),
     checkpoints: createCheckpointActivities({
@@ -120,12 +127,8 @@ export function createAllActivities(
     claims: createClaimActivities({ clusters }),
     nodes: createNodeActivities({ clusters, regions: machines }),
     karpenter: createKarpenterActivities({ clusters, regions: machines }),
-    autoscaling: createAutoscalingActivities({
-      regions: machines,
-      clusters,
-      groupsOf: (cluster) => ownValue(inventory.clusters, cluster)?.autoScalingGroups ?? [],
-      listNodeGroups: createNodeGroupLister(inventory),
-    }),
+    autoscaling: createAutoscalingActivities(nodeGroups),
+    zones: createZoneActivities({ ...nodeGroups, ec2: volumes }),
     losses: createLossActivities({ clusters, regions: volumes }),
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),

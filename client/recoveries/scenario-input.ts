@@ -14,6 +14,7 @@ import type { NamespaceRestoreInput } from '../../workflows/scenarios/namespace-
 import type { NodeReplacementInput } from '../../workflows/scenarios/node-replacement/contract.ts';
 import type { RecoveryDrillInput } from '../../workflows/scenarios/recovery-drill/contract.ts';
 import type { VolumeRebindInput } from '../../workflows/scenarios/volume-rebind/contract.ts';
+import type { ZoneEvacuationInput } from '../../workflows/scenarios/zone-evacuation/contract.ts';
 
 /** The input of each scenario with exact types: `{ ... } satisfies ScenarioInputs['volume-rebind']`. */
 export interface ScenarioInputs {
@@ -28,6 +29,7 @@ export interface ScenarioInputs {
   readonly 'node-replacement': NodeReplacementInput;
   readonly 'recovery-drill': RecoveryDrillInput;
   readonly 'volume-rebind': VolumeRebindInput;
+  readonly 'zone-evacuation': ZoneEvacuationInput;
 }
 
 /**

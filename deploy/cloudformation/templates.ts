@@ -225,6 +225,7 @@ const defaultGroups = [
   'cluster-recovery',
   'volume-rebind',
   'node-replacement',
+  'zone-evacuation',
   'namespace-restore',
   'consistency-check',
   'cluster-backup',

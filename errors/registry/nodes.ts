@@ -44,6 +44,15 @@ export const nodeCodes = {
   'budget-blocks-eviction': permanent(
     'A PodDisruptionBudget blocks the eviction. Fix its unhealthy pods or relax the budget, then decide `retry`.',
   ),
+  // Zones
+  'zone-unknown': refusal('Use a zone name that `kubectl get nodes -L topology.kubernetes.io/zone` shows.'),
+  'no-healthy-zone': refusal(
+    'Nothing was changed. Add nodes in another zone, or end its evacuation, then re-run. Otherwise use cross-cluster-restore.',
+  ),
+  'zone-evacuated': nothingToDo('The zone is fenced and empty. When it has recovered, re-run with `"end": true`.'),
+  'zone-not-evacuated': nothingToDo(
+    'The zone has no cordon, taint or zonal shift of an evacuation. Nothing was changed.',
+  ),
   // Capacity
   'group-held': permanent(
     'Another recovery is changing the Auto Scaling group. Wait for it or cancel it, then decide `retry`.',

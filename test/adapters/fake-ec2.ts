@@ -108,6 +108,13 @@ export class FakeEc2Region implements Ec2Region {
     return snapshotId;
   }
 
+  async createSnapshot(volumeId: string, tags: Ec2Snapshot['tags']): Promise<Ec2Snapshot> {
+    const volume = await this.volume(volumeId);
+    if ('notFound' in volume) throw new RekindleError('not-found', volume.notFound);
+    this.effects.push(`snapshot ${volumeId}`);
+    return this.addSnapshot({ volumeId, tags, state: 'pending', sizeGiB: volume.shape.sizeGiB });
+  }
+
   async deleteSnapshot(snapshotId: string): Promise<void> {
     this.known.delete(snapshotId);
   }

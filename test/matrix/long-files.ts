@@ -30,6 +30,7 @@ export const longFiles: Readonly<Record<string, string>> = {
   'test/sandbox/faults/node-replacement.faults.test.ts': 'test/unit/workflows/scenarios/node-replacement',
   'test/sandbox/faults/restore-conformance.faults.test.ts': 'test/unit/activities/restore/apply',
   'test/sandbox/faults/secured-temporal.faults.test.ts': 'test/workflow/mutual-tls.workflow.test.ts',
+  'test/sandbox/faults/zone-evacuation.faults.test.ts': 'test/unit/workflows/scenarios/zone-evacuation',
   'test/sandbox/lifecycle/repair.sandbox.test.ts': 'test/sandbox/lifecycle/temporary.sandbox.test.ts',
   'test/sandbox/matrix/velero-sample.velero.test.ts': 'test/sandbox/matrix/sample.sandbox.test.ts',
   'test/sandbox/namespace-restore/earlier-data.velero.test.ts':

@@ -1,5 +1,6 @@
 import {
   CopySnapshotCommand,
+  CreateSnapshotCommand,
   CreateVolumeCommand,
   type CreateVolumeCommandInput,
   DeleteSnapshotCommand,
@@ -237,6 +238,14 @@ class AwsEc2Region implements Ec2Region {
         return snapshotId;
       },
     );
+  }
+
+  createSnapshot(volumeId: string, tags: Readonly<Record<string, string>>): Promise<Ec2Snapshot> {
+    return this.#call('EC2 CreateSnapshot', volumeId, true, async () => {
+      const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
+      const request = { VolumeId: volumeId, TagSpecifications: [{ ResourceType: 'snapshot' as const, Tags }] };
+      return snapshotOf(await this.#ec2.send(new CreateSnapshotCommand(request)));
+    });
   }
 
   deleteSnapshot(snapshotId: string): Promise<void> {

@@ -58,6 +58,8 @@ export interface Ec2Region {
   tieringStatus(snapshotId: string, signal?: AbortSignal): Promise<string | null>;
   /** Returns the snapshot to wait for. Not idempotent: EC2 accepts no client token here. `tags` apply to a copy. */
   fetchSnapshot(fetch: SnapshotFetch, tags: Readonly<Record<string, string>>, dryRun: boolean): Promise<string>;
+  /** Not idempotent: EC2 accepts no client token here. */
+  createSnapshot(volumeId: string, tags: Readonly<Record<string, string>>): Promise<Ec2Snapshot>;
   /** Succeeds if the snapshot is already deleted. */
   deleteSnapshot(snapshotId: string): Promise<void>;
   /** Idempotent per client token. */

@@ -83,6 +83,13 @@ export function isInShiftedZone({ spec }: Node): boolean {
   return spec.taints?.some(({ key }) => key === 'eks-arc-zonal-shift/impaired-zone') ?? false;
 }
 
+/** A zone evacuation keeps this NoSchedule taint on the zone's nodes until it is ended. */
+export const evacuatedTaintKey = 'rekindle.io/zone-evacuated';
+
+export function isEvacuated({ spec }: Pick<Node, 'spec'>): boolean {
+  return spec.taints?.some(({ key }) => key === evacuatedTaintKey) ?? false;
+}
+
 export function listShiftedZones(nodes: readonly Node[]): readonly string[] {
   return [...new Set(nodes.filter(isInShiftedZone).map(zoneOf))].sort();
 }

@@ -4,8 +4,8 @@ import { groupBy } from '../../../lib/objects.ts';
 import type { Group } from '../../aws/autoscaling/port.ts';
 import { kinds } from '../api/kinds.ts';
 import type { KubernetesObject, Node, Pod, PodSpec } from '../api/objects.ts';
-import { instanceIdOf } from '../nodes/node-objects.ts';
-import { controllerOf } from '../nodes/pods-of-nodes.ts';
+import { instanceIdOf, isEvacuated } from '../nodes/node-objects.ts';
+import { controllerOf, isNodeBoundPod } from '../nodes/pods-of-nodes.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
 import { isObserved } from '../workloads/workload-status.ts';
 import type { OutcomeCheckInput } from './contract.ts';
@@ -148,7 +148,10 @@ export function findUnrelatedFailures(
   nodes: readonly Node[],
   groups: readonly Group[],
 ): UnrelatedFailures {
-  if (scope.infrastructureOnly !== true) return { explainPod: () => null, explainTemplate: () => null };
+  const evacuated = new Set(nodes.filter(isEvacuated).map(({ metadata }) => metadata.name));
+  const explainEvacuated = (pod: Pod) =>
+    isNodeBoundPod(pod) && evacuated.has(pod.spec.nodeName ?? '') ? 'its node is in an evacuated zone' : null;
+  if (scope.infrastructureOnly !== true) return { explainPod: explainEvacuated, explainTemplate: () => null };
   const byInstance = new Map(nodes.map((node) => [instanceIdOf(node), node]));
   const members = groups.map(({ members, zones }) => ({
     zones,
@@ -165,7 +168,9 @@ export function findUnrelatedFailures(
   const existing = new Set(nodes.map(({ metadata }) => metadata.name));
   return {
     explainTemplate: (spec) => (spec === undefined || mayRunOnGroups(spec) ? null : elsewhere),
-    explainPod({ metadata, spec, status }, { failure }) {
+    explainPod(pod, { failure }) {
+      if (explainEvacuated(pod) !== null) return explainEvacuated(pod);
+      const { metadata, spec, status } = pod;
       const { nodeName = '' } = spec;
       const isOnOtherDeadNode = failure === 'node' && !isUnrestricted && existing.has(nodeName);
       if (!memberNames.has(nodeName) && (isOnOtherDeadNode || !mayRunOnGroups(spec))) return elsewhere;

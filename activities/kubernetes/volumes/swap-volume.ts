@@ -15,11 +15,15 @@ import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
 
-/** Replaces or creates the PV. Reads first, to find its own work after a crash. */
+/**
+ * Replaces or creates the PV. Reads first, to find its own work after a crash. A volume in a fenced zone cannot be
+ * detached, so its PV is replaced despite its VolumeAttachment.
+ */
 export async function swapPersistentVolume(
   port: KubernetesPort,
   input: SwapVolumeInput,
   pace: ActivityRuntime,
+  oldVolume: 'detached' | 'attached-in-fenced-zone' = 'detached',
 ): Promise<SwappedVolume> {
   const { name } = input.desired.metadata;
   const there = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
@@ -32,7 +36,7 @@ export async function swapPersistentVolume(
     if (input.oldUid === null || there.metadata.uid !== input.oldUid) {
       throw new RekindleError('drifted', `PV ${name} was created or recreated after planning`);
     }
-    await requireUnattached(port, name, pace);
+    if (oldVolume === 'detached') await requireUnattached(port, name, pace);
     await removeVolumeObject(port, there, pace);
   }
   const created = await createVolumeObject(port, input);

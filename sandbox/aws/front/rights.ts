@@ -177,6 +177,17 @@ function ofEc2(
         return on(type, id, { ...resourceTags(tags?.tags), ...keys });
       });
     }
+    case 'CreateSnapshot': {
+      const tags = requestedTags(parameters, 'snapshot');
+      const asked = Object.fromEntries(Object.entries(tags).map(([key, value]) => [`aws:RequestTag/${key}`, value]));
+      const volumeId = parameters.get('VolumeId') ?? '';
+      const tagging = { ...on('snapshot', '*', { 'ec2:CreateAction': action }), action: 'ec2:CreateTags' };
+      return [
+        on('volume', volumeId, resourceTags(known.volumes.get(volumeId)?.tags)),
+        on('snapshot', '*', asked),
+        ...(Object.keys(tags).length === 0 ? [] : [tagging]),
+      ];
+    }
     case 'CreateVolume': {
       const tags = requestedTags(parameters, 'volume');
       const asked = Object.fromEntries(Object.entries(tags).map(([key, value]) => [`aws:RequestTag/${key}`, value]));

@@ -23,6 +23,8 @@ export interface RecoveredData {
   readonly recoveryId: string;
   /** The recovered PVCs, as `namespace/name`. */
   readonly claims: readonly string[];
+  /** Where to look for checks. Default: the namespaces of `claims`. */
+  readonly namespaces?: readonly string[];
   /** Seconds for a detected database to start and respond. Configured checks have their own timeout. */
   readonly limitSeconds: number;
   readonly baselines: BaselinesOfData;
@@ -48,7 +50,7 @@ export interface BaselinesOfData {
  */
 export async function checkRecovered(data: RecoveredData): Promise<Judgement> {
   const { cluster, claims } = data;
-  const namespaces = [...new Set(claims.map((claim) => claim.slice(0, claim.indexOf('/'))))].sort();
+  const namespaces = data.namespaces ?? [...new Set(claims.map((claim) => claim.slice(0, claim.indexOf('/'))))].sort();
   const located = await locateChecks({ cluster, namespaces, checks: null });
   const concerned = located.checks.filter((check) => concerns(check, claims));
   const judged = await runChecks(concerned, data);

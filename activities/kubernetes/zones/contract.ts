@@ -1,0 +1,216 @@
+/**
+ * Evacuates an Availability Zone: fences its nodes, stops its pods, and binds its PVCs to volumes in other zones. No
+ * activity here depends on an answer from an instance or a volume in the zone.
+ */
+import { z } from 'zod';
+import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+import { zone } from '../../../contracts/name-schemas.ts';
+import type { SnapshotFacts, VolumeShape } from '../../aws/ec2/contract.ts';
+import type { Input } from '../../runtime/checked-inputs.ts';
+import {
+  awsId,
+  definition,
+  identity,
+  name,
+  objectName,
+  ofCluster,
+  recoveryId,
+  region,
+  seconds,
+  text,
+  texts,
+} from '../../runtime/input-fields.ts';
+import type { PersistentVolume } from '../api/objects.ts';
+import type { StorageClassState } from '../volumes/contract.ts';
+
+export interface ZoneNode {
+  readonly name: string;
+  readonly instanceId: string | null;
+  readonly isReady: boolean;
+  /** An evacuation has tainted it. */
+  readonly isFenced: boolean;
+  readonly isKarpenter: boolean;
+}
+
+/** What is needed to move a PVC. */
+export interface MovableVolume {
+  readonly volumeId: string;
+  readonly claimUid: string;
+  readonly pvUid: string;
+  readonly pv: PersistentVolume;
+  readonly targetZone: string;
+  readonly requestBytes: number | null;
+  readonly attributes?: VolumeAttributes;
+  readonly attributesClassName?: string;
+  /** A pod should run with the PVC. */
+  readonly isInUse: boolean;
+  readonly isDatabase: boolean;
+}
+
+/** A PVC whose volume is in the zone. It has either `obstacle` or `volume`. */
+export interface ZonePvc {
+  readonly namespace: string;
+  readonly name: string;
+  /** The same for all PVCs that share a pod. They move together, because a pod runs in one zone. */
+  readonly set: string;
+  /** Why its workload is taken to replicate its own data. */
+  readonly selfReplicating: string | null;
+  /** The replicas of its StatefulSet; 1 for other workloads. */
+  readonly replicas: number;
+  readonly obstacle?: { readonly cause: string; readonly next: string };
+  readonly volume?: MovableVolume;
+}
+
+export interface ZoneSurvey {
+  /** Every zone that has a node, sorted. */
+  readonly zones: readonly string[];
+  /** The other zones that have a Ready, schedulable worker node. */
+  readonly healthyZones: readonly string[];
+  readonly nodes: readonly ZoneNode[];
+  /** When the first node of the zone stopped being Ready, in epoch milliseconds. */
+  readonly failedAt: number | null;
+  readonly pvcs: readonly ZonePvc[];
+  readonly storageClasses: readonly StorageClassState[];
+  /** The pods in the zone, without DaemonSet, mirror and finished pods. */
+  readonly podCount: number;
+  /** The uids of their controllers. */
+  readonly owners: readonly string[];
+  /** Up to 20 of them that are never force-deleted, as `namespace/name (reason)`. */
+  readonly protectedPods: readonly string[];
+}
+
+export type ZoneSnapshot = Pick<SnapshotFacts, 'snapshotId' | 'sizeGiB' | 'encrypted' | 'kmsKeyId'> & {
+  readonly startedAt: string;
+};
+
+export interface ZoneVolume {
+  readonly volumeId: string;
+  /** Null if EC2 did not return the volume, which does not mean that it was deleted. */
+  readonly shape: VolumeShape | null;
+  /** The newest snapshot from which a volume can be created now. */
+  readonly snapshot: ZoneSnapshot | null;
+  /** Of the volume, or else of that snapshot. */
+  readonly tags: Readonly<Record<string, string>>;
+}
+
+export interface ZoneGroup {
+  readonly name: string;
+  readonly min: number;
+  readonly max: number;
+  readonly desired: number;
+  readonly zones: readonly string[];
+  /** Members that count toward the desired capacity. */
+  readonly memberIds: readonly string[];
+  /** Those of them that are in the zone. */
+  readonly zoneMemberIds: readonly string[];
+  readonly heldBy: string | null;
+  /** The desired capacity before that recovery changed it. */
+  readonly desiredBeforeHold: number | null;
+  /** Why the group cannot launch instances now. */
+  readonly obstacle: string | null;
+}
+
+export interface FreshSnapshots {
+  /** By volume ID. */
+  readonly completed: Readonly<Record<string, ZoneSnapshot>>;
+  /** The last error of CreateSnapshot. */
+  readonly error: string | null;
+}
+
+/** A set of PVCs that has changed since planning. */
+export interface DriftedSet {
+  readonly set: string;
+  readonly cause: string;
+}
+
+export interface PvcStatus {
+  /** `namespace/name` */
+  readonly pvc: string;
+  /** Why the PVC is not bound to the expected volume. */
+  readonly unbound: string | null;
+  /** Why its pods do not run outside the zone. */
+  readonly unready: string | null;
+}
+
+export interface EvacuationStatus {
+  /** Only PVCs with a problem. */
+  readonly pvcs: readonly PvcStatus[];
+  /** The nodes of the zone with and without the taint. */
+  readonly fencedNodes: readonly string[];
+  readonly unfencedNodes: readonly string[];
+  /** Up to 20 pods that are still in the zone, except those of PVCs that were not moved. */
+  readonly remainingPods: readonly string[];
+  /** Up to 20 replacement pods that are still Pending. */
+  readonly pendingPods: readonly string[];
+}
+
+const ofZone = { ...ofCluster, zone } as const;
+const pvc = { namespace: name, name: objectName } as const;
+
+export const zoneInputs = {
+  surveyZone: z.strictObject(ofZone),
+  readZoneVolumes: z.strictObject({
+    region,
+    /** `sourceSnapshotId`: the snapshot that a recovery created the volume from. */
+    volumes: z.array(z.strictObject({ volumeId: awsId, sourceSnapshotId: awsId.nullable() })),
+  }),
+  readZoneGroups: z.strictObject({ ...ofZone, region }),
+  fenceZone: z.strictObject({ ...ofZone, recoveryId }),
+  /** `recoveryId: null` removes the fences of every evacuation of the zone. */
+  unfenceZone: z.strictObject({ ...ofZone, recoveryId: recoveryId.nullable() }),
+  /** `pvcs`: those that are to be moved, as `namespace/name`. */
+  stopZonePods: z.strictObject({ ...ofZone, pvcs: texts, limitSeconds: seconds }),
+  snapshotZoneVolumes: z.strictObject({
+    region,
+    ...identity,
+    volumes: z.array(z.strictObject({ ...pvc, volumeId: awsId, pvName: objectName })),
+    /** The cluster's name in tags. */
+    clusterName: text,
+    limitSeconds: seconds,
+  }),
+  moveZoneVolumes: z.strictObject({
+    ...ofZone,
+    ...identity,
+    /** Every set is complete. `desired` is the whole new PV, so that a crash after the deletion loses nothing. */
+    moves: z.array(
+      z.strictObject({
+        ...pvc,
+        set: text,
+        claimUid: text,
+        oldUid: text,
+        formerPolicy: text,
+        desired: definition<PersistentVolume>(),
+      }),
+    ),
+  }),
+  waitZoneEvacuated: z.strictObject({
+    ...ofZone,
+    pvcs: z.array(z.strictObject({ ...pvc, volumeId: awsId, isInUse: z.boolean() })),
+    owners: texts,
+    /** 0 checks once. */
+    limitSeconds: seconds,
+  }),
+};
+
+type InputOf<Name extends keyof typeof zoneInputs> = Input<(typeof zoneInputs)[Name]>;
+export type ReadZoneVolumesInput = InputOf<'readZoneVolumes'>;
+export type FenceZoneInput = InputOf<'fenceZone'>;
+export type UnfenceZoneInput = InputOf<'unfenceZone'>;
+export type StopZonePodsInput = InputOf<'stopZonePods'>;
+export type SnapshotZoneVolumesInput = InputOf<'snapshotZoneVolumes'>;
+export type MoveZoneVolumesInput = InputOf<'moveZoneVolumes'>;
+export type WaitZoneEvacuatedInput = InputOf<'waitZoneEvacuated'>;
+
+export interface ZoneActivities {
+  surveyZone(input: InputOf<'surveyZone'>): Promise<ZoneSurvey>;
+  readZoneVolumes(input: ReadZoneVolumesInput): Promise<readonly ZoneVolume[]>;
+  readZoneGroups(input: InputOf<'readZoneGroups'>): Promise<readonly ZoneGroup[]>;
+  fenceZone(input: FenceZoneInput): Promise<string>;
+  unfenceZone(input: UnfenceZoneInput): Promise<string>;
+  /** Returns the PVCs that certainly have no writer any more. */
+  stopZonePods(input: StopZonePodsInput): Promise<readonly string[]>;
+  snapshotZoneVolumes(input: SnapshotZoneVolumesInput): Promise<FreshSnapshots>;
+  /** Returns the sets that it left alone. */
+  moveZoneVolumes(input: MoveZoneVolumesInput): Promise<readonly DriftedSet[]>;
+  waitZoneEvacuated(input: WaitZoneEvacuatedInput): Promise<EvacuationStatus>;
+}

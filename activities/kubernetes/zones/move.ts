@@ -1,0 +1,229 @@
+/**
+ * Stops the zone's pods and binds their PVCs to new volumes. No volume ever has two writers, because:
+ * 1. A pod that may still be running is force-deleted only when its PVCs are about to get other volumes.
+ * 2. That pod can reach only the old volume, which no PV references afterwards: EBS does not attach across zones.
+ * 3. Its replacement cannot be scheduled before the PV is replaced, because the zone is fenced.
+ */
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { forEachLimited } from '../../../lib/concurrency.ts';
+import { plural } from '../../../lib/text.ts';
+import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import { swappedAnnotation } from '../api/annotations.ts';
+import { kinds } from '../api/kinds.ts';
+import { describePodState, type PersistentVolume, type Pod, type VolumeAttachment } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import { isEvacuated, isReady } from '../nodes/node-objects.ts';
+import { controllerOf, describePods, hasPodFinished } from '../nodes/pods-of-nodes.ts';
+import { zoneOf } from '../nodes/scheduling.ts';
+import { retainVolume } from '../volumes/reclaim-policy.ts';
+import { swapPersistentVolume } from '../volumes/swap-volume.ts';
+import { getEbsVolumeId } from '../volumes/volume-state.ts';
+import type {
+  DriftedSet,
+  EvacuationStatus,
+  MoveZoneVolumesInput,
+  PvcStatus,
+  StopZonePodsInput,
+  WaitZoneEvacuatedInput,
+} from './contract.ts';
+import { fenceZone } from './fence.ts';
+import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
+
+const concurrency = 10;
+const maxListed = 20;
+/** Each poll lists all pods, PVCs and PVs. */
+const pauses = { firstMs: 500, longestMs: 3_000, perLook: 4 } as const;
+
+/**
+ * Deletes the pods that can run elsewhere, and waits for the kubelets that still respond. A pod on an unreachable node
+ * stays Terminating if it has a volume to move, and is otherwise force-deleted.
+ */
+export async function stopZonePods(
+  port: KubernetesPort,
+  { zone, pvcs, limitSeconds }: StopZonePodsInput,
+  pace: ActivityRuntime,
+): Promise<readonly string[]> {
+  const moving = new Set(pvcs);
+  const deadline = getWaitDeadline(pace, pace.began(), limitSeconds);
+  let targets: ReadonlySet<string | undefined> | undefined;
+  const check = async () => {
+    const state = await ZoneState.read(port, zone, pace.signal());
+    const listZonal = (pod: Pod) => listPvcKeys(pod).filter((key) => state.isZonal(key));
+    // Fixed once: a pod that tolerates every taint may be recreated in the zone again and again.
+    targets ??= new Set(
+      state.zonePods
+        .filter((pod) => controllerOf(pod) !== undefined && listZonal(pod).every((key) => moving.has(key)))
+        .map(({ metadata }) => metadata.uid),
+    );
+    const pods = state.zonePods.filter(({ metadata }) => targets?.has(metadata.uid));
+    await forEachLimited(pods, concurrency, async (pod) => {
+      const isForced = !state.isReachable(pod) && listZonal(pod).length === 0 && state.explainProtected(pod) === null;
+      if (isForced || pod.metadata.deletionTimestamp === undefined) await deletePod(port, pod, isForced);
+    });
+    const stopping = pods.filter((pod) => state.isReachable(pod));
+    if (stopping.length === 0 || pace.now() >= deadline) return { done: state };
+    return { missing: `${plural(stopping.length, 'pod')} still stopping: ${describePods(stopping)}` };
+  };
+  const state = await poll(pace, limitSeconds + pollMarginSeconds, 'not-yet', check, pace.now(), pauses);
+  // A pod that was force-deleted earlier may still be running. Its volume is then still attached to its node.
+  const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
+  const doubtful = new Set(
+    attachments.flatMap(({ spec }) => {
+      const node = state.zoneNodes.get(spec.nodeName);
+      return node !== undefined && isReady(node) ? [] : spec.source.persistentVolumeName;
+    }),
+  );
+  return pvcs.filter(
+    (key) =>
+      !doubtful.has(state.getVolume(key)?.metadata.name) &&
+      state.listUsers(key).every((pod) => hasPodFinished(pod) || (pod.spec.nodeName ?? '') === ''),
+  );
+}
+
+/** The checks above end at their own deadline with a result. `poll` gives up only if the API server stays unreachable. */
+const pollMarginSeconds = 20;
+
+async function deletePod(port: KubernetesPort, { metadata }: Pod, isForced: boolean): Promise<void> {
+  try {
+    await port.remove(kinds.pod, metadata, { uid: metadata.uid ?? '' }, isForced ? 0 : undefined);
+  } catch (error) {
+    // A StatefulSet has already recreated the pod under the same name.
+    if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
+  }
+}
+
+/** Force-deletes the old pods, then replaces each PV under its name. The old EBS volumes are not touched. */
+export async function moveZoneVolumes(
+  port: KubernetesPort,
+  input: MoveZoneVolumesInput,
+  pace: ActivityRuntime,
+): Promise<readonly DriftedSet[]> {
+  const { cluster, zone, recoveryId, workflowId } = input;
+  const holder = { cluster, recoveryId, workflowId };
+  // Nodes may have joined since the zone was fenced.
+  await fenceZone(port, { cluster, zone, recoveryId }, pace.signal());
+  const state = await ZoneState.read(port, zone, pace.signal());
+  const outside = new Set(
+    state.objects.nodes.filter((node) => zoneOf(node) !== zone).map(({ metadata }) => metadata.name),
+  );
+  const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
+  const isSwapped = (volume: PersistentVolume | undefined) =>
+    volume?.metadata.annotations?.[swappedAnnotation] === recoveryId;
+  const drifted = input.moves.flatMap((move): DriftedSet[] => {
+    const [{ set }, key, volume] = [move, keyOf(move), state.getVolume(keyOf(move))];
+    if (isSwapped(volume)) return [];
+    const claim = state.getClaim(key)?.metadata;
+    if (claim?.uid !== move.claimUid || claim.deletionTimestamp || (volume && volume.metadata.uid !== move.oldUid))
+      return [{ set, cause: `PVC ${key} or its PV was deleted or recreated after planning` }];
+    const elsewhere = attachments.find(
+      ({ spec, status }) =>
+        spec.source.persistentVolumeName === move.desired.metadata.name &&
+        status?.attached &&
+        outside.has(spec.nodeName),
+    );
+    return elsewhere ? [{ set, cause: `PVC ${key} is attached to ${elsewhere.spec.nodeName}, outside the zone` }] : [];
+  });
+  const moves = input.moves.filter((move) => !drifted.some(({ set }) => set === move.set));
+  const keys = new Set(moves.map(keyOf));
+  const deleteOldPods = (pods: readonly Pod[]) =>
+    forEachLimited(
+      pods.filter((pod) => listPvcKeys(pod).some((key) => keys.has(key))),
+      concurrency,
+      (pod) => deletePod(port, pod, true),
+    );
+  // First, or the attach-detach controller would try to attach the new volume to the old pod's node.
+  await deleteOldPods(state.zonePods);
+  let moved = 0;
+  await forEachLimited(moves, concurrency, async ({ namespace, name, claimUid, oldUid, formerPolicy, desired }) => {
+    const volume = state.getVolume(keyOf({ namespace, name }));
+    if (volume !== undefined && !isSwapped(volume))
+      await retainVolume(port, { ...holder, name: volume.metadata.name, uid: oldUid });
+    const claim = { namespace, name, uid: claimUid };
+    await swapPersistentVolume(
+      port,
+      { ...holder, oldUid, claim, desired, formerPolicy },
+      pace,
+      'attached-in-fenced-zone',
+    );
+    moved += 1;
+    pace.report(`${moved} of ${plural(moves.length, 'PV')} replaced`);
+  });
+  // A pod that tolerates the taint may have been recreated in the zone before its PV was replaced.
+  await deleteOldPods((await port.list<Pod>(kinds.pod, {}, pace.signal())).filter((pod) => state.isInZone(pod)));
+  return drifted;
+}
+
+/** Waits until the moved PVCs are in use outside the zone. At the limit it returns what is still missing. */
+export function waitZoneEvacuated(
+  port: KubernetesPort,
+  input: WaitZoneEvacuatedInput,
+  pace: ActivityRuntime,
+): Promise<EvacuationStatus> {
+  const deadline = getWaitDeadline(pace, pace.began(), input.limitSeconds);
+  const check = async () => {
+    const status = checkEvacuation(await ZoneState.read(port, input.zone, pace.signal()), input);
+    const open = [
+      ...status.pvcs.map(({ pvc, unbound, unready }) => `PVC ${pvc}: ${unbound ?? unready}`),
+      ...status.pendingPods.map((pod) => `pod ${pod} is Pending`),
+    ];
+    if (open.length === 0 || pace.now() >= deadline) return { done: status };
+    return { missing: `${open[0]}${open.length > 1 ? ` (and ${open.length - 1} more)` : ''}` };
+  };
+  return poll(pace, input.limitSeconds + pollMarginSeconds, 'not-yet', check, pace.now(), pauses);
+}
+
+/** Pure. */
+export function checkEvacuation(
+  state: ZoneState,
+  { pvcs, owners }: Pick<WaitZoneEvacuatedInput, 'pvcs' | 'owners'>,
+): EvacuationStatus {
+  const displaced = new Set(owners);
+  const isLeftBehind = (pod: Pod) => listPvcKeys(pod).some((key) => state.isZonal(key));
+  const listNames = (pods: readonly Pod[]) =>
+    pods
+      .filter((pod) => !isLeftBehind(pod))
+      .slice(0, maxListed)
+      .map(({ metadata }) => keyOf(metadata));
+  return {
+    pvcs: pvcs.map((pvc) => checkPvc(state, pvc)).filter(({ unbound, unready }) => (unbound ?? unready) !== null),
+    fencedNodes: [...state.zoneNodes.values()].filter(isEvacuated).map(({ metadata }) => metadata.name),
+    unfencedNodes: [...state.zoneNodes.values()]
+      .filter((node) => !isEvacuated(node))
+      .map(({ metadata }) => metadata.name),
+    remainingPods: listNames(state.zonePods),
+    pendingPods: listNames(
+      state.objects.pods.filter(
+        (pod) => pod.status?.phase === 'Pending' && !state.isInZone(pod) && displaced.has(controllerOf(pod)?.uid ?? ''),
+      ),
+    ),
+  };
+}
+
+function checkPvc(state: ZoneState, expected: WaitZoneEvacuatedInput['pvcs'][number]): PvcStatus {
+  const pvc = keyOf(expected);
+  const [phase, volume] = [state.getClaim(pvc)?.status?.phase ?? 'missing', state.getVolume(pvc)];
+  const volumeId = volume && getEbsVolumeId(volume);
+  const isBound = phase === 'Bound' && volume?.status?.phase === 'Bound' && volumeId === expected.volumeId;
+  const pods = state.listUsers(pvc).filter((pod) => !hasPodFinished(pod));
+  const isPodReady = ({ status }: Pod) =>
+    status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
+  const stale = pods.find((pod) => state.isInZone(pod));
+  const findUnready = () => {
+    if (stale !== undefined) return `pod ${describePods([stale])} is still in ${state.zone}`;
+    if (!expected.isInUse || pods.some((pod) => isPodReady(pod) && pod.metadata.deletionTimestamp === undefined))
+      return null;
+    const [pod] = pods;
+    if (pod === undefined) return 'no pod uses the PVC';
+    const scheduling = pod.status?.conditions?.find(
+      ({ type, status }) => type === 'PodScheduled' && status === 'False',
+    );
+    const cause = scheduling?.message === undefined ? '' : `: ${scheduling.message.slice(0, 200)}`;
+    return `pod ${pod.metadata.name} is not Ready (${describePodState(pod)}${cause})`;
+  };
+  return {
+    pvc,
+    unbound: isBound ? null : `it is ${phase} and has ${volumeId ?? 'no volume'}, but ${expected.volumeId} is expected`,
+    unready: findUnready(),
+  };
+}

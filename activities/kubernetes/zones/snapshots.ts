@@ -1,0 +1,124 @@
+import { dataTime } from '../../../contracts/backup-tools.ts';
+import { clusterTags } from '../../../contracts/cluster-tags.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { forEachLimited } from '../../../lib/concurrency.ts';
+import { plural } from '../../../lib/text.ts';
+import type { Ec2Region, Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
+import { chunks, newestFirst, queriesById } from '../../aws/ec2/snapshot-search.ts';
+import { claimTags, recoveryResourceTags, recoveryTags } from '../../aws/ec2/tags.ts';
+import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
+import type {
+  FreshSnapshots,
+  ReadZoneVolumesInput,
+  SnapshotZoneVolumesInput,
+  ZoneSnapshot,
+  ZoneVolume,
+} from './contract.ts';
+
+/** A volume may have hundreds of snapshots, and only the newest is kept in memory. */
+const volumesPerSearch = 50;
+/** Below EC2's burst limit for CreateSnapshot. */
+const concurrency = 10;
+/** A volume whose snapshot EC2 refuses this often is unreachable, and waiting for the deadline would not help. */
+const maxAttempts = 2;
+const pauses = { firstMs: 500, longestMs: 5_000 } as const;
+
+/** Snapshots are regional, so their search works while the zone is down. The volumes themselves are optional. */
+export async function readZoneVolumes(
+  region: Ec2Region,
+  { volumes }: ReadZoneVolumesInput,
+  signal: AbortSignal,
+): Promise<readonly ZoneVolume[]> {
+  const ids = volumes.map(({ volumeId }) => volumeId);
+  const described = new Map((await describeVolumes(region, ids, signal)).map((volume) => [volume.volumeId, volume]));
+  const newest = new Map<string | null, Ec2Snapshot>();
+  for (let from = 0; from < ids.length; from += volumesPerSearch) {
+    const filters = { 'volume-id': ids.slice(from, from + volumesPerSearch) };
+    const found = (await region.snapshots({ owner: 'self', filters }, signal)).filter(isRestorable);
+    for (const snapshot of found.sort(newestFirst).reverse()) newest.set(snapshot.volumeId, snapshot);
+  }
+  // A restored volume that has no snapshot of its own yet can be restored from its source again.
+  const sourceIds = volumes.flatMap(({ volumeId, sourceSnapshotId }) =>
+    newest.has(volumeId) ? [] : (sourceSnapshotId ?? []),
+  );
+  const sources = await Promise.all(
+    queriesById(sourceIds).map((query) => region.snapshots({ ...query, owner: 'self' }, signal)),
+  );
+  const byId = new Map(sources.flat().map((snapshot) => [snapshot.snapshotId, snapshot]));
+  return volumes.map(({ volumeId, sourceSnapshotId }) => {
+    const [volume, snapshot] = [described.get(volumeId), newest.get(volumeId) ?? byId.get(sourceSnapshotId ?? '')];
+    return {
+      volumeId,
+      shape: volume?.shape ?? null,
+      snapshot: snapshot !== undefined && isRestorable(snapshot) ? toZoneSnapshot(snapshot) : null,
+      tags: volume?.tags ?? snapshot?.tags ?? {},
+    };
+  });
+}
+
+async function describeVolumes(
+  region: Ec2Region,
+  ids: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly Ec2Volume[]> {
+  try {
+    return (await Promise.all(chunks(ids).map((chunk) => region.volumesLike({ 'volume-id': chunk }, signal)))).flat();
+  } catch (error) {
+    if (error instanceof RekindleError && error.code === 'unavailable') return [];
+    throw error;
+  }
+}
+
+function isRestorable(snapshot: Ec2Snapshot): boolean {
+  return snapshot.state === 'completed' && snapshot.storageTier !== 'archive' && dataTime(snapshot) !== null;
+}
+
+function toZoneSnapshot({ snapshotId, startedAt, sizeGiB, encrypted, kmsKeyId }: Ec2Snapshot): ZoneSnapshot {
+  return { snapshotId, startedAt: startedAt ?? '', sizeGiB, encrypted, kmsKeyId };
+}
+
+/** Starts a snapshot of each volume, and returns those that complete in time. A failure is part of the result. */
+export async function snapshotZoneVolumes(
+  region: Ec2Region,
+  input: SnapshotZoneVolumesInput,
+  pace: ActivityRuntime,
+): Promise<FreshSnapshots> {
+  const { recoveryId, volumes } = input;
+  const deadline = getWaitDeadline(pace, pace.began(), input.limitSeconds);
+  const query = { owner: 'self', filters: { [`tag:${recoveryTags.recovery}`]: [recoveryId] } } as const;
+  // By volume ID. EC2 may not list a new snapshot at once.
+  const started = new Map<string | null, Ec2Snapshot>();
+  const failures = new Map<string, number>();
+  let error: string | null = null;
+  for (let pause: number = pauses.firstMs; ; pause = Math.min(pauses.longestMs, pause * 1.5)) {
+    for (const snapshot of await region.snapshots(query, pace.signal())) {
+      if (started.get(snapshot.volumeId)?.state !== 'completed') started.set(snapshot.volumeId, snapshot);
+    }
+    const listUnstarted = () =>
+      volumes.filter(({ volumeId }) => !started.has(volumeId) && (failures.get(volumeId) ?? 0) < maxAttempts);
+    await forEachLimited(listUnstarted(), concurrency, async ({ volumeId, pvName, namespace, name }) => {
+      if (pace.now() >= deadline) return;
+      pace.signal().throwIfAborted();
+      const tags = {
+        ...clusterTags(input.clusterName),
+        ...recoveryResourceTags(recoveryId, pvName),
+        ...{ [claimTags.namespace]: namespace, [claimTags.name]: name },
+      };
+      try {
+        started.set(volumeId, await region.createSnapshot(volumeId, tags));
+      } catch (cause) {
+        if (!(cause instanceof RekindleError) || cause.code === 'attempt-unconfirmed') throw cause;
+        error = cause.message.slice(0, 300);
+        if (cause.code !== 'throttled') failures.set(volumeId, (failures.get(volumeId) ?? 0) + 1);
+      }
+    });
+    const snapshots = [...started.values()];
+    const open = listUnstarted().length + snapshots.filter(({ state }) => state === 'pending').length;
+    const completed = snapshots.filter(isRestorable);
+    if (open === 0 || pace.now() >= deadline) {
+      return { completed: Object.fromEntries(completed.map((one) => [one.volumeId, toZoneSnapshot(one)])), error };
+    }
+    pace.report(`${completed.length} of ${plural(volumes.length, 'snapshot')} completed`);
+    await pace.sleep(Math.min(pause, Math.max(0, deadline - pace.now())));
+  }
+}

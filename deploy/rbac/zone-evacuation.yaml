@@ -1,0 +1,52 @@
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: rekindle-zone-evacuation
+rules:
+  # Cordons and taints the nodes of the zone.
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [get, list, patch]
+  - apiGroups: [""]
+    resources: [pods]
+    verbs: [get, list, delete]
+  # Keeps each PVC, and replaces its PV.
+  - apiGroups: [""]
+    resources: [persistentvolumeclaims]
+    verbs: [get, list, patch]
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get, list, create, patch, delete]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses, volumeattachments, volumeattributesclasses]
+    verbs: [list]
+  # Finds the workloads of the PVCs, and checks that they are available again.
+  - apiGroups: [""]
+    resources: [replicationcontrollers]
+    verbs: [list]
+  - apiGroups: [apps]
+    resources: [deployments, statefulsets, replicasets, daemonsets]
+    verbs: [list]
+  # Data checks use exec and port-forward. A WebSocket connection starts with a GET.
+  - apiGroups: [""]
+    resources: [pods/exec, pods/portforward]
+    verbs: [get, create]
+  - apiGroups: [""]
+    resources: [services]
+    verbs: [get, list]
+  - apiGroups: [discovery.k8s.io]
+    resources: [endpointslices]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: rekindle-zone-evacuation
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: rekindle-zone-evacuation
+subjects:
+  - apiGroup: rbac.authorization.k8s.io
+    kind: Group
+    name: rekindle:zone-evacuation

@@ -1,0 +1,238 @@
+import type { ZonePvc } from '../../../activities/kubernetes/zones/contract.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import { plural } from '../../../lib/text.ts';
+import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
+import type { ZoneEvacuationInput } from './contract.ts';
+import { describeOutage, draftEvacuation } from './draft.ts';
+import {
+  type EvacuationPlanData,
+  formatNames,
+  keyOf,
+  type LeftPvc,
+  type PlannedMove,
+  type ZoneFacts,
+  type ZonePlanData,
+} from './model.ts';
+
+const defaults = { snapshotTimeoutSeconds: 180, readyTimeoutSeconds: 600, zonalShiftHours: 24 } as const;
+
+export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts, now: number): Verdict<ZonePlanData> {
+  const { input, settings } = admitted;
+  const { cluster, zone, movePvcs = [], skipPvcs = [] } = input;
+  const { survey, status } = facts;
+  if (input.end === true) return decideEnd(input, facts);
+  if (survey.nodes.length === 0 && survey.pvcs.length === 0) return refuseUnknownZone(input, facts);
+  if (survey.healthyZones.length === 0) {
+    const cause = survey.zones.some((other) => other !== zone)
+      ? `no zone other than ${zone} has a Ready, schedulable worker node`
+      : `every node of ${cluster} is in ${zone}`;
+    return refuse('no-healthy-zone', `${cause}, so its workloads have nowhere to go`);
+  }
+  // A misspelt name would move a PVC that the operator wants to keep in place.
+  const known = new Set(survey.pvcs.map(keyOf));
+  const unknown = skipPvcs.filter((pvc) => !known.has(pvc));
+  if (unknown.length > 0)
+    return refuse('invalid-input', `skipPvcs: no PVC with a volume in ${zone} is named ${formatNames(unknown)}`);
+
+  const { zonalShift } = status;
+  const isShifted = zonalShift.kind === 'enabled' && zonalShift.shifts.some((shift) => shift.zone === zone);
+  const startsShift = zonalShift.kind === 'enabled' && !isShifted;
+  const isFenced = survey.nodes.every((node) => node.isFenced);
+  if (isFenced && !startsShift && survey.pvcs.length === 0 && survey.podCount === 0) {
+    return { kind: 'nothing-to-do', code: 'zone-evacuated', message: `${zone} is already evacuated` };
+  }
+  const snapshotTimeoutSeconds = input.snapshotTimeoutSeconds ?? defaults.snapshotTimeoutSeconds;
+  const capacity = planCapacity(facts, zone);
+  const outage = describeOutage(zone, facts);
+  const work: EvacuationPlanData = {
+    ...{ kind: 'evacuate', cluster, zone, region: settings.region, clusterName: settings.awsClusterName ?? cluster },
+    plannedAt: new Date(now).toISOString(),
+    shiftMinutes: startsShift ? (input.zonalShiftHours ?? defaults.zonalShiftHours) * 60 : null,
+    additions: capacity.additions,
+    looksHealthy: outage === null,
+    ...planMoves(input, facts, snapshotTimeoutSeconds > 0),
+    storageClasses: survey.storageClasses,
+    owners: survey.owners,
+    snapshotTimeoutSeconds,
+    readyTimeoutSeconds: input.readyTimeoutSeconds ?? defaults.readyTimeoutSeconds,
+  };
+  const absent = movePvcs.filter((pvc) => !known.has(pvc));
+  const warnings = [
+    ...(absent.length === 0 ? [] : [`\`movePvcs\` names PVCs that have no volume in ${zone}: ${formatNames(absent)}`]),
+    ...capacity.warnings,
+  ];
+  const reason = outage ?? `the evacuation of ${zone} was requested, although it looks healthy`;
+  const verdict = { kind: 'proceed', reason, work, draft: draftEvacuation(work, facts, warnings, now) } as const;
+  return warnOfIneffectiveOptions(verdict, input, { zonalShiftHours: !startsShift && 'no zonal shift is started' });
+}
+
+function refuseUnknownZone({ cluster, zone }: ZoneEvacuationInput, { survey }: ZoneFacts): Verdict<never> {
+  const zones = survey.zones.join(', ') || 'no zone that their labels name';
+  return refuse('zone-unknown', `${cluster} has no node and no PVC in ${zone}; its nodes are in ${zones}`);
+}
+
+/** The PVCs of one pod move together or not at all. */
+function planMoves(
+  input: ZoneEvacuationInput,
+  { survey, volumes }: ZoneFacts,
+  takesSnapshots: boolean,
+): Pick<EvacuationPlanData, 'moves' | 'left'> {
+  const byId = new Map(volumes.map((volume) => [volume.volumeId, volume]));
+  const moves: PlannedMove[] = [];
+  const left: LeftPvc[] = [];
+  for (const set of groupBy(survey.pvcs, (pvc) => pvc.set).values()) {
+    const isChosen = input.selfReplicating === 'move' || set.some((pvc) => input.movePvcs?.includes(keyOf(pvc)));
+    const explainLeft = (pvc: ZonePvc): Omit<LeftPvc, 'pvc'> | undefined => {
+      if (input.skipPvcs?.includes(keyOf(pvc)))
+        return {
+          cause: `PVC ${keyOf(pvc)} is in \`skipPvcs\``,
+          next: 'Wait for the zone, or re-run without `skipPvcs`.',
+        };
+      if (pvc.selfReplicating !== null && !isChosen) {
+        return {
+          cause: `its workload replicates its own data (${pvc.selfReplicating})`,
+          next: `Rebuild the replica from its peers, wait for the zone, or re-run with "movePvcs": ["${keyOf(pvc)}"] or "selfReplicating": "move".`,
+        };
+      }
+      if (pvc.obstacle !== undefined || takesSnapshots || byId.get(pvc.volume?.volumeId ?? '')?.snapshot)
+        return pvc.obstacle;
+      return {
+        cause: `PVC ${keyOf(pvc)} has no completed snapshot`,
+        next: 'Re-run without `"snapshotTimeoutSeconds": 0`.',
+      };
+    };
+    const obstacle = set.map(explainLeft).find((one) => one !== undefined);
+    for (const { namespace, name, set: key, volume } of set) {
+      if (obstacle !== undefined) left.push({ pvc: keyOf({ namespace, name }), ...obstacle });
+      else if (volume !== undefined)
+        moves.push({
+          namespace,
+          name,
+          set: key,
+          ...volume,
+          shape: null,
+          snapshot: null,
+          tags: {},
+          ...byId.get(volume.volumeId),
+        });
+    }
+  }
+  return { moves, left };
+}
+
+/**
+ * Adds one instance for each member in the zone: to its own group if that spans other zones, and otherwise to the
+ * groups of the healthy zones in turn. Members that an earlier run has fenced were replaced by that run.
+ */
+function planCapacity({ survey, groups, groupsUnread }: ZoneFacts, zone: string) {
+  const fenced = new Set(survey.nodes.filter(({ isFenced }) => isFenced).map(({ instanceId }) => instanceId));
+  const explainUnusable = ({ obstacle, heldBy }: (typeof groups)[number]) =>
+    obstacle ?? (heldBy === null ? null : `recovery ${heldBy} has paused it`);
+  const elsewhere = groups.filter(({ zones }) =>
+    zones.some((one) => one !== zone && survey.healthyZones.includes(one)),
+  );
+  const usable = elsewhere.filter((group) => explainUnusable(group) === null);
+  const counts = new Map<string, number>();
+  const warnings =
+    groupsUnread === undefined ? [] : [`no nodes are added, because the groups cannot be read: ${groupsUnread}`];
+  let turn = 0;
+  for (const group of groups) {
+    const lost = group.zoneMemberIds.filter((id) => !fenced.has(id));
+    if (lost.length === 0) continue;
+    const targets = usable.includes(group) ? [group] : findSimilarGroups(group.name, usable);
+    if (targets.length === 0)
+      warnings.push(`no group in another zone can replace the ${plural(lost.length, 'node')} of ${group.name}`);
+    for (const _ of targets.length === 0 ? [] : lost) {
+      const { name } = targets[turn++ % targets.length] ?? group;
+      counts.set(name, (counts.get(name) ?? 0) + 1);
+    }
+  }
+  for (const group of elsewhere) {
+    const reason = explainUnusable(group);
+    if (reason !== null) warnings.push(`no nodes are added to ${group.name}: ${reason}`);
+  }
+  for (const { name, desired, max } of usable) {
+    const wanted = desired + (counts.get(name) ?? 0);
+    if (wanted > max) warnings.push(`the maximum size of ${name} is raised from ${max} to ${wanted}`);
+  }
+  return { additions: [...counts].map(([name, count]) => ({ name, count })), warnings };
+}
+
+/** Groups of one kind usually differ only in a zone suffix, so those whose names share the most leading words win. */
+function findSimilarGroups<Group extends { readonly name: string }>(
+  name: string,
+  groups: readonly Group[],
+): readonly Group[] {
+  const words = name.split(/[-_.]/);
+  const countShared = (group: Group) => {
+    const other = group.name.split(/[-_.]/);
+    return [...words, null].findIndex((word, index) => word !== other[index]);
+  };
+  const most = Math.max(...groups.map(countShared));
+  return groups.filter((group) => countShared(group) === most);
+}
+
+function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePlanData> {
+  const { cluster, zone } = input;
+  const { survey, status } = facts;
+  const { zonalShift } = status;
+  const fenced = survey.nodes.filter(({ isFenced }) => isFenced);
+  const shifts =
+    zonalShift.kind === 'enabled' ? zonalShift.shifts.filter((shift) => (shift.zone ?? zone) === zone) : [];
+  const cancelsShift = shifts.some(({ recoveryId }) => recoveryId !== null);
+  const unread =
+    zonalShift.kind === 'unread'
+      ? [`no zonal shift is cancelled, because none could be read: ${zonalShift.because}`]
+      : [];
+  if (fenced.length === 0 && !cancelsShift) {
+    const isKnown = survey.nodes.length > 0 || status.zones.some(({ name }) => name === zone);
+    if (!isKnown) return refuseUnknownZone(input, facts);
+    return {
+      kind: 'nothing-to-do',
+      code: 'zone-not-evacuated',
+      message: [`${zone} is not evacuated`, ...unread].join('; '),
+    };
+  }
+  const down = survey.nodes.filter(({ isReady }) => !isReady).map(({ name }) => name);
+  const draft = {
+    summary: `End the evacuation of ${zone}, so that pods can be scheduled there again`,
+    recoveryPoint: { seconds: 0, basis: 'no data is changed' },
+    preconditions: [],
+    warnings: [
+      ...unread,
+      ...(shifts.some(({ recoveryId }) => recoveryId === null)
+        ? ['a zonal shift that Rekindle did not start stays active']
+        : []),
+      'moved PVCs stay in their new zones; the added nodes and the old EBS volumes are kept',
+    ],
+    ...(down.length > 0 && { approvalBecause: `the zone may still be impaired: ${formatNames(down)} not Ready` }),
+  };
+  const reason = `${zone} is evacuated, with ${plural(fenced.length, 'fenced node')}`;
+  const work = { kind: 'end', cluster, zone, cancelsShift } as const;
+  const ignored = 'the evacuation is ended';
+  return warnOfIneffectiveOptions({ kind: 'proceed', reason, work, draft }, input, {
+    ...{ selfReplicating: ignored, movePvcs: ignored, skipPvcs: ignored, addCapacity: ignored },
+    ...{ snapshotTimeoutSeconds: ignored, readyTimeoutSeconds: ignored, zonalShiftHours: ignored },
+  });
+}
+
+/**
+ * Leaves out what changes by itself during an outage and does not affect the data: the state of the nodes, the target
+ * zones, and whether EC2 describes a volume.
+ */
+export function identifyPlan(work: ZonePlanData): unknown {
+  if (work.kind === 'end') return work;
+  const { cluster, zone, shiftMinutes, additions, snapshotTimeoutSeconds } = work;
+  return {
+    ...{ cluster, zone, shiftMinutes, additions, snapshotTimeoutSeconds },
+    moves: work.moves.map(({ claimUid, pvUid, volumeId, snapshot }) => [
+      claimUid,
+      pvUid,
+      volumeId,
+      snapshot?.snapshotId ?? null,
+    ]),
+    left: work.left.map(({ pvc }) => pvc),
+  };
+}

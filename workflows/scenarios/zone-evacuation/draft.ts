@@ -1,0 +1,129 @@
+import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import { duration, formatTime, plural } from '../../../lib/text.ts';
+import { type EvacuationPlanData, formatNames, keyOf, type PlannedMove, type ZoneFacts } from './model.ts';
+
+/** Snapshots that are further apart than this were not taken as one set. */
+const sameSetMs = 5_000;
+
+/** The evidence that the zone is impaired; null if there is none. Pure. */
+export function describeOutage(zone: string, { survey, status, volumes }: ZoneFacts): string | null {
+  const down = survey.nodes.filter(({ isReady }) => !isReady).length;
+  const hidden = volumes.filter(({ shape }) => shape === null).length;
+  const state = status.zones.find(({ name }) => name === zone)?.state;
+  const shifts = status.zonalShift.kind === 'enabled' ? status.zonalShift.shifts : [];
+  const signs = [
+    survey.nodes.length === 0 && 'it has no node',
+    down > 0 && `${down} of ${plural(survey.nodes.length, 'node')} not Ready`,
+    hidden > 0 && `EC2 omits ${plural(hidden, 'volume')}`,
+    (state === 'impaired' || state === 'unavailable') && `AWS reports it as ${state}`,
+    shifts.some((shift) => shift.zone === zone && shift.type !== 'PRACTICE_RUN') && 'a zonal shift is active',
+  ].filter((sign) => sign !== false);
+  return signs.length === 0 ? null : `zone ${zone} is impaired: ${signs.join(', ')}`;
+}
+
+export function draftEvacuation(
+  work: EvacuationPlanData,
+  facts: ZoneFacts,
+  warnings: readonly string[],
+  now: number,
+): PlanDraft {
+  const { zone, moves, left } = work;
+  const { nodes, podCount, protectedPods } = facts.survey;
+  const targets = [...new Set(moves.map(({ targetZone }) => targetZone))].sort().join(', ');
+  return {
+    summary:
+      `Evacuate ${zone}: fence ${plural(nodes.length, 'node')} with ${plural(podCount, 'pod')}` +
+      (moves.length === 0 ? '' : `, and move ${plural(moves.length, 'PVC')} to ${targets}`) +
+      (left.length === 0 ? '' : `; leave ${plural(left.length, 'PVC')} in the zone`),
+    recoveryPoint: estimateDataLoss(work, now),
+    preconditions: [],
+    warnings: [
+      ...[...groupBy(left, ({ cause }) => cause)].map(
+        ([cause, all]) =>
+          `not moved, so the result will be partial: PVC ${formatNames(all.map(({ pvc }) => pvc))}: ${cause}`,
+      ),
+      ...listVolumeWarnings(work, facts),
+      ...(protectedPods.length === 0 ? [] : [`these pods are not force-deleted: ${formatNames(protectedPods, 5)}`]),
+      ...warnings,
+      ...listShiftWarnings(zone, facts),
+      ...(nodes.some(({ isKarpenter }) => isKarpenter)
+        ? ['Karpenter launches its own nodes for the displaced pods']
+        : []),
+      `${zone} stays fenced until you re-run with "end": true${moves.length === 0 ? '' : '; the old EBS volumes are kept'}`,
+    ],
+    ...(work.looksHealthy && {
+      approvalBecause: `nothing shows that ${zone} is impaired, and its pods will be deleted`,
+    }),
+  };
+}
+
+/** The worst case: no fresh snapshot completes, and the pods have been writing until now. */
+function estimateDataLoss({ moves, left, snapshotTimeoutSeconds }: EvacuationPlanData, now: number): RecoveryPoint {
+  const ageOf = ({ snapshot }: PlannedMove) =>
+    snapshot === null ? 0 : Math.max(0, Math.round((now - Date.parse(snapshot.startedAt)) / 1000));
+  const worstFirst = moves.toSorted((one, other) => ageOf(other) - ageOf(one));
+  const losses = [
+    ...worstFirst.map((move) => {
+      const { snapshot } = move;
+      return snapshot === null
+        ? `PVC ${keyOf(move)}: no snapshot; it moves only if a fresh one completes`
+        : `PVC ${keyOf(move)}: up to ${duration(ageOf(move))}, the writes since ${snapshot.snapshotId} of ${formatTime(snapshot.startedAt)}`;
+    }),
+    ...left.map(({ pvc }) => `PVC ${pvc}: not moved; its data is unavailable until the zone returns`),
+  ];
+  const worst = worstFirst.find(({ snapshot }) => snapshot !== null);
+  if (worst === undefined) {
+    return {
+      seconds: 0,
+      basis: moves.length === 0 ? 'no volume is replaced' : 'only fresh snapshots are used',
+      losses,
+    };
+  }
+  const fresh =
+    snapshotTimeoutSeconds === 0 ? '' : `, unless a fresh one completes within ${duration(snapshotTimeoutSeconds)}`;
+  return { seconds: ageOf(worst), basis: `the newest snapshot of PVC ${keyOf(worst)}${fresh}`, losses };
+}
+
+function listVolumeWarnings({ moves }: EvacuationPlanData, { survey }: ZoneFacts): readonly string[] {
+  const moved = new Set(moves.map(keyOf));
+  const surveyed = survey.pvcs.filter((pvc) => moved.has(keyOf(pvc)));
+  const skewed = [...groupBy(moves, ({ set }) => set).values()].filter((set) => {
+    const times = set.flatMap(({ snapshot }) => (snapshot === null ? [] : Date.parse(snapshot.startedAt)));
+    return Math.max(...times) - Math.min(...times) > sameSetMs;
+  });
+  const warn = (pvcs: readonly { readonly namespace: string; readonly name: string }[], text: string) =>
+    pvcs.length === 0 ? [] : [`${text}: PVC ${formatNames(pvcs.map(keyOf))}`];
+  return [
+    ...warn(
+      moves.filter(({ snapshot }) => snapshot === null),
+      'no snapshot exists, so without a fresh one the workload stays down and the result is partial',
+    ),
+    ...warn(
+      surveyed.filter(({ selfReplicating }) => selfReplicating !== null),
+      'a replica of a self-replicating workload starts from a snapshot, which may be behind its peers',
+    ),
+    ...warn(
+      surveyed.filter(({ selfReplicating, replicas }) => selfReplicating === null && replicas > 1),
+      'these StatefulSet replicas are taken not to replicate their data; use `skipPvcs` if they do',
+    ),
+    ...warn(skewed.flat(), 'the existing snapshots of one pod were taken at different times, and may be inconsistent'),
+    ...warn(
+      moves.filter(({ shape }) => shape === null),
+      'EC2 does not describe the old volume, so type and performance come from the StorageClass and the PVC',
+    ),
+  ];
+}
+
+function listShiftWarnings(zone: string, { status: { zonalShift } }: ZoneFacts): readonly string[] {
+  if (zonalShift.kind === 'disabled') return ['zonal shift is not enabled for the EKS cluster, so none is started'];
+  if (zonalShift.kind === 'unread')
+    return [`no zonal shift is started, because its state cannot be read: ${zonalShift.because}`];
+  if (zonalShift.kind === 'not-eks') return [];
+  return zonalShift.shifts
+    .filter((shift) => shift.zone !== zone)
+    .map(
+      (shift) =>
+        `the cluster is shifted away from ${shift.zone ?? shift.zoneId}, which may prevent a second zonal shift`,
+    );
+}

@@ -1,0 +1,109 @@
+import type { ZoneStatus } from '../../../activities/aws/zonal-shift/contract.ts';
+import type { StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
+import type {
+  MovableVolume,
+  ZoneGroup,
+  ZoneSnapshot,
+  ZoneSurvey,
+  ZoneVolume,
+} from '../../../activities/kubernetes/zones/contract.ts';
+
+export interface ZoneFacts {
+  readonly survey: ZoneSurvey;
+  readonly status: ZoneStatus;
+  /** Empty when the evacuation is ended. */
+  readonly volumes: readonly ZoneVolume[];
+  readonly groups: readonly ZoneGroup[];
+  /** Why the Auto Scaling groups could not be read. */
+  readonly groupsUnread?: string;
+}
+
+/** A PVC to move. `snapshot` is used if no fresh one completes. */
+export interface PlannedMove extends MovableVolume, ZoneVolume {
+  readonly namespace: string;
+  readonly name: string;
+  readonly set: string;
+}
+
+/** A PVC that stays in the zone. */
+export interface LeftPvc {
+  /** `namespace/name` */
+  readonly pvc: string;
+  readonly cause: string;
+  readonly next: string;
+}
+
+export interface EvacuationPlanData {
+  readonly kind: 'evacuate';
+  readonly cluster: string;
+  readonly region: string;
+  readonly zone: string;
+  /** ISO 8601. */
+  readonly plannedAt: string;
+  /** The cluster's name in AWS tags. */
+  readonly clusterName: string;
+  /** Null if no zonal shift is started. */
+  readonly shiftMinutes: number | null;
+  /** Instances to add to each Auto Scaling group. */
+  readonly additions: readonly { readonly name: string; readonly count: number }[];
+  /** Nothing shows an outage, so no pod is stopped before the new nodes are Ready. */
+  readonly looksHealthy: boolean;
+  /** Sorted by set. */
+  readonly moves: readonly PlannedMove[];
+  readonly left: readonly LeftPvc[];
+  readonly storageClasses: readonly StorageClassState[];
+  /** The uids of the controllers of the zone's pods. */
+  readonly owners: readonly string[];
+  readonly snapshotTimeoutSeconds: number;
+  readonly readyTimeoutSeconds: number;
+}
+
+export interface EndPlanData {
+  readonly kind: 'end';
+  readonly cluster: string;
+  readonly zone: string;
+  readonly cancelsShift: boolean;
+}
+
+export type ZonePlanData = EvacuationPlanData | EndPlanData;
+
+/** The progress of one PVC. */
+export interface MoveState {
+  /** It certainly had no writer when its fresh snapshot began. */
+  isStopped?: boolean;
+  fresh?: ZoneSnapshot;
+  /** The attempt to create its volume; absent before the first. */
+  creation?: { attempt: number };
+  volumeId?: string;
+  /** Why its volume could not be created. */
+  failure?: string;
+  /** Epoch milliseconds. */
+  movedAt?: number;
+}
+
+export interface ZoneStepState {
+  /** By `namespace/name`. */
+  readonly pvcs: Record<string, MoveState>;
+  /** The groups as they were when this recovery suspended them. */
+  groups: readonly ZoneGroup[];
+  /** The added instances are needed from now on, and are no longer rolled back. */
+  keepsCapacity: boolean;
+  shiftFailure?: string;
+  snapshotError?: string;
+}
+
+/** `namespace/name` */
+export function keyOf({ namespace, name }: { readonly namespace: string; readonly name: string }): string {
+  return `${namespace}/${name}`;
+}
+
+export function stateOf(memory: ZoneStepState, move: PlannedMove): MoveState {
+  const state = memory.pvcs[keyOf(move)] ?? {};
+  memory.pvcs[keyOf(move)] = state;
+  return state;
+}
+
+/** The first few names, and how many more there are. */
+export function formatNames(names: readonly string[], most = 10): string {
+  return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+}

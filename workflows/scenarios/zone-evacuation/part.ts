@@ -1,0 +1,27 @@
+/** Other scenarios may import only this module and the contract. */
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess } from './assess.ts';
+import type { ZoneEvacuationInput } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import type { ZoneFacts, ZonePlanData, ZoneStepState } from './model.ts';
+import { steps } from './steps.ts';
+import { checks, getOutcomeScope, listRestorePoints, reportDataLoss } from './verify.ts';
+
+export const scenario: Scenario<ZoneEvacuationInput, ZoneFacts, ZonePlanData, ZoneStepState> = {
+  slug: 'zone-evacuation',
+  checkpointed: true,
+  target: ({ zone }) => `zone ${zone}`,
+  assess,
+  decide,
+  identify: identifyPlan,
+  scopes: (work) => [
+    'nodes',
+    ...new Set(work.kind === 'end' ? [] : work.moves.map(({ namespace }) => `namespaces/${namespace}/claims`)),
+  ],
+  memory: () => ({ pvcs: {}, groups: [], keepsCapacity: false }),
+  steps,
+  verify: checks,
+  outcomeScope: getOutcomeScope,
+  restoredFrom: listRestorePoints,
+  report: reportDataLoss,
+};

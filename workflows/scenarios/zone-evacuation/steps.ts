@@ -1,0 +1,233 @@
+import { isCancellation } from '@temporalio/workflow';
+import { formatTime, plural } from '../../../lib/text.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import {
+  type EndPlanData,
+  type EvacuationPlanData,
+  keyOf,
+  stateOf,
+  type ZonePlanData,
+  type ZoneStepState,
+} from './model.ts';
+import {
+  cancelZonalShift,
+  fenceZone,
+  holdGroups,
+  limits,
+  raiseCapacity,
+  readZoneGroups,
+  releaseGroups,
+  startZonalShift,
+  stopZonePods,
+  unfenceZone,
+  waitReplacements,
+  waitZoneEvacuated,
+} from './proxies.ts';
+import { createVolumeSteps, listMoved } from './volume-steps.ts';
+
+/**
+ * The zone is fenced before a pod is deleted, and pods are deleted before their volumes are snapshotted, so that a
+ * reachable volume loses nothing. New nodes launch while the volumes move.
+ */
+export function steps(work: ZonePlanData, memory: ZoneStepState, context: ScenarioContext): readonly Step[] {
+  if (work.kind === 'end') return createEndSteps(work);
+  const addsNodes = work.additions.length > 0;
+  return [
+    ...(work.shiftMinutes === null ? [] : [createShiftStep(work, work.shiftMinutes, memory, context)]),
+    createFenceStep(work, context),
+    ...(addsNodes ? [createCapacityStep(work, memory, context)] : []),
+    createStopStep(work, memory),
+    ...createVolumeSteps(work, memory, context),
+    createWaitStep(work, memory, context),
+  ];
+}
+
+function createShiftStep(
+  { cluster, zone }: EvacuationPlanData,
+  expiresInMinutes: number,
+  memory: ZoneStepState,
+  { recoveryId }: ScenarioContext,
+): Step {
+  return {
+    id: 'start-zonal-shift',
+    title: `Start an ARC zonal shift that expires in ${expiresInMinutes / 60} h`,
+    target: `zone ${zone}`,
+    effect: 'change',
+    expectedSeconds: 3,
+    skippable: false,
+    undo: { kind: 'revert', title: 'Cancel the zonal shift', run: () => cancelShift({ cluster, zone, recoveryId }) },
+    run: async () => {
+      try {
+        const result = await startZonalShift({ cluster, zone, recoveryId, expiresInMinutes });
+        if (result.outcome === 'started' || result.outcome === 'already-shifted') {
+          const { id, type, expiresAt } = result.shift;
+          return `zonal shift ${id ?? type} is active${expiresAt === null ? '' : ` until ${formatTime(expiresAt)}`}`;
+        }
+        memory.shiftFailure =
+          result.outcome === 'not-enabled'
+            ? 'zonal shift is no longer enabled for the cluster'
+            : `the cluster is shifted away from ${result.shift.zone ?? result.shift.zoneId}`;
+      } catch (error) {
+        if (isCancellation(error)) throw error;
+        memory.shiftFailure = failureFacts(error).message;
+      }
+      return `continuing without a zonal shift: ${memory.shiftFailure}`;
+    },
+  };
+}
+
+async function cancelShift(input: Parameters<typeof cancelZonalShift>[0]): Promise<string> {
+  const { cancelled, remaining } = await cancelZonalShift(input);
+  const others =
+    remaining.length === 0 ? '' : `; still active: ${remaining.map(({ id, type }) => id ?? type).join(', ')}`;
+  return `${cancelled.length === 0 ? 'no zonal shift to cancel' : `cancelled ${cancelled.join(', ')}`}${others}`;
+}
+
+function createFenceStep({ cluster, zone }: EvacuationPlanData, { recoveryId }: ScenarioContext): Step {
+  const input = { cluster, zone, recoveryId };
+  return {
+    id: 'fence-zone',
+    title: 'Cordon and taint the nodes',
+    target: `zone ${zone}`,
+    effect: 'change',
+    expectedSeconds: 2,
+    skippable: false,
+    undo: { kind: 'revert', title: 'Remove the cordons and taints', run: () => unfenceZone(input) },
+    run: () => fenceZone(input),
+  };
+}
+
+function createCapacityStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
+  const { cluster, region, zone, additions } = work;
+  const { recoveryId, workflowId } = context;
+  const holder = { cluster, region, recoveryId, workflowId };
+  return {
+    id: 'add-capacity',
+    title: 'Add nodes in the other zones',
+    target: additions.map(({ name, count }) => `${name} +${count}`).join(', '),
+    effect: 'create',
+    expectedSeconds: 5,
+    skippable: true,
+    undo: {
+      kind: 'put-back',
+      title: 'Resume the Auto Scaling processes, and remove the added capacity unless the evacuation needs it',
+      run: async () => {
+        const groups = memory.groups.map(({ name, desired, memberIds }) => ({
+          name,
+          desired: memory.keepsCapacity ? desired + countAdded(work, name) : null,
+          formerMembers: memberIds,
+          replaced: [],
+        }));
+        // A run that takes over a lost one may not know the groups' earlier members.
+        const unknown = additions
+          .filter(({ name }) => !groups.some((group) => group.name === name))
+          .map(({ name }) => ({ name, desired: null, formerMembers: [], replaced: [] }));
+        return releaseGroups({ ...holder, groups: [...groups, ...unknown], dead: [] });
+      },
+    },
+    run: async () => {
+      // Autoscalers are busy during an outage, so the sizes at planning time are not used.
+      const current = (await readZoneGroups({ cluster, region, zone })).filter(
+        ({ name }) => countAdded(work, name) > 0,
+      );
+      memory.groups = current.map((group) => {
+        if (group.heldBy !== recoveryId) return group;
+        const earlier = memory.groups.find(({ name }) => name === group.name);
+        return earlier ?? { ...group, desired: group.desiredBeforeHold ?? group.desired };
+      });
+      await holdGroups({
+        ...holder,
+        groups: memory.groups.map(({ name, min, max, desired }) => ({ name, min, max, desired })),
+      });
+      const groups = memory.groups.map(({ name, desired }) => ({ name, desired: desired + countAdded(work, name) }));
+      const raised = `raised ${await raiseCapacity({ ...holder, groups })}`;
+      return work.looksHealthy ? `${raised}; ${await waitForNodes(work, memory, context)}` : raised;
+    },
+  };
+}
+
+function countAdded({ additions }: EvacuationPlanData, group: string): number {
+  return additions.find(({ name }) => name === group)?.count ?? 0;
+}
+
+/** Missing capacity does not stop the run: the existing nodes may be enough, and the verification shows whether they are. */
+async function waitForNodes(
+  work: EvacuationPlanData,
+  memory: ZoneStepState,
+  { recoveryId }: ScenarioContext,
+): Promise<string> {
+  const { cluster, region, readyTimeoutSeconds: limitSeconds } = work;
+  try {
+    return await waitReplacements({
+      ...{ cluster, region, recoveryId, limitSeconds, patienceSeconds: limits.launchPatience },
+      groups: memory.groups.map(({ name, memberIds, zoneMemberIds }) => ({
+        name,
+        ready: memberIds.length - zoneMemberIds.length + countAdded(work, name),
+      })),
+      deadIds: memory.groups.flatMap(({ zoneMemberIds }) => zoneMemberIds),
+      notReadyIds: memory.groups.flatMap(({ memberIds }) => memberIds),
+    });
+  } catch (error) {
+    if (isCancellation(error)) throw error;
+    return `not all new nodes are Ready: ${failureFacts(error).message}`;
+  }
+}
+
+function createStopStep({ cluster, zone, moves }: EvacuationPlanData, memory: ZoneStepState): Step {
+  return {
+    id: 'stop-pods',
+    title: 'Delete the pods, bypassing PodDisruptionBudgets',
+    target: `zone ${zone}`,
+    effect: 'delete',
+    expectedSeconds: 10,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const stopped = new Set(await stopZonePods({ cluster, zone, pvcs: moves.map(keyOf), limitSeconds: limits.stop }));
+      for (const move of moves) stateOf(memory, move).isStopped = stopped.has(keyOf(move));
+      if (moves.length === 0) return 'the pods are deleted';
+      return `${stopped.size} of ${plural(moves.length, 'PVC')} confirmed to have no writer`;
+    },
+  };
+}
+
+function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
+  const { cluster, zone, owners, readyTimeoutSeconds: limitSeconds } = work;
+  return {
+    id: 'wait-workloads',
+    title: 'Wait until the workloads run in the other zones',
+    target: `workloads of zone ${zone}`,
+    effect: 'read',
+    expectedSeconds: 120,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      memory.keepsCapacity = true;
+      const nodes = memory.groups.length === 0 ? [] : [await waitForNodes(work, memory, context)];
+      const pvcs = listMoved(work, memory);
+      const status = await waitZoneEvacuated({ cluster, zone, pvcs, owners, limitSeconds });
+      return [
+        `${pvcs.length - status.pvcs.length} of ${plural(pvcs.length, 'moved PVC')} in use`,
+        ...(status.pendingPods.length === 0 ? [] : [`${plural(status.pendingPods.length, 'pod')} still Pending`]),
+        ...nodes,
+      ].join('; ');
+    },
+  };
+}
+
+function createEndSteps({ cluster, zone, cancelsShift }: EndPlanData): readonly Step[] {
+  const input = { cluster, zone, recoveryId: null };
+  const common = { target: `zone ${zone}`, effect: 'change', expectedSeconds: 2, skippable: true, undo: null } as const;
+  return [
+    ...(cancelsShift
+      ? [{ ...common, id: 'cancel-zonal-shift', title: 'Cancel the zonal shift', run: () => cancelShift(input) }]
+      : []),
+    {
+      ...common,
+      id: 'unfence-zone',
+      title: 'Remove the cordons and taints of the evacuation',
+      run: () => unfenceZone(input),
+    },
+  ];
+}
