@@ -112,6 +112,7 @@ export function createAllActivities(
     groupsOf: (cluster: string) => ownValue(inventory.clusters, cluster)?.autoScalingGroups ?? [],
     listNodeGroups: createNodeGroupLister(inventory),
   };
+  const zonalShifts = createZonalShiftActivities({ clusters: connectZonalShifts(inventory) });
   const systems = {
     inventory: createInventoryActivities({ inventory, inputSchemas, checkpoints: codecKeyFile !== null }),
     checkpoints: createCheckpointActivities({
@@ -129,7 +130,7 @@ export function createAllActivities(
     karpenter: createKarpenterActivities({ clusters, regions: machines }),
     autoscaling: createAutoscalingActivities(nodeGroups),
     zones: createZoneActivities({ ...nodeGroups, ec2: volumes }),
-    losses: createLossActivities({ clusters, regions: volumes }),
+    losses: createLossActivities({ clusters, regions: volumes, machines, zones: zonalShifts }),
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
     offsite: createOffsiteActivities({
@@ -140,7 +141,7 @@ export function createAllActivities(
     }),
     quotas: createQuotaActivities({ regions: aws.quotas }),
     recycleBin: createRecycleBinActivities({ bins: aws.recycleBins, ec2: volumes }),
-    zonalShifts: createZonalShiftActivities({ clusters: connectZonalShifts(inventory) }),
+    zonalShifts,
     snapshots: createSnapshotActivities({ clusters }),
     snapshotSharing: createSnapshotSharingActivities({ inventory, ec2: volumes, permissions: aws.snapshotPermissions }),
     databases: createDatabaseActivities(databases),

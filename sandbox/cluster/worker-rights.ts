@@ -50,7 +50,7 @@ export function rightsGroups(): readonly string[] {
 
 /** The groups of one scenario: its own, and those that its options need. */
 export function groupsOf(slug: string): readonly string[] {
-  const recoveries = ['etcd-restore', 'node-replacement', 'volume-rebind', 'namespace-restore'];
+  const recoveries = ['etcd-restore', 'node-replacement', 'zone-evacuation', 'volume-rebind', 'namespace-restore'];
   const options: Readonly<Record<string, readonly string[]>> = {
     // Its layers are recovered by these.
     'cluster-recovery': recoveries,

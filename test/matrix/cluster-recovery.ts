@@ -31,5 +31,9 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType,
   situations,
   steeredIn: { situation: 'volume-deleted', activity: 'acquireScopes' },
-  entries: { findLosses: [{ situation: 'volume-deleted' }], checkOutcome: [{ situation: 'volume-deleted' }] },
+  entries: {
+    findImpairedZones: [{ situation: 'volume-deleted' }],
+    findLosses: [{ situation: 'volume-deleted' }],
+    checkOutcome: [{ situation: 'volume-deleted' }],
+  },
 };

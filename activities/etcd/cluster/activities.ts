@@ -168,12 +168,17 @@ async function readRecord(
 export async function listSnapshots(
   store: S3Region,
   keys: KeyRing | null,
-  { bucket, cluster }: SnapshotsOfCluster,
+  { bucket, cluster, around = Number.POSITIVE_INFINITY }: SnapshotsOfCluster & { readonly around?: number },
   signal: AbortSignal,
 ): Promise<ListedSnapshots> {
   const listed = await store.list(bucket, snapshotPrefix(cluster), signal);
   const stored = listed.map(({ key }) => key).filter((key) => key.endsWith('.db'));
-  const newest = stored.sort().reverse().slice(0, maxSnapshotsListed);
+  const newestFirst = stored.sort().reverse();
+  const from = Math.max(
+    0,
+    newestFirst.findLastIndex((key) => (takenAtOf(key) ?? Number.NaN) > around),
+  );
+  const newest = newestFirst.slice(from, from + maxSnapshotsListed);
   const records: SnapshotRecord[] = [];
   const unusable: string[] = [];
   const unreadable: UnreadableBackup[] = [];

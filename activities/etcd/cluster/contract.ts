@@ -140,7 +140,11 @@ const fence = z.strictObject({
 
 export const etcdInputs = {
   readControlPlane: z.strictObject(ofCluster),
-  listEtcdSnapshots: z.strictObject(snapshots),
+  listEtcdSnapshots: z.strictObject({
+    ...snapshots,
+    /** Lists the snapshots up to this time, in epoch milliseconds, and the first later one, instead of the newest. */
+    around: z.exactOptional(z.int()),
+  }),
   makeRestoreToken: z.strictObject({ ...snapshots, recoveryId, attempt: count.max(9_999) }),
   pruneEtcdSnapshots: z.strictObject({
     ...snapshots,

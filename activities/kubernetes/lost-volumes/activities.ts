@@ -1,10 +1,14 @@
+import type { AutoScalingRegions } from '../../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
+import type { ZonalShiftActivities } from '../../aws/zonal-shift/contract.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Pod } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
+import type { Node } from '../nodes/node-objects.ts';
 import { listClaimsAndVolumes } from '../volumes/volume-state.ts';
 import type { LossActivities } from './contract.ts';
+import { detectImpairedZones, omitZones } from './impaired-zones.ts';
 import { findDeletedClaims, findRecreatedClaims, getStates, lostClaims, readEbsVolumes } from './lost-claims.ts';
 
 export type { LossActivities } from './contract.ts';
@@ -12,21 +16,40 @@ export type { LossActivities } from './contract.ts';
 export interface LossDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
   readonly regions: Ec2Regions;
+  readonly machines: AutoScalingRegions;
+  readonly zones: Pick<ZonalShiftActivities, 'readZoneStatus'>;
   readonly pace?: ActivityRuntime;
 }
 
-export function createLossActivities({ clusters, regions, pace = activityRuntime }: LossDependencies): LossActivities {
+export function createLossActivities({
+  clusters,
+  regions,
+  machines,
+  zones,
+  pace = activityRuntime,
+}: LossDependencies): LossActivities {
   return {
-    async findLosses({ cluster, region, namespaces }) {
+    async findImpairedZones({ cluster, region }) {
+      const [port, signal] = [clusters.cluster(cluster), pace.signal()];
+      const [nodes, objects, status] = await Promise.all([
+        port.list<Node>(kinds.node, {}, signal),
+        listClaimsAndVolumes(port, {}, signal),
+        zones.readZoneStatus({ cluster }),
+      ]);
+      return detectImpairedZones(nodes, objects, status, { machines: machines.region(region), signal });
+    },
+
+    async findLosses({ cluster, region, namespaces, skipZones = [] }) {
       const [port, ec2, signal] = [clusters.cluster(cluster), regions.region(region), pace.signal()];
       // Before the PVCs: a controller creates a PVC before the pod that uses it.
       const pending = await port.list<Pod>(kinds.pod, { fieldSelector: 'status.phase=Pending' }, signal);
-      const objects = await listClaimsAndVolumes(port, {}, signal);
+      const all = await listClaimsAndVolumes(port, {}, signal);
+      const objects = omitZones(all, skipZones);
       const ebsVolumes = await readEbsVolumes(objects, ec2, signal);
       return {
         claims: [
           ...lostClaims(objects, getStates(ebsVolumes)),
-          ...findDeletedClaims(pending, objects),
+          ...findDeletedClaims(pending, all),
           ...(await findRecreatedClaims(objects, ebsVolumes, { ec2, signal, now: pace.now() })),
         ],
         namespaces: await findLostNamespaces(namespaces, port, signal),

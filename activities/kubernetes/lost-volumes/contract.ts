@@ -19,7 +19,24 @@ export interface LostClaim {
   readonly because: string;
 }
 
+export interface ImpairedZone {
+  readonly zone: string;
+  readonly because: string;
+  /** The PVCs whose EBS volume is in the zone, as `namespace/name`. */
+  readonly claims: readonly string[];
+  /** EC2 still reports instances there, so a node replacement could terminate them. */
+  readonly hasVisibleInstances: boolean;
+}
+
+export interface ImpairedZones {
+  readonly zones: readonly ImpairedZone[];
+  /** The number of NotReady nodes in the other zones. */
+  readonly notReadyElsewhere: number;
+}
+
 export interface LossActivities {
+  /** Compares the nodes with what EC2 and ARC report for each zone. Safe to retry: only reads. */
+  findImpairedZones(input: Input<typeof lossInputs.findImpairedZones>): Promise<ImpairedZones>;
   /**
    * Finds PVCs that are deleted, were recreated empty or have lost their volume, and namespaces that are lost. Reads all PVCs, PVs and Pending
    * pods of the cluster, and queries EC2 for their volumes and snapshots.
@@ -30,11 +47,14 @@ export interface LossActivities {
 }
 
 export const lossInputs = {
+  findImpairedZones: z.strictObject({ ...ofCluster, region }),
   findLosses: z.strictObject({
     ...ofCluster,
     region,
     /** Namespaces that must exist. */
     namespaces: texts,
+    /** Impaired zones. Their EBS volumes are not queried, and their PVCs are not lost. */
+    skipZones: z.exactOptional(texts),
   }),
 };
 

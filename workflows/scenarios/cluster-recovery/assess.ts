@@ -1,16 +1,17 @@
-import { proxyActivities } from '@temporalio/workflow';
+import { patched, proxyActivities } from '@temporalio/workflow';
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
-import type { LossActivities, Losses } from '../../../activities/kubernetes/lost-volumes/contract.ts';
+import type { ImpairedZones, LossActivities, Losses } from '../../../activities/kubernetes/lost-volumes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
+import { previewChildAsOf } from './as-of.ts';
 import { type ChildSpec, previewChild } from './children.ts';
 import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
 import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
 import { layerNames } from './model.ts';
 
-const { findLosses } = proxyActivities<LossActivities>(reading);
+const { findImpairedZones, findLosses } = proxyActivities<LossActivities>(reading);
 
 /** The maximum number of concurrent plan previews. */
 const maxConcurrentPreviews = 10;
@@ -35,31 +36,47 @@ export async function assess(
     seen.push({ layer, kind: 'seen', parts });
     reachable = layer !== 'control-plane' || parts.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
   }
-  return { layers: seen, criticalNamespaces: listCritical(ground.controlPlane, input.namespaces) };
+  const criticalNamespaces = listCritical(ground.controlPlane, input.namespaces);
+  const isEvacuating = seen.some(
+    (one) => one.kind === 'seen' && one.parts.some(({ part }) => part.slug === 'zone-evacuation'),
+  );
+  return { layers: seen, criticalNamespaces, ...(isEvacuating && { impaired: await ground.impairedZones() }) };
 }
 
 /** The cluster and namespaces to assess. */
-export type AssessmentScope = Pick<ClusterRecoveryInput, 'cluster' | 'namespaces'>;
+export type AssessmentScope = Pick<ClusterRecoveryInput, 'cluster' | 'namespaces' | 'layers' | 'asOf'>;
 
 /** Shared by the layers of one assessment. */
 export interface LayerContext extends AssessmentScope {
   readonly controlPlane: Pick<ControlPlane, 'kind' | 'criticalNamespaces'>;
   /** Queried once, on first use. */
   losses(): Promise<Losses>;
+  /** Queried once, on first use. */
+  impairedZones(): Promise<ImpairedZones>;
 }
 
 export async function createLayerContext(
-  { cluster, namespaces }: AssessmentScope,
+  scope: AssessmentScope,
   { settings: { region } }: ScenarioContext,
 ): Promise<LayerContext> {
+  const { cluster, namespaces } = scope;
   const controlPlane = await readControlPlane({ cluster });
   const search = { cluster, region, namespaces: listCritical(controlPlane, namespaces) };
+  let impaired: Promise<ImpairedZones> | undefined;
+  const impairedZones = () => {
+    impaired ??= patched('cluster-recovery-detects-impaired-zones')
+      ? findImpairedZones({ cluster, region })
+      : Promise.resolve({ zones: [], notReadyElsewhere: 0 });
+    return impaired;
+  };
   let found: Promise<Losses> | undefined;
   const losses = () => {
-    found ??= findLosses(search);
+    found ??= impairedZones().then(({ zones }) =>
+      findLosses({ ...search, ...(zones.length > 0 && { skipZones: zones.map(({ zone }) => zone) }) }),
+    );
     return found;
   };
-  return { cluster, ...(namespaces !== undefined && { namespaces }), controlPlane, losses };
+  return { ...scope, controlPlane, losses, impairedZones };
 }
 
 function listCritical(
@@ -77,36 +94,47 @@ export async function previewLayer(
 ): Promise<readonly ChildPreview[]> {
   context.report(`Assessing the ${layerNames[layer]}`);
   const parts = await listCandidateChildren(layer, ground);
+  const { asOf } = ground;
+  const preview =
+    asOf === undefined
+      ? async (part: ChildSpec) => ({ part, foreseen: await previewChild(part, context) })
+      : (part: ChildSpec) => previewChildAsOf(part, asOf, context);
   const seen: ChildPreview[] = [];
   for (let from = 0; from < parts.length; from += maxConcurrentPreviews) {
     const some = parts.slice(from, from + maxConcurrentPreviews);
-    seen.push(
-      ...(await Promise.all(some.map(async (part) => ({ part, foreseen: await previewChild(part, context) })))),
-    );
+    seen.push(...(await Promise.all(some.map(preview))));
   }
   return seen;
 }
 
 /** The candidate child recoveries. Each one's assessment decides whether it is needed. */
-export async function listCandidateChildren(
-  layer: Layer,
-  { cluster, namespaces: only, controlPlane, losses }: LayerContext,
-): Promise<readonly ChildSpec[]> {
+export async function listCandidateChildren(layer: Layer, ground: LayerContext): Promise<readonly ChildSpec[]> {
+  const { cluster, namespaces: only, controlPlane, losses } = ground;
   switch (layer) {
     case 'control-plane':
       // AWS manages the EKS control plane.
       return controlPlane.kind === 'eks' ? [] : [{ slug: 'etcd-restore', rank: 0, input: { cluster } }];
-    case 'nodes':
-      return [{ slug: 'node-replacement', rank: 0, input: { cluster } }];
+    case 'nodes': {
+      const { zones, notReadyElsewhere } = await ground.impairedZones();
+      // node-replacement never terminates an instance that EC2 does not return.
+      const canReplace =
+        zones.length === 0 || (notReadyElsewhere > 0 && !zones.some(({ hasVisibleInstances }) => hasVisibleInstances));
+      const replacement = { slug: 'node-replacement', rank: zones.length, input: { cluster } } as const;
+      return [...(await listEvacuations(ground)), ...(canReplace ? [replacement] : [])];
+    }
     case 'data': {
       const { claims } = await losses();
-      return claims
+      const rebinds = claims
         .filter(({ namespace }) => only?.includes(namespace) ?? true)
-        .map(({ namespace, name: pvc }) => ({
-          slug: 'volume-rebind',
-          rank: rankOf(namespace, controlPlane),
-          input: { cluster, namespace, pvc },
-        }));
+        .map(
+          ({ namespace, name: pvc }): ChildSpec => ({
+            slug: 'volume-rebind',
+            rank: rankOf(namespace, controlPlane),
+            input: { cluster, namespace, pvc },
+          }),
+        );
+      // Without the nodes layer, this layer evacuates a zone that has PVCs in scope.
+      return ground.layers?.includes('nodes') === false ? [...(await listEvacuations(ground)), ...rebinds] : rebinds;
     }
     case 'applications': {
       const { namespaces } = await losses();
@@ -122,6 +150,21 @@ export async function listCandidateChildren(
       }));
     }
   }
+}
+
+/** One for each impaired zone, in sequence and before the other children. PVCs outside the input's scope stay in the zone. */
+async function listEvacuations({ cluster, namespaces, layers, impairedZones }: LayerContext): Promise<ChildSpec[]> {
+  const includes = (layer: Layer) => layers?.includes(layer) ?? true;
+  const isInScope = (pvc: string) =>
+    includes('data') && (namespaces?.some((name) => pvc.startsWith(`${name}/`)) ?? true);
+  const { zones } = await impairedZones();
+  return zones
+    .filter(({ claims }) => includes('nodes') || claims.some(isInScope))
+    .map(({ zone, claims }, index) => {
+      const skipPvcs = claims.filter((pvc) => !isInScope(pvc));
+      const input = { cluster, zone, ...(skipPvcs.length > 0 && { skipPvcs }) };
+      return { slug: 'zone-evacuation', rank: index - zones.length, input };
+    });
 }
 
 /** The namespace's priority in the inventory. Unlisted namespaces come last. */

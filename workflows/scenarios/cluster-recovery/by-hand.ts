@@ -38,7 +38,7 @@ ${kubectl} get --raw '/readyz?verbose'`,
         what: 'Find nodes that are not Ready.',
         commands: `
 ${kubectl} get nodes`,
-        note: 'If any node is `NotReady`, see “node-replacement”.',
+        note: 'If AWS reports their zone as impaired, or EC2 does not return their instances, see “zone-evacuation”. For other `NotReady` nodes, see “node-replacement”.',
       },
       {
         what: 'Find PVCs whose EBS volume was deleted.',

@@ -8,11 +8,14 @@ import * as nodeContract from '../node-replacement/contract.ts';
 import { scenario as nodeReplacement } from '../node-replacement/part.ts';
 import * as volumeContract from '../volume-rebind/contract.ts';
 import { scenario as volumeRebind } from '../volume-rebind/part.ts';
+import * as zoneContract from '../zone-evacuation/contract.ts';
+import { scenario as zoneEvacuation } from '../zone-evacuation/part.ts';
 
 /** A child recovery. Lower ranks run first, and equal ranks run concurrently. */
 export type ChildSpec = { readonly rank: number } & (
   | { readonly slug: 'etcd-restore'; readonly input: etcdContract.EtcdRestoreInput }
   | { readonly slug: 'node-replacement'; readonly input: nodeContract.NodeReplacementInput }
+  | { readonly slug: 'zone-evacuation'; readonly input: zoneContract.ZoneEvacuationInput }
   | { readonly slug: 'volume-rebind'; readonly input: volumeContract.VolumeRebindInput }
   | { readonly slug: 'namespace-restore'; readonly input: namespaceContract.NamespaceRestoreInput }
 );
@@ -23,6 +26,8 @@ export function previewChild(part: ChildSpec, context: ScenarioContext): Promise
       return previewPlan(etcdRestore, part.input, context);
     case 'node-replacement':
       return previewPlan(nodeReplacement, part.input, context);
+    case 'zone-evacuation':
+      return previewPlan(zoneEvacuation, part.input, context);
     case 'volume-rebind':
       return previewPlan(volumeRebind, part.input, context);
     case 'namespace-restore':
@@ -30,8 +35,13 @@ export function previewChild(part: ChildSpec, context: ScenarioContext): Promise
   }
 }
 
-/** The PVC or namespaces that a child recovers. */
-export function subjectOf(part: ChildSpec): { readonly claim?: string; readonly namespaces?: readonly string[] } {
+/** The PVC, zone or namespaces that a child recovers. */
+export function subjectOf(part: ChildSpec): {
+  readonly claim?: string;
+  readonly zone?: string;
+  readonly namespaces?: readonly string[];
+} {
+  if (part.slug === 'zone-evacuation') return { zone: part.input.zone };
   if (part.slug === 'volume-rebind') return { claim: `${part.input.namespace}/${part.input.pvc}` };
   return part.slug === 'namespace-restore' ? { namespaces: part.input.namespaces ?? [] } : {};
 }
@@ -43,6 +53,8 @@ export function startOf(part: ChildSpec): { readonly workflowType: string; reado
       return { workflowType: etcdContract.workflowType, workflowId: etcdContract.workflowId(part.input) };
     case 'node-replacement':
       return { workflowType: nodeContract.workflowType, workflowId: nodeContract.workflowId(part.input) };
+    case 'zone-evacuation':
+      return { workflowType: zoneContract.workflowType, workflowId: zoneContract.workflowId(part.input) };
     case 'volume-rebind':
       return { workflowType: volumeContract.workflowType, workflowId: volumeContract.workflowId(part.input) };
     case 'namespace-restore':

@@ -14,6 +14,8 @@ export interface ClusterRecoveryInput extends RecoveryInput {
   readonly layers?: readonly Layer[];
   /** Limits the PVCs and critical namespaces to these namespaces. Default: all. */
   readonly namespaces?: readonly string[];
+  /** RFC 3339. Whatever is lost is restored from the newest restore point at or before this time. */
+  readonly asOf?: string;
   /** Ask for approval of each layer before it starts. */
   readonly approveEach?: boolean;
 }

@@ -35,6 +35,8 @@ export function decide(
   const work: ClusterPlanData = {
     cluster: input.cluster,
     namespaces: input.namespaces ?? null,
+    ...(input.layers !== undefined && { onlyLayers: input.layers }),
+    ...(input.asOf !== undefined && { asOf: input.asOf }),
     layers,
     well: facts.layers.flatMap((one) => (isHealthy(one) ? [one.layer] : [])),
     approval: approvalOf(input, facts),
@@ -42,6 +44,14 @@ export function decide(
       ? checkedNamespaces.filter((name) => input.namespaces?.includes(name) ?? true)
       : [],
   };
+  if (work.layers.length === 0 && input.asOf !== undefined) {
+    return {
+      kind: 'refuse',
+      code: 'option-not-supported',
+      message: 'nothing is lost, and cluster-recovery does not roll back healthy data to asOf',
+      next: 'Run namespace-restore or volume-rebind with `asOf` for the data that you want to roll back.',
+    };
+  }
   if (work.layers.length === 0) {
     return {
       kind: 'nothing-to-do',
@@ -133,7 +143,7 @@ function refusalCode(code: Code): RefusalCode {
 }
 
 /** What the plan hash covers. The hash of a child recovery stands for everything that the child does and loses. Pure. */
-export function identifyPlan(work: ClusterPlanData): unknown {
+export function identifyPlan({ onlyLayers: _input, ...work }: ClusterPlanData): unknown {
   return {
     ...work,
     layers: work.layers.map(({ layer, parts, left }) => ({

@@ -8,7 +8,7 @@ type Planned = ChildPreview & { readonly foreseen: { readonly kind: 'planned' } 
 
 /** Combines the summaries, data loss and warnings of the child recoveries. */
 export function draftOf(
-  work: Pick<ClusterPlanData, 'layers' | 'checkedNamespaces' | 'approval'>,
+  work: Pick<ClusterPlanData, 'layers' | 'checkedNamespaces' | 'approval' | 'asOf'>,
   facts: ClusterFacts,
 ): PlanDraft {
   const parts = facts.layers.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
@@ -32,6 +32,10 @@ export function draftOf(
     ),
     preconditions: [],
     warnings: [
+      ...(work.asOf === undefined
+        ? []
+        : [`asOf ${work.asOf} applies only to lost data: healthy data is not rolled back`]),
+      ...describeImpairedZones(facts, parts),
       ...later.map((layer) => `${layer}: planned after the control plane is restored; the damage is not known yet`),
       ...parts.flatMap(({ part, foreseen }) => (foreseen.kind === 'refused' ? [leftLine(part, foreseen)] : [])),
       ...planned.flatMap(({ part, foreseen }) =>
@@ -43,6 +47,20 @@ export function draftOf(
   };
 }
 
+function describeImpairedZones({ impaired }: ClusterFacts, parts: readonly ChildPreview[]): readonly string[] {
+  if (impaired === undefined) return [];
+  const { zones, notReadyElsewhere } = impaired;
+  const isReplacing = parts.some(({ part }) => part.slug === 'node-replacement');
+  return [
+    ...zones.map(({ zone, because }) => `Zone ${zone} is impaired (${because}). Its instances and volumes are kept`),
+    ...(notReadyElsewhere === 0 || isReplacing
+      ? []
+      : [
+          `NotReady nodes in other zones (${notReadyElsewhere}) are not replaced: run node-replacement for their groups`,
+        ]),
+  ];
+}
+
 /** Explains why a child cannot run, and what happens to the others. */
 function leftLine(part: ChildSpec, { code, message }: Extract<PlanPreview, { kind: 'refused' }>): string {
   const others = isInfrastructure(part)
@@ -52,7 +70,7 @@ function leftLine(part: ChildSpec, { code, message }: Extract<PlanPreview, { kin
 }
 
 function isInfrastructure({ slug }: ChildSpec): boolean {
-  return slug === 'etcd-restore' || slug === 'node-replacement';
+  return slug === 'etcd-restore' || slug === 'node-replacement' || slug === 'zone-evacuation';
 }
 
 /** The largest data loss of any child; unknown if any is unknown or not planned yet. */

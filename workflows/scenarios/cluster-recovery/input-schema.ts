@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { label } from '../../../contracts/name-schemas.ts';
 import { recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { layers } from './contract.ts';
@@ -18,6 +19,9 @@ export const inputSchema = z.strictObject({
     .refine((named) => new Set(named).size === named.length, 'contains a duplicate namespace')
     .optional()
     .describe('Limit the PVCs and critical namespaces to these namespaces. Default: all.'),
+  asOf: asOfSchema
+    .optional()
+    .describe('Restore lost data from the newest restore point at or before this RFC 3339 time. Default: the newest.'),
   approveEach: z
     .boolean()
     .optional()

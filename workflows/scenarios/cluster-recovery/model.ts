@@ -1,3 +1,4 @@
+import type { ImpairedZones } from '../../../activities/kubernetes/lost-volumes/contract.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryStatus } from '../../../contracts/recovery/result.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
@@ -20,6 +21,12 @@ export interface ClusterFacts {
   readonly layers: readonly LayerAssessment[];
   /** The critical namespaces of the inventory that the input includes. */
   readonly criticalNamespaces?: readonly string[];
+  /** Present if a layer has an evacuation. */
+  readonly impaired?: ImpairedZones;
+}
+
+export function hasEvacuation({ parts }: LayerPlanData): boolean {
+  return parts?.some(({ part }) => part.slug === 'zone-evacuation') ?? false;
 }
 
 /** The display name of each layer. */
@@ -56,6 +63,9 @@ export interface ClusterPlanData {
   readonly cluster: string;
   /** Null means all. */
   readonly namespaces: readonly string[] | null;
+  /** The input's `layers`. */
+  readonly onlyLayers?: readonly Layer[];
+  readonly asOf?: string;
   /** The layers to recover, bottom layer first. */
   readonly layers: readonly LayerPlanData[];
   /** The layers that were assessed and are healthy. */
@@ -77,6 +87,8 @@ export interface ChildOutcome {
   readonly stays?: readonly string[];
   /** `namespace/name` of the PVC, if the child recovered one. */
   readonly claim?: string;
+  /** The zone, if the child evacuated one. */
+  readonly zone?: string;
   /** The namespaces that were fully restored. */
   readonly namespaces?: readonly string[];
   /** From its start to its verification; null if it was not verified. */

@@ -49,6 +49,9 @@ function pointsOf({ ended }: ClusterStepState): readonly ReportPoint[] {
   const claims = parts.flatMap((one): readonly ReportPoint[] =>
     one.claim === undefined ? [] : [{ of: 'claim', name: one.claim, ...pointOf(one) }],
   );
+  const zones = parts.flatMap((one): readonly ReportPoint[] =>
+    one.zone === undefined ? [] : [{ of: 'claim', name: `PVCs of ${one.zone}`, ...pointOf(one) }],
+  );
   const restored = parts.flatMap((one) =>
     (one.namespaces ?? []).map((name): ReportPoint => ({ of: 'namespace', name, ...pointOf(one) })),
   );
@@ -57,7 +60,7 @@ function pointsOf({ ended }: ClusterStepState): readonly ReportPoint[] {
     const inside = claims.filter((claim) => claim.name.startsWith(`${name}/`));
     return { of: 'namespace', name, ...worstOf([...inside, ...restored.filter((one) => one.name === name)]) };
   });
-  return [...ground, ...claims, ...namespaces];
+  return [...ground, ...zones, ...claims, ...namespaces];
 }
 
 function pointOf({ status, detail, recoveryPoint }: ChildOutcome): Pick<ReportPoint, 'seconds' | 'basis'> {

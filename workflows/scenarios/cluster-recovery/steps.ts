@@ -24,7 +24,7 @@ import type {
   LayerPlanData,
   PlannedChild,
 } from './model.ts';
-import { layerNames } from './model.ts';
+import { hasEvacuation, layerNames } from './model.ts';
 
 /** The ETA estimate for a layer that is not planned yet. */
 const unknownSeconds = 300;
@@ -41,7 +41,7 @@ export function steps(work: ClusterPlanData, memory: ClusterStepState, context: 
   return work.layers.map(
     (layer): Step => ({
       id: layer.layer,
-      title: layerTitles[layer.layer],
+      title: getTitle(layer),
       target: targetOf(layer),
       effect: layer.parts?.length === 0 ? 'read' : 'change',
       expectedSeconds: expectedOf(layer),
@@ -54,6 +54,13 @@ export function steps(work: ClusterPlanData, memory: ClusterStepState, context: 
       run: () => recover(layer, work, memory, context),
     }),
   );
+}
+
+function getTitle(layer: LayerPlanData): string {
+  const title = layerTitles[layer.layer];
+  if (!hasEvacuation(layer)) return title;
+  const evacuate = 'Evacuate the impaired zone (force-deletes its pods and moves its PVCs to new volumes)';
+  return layer.parts?.every(({ part }) => part.slug === 'zone-evacuation') ? evacuate : `${evacuate}. ${title}`;
 }
 
 /** Idempotent: a child that succeeded in an earlier attempt has nothing to do. */
@@ -114,8 +121,13 @@ function notRun(layer: Layer, part: ChildSpec) {
   return { layer, ...subjectOf(part), status: 'refused', seconds: null, recoveryPoint: null } as const;
 }
 
-function getAssessmentScope({ cluster, namespaces }: ClusterPlanData): AssessmentScope {
-  return { cluster, ...(namespaces !== null && { namespaces }) };
+function getAssessmentScope({ cluster, namespaces, onlyLayers, asOf }: ClusterPlanData): AssessmentScope {
+  return {
+    cluster,
+    ...(namespaces !== null && { namespaces }),
+    ...(onlyLayers !== undefined && { layers: onlyLayers }),
+    ...(asOf !== undefined && { asOf }),
+  };
 }
 
 function targetOf({ parts, left }: LayerPlanData): string {

@@ -6,7 +6,7 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { ClusterRecoveryInput, Layer } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
-import type { ClusterFacts, ClusterPlanData, ClusterStepState } from './model.ts';
+import { type ClusterFacts, type ClusterPlanData, type ClusterStepState, hasEvacuation } from './model.ts';
 import { reportOf } from './report.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
@@ -17,7 +17,9 @@ import { checks } from './verify.ts';
  */
 function scopesOf({ layers, namespaces }: ClusterPlanData): readonly string[] {
   const ofAll = layers.some(({ layer }) => layer === 'control-plane' || layer === 'nodes');
-  return ofAll || namespaces === null ? [''] : namespaces.map((name) => `namespaces/${name}`);
+  return ofAll || layers.some(hasEvacuation) || namespaces === null
+    ? ['']
+    : namespaces.map((name) => `namespaces/${name}`);
 }
 
 /** Layers that the operator left out are left out of the outcome check too. */

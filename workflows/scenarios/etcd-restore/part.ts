@@ -7,6 +7,7 @@ import type { RestoreFacts, RestorePlanData, RestoreStepState } from './model.ts
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
+export { needsSnapshot } from './decide.ts';
 export type { RestoreFacts } from './model.ts';
 
 export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestorePlanData, RestoreStepState> = {

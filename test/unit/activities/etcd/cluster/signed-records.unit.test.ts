@@ -51,6 +51,20 @@ describe('the record of a snapshot that an agent wrote', () => {
       unreadable: [{ key: at, message: expect.stringContaining('was modified'), isNewer: false }],
     });
   });
+
+  it('is listed around a time, however many newer ones exist', async () => {
+    const bucket = new FakeS3Region();
+    const times = Array.from({ length: 200 }, (_, day) => new Date(Date.UTC(2026, 0, day + 1)).toISOString());
+    for (const takenAt of times) {
+      const at = `etcd/prod/snapshots/${takenAt.slice(0, 10)}T00-00-00Z-abcdabcd.db`;
+      bucket.place(`b/${at}`, 'x').place(`b/${recordKey(at)}`, storedRecord(keys, { ...record, key: at, takenAt }));
+    }
+    const dependencies = { stores: bucket.regions, keys: () => keys, pace: new TestPace() };
+    const { listEtcdSnapshots } = createEtcdActivities(dependencies as unknown as EtcdDependencies);
+    const around = Date.UTC(2026, 0, 2, 12);
+    const { records } = await listEtcdSnapshots({ region: 'us-east-1', bucket: 'b', cluster: 'prod', around });
+    expect(records.map(({ takenAt }) => takenAt)).toEqual(times.slice(0, 3).reverse());
+  });
 });
 
 it('a restore from a snapshot that anybody could have recorded needs an approval', () => {

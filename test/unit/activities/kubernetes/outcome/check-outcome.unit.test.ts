@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { type Kind, kind } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../../../../activities/kubernetes/api/port.ts';
@@ -286,7 +286,10 @@ describe('the outcome check waits', () => {
 
 describe('a critical namespace is lost', () => {
   const find = async (objects: readonly KubernetesObject[]) => {
-    const { findLosses } = createLossActivities(createCluster(objects).dependencies);
+    const { findLosses } = createLossActivities({
+      ...createCluster(objects).dependencies,
+      zones: { readZoneStatus: vi.fn() },
+    });
     return (await findLosses({ cluster: 'prod', region: 'r', namespaces: ['shop'] })).namespaces;
   };
 

@@ -16,6 +16,7 @@ const ground: LayerContext = {
       { name: 'identity', priority: 1 },
     ],
   },
+  impairedZones: async () => ({ zones: [], notReadyElsewhere: 0 }),
   losses: async () => ({
     claims: [lost('blog', 'data'), lost('shop', 'data'), lost('payments', 'ledger')],
     namespaces: ['shop', 'payments', 'identity'],
@@ -46,4 +47,34 @@ it('EKS recovers its own control plane', async () => {
   expect(await ranked('control-plane')).toEqual([[0, 'etcd-restore/prod']]);
   const managed = { ...ground.controlPlane, kind: 'eks' } as const;
   expect(await ranked('control-plane', { controlPlane: managed })).toEqual([]);
+});
+
+const zone = { zone: 'us-east-1a', because: 'it is down', claims: ['blog/db', 'shop/db'], hasVisibleInstances: false };
+const evacuation = [-1, 'zone-evacuation/prod/us-east-1a'];
+const impair = (notReadyElsewhere = 0, hasVisibleInstances = false): Partial<LayerContext> => ({
+  impairedZones: async () => ({ zones: [{ ...zone, hasVisibleInstances }], notReadyElsewhere }),
+});
+
+it('evacuates an impaired zone instead of replacing its nodes', async () => {
+  expect(await ranked('nodes')).toEqual([[0, 'node-replacement/prod']]);
+  expect(await ranked('nodes', impair())).toEqual([evacuation]);
+  expect(await ranked('data', impair())).not.toContainEqual(evacuation);
+});
+
+it('replaces dead nodes of other zones only if that cannot terminate an instance of the impaired zone', async () => {
+  expect(await ranked('nodes', impair(1))).toEqual([evacuation, [1, 'node-replacement/prod']]);
+  expect(await ranked('nodes', impair(1, true))).toEqual([evacuation]);
+});
+
+it('leaves the PVCs that the input excludes in the zone', async () => {
+  const list = (scope: Partial<LayerContext>) => listCandidateChildren('nodes', { ...ground, ...impair(), ...scope });
+  expect(await list({ namespaces: ['shop'] })).toMatchObject([{ input: { skipPvcs: ['blog/db'] } }]);
+  expect(await list({ layers: ['nodes'] })).toMatchObject([{ input: { skipPvcs: zone.claims } }]);
+});
+
+it('evacuates in the data layer if the nodes layer is excluded and the zone has PVCs in scope', async () => {
+  expect(await ranked('data', { ...impair(), layers: ['data'] })).toContainEqual(evacuation);
+  expect(await ranked('data', { ...impair(), layers: ['data'], namespaces: ['payments'] })).not.toContainEqual(
+    evacuation,
+  );
 });
