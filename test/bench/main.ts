@@ -21,8 +21,9 @@ import { benchScale } from './scale/bench.ts';
 import { replaceSection, sectionOf } from './sections.ts';
 import { benchServer } from './server/bench.ts';
 import { renderProfile } from './time-profile.ts';
+import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 
-const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | readiness | server | scale | files | temporal-cloud [options]
+const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | zone-evacuation | readiness | server | scale | files | temporal-cloud [options]
 
 volume-rebind:
   --parts P,...      one, kill, many (default all)
@@ -45,6 +46,9 @@ namespace-restore:
 
 cluster-recovery:
   --volumes N        volumes lost beside those of two databases (default 8)
+
+zone-evacuation:
+  --pvcs N,...       PVCs in the zone that goes down (default 30,300)
 
 readiness:
   --sizes N,...      critical namespaces (default 10,100,500); it needs no sandbox
@@ -83,6 +87,7 @@ const { values, positionals } = readOptions(
       objects: { type: 'string', default: '2000,4000' },
       'by-velero': { type: 'string', default: '4000' },
       volumes: { type: 'string', default: '8' },
+      pvcs: { type: 'string', default: '30,300' },
       recoveries: { type: 'string', default: '500' },
       workers: { type: 'string', default: '1,2,4' },
       temporal: { type: 'string' },
@@ -154,6 +159,8 @@ const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> 
   'temporal-cloud': (sandbox) => benchTemporalCloud(sandbox, rounds),
   'etcd-restore': (sandbox) => benchEtcdRestore(sandbox, rounds, Number(values['snapshot-mib'])),
   'cluster-recovery': (sandbox) => benchClusterRecovery(sandbox, Number(values.volumes)),
+  'zone-evacuation': (sandbox) =>
+    benchZoneEvacuation(sandbox, values.pvcs.split(',').map(Number), { leaveLast: values.sandbox === undefined }),
   'namespace-restore': onGround((ground) =>
     benchNamespaceRestore(
       ground,
