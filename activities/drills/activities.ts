@@ -2,7 +2,7 @@ import type { AutoScalingRegions } from '../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../aws/ec2/port.ts';
 import type { DatabaseDependencies } from '../databases/activities.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
-import { breakCluster, resumeReplacement, unmarkedClusterError } from './break-cluster.ts';
+import { breakCluster, deleteEvacuatedVolumes, resumeReplacement, unmarkedClusterError } from './break-cluster.ts';
 import { deleteDrillResources, findDrillResources } from './clean-up.ts';
 import type { DrillActivities } from './contract.ts';
 import { listEarlierDrills } from './earlier-drills.ts';
@@ -86,6 +86,12 @@ export function createDrillActivities({
 
     /** Idempotent. */
     resumeReplacement: ({ region, groups }) => resumeReplacement(machines.region(region), groups),
+
+    /** Safe to retry: a snapshot, which names its volume, is deleted last. @throws RekindleError `drill-cluster-unmarked` */
+    async deleteEvacuatedVolumes(input) {
+      if (!mayBreak(input.cluster)) throw unmarkedClusterError(input.cluster);
+      return deleteEvacuatedVolumes(open(input.cluster), volumes.region(input.region), input, pace);
+    },
 
     /** Read-only. A retry attaches to a check that is still running. */
     checkDrillData: (input) => checkData({ ...databases, pace }, input),

@@ -1,6 +1,10 @@
+import { drillLabel } from '../../contracts/marks.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { forEachLimited } from '../../lib/concurrency.ts';
+import { plural } from '../../lib/text.ts';
 import type { AutoScalingRegion } from '../aws/autoscaling/port.ts';
 import type { Ec2Region } from '../aws/ec2/port.ts';
+import { claimTags, recoveryTags } from '../aws/ec2/tags.ts';
 import { getRecoveryId } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
@@ -8,11 +12,13 @@ import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { getEbsVolumeId } from '../kubernetes/volumes/volume-state.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import { poll } from '../runtime/polling.ts';
-import type { BreakInput } from './contract.ts';
+import type { BreakInput, DeleteEvacuatedVolumesInput } from './contract.ts';
 import { workerOf } from './inspect-cluster.ts';
 
 /** Timeout for deleting a namespace with its volumes, or an attached volume. */
 const deletionTimeoutSeconds = 240;
+/** Below EC2's burst limit for these calls. */
+const concurrentDeletions = 20;
 
 export interface Cloud {
   readonly machines: AutoScalingRegion;
@@ -105,6 +111,31 @@ async function requireOwnVolumes(
   const ids = all.filter(({ spec }) => own.includes(spec.claimRef?.namespace ?? '')).map(getEbsVolumeId);
   const strange = volumeIds.find((id) => !ids.includes(id));
   if (strange !== undefined) throw foreignResourceError(`volume ${strange}`);
+}
+
+/**
+ * Deletes the snapshots that an evacuation took of the drill's PVCs, and their source volumes. A volume that a PV still
+ * references was not replaced, and is deleted with that PV.
+ */
+export async function deleteEvacuatedVolumes(
+  drill: KubernetesPort,
+  ec2: Ec2Region,
+  { recoveryId, evacuationId }: DeleteEvacuatedVolumesInput,
+  pace: ActivityRuntime,
+): Promise<string> {
+  const [volumes, namespaces, taken] = await Promise.all([
+    drill.list<PersistentVolume>(kinds.volume, {}, pace.signal()),
+    drill.list(kinds.namespace, {}, pace.signal()),
+    ec2.snapshots({ owner: 'self', filters: { [`tag:${recoveryTags.recovery}`]: [evacuationId] } }, pace.signal()),
+  ]);
+  const referenced = new Set(volumes.map(getEbsVolumeId));
+  const ofDrill = namespaces.filter(({ metadata }) => metadata.labels?.[drillLabel] === recoveryId);
+  const own = taken.filter(({ tags }) => ofDrill.some(({ metadata }) => metadata.name === tags[claimTags.namespace]));
+  await forEachLimited(own, concurrentDeletions, async ({ snapshotId, volumeId }) => {
+    if (volumeId !== null && !referenced.has(volumeId)) await forceDeleteVolume(ec2, volumeId, pace);
+    await ec2.deleteSnapshot(snapshotId);
+  });
+  return `deleted ${plural(own.length, 'snapshot')} of the evacuation, and the volumes that it replaced`;
 }
 
 function foreignResourceError(what: string): RekindleError {

@@ -119,6 +119,7 @@ export interface DrillActivities {
   probeProduction(input: ProbeInput): Promise<ProbeAnswer>;
   breakDrillCluster(input: BreakInput): Promise<string>;
   resumeReplacement(input: ResumeReplacementInput): Promise<string>;
+  deleteEvacuatedVolumes(input: DeleteEvacuatedVolumesInput): Promise<string>;
   checkDrillData(input: CheckDataInput): Promise<readonly CheckedData[]>;
   findDrillRemains(input: FindDrillResourcesInput): Promise<DrillResources>;
   removeDrillRemains(input: DeleteDrillResourcesInput): Promise<string>;
@@ -189,6 +190,8 @@ export const drillInputs = {
     volumeIds: z.array(awsId),
   }),
   resumeReplacement: z.strictObject({ ...ofCluster, ...identity, region, groups: z.array(autoScalingGroup) }),
+  /** `recoveryId` is the drill's, `evacuationId` its child's. */
+  deleteEvacuatedVolumes: z.strictObject({ ...ofCluster, region, recoveryId, evacuationId: recoveryId }),
   checkDrillData: z.strictObject({ ...between, recoveryId, namespaces: namesInDrill, limitSeconds: seconds }),
   findDrillRemains: z.strictObject({
     ...ofCluster,
@@ -212,6 +215,7 @@ export const drillInputs = {
 export type InspectDrillClusterInput = Input<typeof drillInputs.surveyDrillGround>;
 export type BreakInput = Input<typeof drillInputs.breakDrillCluster>;
 export type ResumeReplacementInput = Input<typeof drillInputs.resumeReplacement>;
+export type DeleteEvacuatedVolumesInput = Input<typeof drillInputs.deleteEvacuatedVolumes>;
 export type FindEarlierInput = Input<typeof drillInputs.findEarlierDrills>;
 export type IsolateInput = Input<typeof drillInputs.isolateNamespaces>;
 export type ProbeInput = Input<typeof drillInputs.probeProduction>;

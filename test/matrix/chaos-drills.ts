@@ -5,7 +5,9 @@ import type { ScenarioMatrix } from './scenario-matrix.ts';
 
 const end = 'recovered';
 
-export const matrix: ScenarioMatrix<'namespace' | 'volume' | 'node' | 'zone' | 'etcd' | 'cancelled-breaking'> = {
+export const matrix: ScenarioMatrix<
+  'namespace' | 'volume' | 'node' | 'zone' | 'zone-evacuation' | 'etcd' | 'cancelled-breaking'
+> = {
   slug: 'recovery-drill',
   workflowType,
   extras: ['dr'],
@@ -15,6 +17,7 @@ export const matrix: ScenarioMatrix<'namespace' | 'volume' | 'node' | 'zone' | '
     volume: rehearsing({ end, kind: 'volume' }),
     node: rehearsing({ end, kind: 'node' }),
     zone: rehearsing({ end, kind: 'zone' }),
+    'zone-evacuation': rehearsing({ end, kind: 'zone-evacuation', withVolume: true }),
     etcd: rehearsing({ end, kind: 'etcd' }),
     'cancelled-breaking': rehearsing({ end: 'cancelled', kind: 'zone', cancelledIn: 'breakDrillCluster' }),
   },
@@ -26,6 +29,7 @@ export const matrix: ScenarioMatrix<'namespace' | 'volume' | 'node' | 'zone' | '
       { situation: 'zone', points: ['effect'] },
       { situation: 'etcd', points: ['effect'] },
     ],
+    deleteEvacuatedVolumes: [{ situation: 'zone-evacuation' }],
     resumeReplacement: [{ situation: 'node' }, { situation: 'cancelled-breaking', points: ['effect'] }],
   },
 };

@@ -6,7 +6,7 @@ import type { BackupSource } from '../../../contracts/backup-source.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
 /** Failures that a drill can inject once the restored namespaces are running. */
-export const drillKinds = ['node', 'zone', 'volume', 'etcd', 'namespace'] as const;
+export const drillKinds = ['node', 'zone', 'volume', 'etcd', 'namespace', 'zone-evacuation'] as const;
 
 export type DrillKind = (typeof drillKinds)[number];
 

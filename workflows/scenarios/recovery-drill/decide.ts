@@ -37,7 +37,7 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
   if (chaos?.victim === '') {
     return refuse(
       'drill-kind-impossible',
-      `${cluster} has no ${input.kind === 'etcd' ? 'etcd host' : `spare ${input.kind}`} in which to inject the failure`,
+      `${cluster} has no ${input.kind === 'etcd' ? 'etcd host' : `spare ${input.kind === 'node' ? 'node' : 'zone'}`} in which to inject the failure`,
     );
   }
   if (restore === null || (store.bucket === null && !facts.usesCopies)) {

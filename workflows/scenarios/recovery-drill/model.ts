@@ -55,6 +55,15 @@ export interface Chaos {
   readonly namespaces: readonly string[];
   /** The host whose etcd loses its data; null for every other kind. */
   readonly host: string | null;
+  /** For `zone-evacuation`: the candidates, of which one fails after the PVCs are restored. */
+  readonly zones?: readonly Omit<EvacuatedZone, 'recoveryId'>[];
+}
+
+export interface EvacuatedZone {
+  readonly zone: string;
+  readonly instanceIds: readonly string[];
+  /** Of the evacuation; null until it starts. */
+  recoveryId: string | null;
 }
 
 /** Chosen after the PVCs are restored. */
@@ -75,6 +84,7 @@ export interface DrillStepState {
   /** The EBS volumes that the drill created. */
   volumeIds: string[];
   lostVolume: LostVolume | null;
+  evacuated?: EvacuatedZone;
   /** Auto Scaling groups whose ReplaceUnhealthy process the drill suspended. */
   heldGroups: readonly string[];
 }

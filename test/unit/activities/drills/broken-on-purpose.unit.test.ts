@@ -1,9 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { AutoScalingRegion } from '../../../../activities/aws/autoscaling/port.ts';
-import { breakCluster } from '../../../../activities/drills/break-cluster.ts';
+import { breakCluster, deleteEvacuatedVolumes } from '../../../../activities/drills/break-cluster.ts';
 import type { BreakInput } from '../../../../activities/drills/contract.ts';
 import { recoveryAnnotations } from '../../../../activities/kubernetes/api/annotations.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
+import { drillLabel } from '../../../../contracts/marks.ts';
 import { FakeEc2Region } from '../../../adapters/fake-ec2.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
@@ -78,4 +79,25 @@ describe('a drill breaks', () => {
     await expect(breaking({ namespaces: ['theirs'] })).rejects.toMatchObject(foreign);
     expect([...volumes.effects, ...dr.effects]).toEqual([]);
   });
+});
+
+it("deletes an evacuation's snapshots and replaced volumes only for the drill's own PVCs", async () => {
+  dr.add(kinds.namespace, { metadata: { name: 'drill-shop', labels: { [drillLabel]: holder.recoveryId } } });
+  const addSnapshot = (
+    namespace: string,
+    recovery: string,
+    volumeId = volumes.addVolume({ state: 'available' }).volumeId,
+  ) =>
+    volumes.addSnapshot({
+      volumeId,
+      tags: { 'rekindle.io/recovery': recovery, 'kubernetes.io/created-for/pvc/namespace': namespace },
+    });
+  const replaced = addSnapshot('drill-shop', 'evacuation');
+  addSnapshot('drill-shop', 'evacuation', volumeOf('drill-shop'));
+  const kept = [addSnapshot('theirs', 'evacuation'), addSnapshot('drill-shop', 'another')];
+  const input = { cluster: 'dr', region: 'r', recoveryId: holder.recoveryId, evacuationId: 'evacuation' };
+  await deleteEvacuatedVolumes(dr, volumes, input, new TestPace());
+  await deleteEvacuatedVolumes(dr, volumes, input, new TestPace());
+  expect(volumes.effects).toEqual([`delete ${replaced.volumeId}`]);
+  expect([...volumes.known.values()]).toEqual(kept);
 });

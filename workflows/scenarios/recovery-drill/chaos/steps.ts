@@ -1,5 +1,6 @@
 import { sleep } from '@temporalio/workflow';
 import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
+import type { PartResult } from '../../../../contracts/recovery/report.ts';
 import type { Evidence } from '../../../../contracts/recovery/result.ts';
 import { detailOf } from '../../../../contracts/recovery/result.ts';
 import type { ChildRecovery } from '../../../engine/child-recovery.ts';
@@ -18,6 +19,8 @@ import * as nodeContract from '../../node-replacement/contract.ts';
 import { scenario as nodeReplacement } from '../../node-replacement/part.ts';
 import * as volumeContract from '../../volume-rebind/contract.ts';
 import { scenario as volumeRebind } from '../../volume-rebind/part.ts';
+import * as zoneContract from '../../zone-evacuation/contract.ts';
+import { scenario as zoneEvacuation } from '../../zone-evacuation/part.ts';
 import type { Chaos, DrillPlanData, DrillStepState, LostVolume } from '../model.ts';
 import {
   breakDrillCluster,
@@ -28,6 +31,7 @@ import {
   resumeReplacement,
 } from '../proxies.ts';
 import { loseEtcdData, restoreEtcdData, saveEtcd } from './etcd.ts';
+import { chooseZone, deleteOldVolumes, waitForZoneFailure } from './evacuation.ts';
 
 const pauseSeconds = 5;
 
@@ -35,6 +39,7 @@ const failureTitles: Readonly<Record<Chaos['kind'], string>> = {
   namespace: 'Inject a failure: delete the restored namespaces and their volumes',
   node: 'Inject a failure: force-stop the EC2 instance of one node',
   zone: 'Inject a failure: force-stop all worker instances in one zone',
+  'zone-evacuation': 'Inject a failure: force-stop all worker instances in the zone of a restored PVC',
   volume: 'Inject a failure: force-detach and delete one restored EBS volume',
   etcd: 'Inject a failure: stop etcd on one host and move its data aside',
 };
@@ -45,6 +50,7 @@ export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context:
   if (chaos === null) return [];
   const { host, instanceIds } = chaos;
   const { recoveryId } = context;
+  const isEvacuation = chaos.kind === 'zone-evacuation';
   const common = { target: `${chaos.victim} of ${cluster}`, skippable: false, undo: null } as const;
   // namespace-restore needs the Backup object in the cluster, and a direct restore read the bucket without creating
   // it.
@@ -76,7 +82,7 @@ export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context:
           run: () => restoreEtcdData(cluster, host, recoveryId),
         },
       }),
-      ...(instanceIds.length > 0 && {
+      ...((instanceIds.length > 0 || isEvacuation) && {
         undo: {
           kind: 'put-back',
           title: 'Resume ReplaceUnhealthy in the Auto Scaling groups',
@@ -91,6 +97,13 @@ export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context:
       title: 'Recover from the failure with the production scenario',
       effect: 'change',
       expectedSeconds: 180,
+      ...(isEvacuation && {
+        undo: {
+          kind: 'put-back',
+          title: 'End the evacuation, and delete its snapshots and the old EBS volumes',
+          run: () => endEvacuation(work, memory, context),
+        },
+      }),
       run: () => recover(work, chaos, memory, context),
     },
   ];
@@ -103,9 +116,11 @@ async function injectFailure(
   context: ScenarioContext,
 ): Promise<string> {
   const { cluster } = work;
-  const { kind, instanceIds, namespaces, host } = chaos;
+  const { kind, namespaces, host } = chaos;
   const { recoveryId, workflowId } = context;
-  memory.heldGroups = await findGroupsToSuspend(work, chaos);
+  if (kind === 'zone-evacuation') memory.evacuated ??= await chooseZone(work, memory);
+  const { instanceIds } = memory.evacuated ?? chaos;
+  memory.heldGroups = await findGroupsToSuspend(work, instanceIds);
   if (kind === 'volume') memory.lostVolume = await chooseVolume(work, memory, context);
   const volumeIds = memory.lostVolume === null ? [] : [memory.lostVolume.volumeId];
   const { region } = work.restore.restore;
@@ -127,17 +142,56 @@ async function recover(
   const { cluster, source, names: namespaces } = work;
   // The NetworkPolicies were deleted with the namespaces.
   if (chaos.kind === 'namespace') await isolateNamespaces({ source, cluster, namespaces, recoveryId, workflowId });
+  const { evacuated } = memory;
+  if (evacuated !== undefined) await waitForZoneFailure(cluster, evacuated, context);
   const { child, foresees } = recoveryOf(work, chaos, memory, context);
-  const foreseen = await waitForFailure(foresees, context);
-  // If the plan requires approval, the drill's approval covers this hash. Other plans may change before they start.
-  const asks = foreseen.kind === 'planned' && foreseen.plan.approvalBecause !== undefined;
-  const planHash = asks ? { planHash: foreseen.plan.hash } : {};
-  const asked = { approval: 'automatic', reason: `drill ${workflowId}`, requestedBy: workflowId } as const;
-  const started = { ...child, input: { ...child.input, ...asked, ...planHash } };
-  const result = await runChildRecovery(started, context, (id) => memory.children.push(id));
+  const result = await runApproved(child, await waitForFailure(foresees, context), context, (id) => {
+    // The clean-up deletes whatever a child has changed, but an evacuation may also move a PVC that was created just now.
+    if (evacuated === undefined) memory.children.push(id);
+    else evacuated.recoveryId = id;
+  });
   const description = `${child.workflowId} ended ${result.status}: ${detailOf(result)}`;
   memory.evidence = [...memory.evidence, evidenceOf(chaos, result.status === 'recovered', description)];
   return description;
+}
+
+/** If the plan requires approval, the drill's approval covers its hash. Other plans may change before they start. */
+function runApproved(
+  child: ChildRecovery,
+  preview: PlanPreview,
+  context: ScenarioContext,
+  begun?: (recoveryId: string) => void,
+): Promise<PartResult> {
+  const { workflowId } = context;
+  const asks = preview.kind === 'planned' && preview.plan.approvalBecause !== undefined;
+  const planHash = asks ? { planHash: preview.plan.hash } : {};
+  const asked = { approval: 'automatic', reason: `drill ${workflowId}`, requestedBy: workflowId } as const;
+  return runChildRecovery({ ...child, input: { ...child.input, ...asked, ...planHash } }, context, begun);
+}
+
+async function endEvacuation(
+  work: DrillPlanData,
+  memory: DrillStepState,
+  context: ScenarioContext,
+): Promise<string | { readonly left: string }> {
+  const { evacuated } = memory;
+  if (evacuated === undefined || evacuated.recoveryId === null) return 'no evacuation was started';
+  const input = { cluster: work.cluster, zone: evacuated.zone, end: true };
+  const child = { workflowType: zoneContract.workflowType, workflowId: zoneContract.workflowId(input), input };
+  const result = await runApproved(child, await previewPlan(zoneEvacuation, input, context), context);
+  const description = `${child.workflowId} ended ${result.status}: ${detailOf(result)}`;
+  const hasEnded = result.status === 'recovered' || result.status === 'nothing-to-do';
+  const evidence: Evidence = {
+    claim: 'cleaned-up',
+    target: `the evacuation of ${evacuated.zone}`,
+    outcome: hasEnded ? 'proved' : 'disproved',
+    detail: description,
+    source: 'child recovery',
+    next: `Run zone-evacuation with \`end: true\` for ${evacuated.zone} of ${work.cluster}.`,
+  };
+  memory.evidence = [...memory.evidence.filter(({ target }) => target !== evidence.target), evidence];
+  const deleted = await deleteOldVolumes(work, evacuated.recoveryId, context);
+  return hasEnded ? `${description}; ${deleted}` : { left: `${evacuated.zone} is still evacuated: ${description}` };
 }
 
 /** Polls until there is something to recover. Kubernetes marks a node NotReady only after its grace period. */
@@ -169,7 +223,7 @@ const replacing = 'ReplaceUnhealthy';
  */
 async function findGroupsToSuspend(
   { cluster, restore: { restore } }: DrillPlanData,
-  { instanceIds }: Chaos,
+  instanceIds: readonly string[],
 ): Promise<readonly string[]> {
   if (instanceIds.length === 0) return [];
   const { groups } = await readGroups({
@@ -237,7 +291,7 @@ interface Contract<Input> {
 export function recoveryOf(
   { cluster, names, restore: { restore } }: DrillPlanData,
   { kind }: Chaos,
-  { lostVolume }: DrillStepState,
+  { lostVolume, evacuated }: DrillStepState,
   context: ScenarioContext,
 ): ProductionRecovery {
   const by = <Input extends RecoveryInput, Facts, Work, Memory>(
@@ -253,6 +307,14 @@ export function recoveryOf(
     case 'zone':
       // In a small cluster one node is a large percentage.
       return by(nodeReplacement, nodeContract, { cluster, maxUnhealthyPercent: 100 });
+    case 'zone-evacuation':
+      // Added nodes would outlive the drill.
+      return by(zoneEvacuation, zoneContract, {
+        cluster,
+        zone: evacuated?.zone ?? '',
+        selfReplicating: 'move',
+        addCapacity: false,
+      });
     case 'etcd':
       return by(etcdRestore, etcdContract, { cluster });
     case 'volume': {

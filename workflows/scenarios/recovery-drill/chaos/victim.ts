@@ -1,4 +1,5 @@
 import type { DrillClusterFacts, NamesInDrill, WorkerNode } from '../../../../activities/drills/contract.ts';
+import type { ZoneSurvey } from '../../../../activities/kubernetes/zones/contract.ts';
 import type { DrillKind } from '../contract.ts';
 import type { Chaos } from '../model.ts';
 
@@ -37,11 +38,29 @@ export function chaosOf(
         ? nobody
         : { ...nobody, victim: `zone ${zone}`, instanceIds: own.map(({ instanceId }) => instanceId) };
     }
+    case 'zone-evacuation': {
+      const zones = [...new Set(workers.map(({ zone }) => zone))].sort().map((zone) => ({
+        zone,
+        instanceIds: sorted.filter((worker) => worker.zone === zone).map(({ instanceId }) => instanceId),
+      }));
+      return zones.length < 2 ? nobody : { ...nobody, victim: `the zone of a PVC in ${inDrill.join(', ')}`, zones };
+    }
     case 'etcd': {
       const host = etcdHosts.toSorted().at(-1);
       return host === undefined ? nobody : { ...nobody, victim: `the data of etcd on ${host}`, host };
     }
   }
+}
+
+/** Why a drill in these namespaces must not evacuate the zone, or null. It never moves a PVC that it did not restore. */
+export function explainUnsuitableZone(
+  { pvcs, nodes }: Pick<ZoneSurvey, 'pvcs' | 'nodes'>,
+  namespaces: readonly string[],
+): string | null {
+  const foreign = pvcs.find(({ namespace }) => !namespaces.includes(namespace));
+  if (foreign !== undefined) return `has PVC ${foreign.namespace}/${foreign.name}, which the drill did not restore`;
+  if (nodes.some(({ isFenced }) => isFenced)) return 'is already evacuated';
+  return pvcs.length === 0 ? 'has no restored PVC' : null;
 }
 
 /** The remaining zones must have room for its pods. */

@@ -5,7 +5,7 @@ import { readModifiers } from '../../../../../../activities/restore/transform/mo
 import type { ScenarioContext } from '../../../../../../workflows/engine/scenario.ts';
 import { isolationModifiers } from '../../../../../../workflows/scenarios/recovery-drill/assess.ts';
 import { recoveryOf } from '../../../../../../workflows/scenarios/recovery-drill/chaos/steps.ts';
-import { chaosOf } from '../../../../../../workflows/scenarios/recovery-drill/chaos/victim.ts';
+import { chaosOf, explainUnsuitableZone } from '../../../../../../workflows/scenarios/recovery-drill/chaos/victim.ts';
 import type {
   Chaos,
   DrillPlanData,
@@ -41,6 +41,28 @@ it('the victim is the first node, the smallest zone or the last host, in whateve
   expect(chaosOf('node', { ...ground, workers: workers.slice(0, 2) }, {})?.instanceIds).toEqual(['i-a']);
   expect(chaosOf('zone', ground, {})?.instanceIds).toEqual(['i-d']);
   expect(chaosOf('etcd', ground, {})?.host).toBe('cp-3');
+});
+
+it('an evacuation needs a second zone, and a zone whose PVCs all belong to the drill', () => {
+  const getVictim = (...zones: string[]) => {
+    const workers = zones.map((zone) => ({ name: zone, zone, instanceId: `i-${zone}` }));
+    return chaosOf('zone-evacuation', { workers, etcdHosts: [] }, { shop: 'drill-shop' });
+  };
+  expect(getVictim('z1')?.victim).toBe('');
+  expect(getVictim('z2', 'z1')).toMatchObject({ instanceIds: [], zones: [{ zone: 'z1' }, { zone: 'z2' }] });
+  const explain = (...namespaces: string[]) => {
+    const pvcs = namespaces.map((namespace) => ({
+      namespace,
+      name: 'db',
+      set: '',
+      selfReplicating: null,
+      replicas: 1,
+    }));
+    return explainUnsuitableZone({ pvcs, nodes: [] }, ['drill-shop']);
+  };
+  expect(explain('drill-shop')).toBeNull();
+  expect(explain('drill-shop', 'shop')).toContain('shop/db');
+  expect(explain()).not.toBeNull();
 });
 
 describe('the recovery that a drill starts acts on the drill cluster', () => {
