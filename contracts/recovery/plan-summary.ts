@@ -39,6 +39,8 @@ export interface PlanSource {
 
 /** How many actions, and how many targets of each, a line names before it counts the rest. */
 const maxNamed = 2;
+/** The names of one action's targets must not push the next action out of view. */
+const maxTargetsLength = 40;
 
 /** Pure. */
 export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly SummaryEntry[] {
@@ -80,7 +82,9 @@ export function listConsequences(plan: Plan, scenario: string = plan.scenario ??
         toConsequence,
       ),
       ...(scenario === 'recovery-drill' ? [drillCleanup] : []),
-      ...children.flatMap(({ deletions }) => deletions),
+      // Each child's most severe deletion comes before the lesser ones of any child.
+      ...children.flatMap(({ deletions }) => deletions.slice(0, 1)),
+      ...children.flatMap(({ deletions }) => deletions.slice(1)),
     ],
     irreversible: [
       ...listIrreversible(own),
@@ -149,8 +153,10 @@ function describeConsequences(all: readonly Consequence[], unknown: string, pend
   const items = [...groups].flatMap(([action, targets]) =>
     targets.length === 0 ? action : targets.map((target) => format(action, target)),
   );
+  const shorten = (targets: string) =>
+    groups.size > 1 && targets.length > maxTargetsLength ? `${targets.slice(0, maxTargetsLength - 1)}…` : targets;
   const text = joinFirst(
-    [...groups].map(([action, targets]) => format(action, joinFirst(targets, ', '))),
+    [...groups].map(([action, targets]) => format(action, shorten(joinFirst(targets, ', ')))),
     '; ',
   );
   if (unknown === '') return items.length === 0 ? none('Nothing') : known(text, items);

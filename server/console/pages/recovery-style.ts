@@ -27,7 +27,7 @@ const approval = `
   .plan-summary .row > :first-child { grid-template-columns: minmax(0, 1fr) auto; padding: .3rem 0; font-size: .875rem; line-height: 1.2rem; }
   .plan-summary b, .plan-summary .more { grid-row: 1; font-size: .8rem; }
   .plan-summary .answer { grid-column: 1 / -1; }
-  :is(#plan-problem, #plan-dataLoss, #plan-downtime) .answer { -webkit-line-clamp: 2; }
+  :is(#plan-problem, #plan-downtime) .answer { -webkit-line-clamp: 2; }
   #plan-deletions .answer { -webkit-line-clamp: 4; }
   .plan-summary ul { margin-left: 0; font-size: .875rem; }
   .ask form.act { margin: .3rem 0 0; gap: .5rem; }

@@ -50,7 +50,7 @@ describe('a cluster recovery', () => {
   it('lists every deletion of its child recoveries, the irreversible ones first', () => {
     const { state, text, items } = summarize(large).deletions;
     expect(state).toBe('known');
-    expect(text).toMatch(/^Terminate the dead instances.*and \d+ more$/);
+    expect(text).toMatch(/^Terminate the dead instances.*PersistentVolume.*and \d+ more$/);
     for (const pvc of pvcs) expect(items.some((item) => item.endsWith(`-${pvc}`))).toBe(true);
   });
 
