@@ -232,6 +232,8 @@ function none(text: string): Answer {
 /** The ids of the steps whose duration is a placeholder, because their work is planned when they start. Pure. */
 export function listUnplannedSteps(plan: Plan): readonly string[] {
   // Plans of earlier releases say so only in the step's target.
-  const older = plan.steps.filter(({ target }) => /^(determined after the control plane|what is lost by then)/.test(target));
+  const older = plan.steps.filter(({ target }) =>
+    /^(determined after the control plane|what is lost by then)/.test(target),
+  );
   return plan.unplanned?.map(({ stepId }) => stepId) ?? older.map(({ id }) => id);
 }

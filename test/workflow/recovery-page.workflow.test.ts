@@ -16,6 +16,7 @@ import {
   planLostControlPlane,
   planLostNodesAndVolumes,
   planNodeReplacement,
+  planZoneEvacuation,
 } from '../worlds/real-plans.ts';
 
 const phone = { width: 390, colorScheme: 'light' } as const;
@@ -39,6 +40,8 @@ beforeAll(async () => {
     );
   const [results, opened] = await Promise.all([replay(), openBrowser()]);
   for (const { report } of results) if (report?.plan) plans.set(report.slug, report.plan);
+  // Newer than the recorded release.
+  plans.set('zone-evacuation', planZoneEvacuation(['data-orders-0', 'data-ledger-0', 'data-search-0']));
   browser = opened;
   url = await api.server.listen({ host: '127.0.0.1', port: 0 });
 }, 600_000);
@@ -112,6 +115,7 @@ it('the summary and both buttons fit the first phone screen, for every scenario'
     ...slugs.map((slug) => awaitApproval(slug, getPlan(slug))),
     ...listStoredReports().map(({ slug, plan, target }) => awaitApproval(slug, plan as Plan, target)),
     awaitApproval('node-replacement', manyNodes),
+    awaitApproval('zone-evacuation', planZoneEvacuation(longNames)),
     awaitApproval('cluster-recovery', planLostControlPlane(getPlan('etcd-restore'))),
     awaitApproval('cluster-recovery', planLostNodesAndVolumes(manyNodes, volume, longNames), long),
     awaitApproval(

@@ -1,7 +1,7 @@
 /** Plans that the scenarios' own code produced, for tests of how a plan is shown. */
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import { listConsequences } from '../../contracts/recovery/plan-summary.ts';
-import { buildPlan } from '../../workflows/engine/build-plan.ts';
+import { buildPlan, buildScenarioPlan } from '../../workflows/engine/build-plan.ts';
 import type { PlanPreview } from '../../workflows/engine/preview-plan.ts';
 import type { ScenarioContext } from '../../workflows/engine/scenario.ts';
 import { decide } from '../../workflows/scenarios/cluster-recovery/decide.ts';
@@ -9,6 +9,8 @@ import type { ChildPreview, LayerAssessment } from '../../workflows/scenarios/cl
 import { steps } from '../../workflows/scenarios/cluster-recovery/steps.ts';
 import { decide as decideNodes } from '../../workflows/scenarios/node-replacement/decide.ts';
 import { scenario as nodeReplacement } from '../../workflows/scenarios/node-replacement/part.ts';
+import type { ZoneFacts } from '../../workflows/scenarios/zone-evacuation/model.ts';
+import { scenario as zoneEvacuation } from '../../workflows/scenarios/zone-evacuation/part.ts';
 import { findReport } from '../replay/probed-replay.ts';
 import { listScheduledActivities, readReleaseRuns } from '../replay/release-histories.ts';
 import { admittedOf, deadNode, factsOf, livingNodes } from '../unit/workflows/scenarios/node-replacement/facts-of.ts';
@@ -73,4 +75,41 @@ export function planLostNodesAndVolumes(nodes: Plan, volume: Plan, pvcs: readonl
     { layer: 'nodes', kind: 'seen', parts: [{ part, foreseen: toPreview(nodes) }] },
     { layer: 'data', kind: 'seen', parts: volumes },
   ]);
+}
+
+/** The evacuation of a zone with twelve dead nodes and one PVC for each name. */
+export function planZoneEvacuation(pvcs: readonly string[]): Plan {
+  const [zone, targetZone] = ['us-east-1a', 'us-east-1b'];
+  const now = Date.UTC(2026, 11, 27, 3, 12);
+  const toVolumeId = (index: number) => `vol-0a1b2c3d4e5f6${1000 + index}`;
+  const facts: ZoneFacts = {
+    status: { zones: [], zonesUnread: null, zonalShift: { kind: 'disabled' } },
+    groups: [],
+    volumes: pvcs.map((_, index) => ({
+      ...{ volumeId: toVolumeId(index), shape: null, tags: {} },
+      snapshot: {
+        ...{ snapshotId: `snap-0a1b2c3d4e5f6${1000 + index}`, sizeGiB: 20, encrypted: false, kmsKeyId: null },
+        startedAt: new Date(now - 2_400_000).toISOString(),
+      },
+    })),
+    survey: {
+      ...{ zones: [zone, targetZone], healthyZones: [targetZone], failedAt: now - 300_000, podCount: 140 },
+      ...{ storageClasses: [], owners: [], protectedPods: [] },
+      nodes: Array.from({ length: 12 }, (_, index) => ({
+        ...{ name: `ip-10-0-1-${index}.ec2.internal`, instanceId: `i-${index}` },
+        ...{ isReady: false, isFenced: false, isKarpenter: false },
+      })),
+      pvcs: pvcs.map((name, index) => ({
+        ...{ namespace: 'shop', name, set: name, selfReplicating: null, replicas: 1 },
+        volume: {
+          ...{ volumeId: toVolumeId(index), claimUid: name, pvUid: name, targetZone, requestBytes: null },
+          ...{ pv: { metadata: { name: `pvc-${index}` }, spec: {} } as never, isInUse: true, isDatabase: false },
+        },
+      })),
+    },
+  };
+  const input = { cluster: 'prod', zone, dryRun: false, approval: 'required' } as const;
+  const verdict = zoneEvacuation.decide({ input, settings: runSettings }, facts, now);
+  if (verdict.kind !== 'proceed') throw new Error(verdict.message);
+  return buildScenarioPlan(zoneEvacuation, verdict, { input, facts }, context).plan;
 }

@@ -18,6 +18,7 @@ import {
   planLostControlPlane,
   planLostNodesAndVolumes,
   planNodeReplacement,
+  planZoneEvacuation,
 } from '../../../worlds/real-plans.ts';
 
 const reports = listStoredReports();
@@ -109,4 +110,12 @@ it('a drill loses no data, and names its cleanup as a deletion', () => {
 it('force-deleted pods cannot be rolled back, although their step has a rollback', () => {
   const steps = [step('fence-unreplaced', { effect: 'delete', undo: 'Remove the out-of-service taint' })];
   expect(summarize({ ...getPlan('node-replacement'), steps }).irreversible.state).toBe('known');
+});
+
+it('a zone evacuation names the outage, the replaced PVs and its point of no return', () => {
+  const { problem, dataLoss, deletions, irreversible } = summarize(planZoneEvacuation(['data-0']));
+  expect(problem.text).toContain('us-east-1a is impaired');
+  expect(dataLoss.text).toMatch(/^40 min/);
+  expect(deletions.text).toMatch(/PVs.*data-0/);
+  expect(irreversible.text).toContain('written to the new volumes');
 });
