@@ -26,6 +26,7 @@ const testedSeparately: Record<Exclude<FormatName, keyof typeof readers>, string
   'deferred-start': 'below',
   lineage: 'test/unit/workflows/scenarios/volume-rebind/lineage.unit.test.ts',
   'held-back': 'test/unit/activities/restore/cross-cluster/held-back.unit.test.ts',
+  'offsite-manifest': 'test/unit/activities/offsite/stored-copies.unit.test.ts',
   schedule: 'temporal.workflow.test.ts',
 };
 
@@ -35,6 +36,7 @@ const withoutFixture: Partial<Record<FormatName, Partial<Record<ReleaseName | 'a
   'recovery-state': { all: 'it is part of the workflow histories in test/replay' },
   'deferred-start': { all: notInRelease },
   'held-back': { all: notInRelease },
+  'offsite-manifest': { all: notInRelease },
   lineage: { all: notInRelease },
   'api-tokens': { cbbc735e: notInRelease },
   'audit-log': { cbbc735e: notInRelease },

@@ -1,4 +1,3 @@
-import { type CopyDestination, getDefaultCopyBucket, listCopyDestinations } from '../../../config/copy-destinations.ts';
 import { type BackupPolicy, defaultBackupPolicy } from '../../../config/schema.ts';
 import { quote } from '../../../lib/shell-quote.ts';
 import type { NamedCluster, Procedure, Step } from '../../shared/by-hand/procedure.ts';
@@ -27,17 +26,22 @@ ${cluster.velero} backup logs "\${BACKUP:?}" | grep -E 'level=(warning|error)'`,
         },
       ],
     },
-    ...listCopyDestinations(cluster.inventory, cluster.name).map((destination) => ({
-      title: `copy a backup of policy ${destination.policy} to ${destination.id}`,
-      steps: copySteps(cluster, destination),
-    })),
+    ...policiesOf(cluster).flatMap(([name, { copies = [] }]) =>
+      copies.map((copy) => ({
+        title: `copy a backup of policy ${name} to ${copy.region}`,
+        steps: copySteps(cluster, copy),
+      })),
+    ),
   ],
 };
 
-function copySteps({ aws, velero, facts }: NamedCluster, destination: CopyDestination): Step[] {
-  const { region, accountId, bucket, kmsKeyId, lockDays, role } = destination;
+type Destination = NonNullable<BackupPolicy['copies']>[number];
+
+function copySteps({ name, aws, velero, facts, account }: NamedCluster, destination: Destination): Step[] {
+  const { region, roleArn, bucket, kmsKeyId = null, lockDays = null } = destination;
+  const accountId = roleArn?.split(':')[4] ?? account;
   const there = `aws --region ${region} --profile "\${DESTINATION_PROFILE:?}"`;
-  const isShared = accountId !== null && role?.roleArn !== facts.roleArn;
+  const isShared = accountId !== account;
   const share = (operation: string) =>
     isShared
       ? [
@@ -46,7 +50,7 @@ function copySteps({ aws, velero, facts }: NamedCluster, destination: CopyDestin
       : [];
   const { velero: source = `\${VELERO_BUCKET:?}`, veleroPrefix } = facts.buckets;
   const folder = [source, veleroPrefix?.replace(/^\/+|\/+$/g, ''), 'backups'].filter(Boolean).join('/');
-  const target = bucket ?? getDefaultCopyBucket(accountId ?? `\${ACCOUNT:?}`, region);
+  const target = bucket ?? `rekindle-copies-${accountId ?? `\${ACCOUNT:?}`}-${region}`;
   return [
     {
       what: 'Copy each EBS snapshot of the backup, at most 20 at a time.',
@@ -67,7 +71,7 @@ function copySteps({ aws, velero, facts }: NamedCluster, destination: CopyDestin
       what: "Copy Velero's files.",
       commands: `
 ${aws} s3 sync "s3://${folder}/\${BACKUP:?}/" "$BACKUP"
-${there} s3 sync "$BACKUP" "s3://${target}/by-hand/${destination.cluster}/backups/$BACKUP/"`,
+${there} s3 sync "$BACKUP" "s3://${target}/by-hand/${name}/backups/$BACKUP/"`,
       note: 'Delete the local folder, which contains Secrets. The files are not locked, and Rekindle neither lists nor expires this copy.',
     },
   ];
