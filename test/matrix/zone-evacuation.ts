@@ -19,7 +19,9 @@ const taintKey = 'rekindle.io/zone-evacuated';
 let lastRemoval: Promise<void> = Promise.resolve();
 
 async function listFenced(access: ClusterAccess, zoneName: string) {
-  return (await listZoneNodes(access, zoneName)).filter(({ spec }) => spec?.taints?.some(({ key }) => key === taintKey));
+  return (await listZoneNodes(access, zoneName)).filter(({ spec }) =>
+    spec?.taints?.some(({ key }) => key === taintKey),
+  );
 }
 
 async function unfence(access: ClusterAccess): Promise<void> {

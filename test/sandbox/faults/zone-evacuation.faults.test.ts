@@ -1,5 +1,6 @@
 /** A zone becomes unreachable with 30 stateful workloads in it, is evacuated, and returns. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { fault as zoneDown } from '../../../sandbox/faults/nodes/zone-down.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import {
@@ -15,7 +16,6 @@ import {
   type ZoneWorkload,
 } from '../../worlds/nodes/zone-workloads.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
-import { fault as zoneDown } from '../../../sandbox/faults/nodes/zone-down.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
 const { sandbox, dispose } = ownSandbox();
@@ -54,7 +54,9 @@ it('moves every workload to the other zones while EC2 hides the zone', { timeout
   expect(await listEvacuationProblems(access, workloads, zone)).toEqual([]);
 });
 
-it('keeps one writer for each PVC when the zone returns, and stays fenced until the end', { timeout: longMs }, async () => {
+it('keeps one writer for each PVC when the zone returns, and stays fenced until the end', {
+  timeout: longMs,
+}, async () => {
   await zoneDown.heal?.(sandbox, { cluster: 'prod', zone });
   await waitForZoneNodes(access, zone, true);
   expect(await listEvacuationProblems(access, workloads, zone)).toEqual([]);

@@ -1,0 +1,99 @@
+import { expect, it } from 'vitest';
+import { checkEvacuation } from '../../../../../activities/kubernetes/zones/move.ts';
+import { ZoneState } from '../../../../../activities/kubernetes/zones/zone-state.ts';
+import type { ZoneEvacuationInput } from '../../../../../workflows/scenarios/zone-evacuation/contract.ts';
+import { decide } from '../../../../../workflows/scenarios/zone-evacuation/decide.ts';
+import { stateOf, type ZoneFacts } from '../../../../../workflows/scenarios/zone-evacuation/model.ts';
+import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/part.ts';
+import { listRestorableSets, planVolume } from '../../../../../workflows/scenarios/zone-evacuation/volume-steps.ts';
+import { admit, createFacts, createObjects, now, zone, zoneLabel } from './zone-facts.ts';
+
+function plan(facts: ZoneFacts, options: Partial<ZoneEvacuationInput> = {}) {
+  const verdict = decide(admit(options), facts, now);
+  if (verdict.kind !== 'proceed' || verdict.work.kind !== 'evacuate') throw new Error(JSON.stringify(verdict));
+  return { draft: verdict.draft, work: verdict.work };
+}
+
+const fresh = {
+  snapshotId: 'snap-f',
+  startedAt: new Date(now).toISOString(),
+  sizeGiB: 1,
+  encrypted: false,
+  kmsKeyId: null,
+};
+const kafka = { name: 'kafka', image: 'confluentinc/cp-kafka:7', replicas: 3 };
+
+it('spreads the PVCs over the other zones, adds capacity, and states the data loss of each', () => {
+  const { work, draft } = plan(createFacts([{ name: 'one' }, { name: 'two' }]));
+  expect(work.moves.map(({ targetZone }) => targetZone)).toEqual(['us-east-1b', 'us-east-1c']);
+  expect(work).toMatchObject({ shiftMinutes: 1_440, additions: [{ name: 'workers-b', count: 1 }], left: [] });
+  expect(draft.recoveryPoint).toMatchObject({ seconds: 3_600, losses: { length: 2 } });
+});
+
+it.each([
+  [{}, 0],
+  [{ selfReplicating: 'move' }, 1],
+  [{ movePvcs: ['shop/data-kafka-0'] }, 1],
+] as const)('leaves a self-replicating workload to the operator: %j', (options, moved) => {
+  const { work } = plan(createFacts([kafka]), options);
+  expect([work.moves.length, work.left.length]).toEqual([moved, 1 - moved]);
+});
+
+it('leaves a pinned pod, and all PVCs of a pod of which one is skipped', () => {
+  const facts = createFacts([
+    { name: 'db', templates: ['data', 'wal'] },
+    { name: 'pin', nodeSelector: { [zoneLabel]: zone } },
+  ]);
+  const { work } = plan(facts, { skipPvcs: ['shop/wal-db-0'] });
+  expect(work.left.map(({ pvc }) => pvc).sort()).toEqual(['shop/data-db-0', 'shop/data-pin-0', 'shop/wal-db-0']);
+});
+
+it.each([
+  ['bc', {}, 'zone-unknown'],
+  ['a', {}, 'no-healthy-zone'],
+  ['abc', { skipPvcs: ['shop/typo'] }, 'invalid-input'],
+  ['abc', { end: true }, 'zone-not-evacuated'],
+] as const)('changes nothing with nodes in %s and %j', (letters, options, code) => {
+  expect(decide(admit(options), createFacts([], { letters }), now)).toMatchObject({ code });
+});
+
+it('does not mix fresh and old snapshots of one pod', () => {
+  const { work } = plan(createFacts([{ name: 'db', templates: ['data', 'wal'] }]));
+  const memory = scenario.memory(work);
+  const listFreshness = () => listRestorableSets(work, memory).flatMap((set) => set.map(({ isFresh }) => isFresh));
+  for (const move of work.moves.slice(0, 1)) stateOf(memory, move).fresh = fresh;
+  expect(listFreshness()).toEqual([false, false]);
+  for (const move of work.moves) stateOf(memory, move).fresh = fresh;
+  expect(listFreshness()).toEqual([true, true]);
+});
+
+it('reports no loss only for a stopped pod with a fresh snapshot, and names a PVC without a snapshot', () => {
+  const { work } = plan(createFacts([{ name: 'a' }, { name: 'b' }, { name: 'c' }], { unsaved: ['data-c-0'] }));
+  const memory = scenario.memory(work);
+  memory.pvcs['shop/data-a-0'] = { fresh, isStopped: true, volumeId: 'vol-a', movedAt: now + 9_000 };
+  memory.pvcs['shop/data-b-0'] = { fresh, isStopped: false, volumeId: 'vol-b', movedAt: now + 9_000 };
+  const points = scenario.report?.(work, memory, now).recoveryPoints?.map(({ name, seconds }) => [name, seconds]);
+  expect(points).toEqual([
+    ['shop/data-c-0', null],
+    ['shop/data-a-0', 0],
+    ['shop/data-b-0', 9],
+  ]);
+});
+
+it('tags the new volume with the abandoned one', () => {
+  const { work } = plan(createFacts([{ name: 'db' }]));
+  const volumes = listRestorableSets(work, scenario.memory(work))
+    .flat()
+    .map((one) => planVolume(work, one));
+  expect(volumes).toMatchObject([
+    { zone: 'us-east-1b', lineageTags: { 'rekindle.io/abandoned/vol-0': expect.any(String) } },
+  ]);
+});
+
+it('fails the verification while the old volume and pod remain', () => {
+  const pvcs = [{ namespace: 'shop', name: 'data-db-0', volumeId: 'vol-f', isInUse: true }];
+  expect(checkEvacuation(new ZoneState(zone, createObjects([{ name: 'db' }])), { pvcs, owners: [] })).toMatchObject({
+    pvcs: [{ unbound: expect.stringContaining('vol-0'), unready: expect.stringContaining(zone) }],
+    unfencedNodes: ['a'],
+  });
+});
