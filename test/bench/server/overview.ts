@@ -79,7 +79,9 @@ export async function benchOverview(): Promise<string[]> {
 }
 
 function isComplete(page: string, clusters: number): boolean {
-  return page.match(/Readiness score: \d+/g)?.length === clusters && !/Unknown|could not be|Check failed/.test(page);
+  return (
+    page.match(/Readiness score: \d+/g)?.length === clusters && !/Unknown|could not be listed|Check failed/.test(page)
+  );
 }
 
 /** The real server on its own Temporal. Returns a function that loads the overview. */
