@@ -289,8 +289,8 @@ function clusterTemplate(readPolicy: PolicyReader) {
       ),
       RecycleBinDays: {
         Type: 'Number',
-        Default: 0,
-        AllowedValues: [0, 1, 2, 3, 4, 5, 6, 7],
+        Default: '0',
+        AllowedValues: ['0', '1', '2', '3', '4', '5', '6', '7'],
         Description:
           "Days that the Recycle Bin keeps the region's deleted EBS CSI volumes and snapshots, billed as usual. 0: no rules.",
       },
@@ -316,6 +316,10 @@ function clusterTemplate(readPolicy: PolicyReader) {
         readPolicy('orchestrator'),
       ),
       OrchestratorBucketsPolicy: managedPolicy('S3 permissions of the worker', readPolicy('orchestrator-buckets')),
+      OrchestratorResiliencePolicy: managedPolicy(
+        'Recycle Bin and zonal shift permissions of the worker',
+        readPolicy('orchestrator-resilience'),
+      ),
       ...forOptional(([parameter, file, purpose]) => [
         `${parameter}Policy`,
         managedPolicy(purpose, readPolicy(file), `With${parameter}`),
@@ -342,6 +346,7 @@ function clusterTemplate(readPolicy: PolicyReader) {
           ManagedPolicyArns: [
             ref('OrchestratorPolicy'),
             ref('OrchestratorBucketsPolicy'),
+            ref('OrchestratorResiliencePolicy'),
             ...optionalPolicies.map(([parameter]) => when(`With${parameter}`, ref(`${parameter}Policy`))),
             when('HasPeerAccount', ref('SnapshotSharePolicy')),
           ],

@@ -62,7 +62,7 @@ function identityOfSession({ role }: Session, region: string): Identity {
   const cluster =
     role.accountId === secondAccountId && region === standbyRegion ? { ...role.cluster, region } : role.cluster;
   const key = `${role.arn}/${cluster.region ?? homeRegion}`;
-  const files = ['orchestrator', 'orchestrator-buckets', 'snapshot-fetch', 'snapshot-share'];
+  const files = ['orchestrator', 'orchestrator-buckets', 'orchestrator-resilience', 'snapshot-fetch', 'snapshot-share'];
   if (role.cluster.name === drCluster.name) files.push('chaos-drills');
   const identity = known.get(key) ?? {
     name: role.arn,
@@ -77,7 +77,8 @@ function policiesOf(role: Role): readonly (readonly Statement[])[] {
   const own = allClusters.map((cluster) => filledIn(role, cluster));
   const ofBuckets = allClusters.map((cluster) => filledIn('orchestrator-buckets', cluster));
   const fetching = allClusters.map((cluster) => filledIn('snapshot-fetch', cluster));
-  const rest = [filledIn('chaos-drills', drCluster), filledIn('assume-cluster-roles', drCluster)];
+  const ofResilience = allClusters.map((cluster) => filledIn('orchestrator-resilience', cluster));
+  const rest = [...ofResilience, filledIn('chaos-drills', drCluster), filledIn('assume-cluster-roles', drCluster)];
   return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest, ...offsitePolicies(accountId)] : own;
 }
 

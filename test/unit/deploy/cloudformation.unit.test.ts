@@ -70,6 +70,7 @@ describe('the CloudFormation templates', () => {
     expect(created.WorkerRole.ManagedPolicyArns.map((id) => created[id].PolicyDocument)).toEqual([
       fillIn('orchestrator', values),
       fillIn('orchestrator-buckets', values),
+      fillIn('orchestrator-resilience', values),
     ]);
     expect(created.HostAgentPolicy.PolicyDocument).toBe(fillIn('host-agent', values));
     expect(created.VeleroReaderPolicy.PolicyDocument).toBe(fillIn('velero-reader', values));
@@ -77,6 +78,14 @@ describe('the CloudFormation templates', () => {
     expect(worker.WorkerRole.ManagedPolicyArns.map((id) => worker[id].PolicyDocument)).toEqual([
       fillIn('assume-cluster-roles', {}),
     ]);
+  });
+
+  it('create Recycle Bin rules only on request', () => {
+    expect(deploy('stack.json', eks).VolumeRetentionRule).toBeUndefined();
+    expect(deploy('stack.json', { ...eks, RecycleBinDays: '3' })).toMatchObject({
+      VolumeRetentionRule: { ResourceType: 'EBS_VOLUME', RetentionPeriod: { RetentionPeriodValue: '3' } },
+      SnapshotRetentionRule: { ResourceType: 'EBS_SNAPSHOT' },
+    });
   });
 
   it('keep the resources of a stack that was created with the first four parameters', () => {
@@ -121,6 +130,7 @@ describe('the CloudFormation templates', () => {
     expect(WorkerRole.ManagedPolicyArns).toEqual([
       'OrchestratorPolicy',
       'OrchestratorBucketsPolicy',
+      'OrchestratorResiliencePolicy',
       'ChaosDrillsPolicy',
     ]);
   });

@@ -13,7 +13,7 @@ const root = new URL('../../../', import.meta.url);
 
 /** The two workers, and the systems whose calls each of them makes. */
 const systemsOf = {
-  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'core', 'recycle-bin'],
+  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'core', 'recycle-bin', 'zonal-shift'],
   'host-agent': ['s3'],
 } as const;
 type Role = keyof typeof systemsOf;
@@ -29,7 +29,7 @@ type Policy = Role | typeof chaos | typeof fetching | typeof sharing;
 const allSystems = [...new Set(Object.values(systemsOf).flat()), 'snapshot-sharing'];
 
 function statementsOf(role: Policy): readonly Statement[] {
-  const files = role === 'orchestrator' ? [role, 'orchestrator-buckets'] : [role];
+  const files = role === 'orchestrator' ? [role, 'orchestrator-buckets', 'orchestrator-resilience'] : [role];
   return files.flatMap((file) => JSON.parse(readFileSync(new URL(`deploy/iam/${file}.json`, root), 'utf8')).Statement);
 }
 
@@ -59,6 +59,7 @@ const services: Readonly<Record<string, string>> = {
   rbin: 'rbin',
   s3: 's3',
   sts: 'sts',
+  'arc-zonal-shift': 'arc-zonal-shift',
   'auto-scaling': 'autoscaling',
   'service-quotas': 'servicequotas',
 };
@@ -114,9 +115,13 @@ describe.each(roles)('the IAM policy of the %s', (role) => {
   it.each(statementsOf(role).map((statement) => [statement.Sid, statement] as const))(
     '%s changes only what it names or what a condition marks out, and asks about everything only what knows no narrower scope',
     (_sid, { Action, Resource, Condition }) => {
-      const everything = list(Resource).filter((arn) => /(^|:)\*$/.test(arn));
+      // ARC has no resource-level permissions, and names the cluster in a condition instead.
+      const isNamed = Condition?.StringEquals?.['arc-zonal-shift:ResourceIdentifier']?.endsWith('/EKS_NAME');
+      const everything = list(Resource).filter((arn) => /(^|:)\*$/.test(arn) && !isNamed);
       const ofOneKind = list(Resource).filter((arn) => arn.endsWith('/*') && !/CLUSTER|EKS_NAME|_BUCKET/.test(arn));
-      const changing = list(Action).filter((action) => !action.includes(':Describe'));
+      const changing = list(Action).filter(
+        (action) => !/:Describe|:List\w+InRecycleBin$|^rbin:(List|Get)/.test(action),
+      );
       expect(everything.length > 0 ? changing : []).toEqual([]);
       expect(Condition === undefined && changing.length > 0 ? ofOneKind : []).toEqual([]);
     },
