@@ -143,7 +143,8 @@ function describeSkipped(
 ): string[] {
   const newer =
     chosen === null ? [] : points.filter((point) => timeOf(point) > timeOf(chosen) && isAbandoned(point, abandoned));
-  const volumes = (facts.cluster.volume === null ? listExistingVolumes(facts) : [])
+  const known = [...listExistingVolumes(facts), ...(facts.recycleBin?.volumes ?? [])];
+  const volumes = (facts.cluster.volume === null ? known : [])
     .map((one) => one.volumeId)
     .filter((id) => id !== volumeId && abandoned.some(({ volume }) => volume === id));
   const ids = [...volumes, ...(newer.length > 0 ? [listIds(newer)] : [])];
