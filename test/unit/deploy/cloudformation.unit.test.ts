@@ -164,6 +164,7 @@ it.each(listFiles('iam').filter((file) => file.endsWith('.json')))(
       ...{ 'arn:aws:': 'arn:aws-us-gov:', REGION: 'ap-southeast-10', ACCOUNT: '111122223333' },
       ...{ CLUSTER: 'c'.repeat(63), EKS_NAME: 'e'.repeat(100), VELERO_PREFIX: 'p'.repeat(200) },
       PEER_ID: '444455556666',
+      COPY_BUCKET: bucket,
       ...{ ARTEFACT_BUCKET: bucket, ETCD_BUCKET: bucket, VELERO_BUCKET: bucket },
     });
     expect(filled).not.toMatch(/\b[A-Z]+_[A-Z]+\b/);
