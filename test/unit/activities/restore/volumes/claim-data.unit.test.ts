@@ -476,12 +476,31 @@ describe('with `reserveAll`', () => {
   function saveClaims(count: number): void {
     const infos = Array.from({ length: count }, (_, index) => {
       const [name, pvName] = [`data-${index}`, `pv-${index}`];
-      world.save(kinds.claim, { metadata: { namespace: 'shop', name }, spec: { volumeName: pvName } });
+      world.save(kinds.claim, {
+        metadata: { namespace: 'shop', name },
+        spec: { volumeName: pvName },
+        status: { phase: 'Bound' },
+      });
       world.save(kinds.volume, volumeOf(pvName, savedId, 'Bound', { claimRef: { namespace: 'shop', name } }));
-      return { pvName, backupMethod: 'NativeSnapshot', nativeSnapshotInfo: { snapshotHandle: snapshotId } };
+      return {
+        pvName,
+        pvcNamespace: 'shop',
+        pvcName: name,
+        backupMethod: 'NativeSnapshot',
+        nativeSnapshotInfo: { snapshotHandle: snapshotId },
+      };
     });
     world.volumes = JSON.stringify(infos);
   }
+
+  it('more than 50 volumes are created in the mapped zone and namespace', async () => {
+    saveClaims(120);
+    const mappings = { zones: { 'us-east-1a': 'us-west-2b' }, namespaceMapping: { shop: 'copy' } };
+    const { newVolumes = [], obstacles = [] } = await plan({ reserveAll: true, ...mappings });
+    expect(obstacles).toEqual([]);
+    const placed = newVolumes.map(({ zone, claim }) => `${zone} ${claim.metadata.namespace}`);
+    expect(placed).toEqual(Array(120).fill('us-west-2b copy'));
+  });
 
   it('more than 500 are refused', async () => {
     saveClaims(501);
