@@ -116,6 +116,6 @@ it('a zone evacuation names the outage, the replaced PVs and its point of no ret
   const { problem, dataLoss, deletions, irreversible } = summarize(planZoneEvacuation(['data-0']));
   expect(problem.text).toContain('us-east-1a is impaired');
   expect(dataLoss.text).toMatch(/^40 min/);
-  expect(deletions.text).toMatch(/PVs.*data-0/);
+  expect(deletions.text).toMatch(/recreate the PVs.*Delete the pods/);
   expect(irreversible.text).toContain('written to the new volumes');
 });
