@@ -180,9 +180,7 @@ function describeReplication(state: ZoneState, usage: Usage): Pick<ZonePvc, 'sel
   const { claim, pods, workload } = usage;
   const replicas = workload?.kind === 'StatefulSet' ? (workload.spec.replicas ?? 1) : 1;
   const selfReplicating = explainSelfReplication({
-    objects: [claim, ...pods, ...(workload ? [workload, workload.spec.template ?? {}] : [])].map(
-      (one) => one.metadata ?? {},
-    ),
+    objects: [claim, ...pods, workload, workload?.spec.template].flatMap((one) => one?.metadata ?? []),
     images: listPodSpecs(usage).flatMap(({ containers = [] }) => containers.map(({ image }) => image)),
     replicas,
     countPods: (label, value) =>
