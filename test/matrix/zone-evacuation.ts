@@ -84,6 +84,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   apart: true,
   extras: ['eks'],
   situations,
+  steeredIn: { situation: 'zone-down', activity: 'fenceZone' },
   entries: {
     surveyZone: once,
     readZoneStatus: once,
