@@ -92,6 +92,8 @@ const allowedAreas: Readonly<Record<(typeof product)[number], Readonly<Record<st
     activities: 'runtime',
   },
 };
+/** Pure functions of the inventory. */
+const inventoryReaders = ['config/schema.ts', 'config/copy-destinations.ts', 'config/offsite-access.ts'];
 
 const areas: Rule = (files) =>
   product.flatMap((from) =>
@@ -99,7 +101,7 @@ const areas: Rule = (files) =>
       files,
       (path) => area(path) === from,
       (imported, path) => {
-        if (byHand.test(path) && imported.target === 'config/schema.ts') return false;
+        if (byHand.test(path) && inventoryReaders.includes(imported.target)) return false;
         const to = area(imported.target);
         if (!isFile(imported) || to === from || (to === 'lib' && from !== 'errors')) return false;
         const allowed = allowedAreas[from][to];
