@@ -39,7 +39,7 @@ export const volumeCodes = {
   ),
   // Choosing the snapshot
   'no-snapshot': refusal('Specify a snapshot with `snapshotId`, or restore from a backup with namespace-restore.'),
-  'as-of-too-early': refusal('Re-run with a later `asOf`. `rekindle backups` lists the restore points.'),
+  'as-of-too-early': refusal('Re-run with an `asOf` at or after the oldest restore point.'),
   'snapshot-unknown': refusal("Specify a snapshot that exists in the cluster's region and account."),
   'snapshot-ambiguous': refusal(
     'Several snapshots match. Inspect them and re-run with the correct one as `snapshotId`.',

@@ -2,7 +2,6 @@
 
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { LostRun, SaveCheckpointInput } from '../../activities/storage/checkpoints/contract.ts';
-import { slugs } from '../../contracts/catalogue.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
 import {
@@ -14,9 +13,10 @@ import {
   replayProbed,
   rewordBundle,
 } from './probed-replay.ts';
-import { getReleaseRun, listScheduledActivities, readReleaseRuns } from './release-histories.ts';
+import { getReleaseRun, listRecordedSlugs, listScheduledActivities, readReleaseRuns } from './release-histories.ts';
 
 const recorded = readReleaseRuns('8235c086');
+const slugs = listRecordedSlugs(recorded);
 
 const getRun = (name: string) => getReleaseRun(recorded, name);
 

@@ -1,9 +1,9 @@
 /** Plans every scenario from the recorded activity results of a dry run, changes one thing, and compares the hashes. */
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Slug, slugs } from '../../contracts/catalogue.ts';
+import type { Slug } from '../../contracts/catalogue.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import { bundleWithProbe, editResults, type ProbedRun, replayProbed, rewordBundle } from './probed-replay.ts';
-import { getReleaseRun, readReleaseRuns } from './release-histories.ts';
+import { getReleaseRun, listRecordedSlugs, readReleaseRuns } from './release-histories.ts';
 
 /** A pattern in the JSON of the activity results, and its replacement. */
 type Edit = readonly [RegExp, string];
@@ -37,7 +37,7 @@ const restoreChanges: Edits = {
   'a node port that changes': [/"taken":\[\]}/g, '"taken":["Service a/b: 30080"]}'],
 };
 
-const materialChanges: Readonly<Record<Slug, Edits>> = {
+const materialChanges: Readonly<Record<string, Edits>> = {
   'volume-rebind': volumeChanges,
   'cluster-recovery': volumeChanges,
   'etcd-backup': {
@@ -102,6 +102,7 @@ const cosmeticChanges: Readonly<Partial<Record<Slug, Pairs>>> = {
 };
 
 const recorded = readReleaseRuns('8235c086');
+const slugs = listRecordedSlugs(recorded);
 const listPairs = (slug: Slug) => Object.entries(cosmeticChanges[slug] ?? {});
 
 function getDryRun(slug: Slug, edit?: Edit): ProbedRun {

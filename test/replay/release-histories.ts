@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import proto from '@temporalio/proto';
+import { type Slug, slugs } from '../../contracts/catalogue.ts';
 import type { Run } from './replay.ts';
 
 const { History } = proto.temporal.api.history.v1;
@@ -37,6 +38,11 @@ export function readReleaseRuns(release: string): ReleaseRun[] {
     .filter((file) => file.endsWith('.json'))
     .flatMap((file): IndexEntry[] => JSON.parse(read(file).toString('utf8')))
     .map((entry) => ({ ...entry, release, history: History.decode(gunzipSync(read(`${entry.name}.binpb.gz`))) }));
+}
+
+/** The scenarios that the release had. */
+export function listRecordedSlugs(runs: readonly ReleaseRun[]): Slug[] {
+  return slugs.filter((slug) => runs.some(({ workflowId }) => workflowId.startsWith(`${slug}/`)));
 }
 
 export function getReleaseRun(runs: readonly ReleaseRun[], name: string): ReleaseRun {

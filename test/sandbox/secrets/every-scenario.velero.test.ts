@@ -220,6 +220,7 @@ const steps: readonly Readonly<Partial<Record<Slug, () => Promise<RecoveryStatus
       return run('config-backup', { restore: { archive: 'latest', kinds: ['Secret'] } });
     },
     'etcd-restore': () => run('etcd-restore', { force: true, dryRun: true }),
+    'zone-evacuation': () => run('zone-evacuation', { zone: 'us-east-1a', dryRun: true }),
     'node-replacement': () => run('node-replacement', { ...nodes.input, desiredCapacity: 2 }),
   },
   {
@@ -287,7 +288,7 @@ it('every scenario, readiness, runbook and alerts leave no secret anywhere', { t
     {
       ...{ 'namespace-restore': 'recovered', 'cross-cluster-restore': 'recovered', 'node-replacement': 'recovered' },
       // Refused in words that quote a Secret, and planned alone.
-      ...{ 'config-backup': 'refused', 'etcd-restore': 'planned' },
+      ...{ 'config-backup': 'refused', 'etcd-restore': 'planned', 'zone-evacuation': 'planned' },
     },
     { 'cluster-recovery': 'recovered', 'recovery-drill': expect.stringMatching(/^(recovered|partial)$/) },
   ]);

@@ -81,6 +81,7 @@ describe('the manifests of rights', () => {
       'namespace-restore',
       'recovery-drill',
       'volume-rebind',
+      'zone-evacuation',
     ];
     expect(opened.sort()).toEqual(
       [

@@ -139,7 +139,7 @@ function draft(
       ...offsiteWarnings(offsite),
       ...(offsite.length > 0 && policy.schedule !== null
         ? [
-            'Run `rekindle schedules apply` once, so that the backups of the Velero Schedule are copied off-site within 15 min.',
+            'Backups of the Velero Schedule are copied off-site within 15 min, once the Temporal schedules of the inventory are applied.',
           ]
         : []),
       'A Velero backup cannot be cancelled once it has started.',

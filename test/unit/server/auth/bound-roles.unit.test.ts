@@ -17,6 +17,7 @@ const demanded: Partial<Record<Slug, object>> = {
   'cross-cluster-restore': { fromCluster: 'dr', toCluster: 'prod', backup: 'latest' },
   'recovery-drill': { drillCluster: 'dr', backup: 'latest' },
   'consistency-check': { namespace: 'a' },
+  'zone-evacuation': { zone: 'us-east-1a' },
 };
 const inputOf = (slug: Slug) => ({ cluster: 'prod', ...demanded[slug] });
 const two = 'dr: {kind: eks, context: d, region: us-east-1, buckets: {artefacts: abc}}';

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { stateOf } from '../../../../../client/cli/render/list.ts';
 import type { ListedRecovery } from '../../../../../client/recoveries/listed-recovery.ts';
-import { recoveriesPage } from '../../../../../server/console/pages/recoveries.ts';
+import { stateCell } from '../../../../../server/console/pages/recoveries.ts';
 import { classifyFailure } from '../../../../../temporal/run-checks.ts';
 
 const run: ListedRecovery = {
@@ -37,7 +37,7 @@ it('only the beginning of the first line of a worker error is shown', () => {
 it('an unreadable run is not shown as waiting for an approval, and an ended one keeps its result', () => {
   expect(stateOf(run)).toBe('unreadable (nondeterminism)');
   expect(stateOf({ ...run, status: 'completed', result: 'recovered' })).toBe('recovered, unreadable (nondeterminism)');
-  const page = recoveriesPage([run]).text;
+  const page = stateCell(run).text;
   expect(page).toMatch(/Unreadable \(nondeterminism\).*<code>volume-rebind\/prod\/shop\/data<\/code>/s);
   expect(page).not.toContain('Awaiting approval');
 });
