@@ -117,7 +117,7 @@ async function measureFleet(
   await reached('Ready nodes after the recovery', count, ready, { timeoutMs: 60_000, intervalMs: 1_000 }, tell);
 
   const aws = (await access.front.journal({ userAgent: 'rekindle', after })).filter(({ service }) => service !== 's3');
-  const [awsReads, awsEffects] = partition(aws, ({ action }) => /^(Describe|Get)/.test(action));
+  const [awsReads, awsEffects] = partition(aws, ({ action }) => /^(Describe|Get|List)/.test(action));
   const audit = auditSince(sandbox.context, 'prod', 0);
   if (audit[0] === undefined || timeOf(audit[0]) > since)
     throw new Error('the audit log no longer reaches back so far');

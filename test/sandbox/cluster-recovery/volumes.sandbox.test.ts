@@ -66,7 +66,7 @@ it('brings the volumes of two namespaces back side by side, under one approval, 
   const calls = await access.front.journal({ userAgent: ground.temporal.namespace, after: mark });
   const changing = calls.filter(
     ({ service, action, parameters }) =>
-      service === 'ec2' && !/^(Describe|Get)/.test(action) && parameters.DryRun !== 'true',
+      service === 'ec2' && !/^(Describe|Get|List)/.test(action) && parameters.DryRun !== 'true',
   );
   expect(changing).toEqual([]);
   expect((await volumes()).map(({ metadata }) => metadata?.annotations)).toEqual(

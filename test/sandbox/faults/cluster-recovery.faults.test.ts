@@ -50,7 +50,7 @@ it('says of a healthy cluster that nothing is lost, layer by layer, and changes 
   const writes = auditSince(sandbox.context, etcdCluster, since).filter((one) => isOurs(one) && !isReading(one));
   expect(writes).toEqual([]);
   const calls = await access.front.journal({ userAgent: 'rekindle', after: mark });
-  expect(calls.filter(({ service, action }) => service !== 's3' && !/^(Describe|Get)/.test(action))).toEqual([]);
+  expect(calls.filter(({ service, action }) => service !== 's3' && !/^(Describe|Get|List)/.test(action))).toEqual([]);
   expect(result).toMatchObject({ status: 'nothing-to-do', reason: 'cluster-healthy' });
   expect('message' in result && result.message).toMatch(/control plane: .*nodes: .*PVCs and their volumes: /);
   expect(etcd.untouched()).toEqual(before);

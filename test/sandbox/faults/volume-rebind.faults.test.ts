@@ -60,7 +60,7 @@ async function expectRecovered(world: ClaimWorld, handle: StartedRecovery): Prom
 /** Calls of Rekindle itself that change something, as the front saw them. */
 async function changesSince(mark: number) {
   const calls = await access.front.journal({ userAgent: 'rekindle', after: mark });
-  return calls.filter(({ service, action }) => service === 'ec2' && !/^(Describe|Get)/.test(action));
+  return calls.filter(({ service, action }) => service === 'ec2' && !/^(Describe|Get|List)/.test(action));
 }
 
 describe('a lost volume comes back with exactly one new volume', () => {

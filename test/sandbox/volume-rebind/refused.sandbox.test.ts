@@ -329,7 +329,7 @@ describe('a dry run', () => {
     const ours = [recoveryId, app.namespace, app.volumeId, app.snapshotId];
     const changes = calls.filter(
       ({ action, error, parameters }) =>
-        !action.startsWith('Describe') &&
+        !/^(Describe|List)/.test(action) &&
         error !== 'DryRunOperation' &&
         ours.some((one) => JSON.stringify(parameters).includes(one)),
     );
