@@ -1,7 +1,9 @@
 /** `npm run demo`: deletes a database's volume and recovers it. The sandbox keeps running afterwards. */
+import { duration } from '../../lib/text.ts';
 import { sandboxDirectory } from '../environment.ts';
 import { openSandbox, type Sandbox } from '../sandbox.ts';
 import { productionDatabase } from '../seed/production.ts';
+import { installComponents } from './install-components.ts';
 import { describeTable, isIntact, readProduction } from './production-database.ts';
 import { runRekindle, startWorker } from './rekindle-processes.ts';
 import { startConsole } from './start-console.ts';
@@ -12,11 +14,14 @@ let phase = 0;
 
 function announce(title: string): void {
   phase += 1;
-  console.log(`\n== ${phase}. ${title}`);
+  console.log(`\n== ${phase}. ${title} [${duration(process.uptime())}]`);
 }
 
 async function demo(sandbox: Sandbox): Promise<void> {
-  announce('Start a local cluster (the first run downloads or builds its components, which takes a while)');
+  announce('Get the components (only the first run installs them)');
+  await installComponents((line) => console.log(line));
+
+  announce('Start a local cluster');
   await sandbox.up();
   if (!isIntact(await readProduction(sandbox))) {
     console.log('an earlier run changed the database; resetting the sandbox');

@@ -11,7 +11,10 @@ export const partVersions = {
   'kube-scheduler': '1.36.3',
   /** With what a person looks around; the sandbox itself does not need it. */
   kubectl: '1.36.3',
-  /** The same, for AWS: any version on PATH is taken. */
+  /** conda-forge's builds. They replace the versions above on a machine that would otherwise compile those. */
+  'kubernetes-conda': '1.34.3',
+  'temporal-conda': '1.7.0',
+  /** The AWS CLI: any version on PATH is taken. */
   aws: '1.45.11',
   /** The commands of the runbook read JSON with it; any version on PATH is taken. */
   jq: '1.8',

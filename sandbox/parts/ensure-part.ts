@@ -1,8 +1,9 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { partsCacheDirectory } from '../environment.ts';
+import { condaPreference, partsCacheDirectory } from '../environment.ts';
 import { withLock } from '../processes/exclusive-lock.ts';
 import { type LocatedPart, type PartName, PartSource, partVersions } from './catalogue.ts';
+import { findConda } from './conda-packages.ts';
 import { downloadRelease } from './download-release.ts';
 import type { Report } from './recipe.ts';
 import { recipes } from './recipes.ts';
@@ -27,6 +28,21 @@ function cached(name: PartName): LocatedPart | undefined {
   return existsSync(completeMark(name)) && existsSync(path) ? located(name, path, PartSource.cache) : undefined;
 }
 
+async function getFromConda(name: PartName, environment: PartName, report: Report): Promise<LocatedPart> {
+  const part = await ensurePart(environment, report);
+  return { ...part, name, path: join(part.path, 'bin', name) };
+}
+
+/** Undefined if the part has to be compiled instead. */
+async function tryConda(name: PartName, report: Report): Promise<LocatedPart | undefined> {
+  const { prebuilt } = recipes[name];
+  if (prebuilt === undefined || condaPreference() === 'never' || findConda() === undefined) return undefined;
+  return getFromConda(name, prebuilt, report).catch((error: Error) => {
+    report(`${name}: the installation from conda-forge failed: ${error.message}`);
+    return undefined;
+  });
+}
+
 async function obtain(name: PartName, report: Report): Promise<LocatedPart> {
   const recipe = recipes[name];
   const directory = cacheDirectory(name);
@@ -37,8 +53,10 @@ async function obtain(name: PartName, report: Report): Promise<LocatedPart> {
   const label = `${name} ${partVersions[name]}`;
   const downloaded = recipe.release !== undefined && (await downloadRelease(label, recipe.release, path, report));
   if (!downloaded) {
+    const prebuilt = await tryConda(name, report);
+    if (prebuilt) return prebuilt;
     const why = recipe.release === undefined ? '' : ' (its official release cannot be reached)';
-    report(`${label}: not on this machine, not in the cache; making it now${why}`);
+    report(`${label}: not found on PATH or in the cache; installing it${why}`);
     await recipe.build(directory, report, ensurePart);
   }
   if (!existsSync(path)) throw new Error(`${label} was made, but ${recipe.entry} is not there`);
@@ -50,9 +68,13 @@ async function obtain(name: PartName, report: Report): Promise<LocatedPart> {
 const found = new Map<PartName, Promise<LocatedPart>>();
 
 async function find(name: PartName, report: Report): Promise<LocatedPart> {
-  const known = cached(name);
+  const { prebuilt } = recipes[name];
+  if (prebuilt && condaPreference() === 'always') return getFromConda(name, prebuilt, report);
   const installed = await recipes[name].findInstalled();
   if (installed) return located(name, installed, PartSource.path);
+  // Before the cached source builds, so that all Kubernetes programs keep one version once the environment is installed.
+  if (prebuilt && condaPreference() === 'auto' && cached(prebuilt)) return getFromConda(name, prebuilt, report);
+  const known = cached(name);
   if (known) return known;
   mkdirSync(partsCacheDirectory(), { recursive: true });
   const lock = join(partsCacheDirectory(), `.lock-${name}`);
@@ -62,8 +84,8 @@ async function find(name: PartName, report: Report): Promise<LocatedPart> {
 
 /**
  * The part, ready to run: from PATH (only in the wanted version), else from the cache, else downloaded from the official
- * release, else built from source. Says through `report` which of them happens. Calls at the same time, also from other
- * processes, wait for each other.
+ * release, else installed from conda-forge, else built from source. Says through `report` which of them happens. Calls at the
+ * same time, also from other processes, wait for each other.
  */
 export function ensurePart(name: PartName, report: Report = () => {}): Promise<LocatedPart> {
   const running = found.get(name);

@@ -7,6 +7,8 @@ import { runTool } from './run-tool.ts';
 const modules = new URL('./modules/', import.meta.url).pathname;
 // The same flags on every machine, so that Go's own build cache makes the second build of a part a matter of seconds.
 const stripped = '-s -w';
+// The linker drops debug information, so the compiler need not generate it.
+const compilerFlags = ['-trimpath', '-gcflags=all=-dwarf=false'];
 
 function goTool(): string {
   const usual = '/usr/local/go/bin/go';
@@ -28,7 +30,7 @@ export async function buildFromModule(
   const scratch = `${target}.build`;
   await runTool(
     goTool(),
-    ['build', '-trimpath', '-ldflags', `${stripped}${linkerFlags && ` ${linkerFlags}`}`, '-o', scratch, goPackage],
+    ['build', ...compilerFlags, '-ldflags', `${stripped}${linkerFlags && ` ${linkerFlags}`}`, '-o', scratch, goPackage],
     { cwd: join(modules, module), env: { GOFLAGS: '' }, task, report },
   );
   renameSync(scratch, target);
@@ -44,7 +46,7 @@ export async function buildCommand(
 ): Promise<void> {
   const scratch = join(directory, '.build');
   mkdirSync(scratch, { recursive: true });
-  const args = ['install', '-trimpath', '-ldflags', stripped, `${goPackage}@v${version}`];
+  const args = ['install', ...compilerFlags, '-ldflags', stripped, `${goPackage}@v${version}`];
   await runTool(goTool(), args, { env: { GOBIN: scratch, GOFLAGS: '' }, task, report });
   const name = goPackage.split('/').at(-1) ?? '';
   renameSync(join(scratch, name), join(directory, name));

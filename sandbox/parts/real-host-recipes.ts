@@ -2,7 +2,7 @@
 import { cpSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { type PartName, partVersions } from './catalogue.ts';
-import { installFromConda } from './conda-packages.ts';
+import { condaEnvironment } from './conda-packages.ts';
 import { createDebianBase, createDebianLayer } from './debian-layers.ts';
 import { buildCommand, buildFromModule, moduleDirectory } from './go-build.ts';
 import type { Recipe } from './recipe.ts';
@@ -10,15 +10,6 @@ import type { Recipe } from './recipe.ts';
 /** These parts are copied into hosts and images, so a program on the machine's PATH is no substitute. */
 function cachedOnly(name: PartName, entry: string, build: Recipe['build']): Recipe {
   return { name, entry, findInstalled: async () => undefined, build };
-}
-
-function fromConda(name: PartName, packages: readonly string[]): Recipe {
-  const request = {
-    packages: packages.map((one) => `${one}=${partVersions[name]}`),
-    task: `${name} ${partVersions[name]}: installing`,
-    advice: 'Install micromamba, and run the command again.',
-  };
-  return cachedOnly(name, 'conda', (dir, report) => installFromConda(join(dir, 'conda'), request, report));
 }
 
 function debianLayer(name: PartName, packages: readonly string[]): Recipe {
@@ -46,8 +37,8 @@ const ebsCsiDriver = cachedOnly('ebs-csi-driver', '.', async (dir, report) => {
 });
 
 export const realHostRecipes = {
-  kubeadm: fromConda('kubeadm', ['kubernetes-server', 'kubernetes-node', 'kubernetes-client']),
-  nodejs: fromConda('nodejs', ['nodejs']),
+  kubeadm: condaEnvironment('kubeadm', ['kubernetes-server', 'kubernetes-node', 'kubernetes-client']),
+  nodejs: condaEnvironment('nodejs', ['nodejs']),
   crictl: cachedOnly('crictl', 'crictl', (dir, report) =>
     buildCommand('sigs.k8s.io/cri-tools/cmd/crictl', partVersions.crictl, dir, 'crictl: building from source', report),
   ),

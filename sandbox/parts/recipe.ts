@@ -19,6 +19,8 @@ export interface Recipe {
   /** The part on this machine, outside the cache, in a version that will do. */
   findInstalled(): Promise<string | undefined>;
   readonly release?: Release;
+  /** A conda environment that has this program in its `bin`. It is preferred to a source build. */
+  readonly prebuilt?: PartName;
   /** Builds the part in `directory`, its final place. `ensurePart` provides other parts that it is built from. */
   build(
     directory: string,

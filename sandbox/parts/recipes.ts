@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { type PartName, partVersions } from './catalogue.ts';
-import { installFromConda } from './conda-packages.ts';
+import { condaEnvironment, installFromConda } from './conda-packages.ts';
 import { unpackDebianPackages } from './debian-packages.ts';
 import { buildCommand, buildFromModule, moduleDirectory } from './go-build.ts';
 import { findOnPath, findVersionOnPath, isExecutable } from './installed-program.ts';
@@ -50,6 +50,7 @@ function kubernetesProgram(
     entry: name,
     findInstalled: () => findVersionOnPath(name, versionArgs, version),
     release: { url, checksumUrl: `${url}.sha256` },
+    prebuilt: 'kubernetes-conda',
     build: (dir, report) =>
       buildFromModule(
         'kubernetes',
@@ -421,7 +422,9 @@ function definitions(
 
 export const recipes: Readonly<Record<PartName, Recipe>> = {
   ...realHostRecipes,
-  temporal: temporal(),
+  temporal: { ...temporal(), prebuilt: 'temporal-conda' },
+  'temporal-conda': condaEnvironment('temporal-conda', ['temporalio-cli']),
+  'kubernetes-conda': condaEnvironment('kubernetes-conda', ['kubernetes-server', 'kubernetes-client']),
   'temporal-server': temporalServer,
   karpenter,
   etcd: etcdProgram('etcd', 'go.etcd.io/etcd/server/v3', ['--version']),
