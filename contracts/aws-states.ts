@@ -136,3 +136,18 @@ export const attachmentStates = {
   busy: 'held',
   detached: 'free',
 } as const satisfies Record<string, 'held' | 'free'>;
+
+/** A kubelet renews its Lease every 10 s. At twice that age it has missed a renewal, even if the clocks differ by seconds. */
+export const missedHeartbeatSeconds = 20;
+/** The default `node-monitor-grace-period`. The controller manager starts counting again whenever it restarts. */
+const nodeGraceSeconds = 50;
+
+/**
+ * Whether a node is dead even if it is still Ready. The Lease must agree with EC2, because a new instance can take over a Node whose
+ * `providerID` names the old one. A stopped instance may start again, so it gets the whole grace period.
+ */
+export function isKubeletGone(instanceState: string, leaseAgeSeconds: number | null): boolean {
+  if (leaseAgeSeconds === null) return false;
+  if (instanceState === 'terminated') return leaseAgeSeconds > missedHeartbeatSeconds;
+  return instanceState === 'stopped' && leaseAgeSeconds > nodeGraceSeconds;
+}

@@ -22,3 +22,8 @@ export function formatTime(at: string | number | Date): string {
   const date = new Date(at);
   return Number.isNaN(date.getTime()) ? String(at) : `${date.toISOString().slice(0, 19).replace('T', ' ')} UTC`;
 }
+
+/** `a, b, c and 4 more`. */
+export function formatList(names: readonly string[], most = 5): string {
+  return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+}

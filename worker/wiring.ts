@@ -125,7 +125,10 @@ export function createAllActivities(
       leases,
       heartbeatIntervalMs: resolveHeartbeat(inventory.temporal).intervalMs,
     }),
-    claims: createClaimActivities({ clusters }),
+    claims: createClaimActivities({
+      clusters,
+      instancesOf: (name) => machines.region(findCluster(inventory, name).region),
+    }),
     nodes: createNodeActivities({ clusters, regions: machines }),
     karpenter: createKarpenterActivities({ clusters, regions: machines }),
     autoscaling: createAutoscalingActivities(nodeGroups),

@@ -14,6 +14,8 @@ export interface PollIntervals {
 }
 
 const defaultIntervals: PollIntervals = { firstMs: 200, longestMs: 1_000, perLook: 4 };
+/** For a loop that changes one object and reads it again. The API server and its controllers react within milliseconds. */
+export const eagerIntervals: PollIntervals = { firstMs: 20, longestMs: 1_000, perLook: 0 };
 const maxLoadPauseMs = 5_000;
 
 /**

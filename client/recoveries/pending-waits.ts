@@ -5,7 +5,7 @@ import { optionalTsToMs } from '@temporalio/common/lib/time.js';
 import proto, { type temporal } from '@temporalio/proto';
 import { notificationsWorkflowType } from '../../contracts/notifications/contract.ts';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
-import { describeWait, type Progress, type Wait } from '../../contracts/recovery/progress.ts';
+import { describeWait, type Progress, type StepProgress, type Wait } from '../../contracts/recovery/progress.ts';
 import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { addChildren, advanceClock, noAnswer } from './progress-times.ts';
@@ -21,7 +21,7 @@ const silentMs = 10_000;
 const childLimitMs = 2_000;
 /** A drill starts a cluster-recovery, which starts an etcd-restore, which starts a namespace-restore. */
 const maxDepth = 3;
-/** Above the 20 child recoveries that a cluster recovery runs at once. */
+/** Each costs a query. Further child recoveries are shown with their status and elapsed time only. */
 const maxChildren = 25;
 const maxWaits = 5;
 const maxDetailLength = 1_000;
@@ -59,15 +59,19 @@ async function addPending(
     Promise.all((pendingActivities ?? []).map((activity) => readActivity(client, activity, now))),
     Promise.all(childIds.map(async (id) => [id, await readChild(client, id, now, depth - 1)] as const)),
   ]);
-  const pending = selectWaits([
-    ...own.flatMap((wait) => (wait === null ? [] : { workflowId, step: currentStep ?? phase, ...wait })),
-    ...answers.flatMap(([id, child]) => listChildWaits(id, child)),
-  ]);
-  const detail = pending.map((wait) => describeWait(wait, workflowId)).join('; ');
+  const ownWaits = own.flatMap((wait) => (wait === null ? [] : { workflowId, step: currentStep ?? phase, ...wait }));
+  const listWaits = (children: typeof answers): readonly Wait[] =>
+    selectWaits([...ownWaits, ...children.flatMap(([id, child]) => listChildWaits(id, child))]);
+  // Of several running steps, each shows the waits of its own children.
+  const withDetail = (step: StepProgress): StepProgress => {
+    const findStep = (id: string) => progress.children?.findLast((child) => child.workflowId === id)?.stepId ?? step.id;
+    const waits = listWaits(answers.filter(([id]) => findStep(id) === step.id));
+    return { ...step, detail: waits.map((wait) => describeWait(wait, workflowId)).join('; ') || step.detail };
+  };
   return {
     ...addChildren(advanceClock(progress, now), new Map(answers)),
-    waits: [...pending, ...(progress.waits ?? [])],
-    steps: progress.steps.map((step) => (step.state === 'running' && detail !== '' ? { ...step, detail } : step)),
+    waits: [...listWaits(answers), ...(progress.waits ?? [])],
+    steps: progress.steps.map((step) => (step.state === 'running' ? withDetail(step) : step)),
   };
 }
 

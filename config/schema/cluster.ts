@@ -86,7 +86,9 @@ const criticalNamespaceSchema = z.strictObject({
     .int()
     .min(1)
     .max(1000)
-    .describe('Restore order, from 1. Namespaces with equal priority are restored together.'),
+    .describe(
+      'Restore order, from 1. Namespaces with equal priority are restored together. Lost volumes start in this order, but do not wait for each other.',
+    ),
 });
 
 const targetsSchema = z.strictObject({

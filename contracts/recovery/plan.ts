@@ -16,6 +16,26 @@ export interface PlanStep {
   readonly expectedSeconds: number;
   /** Why earlier steps are not rolled back once this step has begun; null for every other step. */
   readonly pointOfNoReturn: string | null;
+  /** It starts together with the previous step. */
+  readonly concurrent?: true;
+}
+
+/** The steps in the groups that start together. Each group waits for the previous one. */
+export function groupConcurrent<Step extends Pick<PlanStep, 'concurrent'>>(
+  steps: readonly Step[],
+): [Step, ...Step[]][] {
+  const groups: [Step, ...Step[]][] = [];
+  for (const step of steps) {
+    const last = groups.at(-1);
+    if (step.concurrent && last !== undefined) last.push(step);
+    else groups.push([step]);
+  }
+  return groups;
+}
+
+/** The duration of the steps, in which concurrent ones count once. */
+export function sumSeconds(steps: readonly Pick<PlanStep, 'concurrent' | 'expectedSeconds'>[]): number {
+  return groupConcurrent(steps).reduce((sum, group) => sum + Math.max(...group.map((step) => step.expectedSeconds)), 0);
 }
 
 /** A condition that should hold before execution. An unmet one is shown with the plan; a `blocking` one refuses the execution. */

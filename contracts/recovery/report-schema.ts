@@ -71,6 +71,7 @@ const plan = z.object({
       undo: text.nullable(),
       expectedSeconds: z.number(),
       pointOfNoReturn: text.nullable(),
+      concurrent: z.literal(true).exactOptional(),
     }),
   ),
   recoveryTimeSeconds: z.number().describe('Estimated duration of the plan.'),

@@ -14,9 +14,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
+  # Deletes those of a terminated instance whose Node is gone.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
-    verbs: [list]
+    verbs: [list, delete]
   # Finds the workloads that a fenced node blocks, and checks that they are available again.
   - apiGroups: [""]
     resources: [persistentvolumeclaims, replicationcontrollers]

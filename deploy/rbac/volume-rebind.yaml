@@ -67,6 +67,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csidrivers, volumeattachments, volumeattributesclasses]
     verbs: [list]
+  # Only after EC2 reports the instance as terminated.
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [delete]
   # Volumes of other CSI drivers are restored from snapshots.
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshots]
@@ -90,6 +94,30 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: rekindle-volume-rebind
+subjects:
+  - apiGroup: rbac.authorization.k8s.io
+    kind: Group
+    name: rekindle:volume-rebind
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: rekindle-volume-rebind-leases
+  namespace: kube-node-lease
+rules:
+  - apiGroups: [coordination.k8s.io]
+    resources: [leases]
+    verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: rekindle-volume-rebind-leases
+  namespace: kube-node-lease
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: rekindle-volume-rebind-leases
 subjects:
   - apiGroup: rbac.authorization.k8s.io
     kind: Group

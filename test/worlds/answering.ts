@@ -1,8 +1,6 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { approveUpdate, decideUpdate, progressQuery } from '../../contracts/recovery/messages.ts';
 
-const lookMs = 400;
-
 export interface Answered {
   /** Stops answering, and gives what was asked: `approval`, or the code that parked a step. */
   stop(): Promise<readonly string[]>;
@@ -12,7 +10,7 @@ export interface Answered {
  * The person on call, who sees nothing but the recovery of the whole: approves each plan that is shown there, and has every parked step
  * tried again. Server and worker may be away meanwhile.
  */
-export function answerEverything(handle: WorkflowHandle): Answered {
+export function answerEverything(handle: WorkflowHandle, lookMs = 400): Answered {
   const asked: string[] = [];
   let over = false;
   const look = async (): Promise<void> => {

@@ -75,11 +75,8 @@ export async function prepareDisaster(sandbox: Sandbox, shape: DisasterShape): P
   };
 }
 
-/**
- * The group of the zone must not replace its machines before the recovery comes to it: Kubernetes lets go of the volumes of a node that is
- * simply gone only after six minutes.
- */
-export async function breakEverything(
+/** The zone's group must not replace its instances, so that the nodes layer has launches to interrupt. */
+async function breakEverything(
   sandbox: Sandbox,
   claims: readonly Pick<ClaimWorld, 'namespace' | 'claim'>[],
 ): Promise<void> {

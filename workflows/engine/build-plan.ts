@@ -1,5 +1,12 @@
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
-import { joinFixes, type Plan, type PlanDraft, type PlanStep, type Verdict } from '../../contracts/recovery/plan.ts';
+import {
+  joinFixes,
+  type Plan,
+  type PlanDraft,
+  type PlanStep,
+  sumSeconds,
+  type Verdict,
+} from '../../contracts/recovery/plan.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
 import { duration } from '../../lib/text.ts';
 import type { Scenario, ScenarioContext, Step } from './scenario.ts';
@@ -17,7 +24,7 @@ export function buildPlan(slug: string, identity: unknown, draft: PlanDraft, ste
     ),
     hash: hashJson({ slug, identity, steps: lines.map(identifyStep) }),
     steps: lines,
-    recoveryTimeSeconds: lines.reduce((sum, { expectedSeconds }) => sum + expectedSeconds, 0),
+    recoveryTimeSeconds: sumSeconds(lines),
   };
 }
 
@@ -77,6 +84,7 @@ function planLine(step: Step): PlanStep {
     undo: step.undo?.title ?? null,
     expectedSeconds: step.expectedSeconds,
     pointOfNoReturn: step.pointOfNoReturn ?? null,
+    ...(step.concurrent && { concurrent: true }),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
+import { sumSeconds } from '../../contracts/recovery/plan.ts';
 import type { JournalState } from './journal.ts';
 import type { Step } from './scenario.ts';
 
@@ -15,13 +16,15 @@ export function etaSeconds(state: JournalState, now: number): number | null {
     alike.push((endedAt - startedAt) / 1000);
     taken.set(stemOf(id), alike);
   }
-  const planned = new Map(state.plan.steps.map(({ id, expectedSeconds }) => [id, expectedSeconds]));
-  return state.steps.reduce((sum, { id, state: standing, startedAt }) => {
-    if (standing !== 'pending' && standing !== 'running') return sum;
-    const expected = meanOf(taken.get(stemOf(id))) ?? planned.get(id) ?? 0;
-    const elapsed = standing === 'running' && startedAt !== null ? (now - startedAt) / 1000 : 0;
-    return sum + Math.max(0, expected - elapsed);
-  }, 0);
+  const planned = new Map(state.plan.steps.map((step) => [step.id, step]));
+  return sumSeconds(
+    state.steps.map(({ id, state: standing, startedAt }) => {
+      const isOpen = standing === 'pending' || standing === 'running';
+      const expected = meanOf(taken.get(stemOf(id))) ?? planned.get(id)?.expectedSeconds ?? 0;
+      const elapsed = standing === 'running' && startedAt !== null ? (now - startedAt) / 1000 : 0;
+      return { ...planned.get(id), expectedSeconds: isOpen ? Math.max(0, expected - elapsed) : 0 };
+    }),
+  );
 }
 
 /** Seconds by which the running step exceeds its estimate, or 0. */

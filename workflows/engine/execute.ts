@@ -1,4 +1,5 @@
-import { CancellationScope, CancelledFailure, isCancellation } from '@temporalio/workflow';
+import { CancellationScope, CancelledFailure, isCancellation, patched } from '@temporalio/workflow';
+import { groupConcurrent } from '../../contracts/recovery/plan.ts';
 import type { Decision } from '../../contracts/recovery/progress.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import type { Journal } from './journal.ts';
@@ -20,22 +21,17 @@ export interface Execution {
 /** Runs the remaining steps in order, then restores everything that was suspended. */
 export async function executeSteps(steps: readonly Step[], execution: Execution): Promise<void> {
   const { journal, gate, undo, checkpoints } = execution;
-  for (const step of steps) {
+  for (const [index, step] of steps.entries()) {
     const { state } = journal.step(step.id);
     if (state === 'done' || state === 'skipped') continue;
     await gate.pass();
     await execution.betweenSteps();
     if (checkpoints !== null) await checkpoints.before(step);
     stopWhenCancelled();
-    undo.begin(step);
-    journal.begin(step.id);
-    setActivitySummary(step.title);
-    const detail = await runUntilResolved(step.id, step.title, allowedFor(step), execution, step.run);
-    if (detail === null) {
-      journal.end(step.id, 'skipped', 'skipped by an operator');
-      journal.state.problems.push(toSkippedProblem(step.target, step.title));
+    if (steps[index + 1]?.concurrent && patched('concurrent-steps')) {
+      await runConcurrently(groupConcurrent(steps.slice(index))[0] ?? [], execution);
     } else {
-      journal.end(step.id, 'done', detail);
+      endStep(step, await beginStep(step, execution), journal);
     }
   }
   if (checkpoints !== null) await checkpoints.before(null);
@@ -46,6 +42,38 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
     else journal.note(`${putBack.title}: ${typeof detail === 'string' ? detail : detail.left}`);
     undo.settled(step);
   }
+}
+
+function beginStep(step: Step, execution: Execution): Promise<string | null> {
+  execution.undo.begin(step);
+  execution.journal.begin(step.id);
+  setActivitySummary(step.title);
+  return runUntilResolved(step.id, step.title, allowedFor(step), execution, step.run);
+}
+
+/** `detail` is null if an operator skipped the step. */
+function endStep(step: Step, detail: string | null, journal: Journal): void {
+  journal.end(step.id, detail === null ? 'skipped' : 'done', detail ?? 'skipped by an operator');
+  if (detail === null) journal.state.problems.push(toSkippedProblem(step.target, step.title));
+}
+
+/** A step that waits for an operator does not block the others. One that ends the run cancels them, and waits for them before any rollback. */
+async function runConcurrently(steps: readonly Step[], execution: Execution): Promise<void> {
+  const { journal } = execution;
+  const scope = new CancellationScope();
+  const errors: unknown[] = [];
+  const run = async (step: Step): Promise<void> => {
+    try {
+      endStep(step, await beginStep(step, execution), journal);
+      const running = steps.find(({ id }) => !journal.isOver(id));
+      if (running !== undefined) setActivitySummary(running.title);
+    } catch (error) {
+      errors.push(error);
+      scope.cancel();
+    }
+  };
+  await scope.run(() => Promise.all(steps.map(run)));
+  if (errors.length > 0) throw errors[0];
 }
 
 /**

@@ -190,9 +190,9 @@ export class Journal {
     this.notePlan(plan.hash, plan.summary);
   }
 
-  beginChild(workflowId: string): void {
+  beginChild(workflowId: string, ofStep?: string): void {
     const { steps, children = [] } = this.state;
-    const stepId = steps.find(({ state }) => state === 'running')?.id ?? null;
+    const stepId = ofStep ?? steps.find(({ state }) => state === 'running')?.id ?? null;
     const others = children.filter((child) => child.workflowId !== workflowId || child.stepId !== stepId);
     const child = { workflowId, stepId, status: 'running', startedAt: this.#now(), endedAt: null };
     this.state.children = [...others, child].slice(-childLimit);
@@ -209,6 +209,11 @@ export class Journal {
     const step = this.state.steps.find((candidate) => candidate.id === id);
     if (step === undefined) throw new Error(`no step ${id} in the plan`);
     return step;
+  }
+
+  /** Whether the step is done, was skipped, or is not in the plan. */
+  isOver(id: string): boolean {
+    return this.state.steps.every((step) => step.id !== id || step.state === 'done' || step.state === 'skipped');
   }
 
   begin(id: string): void {

@@ -31,11 +31,12 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
 ): Promise<{ work: Work } | { result: RecoveryResult }> {
   const { settings } = admitted;
   let approved: PlanHashes | null = null;
+  let approvedFacts: Facts | undefined;
   for (;;) {
     run.journal.enter('assessing');
     await run.gate.pass();
     const context = run.context(settings);
-    const assess = () => logActivities(() => scenario.assess(admitted, context));
+    const assess = () => logActivities(() => scenario.assess(admitted, context, approvedFacts));
     const assessed = await attempt(run, 'assess', 'Assessment', assess);
     if ('ended' in assessed) return { result: assessed.ended };
     const { result: facts, calls } = assessed.value;
@@ -73,6 +74,7 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     const refused = await run.askFor();
     if (refused !== null) return { result: run.ending(refused.code, refused.message) };
     approved = hashes;
+    approvedFacts = hashes.isReplayed ? undefined : facts;
   }
 }
 

@@ -113,9 +113,10 @@ export class RecoveryRun {
       requester: () => this.#getRequester(),
       isPart: workflowInfo().parent !== undefined,
       paused: () => this.gate.paused,
-      partBegun: (workflowId) => {
+      isStepOpen: (stepId) => !this.journal.isOver(stepId),
+      partBegun: (workflowId, stepId) => {
         this.#parts.begun(workflowId);
-        this.journal.beginChild(workflowId);
+        this.journal.beginChild(workflowId, stepId);
       },
       partEnded: (workflowId, status = 'failed') => {
         this.#parts.ended(workflowId);
@@ -123,10 +124,10 @@ export class RecoveryRun {
       },
       approvalOf: (plan) => this.askFor(plan),
       plan: () => this.journal.state.plan,
-      report: (detail) => {
+      report: (detail, stepId) => {
         reportWait(detail);
         const running = this.journal.state.steps.find(({ state }) => state === 'running');
-        if (running !== undefined) this.journal.detail(running.id, detail);
+        if (running !== undefined) this.journal.detail(stepId ?? running.id, detail);
         // A repeated message is one entry.
         else if (this.journal.state.timeline.at(-1)?.what !== detail) this.journal.note(detail);
       },

@@ -22,15 +22,17 @@ export interface ScenarioContext extends RecoveryIdentity {
   /** Whether an operator has paused the recovery. Steps forward this to their child recoveries. */
   paused(): boolean;
   /** Call at the start and end of a child recovery. In between, its questions are shown here. */
-  partBegun(workflowId: string): void;
+  partBegun(workflowId: string, stepId?: string): void;
   /** `status` is that of the child's result; absent if it has none. */
   partEnded(workflowId: string, status?: string): void;
   /** Waits for approval of a plan that a step created later. Returns null if approved, else the refusal. */
   approvalOf(plan: Plan): Promise<{ readonly code: Code; readonly message: string } | null>;
   /** The approved plan; null before there is one. */
   plan(): Plan | null;
-  /** Shows one line under the running step, or in the timeline if no step runs. Never a secret. */
-  report(detail: string): void;
+  /** Shows one line under the running step, or in the timeline if no step runs. Never a secret. A concurrent step passes its id. */
+  report(detail: string, stepId?: string): void;
+  /** Whether another step is still to be done. Lets a concurrent step wait for it. */
+  isStepOpen?(stepId: string): boolean;
   /** Sets the drill section of the report; the last call wins. `target` replaces the recovery's target. */
   record(drill: DrillRecord, target?: string): void;
 }
@@ -104,7 +106,8 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   target(input: Input): string;
   /** The cluster that is changed and leased. Default: the input's `cluster`. */
   actsOn?(input: Input): string;
-  assess(admitted: Admitted<Input>, context: ScenarioContext): Promise<Facts>;
+  /** `approved` are the facts of the plan that has just been approved, if this assessment confirms that plan. */
+  assess(admitted: Admitted<Input>, context: ScenarioContext, approved?: Facts): Promise<Facts>;
   decide(admitted: Admitted<Input>, facts: Facts, now: number): Verdict<Work>;
   /**
    * What the plan hash covers besides the steps: the work without its display text and estimates, plus every fact about risk or data loss that

@@ -28,6 +28,23 @@ class ThrottledOnly extends AdaptiveRetryStrategy {
   }
 }
 
+/** Throttled responses within this window are one burst. */
+const burstMs = 1_000;
+
+/**
+ * The SDK lowers its rate by 30% for each throttled response. Twenty concurrent recoveries that are throttled together would take it to the
+ * minimum of one call in 2 s, so a burst counts once.
+ */
+export class BurstRateLimiter extends DefaultRateLimiter {
+  #slowedAt = Number.NEGATIVE_INFINITY;
+
+  override updateClientSendingRate(response: { readonly errorType?: string }): void {
+    const slows = response.errorType === 'THROTTLING' && Date.now() - this.#slowedAt >= burstMs;
+    if (slows) this.#slowedAt = Date.now();
+    super.updateClientSendingRate(slows ? response : {});
+  }
+}
+
 const limiters = new Map<string, DefaultRateLimiter>();
 
 /**
@@ -41,7 +58,7 @@ export function sharedRetryStrategy(
   repeats: RetryMode = 'what-failed',
 ): AdaptiveRetryStrategy {
   const key = `${service}/${region}`;
-  const rateLimiter = limiters.get(key) ?? new DefaultRateLimiter();
+  const rateLimiter = limiters.get(key) ?? new BurstRateLimiter();
   limiters.set(key, rateLimiter);
   const Strategy = repeats === 'throttled-only' ? ThrottledOnly : AdaptiveRetryStrategy;
   return new Strategy(attempts, { rateLimiter });

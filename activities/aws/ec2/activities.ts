@@ -32,7 +32,8 @@ export interface Ec2Dependencies {
   readonly pace?: ActivityRuntime;
 }
 
-const pauses = { firstMs: 250, longestMs: 3_000, perLook: 1 } as const;
+/** A volume takes seconds, and the application is down meanwhile. Concurrent recoveries share each poll. */
+const pauses = { firstMs: 250, longestMs: 250, perLook: 1 } as const;
 
 /** EC2 appends thousands of encoded characters to an authorization error. */
 const maxErrorLength = 400;
@@ -190,8 +191,9 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
      */
     async waitVolumeAvailable(input) {
       const region = regions.region(input.region);
+      const vantage = await vantageOf(region);
       const settlement = await waitForVolumeState(region, input, pace);
-      const volume = await factsOf(region, input.volumeId, await vantageOf(region));
+      const volume = await factsOf(region, input.volumeId, vantage);
       return settlement === 'available'
         ? { outcome: 'available', volume }
         : { outcome: 'failed', state: settlement, volume };

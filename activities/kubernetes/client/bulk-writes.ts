@@ -40,6 +40,7 @@ export function bulkWrites({ cluster, send, settled }: BulkSources): BulkWrites 
         send(request),
       );
       settled.answered(overNewConnection);
+      settled.settleEarly();
       if (status >= 200 && status < 300) return JSON.parse(text) as KubernetesObject;
       throw translateStatus(status, statusBody(text), about, retryAfterSeconds);
     } catch (error) {

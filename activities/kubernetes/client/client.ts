@@ -411,7 +411,8 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
       // A server that has just started returns an incomplete group list without saying so.
       await get('/apis');
       await settled.settle('API discovery is incomplete', signal);
-      return discoverKinds(get);
+      // Its parallel requests open new connections, and a restore runs discovery several times.
+      return discoverKinds(get).finally(() => settled.settleEarly());
     },
     async create<T extends KubernetesObject>(kind: Kind, object: T) {
       const path = collectionPath(kind, object.metadata.namespace);

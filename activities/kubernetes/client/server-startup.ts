@@ -1,4 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { untilAborted } from '../../../lib/shared-reads.ts';
 import { serverNotReadyError } from './translate.ts';
 
 /** Delay between /readyz and the retry. The first response may predate readiness. */
@@ -19,6 +20,7 @@ export interface ServerProbe {
 export class ServerStartupGuard {
   readonly #watch: ServerProbe;
   #settled = false;
+  #early: Promise<void> | null = null;
 
   constructor(watch: ServerProbe) {
     this.#watch = watch;
@@ -37,10 +39,21 @@ export class ServerStartupGuard {
 
   /** Returns once responses can be trusted. Throws `unavailable` while the server is not ready. */
   async settle(doubted: string, signal?: AbortSignal): Promise<void> {
+    if (this.#early !== null) await untilAborted(this.#early, signal);
     if (this.#settled) return;
     if (!(await this.#watch.isReady(signal))) throw serverNotReadyError(doubted);
     await this.#watch.sleep(pauseMs, signal);
     this.#settled = true;
+  }
+
+  /** Starts to settle in the background, so that the pause overlaps with other work. After a failure, `settle` tries again. */
+  settleEarly(): void {
+    if (this.#settled) return;
+    this.#early ??= this.settle('')
+      .catch(() => {})
+      .finally(() => {
+        this.#early = null;
+      });
   }
 }
 

@@ -13,11 +13,14 @@ import {
 } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { kinds } from '../api/kinds.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { explainUndrained } from '../nodes/drain.ts';
+import { instanceIdOf, type Node } from '../nodes/node-objects.ts';
+import { listLiveNodes } from '../nodes/terminated-instances.ts';
 import type { PlannedNode, RetireInput } from './contract.ts';
 import { getGroupsByName } from './hold-groups.ts';
-import { HeldGroup, readyInstances } from './surge.ts';
+import { HeldGroup } from './surge.ts';
 
 /**
  * Terminates dead or drained instances in batches and decrements the desired capacity. Rechecks each one first: a dead
@@ -106,13 +109,14 @@ export async function requireDead(
   dead: readonly Pick<PlannedNode, 'instanceId'>[],
   pace: ActivityRuntime,
 ): Promise<readonly Machine[]> {
-  const [machines, ready] = await Promise.all([
+  const [machines, nodes] = await Promise.all([
     region.machines(
       dead.map(({ instanceId }) => instanceId),
       pace.signal(),
     ),
-    readyInstances(port, pace.signal()),
+    port.list<Node>(kinds.node, {}, pace.signal()),
   ]);
+  const ready = new Set((await listLiveNodes(port, nodes, machines, pace)).map(instanceIdOf));
   const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayBeAlive(machine));
   if (alive.length === 0) return machines;
   const description = alive

@@ -5,7 +5,7 @@
 
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import {
   type AutoScalingRegion,
   type Group,
@@ -237,6 +237,5 @@ function describeShortfall(
 }
 
 function idsOf(members: readonly GroupMember[]): string {
-  const ids = members.map(({ instanceId }) => instanceId);
-  return ids.length > 5 ? `${ids.slice(0, 5).join(', ')} and ${ids.length - 5} more` : ids.join(', ');
+  return formatList(members.map(({ instanceId }) => instanceId));
 }

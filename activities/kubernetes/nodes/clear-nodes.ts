@@ -1,5 +1,7 @@
+import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
+import type { Machine } from '../../aws/autoscaling/contract.ts';
 import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -18,17 +20,18 @@ import {
   staysIndefinitely,
   staysWithNode,
 } from './pods-of-nodes.ts';
+import { deleteAttachment, findAttachedInstance, forceDeletePod, listLiveNodes } from './terminated-instances.ts';
 
 /** Concurrent deletions. */
 const concurrency = 10;
 
 /**
- * Waits until dead nodes have no pods or VolumeAttachments. Kubernetes normally removes them through the
- * out-of-service taint and pod garbage collection. After `patienceSeconds`, and only after EC2 confirms again that the
- * instance is dead, this force-deletes stuck pods, then the Node of a terminated instance, then pods that tolerate
- * every taint. It never deletes VolumeAttachments or removes finalizers.
- * Clear fenced nodes before terminating their instances: without the Node and its taint, Kubernetes waits six minutes
- * to detach a volume.
+ * Waits until dead nodes have no pods or VolumeAttachments. Each deletion directly follows EC2's confirmation that the instance is dead:
+ * - at once: the pods of a terminated instance, its VolumeAttachments if its Node is gone, and Terminating pods on a fenced node, which
+ *   Kubernetes would collect only every 20 s;
+ * - after `patienceSeconds`: other stuck pods, then the Node of a terminated instance, then pods that tolerate every taint.
+ * It never removes finalizers. Clear fenced nodes before terminating their instances: without the Node and its taint, Kubernetes needs up
+ * to a minute to notice a detach.
  */
 export async function clearNodes(
   port: KubernetesPort,
@@ -38,7 +41,7 @@ export async function clearNodes(
 ): Promise<string> {
   const began = pace.began();
   const patience = began + input.patienceSeconds * 1000;
-  const forced = { pods: 0, nodes: 0 };
+  const forced = { pods: 0, nodes: 0, attachments: 0 };
   const check = async () => {
     const contents = selectNodes(await readNodeContents(port, input.nodes, pace.signal()), input);
     const all = podsOf(contents);
@@ -54,9 +57,10 @@ export async function clearNodes(
         forced.pods + forced.nodes === 0
           ? ''
           : `; force-deleted ${plural(forced.pods, 'pod')} and ${plural(forced.nodes, 'Node object')}`;
-      return { done: `cleared ${plural(contents.theirs.length, 'dead node')}${by}` };
+      const detached = forced.attachments === 0 ? '' : `; deleted ${plural(forced.attachments, 'VolumeAttachment')}`;
+      return { done: `cleared ${plural(contents.theirs.length, 'dead node')}${by}${detached}` };
     }
-    if (pace.now() >= patience) await forceDelete(port, region, contents, input.which, forced, pace);
+    await forceDelete(port, region, contents, { which: input.which, isOverdue: pace.now() >= patience }, forced, pace);
     const description = pods.length === 0 ? '' : ` (${describePods(pods)})`;
     return {
       missing: `${plural(pods.length, 'pod')}${description} and ${plural(attachments.length, 'VolumeAttachment')} remain on dead nodes`,
@@ -89,8 +93,8 @@ async function forceDelete(
   port: KubernetesPort,
   region: AutoScalingRegion,
   contents: NodeContents,
-  which: ClearNodesInput['which'],
-  forced: { pods: number; nodes: number },
+  { which, isOverdue }: { readonly which: ClearNodesInput['which']; readonly isOverdue: boolean },
+  forced: { pods: number; nodes: number; attachments: number },
   pace: ActivityRuntime,
 ): Promise<void> {
   const { nodes, theirs } = contents;
@@ -98,28 +102,38 @@ async function forceDelete(
     theirs.map(({ instanceId }) => instanceId),
     pace.signal(),
   );
-  const proved = theirs.filter(({ node }, index) => {
-    const [machine, object] = [machines[index], nodes.get(node)];
-    return machine !== undefined && isConfirmedDead(machine) && (object === undefined || !isReady(object));
-  });
-  const names = new Set(proved.map(({ node }) => node));
-  // A pod that was already force-deleted is waiting for its finalizers.
-  const due = podsOf(contents).filter(
-    (pod) =>
-      names.has(pod.spec.nodeName ?? '') &&
-      !(stays(pod, which) && nodes.has(pod.spec.nodeName ?? '')) &&
-      pod.metadata.deletionGracePeriodSeconds !== 0,
+  const live = new Set(
+    (await listLiveNodes(port, nodes.values(), machines, pace)).map(({ metadata }) => metadata.name),
   );
-  await forEachLimited(due, concurrency, async ({ metadata: { name, namespace, uid = '' } }) => {
-    if (await port.remove(kinds.pod, { name, namespace }, { uid }, 0)) forced.pods += 1;
+  const select = (accepts: (machine: Machine) => boolean) =>
+    theirs.filter(({ node }, index) => machines[index] !== undefined && accepts(machines[index]) && !live.has(node));
+  const terminated = select(({ state }) => state === 'terminated');
+  const due = podsOf({ ...contents, theirs: select(isConfirmedDead) }).filter((pod) => {
+    const node = nodes.get(pod.spec.nodeName ?? '');
+    if (node !== undefined && stays(pod, which)) return false;
+    const isFenced = node?.metadata.annotations?.[fencedByAnnotation] !== undefined;
+    if (isOverdue || (isFenced && pod.metadata.deletionTimestamp !== undefined)) return true;
+    return terminated.some((one) => one.node === pod.spec.nodeName);
   });
-  // A terminated instance never returns, so delete its Node as the cloud controller would.
+  await forEachLimited(due, concurrency, async (pod) => {
+    if (await forceDeletePod(port, pod)) forced.pods += 1;
+  });
+  const withoutNode = terminated.filter(
+    ({ node, instanceId }) =>
+      !nodes.has(node) && findAttachedInstance(contents.attachments.get(node) ?? []) === instanceId,
+  );
+  await forEachLimited(attachmentsOf({ ...contents, theirs: withoutNode }), concurrency, async (attachment) => {
+    if (await deleteAttachment(port, attachment)) forced.attachments += 1;
+  }).catch((error: unknown) => {
+    // With the role of release 0.1.0, Kubernetes detaches them after six minutes.
+    if (!(error instanceof RekindleError) || error.code !== 'forbidden') throw error;
+  });
   if (which !== 'all') return;
-  const terminated = proved.filter(({ instanceId, node }) => {
-    const machine = machines.find((one) => one.instanceId === instanceId);
-    return machine?.state === 'terminated' && nodes.get(node)?.metadata.deletionTimestamp === undefined;
-  });
-  await forEachLimited(terminated, concurrency, async ({ node, nodeUid }) => {
-    if (nodes.has(node) && (await port.remove(kinds.node, { name: node }, { uid: nodeUid }))) forced.nodes += 1;
+  // A terminated instance never returns, so delete its Node as the cloud controller would. That controller waits for NotReady.
+  await forEachLimited(terminated, concurrency, async ({ node: name, nodeUid }) => {
+    const node = nodes.get(name);
+    if (node === undefined || node.metadata.deletionTimestamp !== undefined) return;
+    const isDue = isOverdue || (isReady(node) && !contents.attachments.has(name));
+    if (isDue && (await port.remove(kinds.node, { name }, { uid: nodeUid }))) forced.nodes += 1;
   });
 }

@@ -20,7 +20,7 @@ export interface NodeView {
   readonly instanceId: string | null;
   readonly zone: string;
   readonly ready: 'True' | 'False' | 'Unknown';
-  /** The last transition of the Ready condition, ISO 8601. */
+  /** The last transition of the Ready condition, or the last heartbeat of a Ready node that has missed one. ISO 8601. */
   readonly since: string | null;
   /** Seconds since that transition. */
   readonly sinceSeconds: number;
@@ -30,6 +30,8 @@ export interface NodeView {
   readonly message: string | null;
   /** Seconds since the kubelet renewed its Lease; null without one. */
   readonly leaseAgeSeconds: number | null;
+  /** Absent in the results of release 0.1.0, whose runs wait until Kubernetes marks the node NotReady. */
+  readonly hasMissedHeartbeat?: true;
   readonly controlPlane: boolean;
   /** Counts for this node. `pods` includes `statefulPods`. */
   readonly pods: number;
@@ -62,10 +64,12 @@ export interface PendingPods {
 export type ReadyNode = readonly [instanceId: string | null, zone: string];
 
 export interface NodesView {
-  /** Unhealthy nodes, nodes requested by name, and one Ready Fargate or hybrid node. */
+  /** Unhealthy or silent nodes, nodes requested by name, and one Ready Fargate or hybrid node. */
   readonly nodes: readonly NodeView[];
   /** All others. */
   readonly ready: readonly ReadyNode[];
+  /** Deleted Nodes that still have VolumeAttachments; absent when there are none. */
+  readonly deleted?: readonly { readonly node: string; readonly instanceId: string }[];
   /** Requested names that match no node. */
   readonly unknown: readonly string[];
   /** Control plane and etcd nodes. */

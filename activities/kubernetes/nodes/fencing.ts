@@ -7,7 +7,8 @@ import { recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { FenceInput } from './contract.ts';
-import { fencedByAnnotation, isReady, type Node, outOfService, patchNode } from './node-objects.ts';
+import { fencedByAnnotation, type Node, outOfService, patchNode } from './node-objects.ts';
+import { listLiveNodes } from './terminated-instances.ts';
 
 /** Small enough that the EC2 state is only seconds old when the last taint is set. */
 const nodesPerCheck = 100;
@@ -16,7 +17,7 @@ const concurrency = 10;
 
 /**
  * Sets the out-of-service taint on nodes whose instance EC2 has just reported as stopped or terminated. Leaves others
- * for a later call, and never taints a Ready node.
+ * for a later call, and never taints a node whose kubelet still reports.
  */
 export async function fenceNodes(
   port: KubernetesPort,
@@ -40,10 +41,8 @@ export async function fenceNodes(
       return machine !== undefined && isConfirmedDead(machine);
     });
     unproved += there.length - proved.length;
-    const back = proved.find(({ node }) => {
-      const found = present.get(node);
-      return found !== undefined && isReady(found);
-    });
+    const live = await listLiveNodes(port, present.values(), machines, pace);
+    const back = proved.find(({ node }) => live.some(({ metadata }) => metadata.name === node));
     if (back !== undefined) {
       const description = `EC2 reports ${back.instanceId} as ${state.get(back.instanceId)?.state}`;
       throw new RekindleError('machine-alive', `node ${back.node} is Ready, although ${description}`);

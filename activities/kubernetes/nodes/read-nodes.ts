@@ -1,3 +1,4 @@
+import { missedHeartbeatSeconds } from '../../../contracts/aws-states.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
@@ -10,8 +11,6 @@ import {
   instanceIdOf,
   isReady,
   karpenterKinds,
-  type Lease,
-  leaseNamespace,
   listShiftedZones,
   listUnhealthyConditions,
   type Node,
@@ -23,6 +22,7 @@ import {
 } from './node-objects.ts';
 import { controllerOf } from './pods-of-nodes.ts';
 import { sortPending } from './scheduling.ts';
+import { findAttachedInstance, readLeaseAges } from './terminated-instances.ts';
 
 /** Length limits for conditions, which are untrusted input. */
 const longest = { reason: 60, message: 200 };
@@ -40,34 +40,38 @@ export async function readNodes(
   now: number,
   signal: AbortSignal,
 ): Promise<NodesView> {
-  const [nodes, leases, pods, attachments, others] = await Promise.all([
+  const [nodes, leaseAges, pods, attachments, others] = await Promise.all([
     port.list<Node>(nodeKinds.node, {}, signal),
-    port.list<Lease>(nodeKinds.lease, { namespace: leaseNamespace }, signal),
+    readLeaseAges(port, now, signal),
     port.list<Pod>(kinds.pod, {}, signal),
     port.list<VolumeAttachment>(kinds.attachment, {}, signal),
     findRepairers(port, signal),
   ]);
   const repairers = [...others.names, ...managedGroups(nodes)];
   const witness = nodes.find((node) => isReady(node) && ['fargate', 'hybrid'].includes(getComputeType(node) ?? ''));
+  const hasMissedHeartbeat = ({ metadata }: Node) => (leaseAges.get(metadata.name) ?? 0) > missedHeartbeatSeconds;
   const [detailed, plain] = partition(
     nodes,
     (node) =>
       !isReady(node) ||
+      hasMissedHeartbeat(node) ||
       named.includes(node.metadata.name) ||
       listUnhealthyConditions(node).length > 0 ||
       node === witness,
   );
   const nodeClaims = await readNodeClaims(port, detailed, signal);
   const shiftedZones = listShiftedZones(nodes);
-  const renewed = new Map(leases.map(({ metadata, spec }) => [metadata.name, Date.parse(spec?.renewTime ?? '')]));
   const podsOf = groupBy(pods, ({ spec }) => spec.nodeName ?? '');
   const attached = groupBy(attachments, ({ spec }) => spec.nodeName);
   const view = (node: Node): NodeView => {
     const { name, uid = '' } = node.metadata;
     const condition = readyCondition(node);
     const bound = podsOf.get(name) ?? [];
-    const lease = renewed.get(name);
-    const since = Date.parse(condition?.lastTransitionTime ?? node.metadata.creationTimestamp ?? '');
+    const age = leaseAges.get(name);
+    const since =
+      isReady(node) && hasMissedHeartbeat(node)
+        ? Math.round(now - (age ?? 0) * 1000)
+        : Date.parse(condition?.lastTransitionTime ?? node.metadata.creationTimestamp ?? '');
     const troubles = listUnhealthyConditions(node);
     const computeType = getComputeType(node);
     const nodeClaim = nodeClaims.get(node.spec.providerID ?? '');
@@ -83,7 +87,8 @@ export async function readNodes(
         type === 'Ready' ? vendorMessage(reason, longest.reason) : type,
       ),
       message: vendorMessage(troubles[0]?.message ?? '', longest.message) || null,
-      leaseAgeSeconds: lease === undefined || Number.isNaN(lease) ? null : Math.round((now - lease) / 1000),
+      leaseAgeSeconds: age === undefined ? null : Math.round(age),
+      ...(hasMissedHeartbeat(node) && { hasMissedHeartbeat: true }),
       controlPlane: isControlPlane(node),
       pods: bound.length,
       statefulPods: bound.filter((pod) => controllerOf(pod)?.kind === 'StatefulSet').length,
@@ -93,7 +98,12 @@ export async function readNodes(
     };
   };
   const names = new Set(nodes.map(({ metadata }) => metadata.name));
+  const deleted = [...attached].flatMap(([node, ofNode]) => {
+    const instanceId = names.has(node) ? null : findAttachedInstance(ofNode);
+    return instanceId === null ? [] : { node, instanceId };
+  });
   return {
+    ...(deleted.length > 0 && { deleted }),
     nodes: detailed.map(view),
     ready: plain.map((node) => [instanceIdOf(node), zoneOf(node)]),
     unknown: named.filter((name) => !names.has(name)),

@@ -1,9 +1,11 @@
 import { readableMembers } from '../../../lib/readable-members.ts';
+import type { AutoScalingRegion } from '../../aws/autoscaling/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
 import { instanceIdOf, type Node } from '../nodes/node-objects.ts';
+import { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import { holdWorkload, releaseWorkload } from '../workloads/hold-pod.ts';
 import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } from '../workloads/pause-reconcilers.ts';
 import type { ClaimActivities, ReadVolumeUsersInput, VolumeUser, VolumeUsers } from './contract.ts';
@@ -17,11 +19,19 @@ import { readBinding, readReadiness, waitClaimBound, waitWorkloadQuiet, waitWork
 
 export interface ClaimDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
+  /** EC2 in the cluster's region. Without it, pods and volumes on terminated instances are left to Kubernetes. */
+  instancesOf?(cluster: string): AutoScalingRegion;
   readonly pace?: ActivityRuntime;
 }
 
-export function createClaimActivities({ clusters, pace = activityRuntime }: ClaimDependencies): ClaimActivities {
+export function createClaimActivities({
+  clusters,
+  instancesOf,
+  pace = activityRuntime,
+}: ClaimDependencies): ClaimActivities {
   const open = ({ cluster }: { readonly cluster: string }) => clusters.cluster(cluster);
+  const createCleaner = (input: { readonly cluster: string }) =>
+    instancesOf && new TerminatedInstanceCleaner(open(input), instancesOf(input.cluster), pace);
   return {
     /** Safe to retry: reads only. */
     readClaimFacts: async (input) => readClaimFacts(open(input), input, pace.signal()),
@@ -39,7 +49,7 @@ export function createClaimActivities({ clusters, pace = activityRuntime }: Clai
     dryRunChanges: async (input) => dryRunChanges(open(input), input, pace.signal()),
 
     /** Safe to retry: a holder is added once, and only the first holder records the previous state. */
-    holdWorkload: async (input) => holdWorkload(open(input), input, pace),
+    holdWorkload: async (input) => holdWorkload(open(input), input, pace, createCleaner(input)),
 
     /** Safe to retry: does nothing unless this recovery is a holder. */
     releaseWorkload: async (input) => releaseWorkload(open(input), input, pace),
@@ -56,8 +66,8 @@ export function createClaimActivities({ clusters, pace = activityRuntime }: Clai
     /** Safe to retry, as `releaseWorkload`. */
     resumeReconcilers: async (input) => resumeReconcilers(open(input), input, pace),
 
-    /** Safe to retry: reads only. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
-    waitWorkloadQuiet: async (input) => waitWorkloadQuiet(open(input), input, pace),
+    /** Safe to retry: deletes by uid, and only on terminated instances. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
+    waitWorkloadQuiet: async (input) => waitWorkloadQuiet(open(input), input, pace, createCleaner(input)),
 
     /** Safe to retry: the previous reclaim policy is recorded only once. */
     retainVolume: async (input) => retainVolume(open(input), input),

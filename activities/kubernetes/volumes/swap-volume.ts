@@ -2,7 +2,7 @@ import { listBlockingPvFinalizers } from '../../../contracts/finalizers.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { eagerIntervals, poll } from '../../runtime/polling.ts';
 import {
   formerPolicyAnnotation,
   reboundAnnotation,
@@ -158,16 +158,23 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
   if (foreign !== undefined) {
     throw new RekindleError('volume-object-guarded', `PV ${name} has the finalizer ${foreign}`);
   }
-  await poll(pace, limitSeconds, 'not-yet', async () => {
-    const volume = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
-    if (volume === null || volume.metadata.uid !== uid) return { done: true };
-    if (volume.metadata.deletionTimestamp === undefined) {
-      await port.remove(kinds.volume, { name }, { uid });
-    } else if ((volume.metadata.finalizers ?? []).length > 0) {
-      await removeFinalizers(port, volume);
-    }
-    return { missing: `PV ${name} is being deleted` };
-  });
+  await poll(
+    pace,
+    limitSeconds,
+    'not-yet',
+    async () => {
+      const volume = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
+      if (volume === null || volume.metadata.uid !== uid) return { done: true };
+      if (volume.metadata.deletionTimestamp === undefined) {
+        await port.remove(kinds.volume, { name }, { uid });
+      } else if ((volume.metadata.finalizers ?? []).length > 0) {
+        await removeFinalizers(port, volume);
+      }
+      return { missing: `PV ${name} is being deleted` };
+    },
+    pace.now(),
+    eagerIntervals,
+  );
 }
 
 async function removeFinalizers(port: KubernetesPort, { metadata }: PersistentVolume): Promise<void> {

@@ -9,6 +9,7 @@ import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, VolumeAttachment, Workload } from '../api/objects.ts';
 import { describePodState } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
 import { findMember, isReady, listMemberNames } from '../workloads/members.ts';
@@ -33,8 +34,10 @@ export async function waitWorkloadQuiet(
   port: KubernetesPort,
   input: WaitQuietInput,
   pace: ActivityRuntime,
+  cleaner?: TerminatedInstanceCleaner,
 ): Promise<string> {
   const { namespace, claim, volumeName, completedPodsCount, limitSeconds, workloads = [], heldPod } = input;
+  const withNotes = (status: string) => `${status}${cleaner?.notes ?? ''}`;
   return poll(pace, limitSeconds, 'workload-not-quiet', async () => {
     // Check controllers before pods: once they have observed the stop, they create no more.
     for (const workload of workloads) {
@@ -49,23 +52,26 @@ export async function waitWorkloadQuiet(
         throw new RekindleError('hold-reverted', `${target} was recreated by its StatefulSet`);
       // An unscheduled pod uses nothing, but the controller recreates the deleted PVCs of a pod that is still Pending.
       const { nodeName } = member.spec;
-      if (!isCompleted(member) && (nodeName !== undefined || completedPodsCount))
-        return { missing: `${target} has not terminated yet (node: ${nodeName ?? 'none'})` };
+      const mayRun = nodeName !== undefined && !(await cleaner?.releasePod(member));
+      if (!isCompleted(member) && (mayRun || completedPodsCount))
+        return { missing: withNotes(`${target} has not terminated yet (node: ${nodeName ?? 'none'})`) };
     }
     const pods = all.filter(
       (pod) => pod !== member && podUsesClaim(pod.spec, claim) && (completedPodsCount || !isCompleted(pod)),
     );
     if (pods.length > 0) {
-      return { missing: `the PVC is still used by ${plural(pods.length, 'pod')}: ${names(pods)}` };
+      for (const pod of pods) await cleaner?.releasePod(pod);
+      return { missing: withNotes(`the PVC is still used by ${plural(pods.length, 'pod')}: ${names(pods)}`) };
     }
     const attachments = (await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal())).filter(
       ({ spec }) => volumeName !== null && spec.source.persistentVolumeName === volumeName,
     );
     if (attachments.length > 0) {
       const nodes = attachments.map(({ spec }) => spec.nodeName).join(', ');
-      return { missing: `the volume is still attached to ${nodes}` };
+      for (const attachment of attachments) await cleaner?.releaseAttachment(attachment);
+      return { missing: withNotes(`the volume is still attached to ${nodes}`) };
     }
-    return { done: 'no pod uses the PVC, and its volume is detached' };
+    return { done: withNotes('no pod uses the PVC, and its volume is detached') };
   });
 }
 

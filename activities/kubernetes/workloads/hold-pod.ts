@@ -5,10 +5,11 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { type PollResult, poll } from '../../runtime/polling.ts';
+import { eagerIntervals, type PollResult, poll } from '../../runtime/polling.ts';
 import { kinds, type ObjectRef } from '../api/kinds.ts';
 import type { Pod, Workload } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import type { HeldWorkload, HoldWorkloadInput, PodHold, ReleasedWorkload, ReleaseWorkloadInput } from './contract.ts';
 import { type HoldRecord, holdMethodOf, holdRecordOf, isHeldBy } from './hold-methods.ts';
 import { holdObject, releaseObject } from './hold-object.ts';
@@ -28,6 +29,7 @@ export async function holdPod(
   { name, overridesBudget }: PodHold,
   holder: RecoveryIdentity,
   pace: ActivityRuntime,
+  cleaner?: TerminatedInstanceCleaner,
 ): Promise<HoldRecord | null> {
   const ref = { kind: 'Pod', namespace, name };
   const target = `pod ${namespace}/${name}`;
@@ -40,7 +42,10 @@ export async function holdPod(
     const isTerminating = pod.metadata.deletionTimestamp !== undefined;
     const hasFinalizer = holdMethodOf('Pod').holds(pod);
     // The API server accepts no new finalizer on a terminating object.
-    if (isTerminating && !hasFinalizer) return { missing: `${target} is terminating on node ${pod.spec.nodeName}` };
+    if (isTerminating && !hasFinalizer) {
+      await cleaner?.releasePod(pod);
+      return { missing: `${target} is terminating on node ${pod.spec.nodeName}` };
+    }
     const record = holdRecordOf(pod);
     if (!hasFinalizer || !isHeldBy(record, holder.recoveryId)) {
       await holdObject(port, ref, holder, pace);
@@ -49,7 +54,7 @@ export async function holdPod(
     if (isTerminating) return { done: record };
     return { missing: (await stopPod(port, pod, overridesBudget)) ?? `${target} is being stopped` };
   };
-  return poll(pace, limitSeconds, 'workload-not-quiet', check);
+  return poll(pace, limitSeconds, 'workload-not-quiet', check, pace.now(), eagerIntervals);
 }
 
 /**
@@ -82,6 +87,7 @@ export async function holdWorkload(
   port: KubernetesPort,
   input: HoldWorkloadInput,
   pace: ActivityRuntime,
+  cleaner?: TerminatedInstanceCleaner,
 ): Promise<HeldWorkload> {
   const { workload, pod, recoveryId, workflowId } = input;
   const holder = { recoveryId, workflowId };
@@ -89,7 +95,7 @@ export async function holdWorkload(
   const record =
     pod === undefined
       ? await holdObject(port, workload, holder, pace)
-      : await holdPod(port, workload.namespace, pod, holder, pace);
+      : await holdPod(port, workload.namespace, pod, holder, pace, cleaner);
   if (record === null && pod !== undefined)
     return { isPodAbsent: true, replicas: null, paused, alsoHeldBy: [], otherHolders: [] };
   if (record === null) throw new RekindleError('drifted', `${describeObject(workload)} was deleted after planning`);

@@ -1,6 +1,8 @@
 import { plural } from '../../../lib/text.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
-import type { AppliedChunk, AppliedObject, ApplyInput } from '../core/contract.ts';
+import type { AppliedChunk, AppliedObject, ApplyInput, PlannedObject } from '../core/contract.ts';
 import { storeList } from '../core/stored-list.ts';
 import { crdResource } from '../plan/definitions.ts';
 import { readModifiers } from '../transform/modifiers.ts';
@@ -52,8 +54,27 @@ export async function applyObjects(deps: RestoreDependencies, input: ApplyInput)
     });
     if (!whole) break;
     if (objects.some(({ resource }) => resource === crdResource)) await sources.kinds.established(objects);
+    await waitVolumesObserved(objects, sources);
   }
   return summarizeChunk(deps, input, done);
+}
+
+/** An idle PV controller needs milliseconds. If it is down, the restore goes on without it. */
+const volumeControllerMs = 3_000;
+
+/** A PVC that the PV controller sees before its PV is bound only at the next resync, up to 15 s later. */
+async function waitVolumesObserved(
+  objects: readonly PlannedObject[],
+  { port, pace, lanes }: ApplySources,
+): Promise<void> {
+  const names = new Set(objects.filter(({ resource }) => resource === kinds.volume.plural).map(({ name }) => name));
+  const until = pace.now() + volumeControllerMs;
+  while (names.size > 0 && pace.now() < until && !lanes.stopped) {
+    // The wait only saves time, so neither an error nor a cancel may lose the record of this chunk.
+    const volumes = await port.list<PersistentVolume>(kinds.volume).catch(() => []);
+    if (!volumes.some(({ metadata, status }) => names.has(metadata.name) && status?.phase === 'Pending')) return;
+    await pace.sleep(100).catch(() => {});
+  }
 }
 
 async function summarizeChunk(

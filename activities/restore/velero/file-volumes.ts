@@ -5,6 +5,7 @@
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
+import { formatList } from '../../../lib/text.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
@@ -193,7 +194,7 @@ export function assertUploaderSupported(
       : [];
   });
   if (lost.length === 0) return;
-  const some = `${lost.slice(0, maxNamed).join(', ')}${lost.length > maxNamed ? ` and ${lost.length - maxNamed} more` : ''}`;
+  const some = formatList(lost, maxNamed);
   const message = `the data of ${some} was backed up with restic, which Velero ${version} no longer supports: restore it with Velero 1.18`;
   throw new RekindleError('backup-not-usable', message);
 }

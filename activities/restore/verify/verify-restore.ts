@@ -44,7 +44,8 @@ export async function judgeRestored(deps: RestoreDependencies, input: VerifyRest
     autoscaled: indexAutoscaled(objects),
   };
   const unfilled = await findUnfilledClaims(cluster, fileVolumes(planned, infos, input.backup), input, pace.signal());
-  const until = pace.now() + adoptionSeconds * 1000;
+  const began = pace.now();
+  const until = began + adoptionSeconds * 1000;
   for (;;) {
     const live = await LiveKinds.of(cluster, pace.signal());
     const seen = await verifyObjects({ planned, savedOf, messages: index, live, context });
@@ -58,7 +59,8 @@ export async function judgeRestored(deps: RestoreDependencies, input: VerifyRest
       return { ...judgement, ...(unfilled.length > 0 && { filesMissing: true }) };
     }
     pace.report(`waiting for owners to adopt ${plural(seen.withoutOwner, 'object')}`);
-    await pace.sleep(pauseMs);
+    // Most controllers adopt at once, but each check reads every object.
+    await pace.sleep(Math.min(pauseMs, Math.max(500, pace.now() - began)));
   }
 }
 

@@ -4,7 +4,7 @@ import { getRecoveryId, recoveryAnnotations } from '../../kubernetes/api/annotat
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesClusters, KubernetesObject } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { eagerIntervals, poll } from '../../runtime/polling.ts';
 import { confirmApproved } from './approved-content.ts';
 import type { CreateRunInput, VeleroActivities } from './contract.ts';
 import type { SignedFiles } from './download.ts';
@@ -75,13 +75,20 @@ export function createVeleroActivities({
       }
       let server = null;
       try {
-        server = await poll(pace, input.limitSeconds, 'velero-silent', async () => {
-          const seen = await cluster.read<ServerStatusObject>(veleroKinds.serverStatusRequest, ref, pace.signal());
-          if (seen?.status?.phase !== 'Processed')
-            return { missing: `Velero in namespace ${namespace} has not processed the ServerStatusRequest yet` };
-          const plugins = (seen.status.plugins ?? []).map(({ kind, name }) => `${kind} ${name}`);
-          return { done: { version: seen.status.serverVersion ?? '', plugins: [...new Set(plugins)].sort() } };
-        });
+        server = await poll(
+          pace,
+          input.limitSeconds,
+          'velero-silent',
+          async () => {
+            const seen = await cluster.read<ServerStatusObject>(veleroKinds.serverStatusRequest, ref, pace.signal());
+            if (seen?.status?.phase !== 'Processed')
+              return { missing: `Velero in namespace ${namespace} has not processed the ServerStatusRequest yet` };
+            const plugins = (seen.status.plugins ?? []).map(({ kind, name }) => `${kind} ${name}`);
+            return { done: { version: seen.status.serverVersion ?? '', plugins: [...new Set(plugins)].sort() } };
+          },
+          pace.now(),
+          eagerIntervals,
+        );
       } catch (error) {
         if (!(error instanceof RekindleError && error.code === 'velero-silent')) throw error;
       } finally {

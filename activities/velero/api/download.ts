@@ -10,7 +10,7 @@ import { findObject } from '../../kubernetes/api/find-object.ts';
 import { kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { eagerIntervals, poll } from '../../runtime/polling.ts';
 import type { DownloadRequestObject, SecretObject, StorageLocationObject } from './objects.ts';
 import { veleroKinds } from './objects.ts';
 
@@ -64,12 +64,19 @@ export async function openFile(
     throw error;
   }
   try {
-    const url = await poll(pace, signingSeconds, 'velero-silent', async () => {
-      const seen = await cluster.read<DownloadRequestObject>(veleroKinds.downloadRequest, ref, pace.signal());
-      const { phase, downloadURL } = seen?.status ?? {};
-      if (phase === 'Processed' && downloadURL) return { done: downloadURL };
-      return { missing: `waiting for Velero to sign the URL for ${kind} of ${name}` };
-    });
+    const url = await poll(
+      pace,
+      signingSeconds,
+      'velero-silent',
+      async () => {
+        const seen = await cluster.read<DownloadRequestObject>(veleroKinds.downloadRequest, ref, pace.signal());
+        const { phase, downloadURL } = seen?.status ?? {};
+        if (phase === 'Processed' && downloadURL) return { done: downloadURL };
+        return { missing: `waiting for Velero to sign the URL for ${kind} of ${name}` };
+      },
+      pace.now(),
+      eagerIntervals,
+    );
     return await files.open(url, pace.signal(), () => listCaBundles(cluster, veleroNamespace, pace.signal()));
   } finally {
     await cluster.remove(veleroKinds.downloadRequest, ref).catch(() => false);

@@ -74,6 +74,8 @@ export async function volumeRebind(input: VolumeRebindInput, carry?: ContinueAsN
   return runRecovery(claims, input, carry);
 }
 
+export { volumeRebind as namespaceRestore, volumeRebind as nodeReplacement };
+
 interface WholeInput extends RecoveryInput {
   readonly work: ClusterPlanData;
 }

@@ -213,3 +213,74 @@ it('a recovery of the same claim that somebody else started is named, and keeps 
   expect(JSON.stringify(end)).toContain('scope-held');
   await client.workflow.getHandle(ids[0] ?? '').result();
 });
+
+/** Nodes, volumes of the priorities 1 and 3, and a namespace of priority 2. Each child runs until it is released. */
+async function startLayers() {
+  const cluster = `c-${randomUUID().slice(0, 8)}`;
+  const holds = { nodes: barrier(), first: barrier(), namespace: barrier(), last: barrier() };
+  const started: string[] = [];
+  const failing = new Set<string>();
+  onMend = async (name) => {
+    started.push(name);
+    await holds[name].wait();
+    if (failing.has(name)) throw ApplicationFailure.nonRetryable('no capacity', 'capacity-missing');
+  };
+  const plan = async (name, slug, rank) => {
+    const { part, ...planned } = await plannedPart(cluster, name);
+    return { ...planned, part: { slug, rank, input: { ...part.input, backup: 'latest', namespaces: ['shop'] } } };
+  };
+  const layers = [
+    { layer: 'nodes', parts: [await plan('nodes', 'node-replacement', 0)] },
+    { layer: 'data', parts: [await plan('last', 'volume-rebind', 3), await plan('first', 'volume-rebind', 1)] },
+    { layer: 'applications', parts: [await plan('namespace', 'namespace-restore', 2)] },
+  ].map((layer) => ({ ...layer, left: [] }));
+  const work = { cluster, namespaces: null, well: [], approval: 'whole', checkedNamespaces: [], layers };
+  const handle = await client.workflow.start('clusterRecovery', {
+    taskQueue,
+    workflowId: cluster,
+    args: [{ cluster, work }],
+  });
+  await expect.poll(() => started.toSorted()).toEqual(['first', 'last', 'nodes']);
+  return { handle, holds, started, failing };
+}
+
+it('restores volumes while nodes launch, and a namespace after the nodes and the volumes of higher priority', async () => {
+  const { handle, holds, started } = await startLayers();
+  const { children } = await handle.query(progressQuery);
+  expect(children?.map(({ stepId }) => stepId)).toEqual(['nodes', 'data', 'data']);
+  expect(children?.[1]?.workflowId).toMatch(/first$/);
+  holds.nodes.open();
+  await progressUntil(handle, 'the wait for volumes', ({ steps }) => steps[2].detail.includes('higher priority'));
+  expect(started).not.toContain('namespace');
+  holds.first.open();
+  holds.namespace.open();
+  const { steps } = await progressUntil(handle, 'the namespace', ({ steps }) => steps[2].state === 'done');
+  expect(steps[1].state).toBe('running');
+  holds.last.open();
+  expect(await result(handle)).toMatchObject({ status: 'recovered' });
+});
+
+it('an abort in one layer cancels the others, and waits for their rollback', async () => {
+  const { handle, holds, started, failing } = await startLayers();
+  failing.add('nodes');
+  holds.nodes.open();
+  for (const code of ['capacity-missing', 'child-not-recovered']) {
+    const { operatorRequest } = await progressUntil(handle, code, (now) => now.operatorRequest?.code === code);
+    await handle.executeUpdate(decideUpdate, {
+      args: [{ actor: 'kim', stepId: operatorRequest.stepId, decision: 'abort' }],
+    });
+  }
+  const { children } = await handle.query(progressQuery);
+  for (const { workflowId } of children.slice(1)) {
+    const listEvents = async () => (await client.workflow.getHandle(workflowId).fetchHistory()).events;
+    await expect
+      .poll(async () => (await listEvents()).some((one) => one.workflowExecutionCancelRequestedEventAttributes))
+      .toBe(true);
+  }
+  holds.first.open();
+  holds.last.open();
+  const ended = await result(handle);
+  expect(ended).toMatchObject({ status: 'cancelled', reason: expect.stringContaining('aborted by kim') });
+  for (const name of ['first', 'last']) expect(ended.undone.join()).toContain(`${name} is as lost as before`);
+  expect(started).not.toContain('namespace');
+});

@@ -1,4 +1,5 @@
-/** Somebody who replaces a member of etcd as the runbook says, as root on two hosts. */
+/** Follows the runbook's etcd procedures, as root on the control-plane hosts. */
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { renderRunbook } from '../../../client/runbook/runbook.ts';
 import { loadInventory } from '../../../config/load.ts';
@@ -6,8 +7,9 @@ import type { Inventory } from '../../../config/schema.ts';
 import { etcdctlEnvironment } from '../../../sandbox/hosts/etcdctl.ts';
 import type { HostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { binariesDirectory, linkParts } from '../../../sandbox/parts/binaries-directory.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
-import { commandsOf, openTerminal } from '../reader-of-runbook.ts';
+import { commandsOf, type Desk, openTerminal } from '../reader-of-runbook.ts';
 
 const title = 'replace one broken etcd member while the others have a quorum';
 
@@ -39,6 +41,40 @@ export async function replaceMemberByHand(
   }
 }
 
+export async function restoreSnapshotByHand(sandbox: Sandbox, desk: Desk): Promise<void> {
+  const blocks = commandsOf(runbookOf(sandbox, 'prod'), 'restore etcd from a snapshot on all control-plane hosts');
+  const [
+    ,
+    list = '',
+    download = '',
+    save,
+    stopClients,
+    stopEtcd,
+    token = '',
+    restore,
+    startEtcd,
+    startApi,
+    inspect = '',
+    startControllers,
+  ] = blocks;
+  // The hosts share one file system, so they read the download in place.
+  const own = openTerminal({ ...desk, places: [['scp -p', 'true']] });
+  const hosts = sandbox.hosts('prod').map((host) => rootOf(sandbox, host, join(desk.folder, 'etcd-snapshot.db')));
+  const onAllHosts = async (...commands: (string | undefined)[]) => {
+    for (const command of commands) await Promise.all(hosts.map((host) => host.type(command ?? 'false')));
+  };
+  try {
+    await own.type(list);
+    await own.type(download, { SNAPSHOT: (shown) => shown.match(/\S+\.db\b/g)?.at(-1) ?? '' });
+    await onAllHosts(save, stopClients, stopEtcd);
+    await onAllHosts(/^TOKEN=.*/m.exec(await own.type(token))?.[0], restore, startEtcd, startApi);
+    await waitFor('the API server', () => own.type(inspect), { timeoutMs: 300_000, intervalMs: 1_000 });
+    await onAllHosts(startControllers);
+  } finally {
+    await Promise.all([own, ...hosts].map((terminal) => terminal.close()));
+  }
+}
+
 /** All hosts of the sandbox have one address, so the runbook is given their names. */
 function runbookOf(sandbox: Sandbox, cluster: string): string {
   const inventory = structuredClone(loadInventory(sandbox.inventoryPath)) as Inventory;
@@ -50,12 +86,19 @@ function runbookOf(sandbox: Sandbox, cluster: string): string {
 }
 
 /** A host of the sandbox is a folder, and its member has a port of its own. */
-function rootOf(sandbox: Sandbox, host: HostDirectory) {
+function rootOf(sandbox: Sandbox, host: HostDirectory, snapshot = '') {
+  const peer = (one: HostDirectory) =>
+    /--initial-advertise-peer-urls=(\S+)/.exec(readFileSync(join(one.manifests, 'etcd.yaml'), 'utf8'))?.[1] ?? '';
   const client = (one: HostDirectory) => etcdctlEnvironment(one).ETCDCTL_ENDPOINTS ?? '';
   return openTerminal({
     folder: join(host.dir, 'root'),
     env: { PATH: `${host.bin}:${binariesDirectory(sandbox.context)}:${process.env.PATH}` },
     places: [
+      ['/var/tmp/etcd-snapshot.db', snapshot],
+      ['/var/lib/kubernetes-', join(host.dir, 'root', 'kubernetes-')],
+      // The folder of a sandbox host also holds its data and logs.
+      ['.tar.gz" /etc/kubernetes', `.tar.gz" ${host.pki} ${host.manifests}`],
+      ...sandbox.hosts(host.cluster).map((one) => [`https://${one.name}:2380`, peer(one)] as const),
       ['/etc/kubernetes', host.dir],
       ['/var/lib/etcd', host.etcd],
       ['https://127.0.0.1:2379', client(host)],

@@ -1,7 +1,8 @@
 /**
  * Checkpoints record a recovery outside Temporal, so that another run can finish it (docs/temporal-loss.md).
  * Invariants:
- * 1. A checkpoint is saved before each step that changes anything, so a successor repeats at most one such step.
+ * 1. A checkpoint is saved before each step that changes anything, so a successor repeats at most that step and those
+ * that run concurrently with it.
  * 2. The checkpoint records the start of a rollback, so a successor never continues from reverted changes.
  * 3. A superseded run neither continues nor rolls back: its changes belong to its successor.
  */
@@ -30,7 +31,7 @@ export interface Basis {
 }
 
 export interface Position {
-  /** The number of finished steps. Unless the run is rolling back, the next one may have begun. */
+  /** The number of steps before the first unfinished one. Unless the run is rolling back, the next one may have begun. */
   readonly through: number;
   readonly skipped: readonly string[];
   readonly undoing: boolean;
@@ -115,7 +116,8 @@ export class Checkpoints {
   #position(undoing: boolean): string {
     const { steps, problems } = this.#run.journal.state;
     const skipped = steps.filter(({ state }) => state === 'skipped').map(({ id }) => id);
-    const through = skipped.length + steps.filter(({ state }) => state === 'done').length;
+    const open = steps.findIndex(({ state }) => state !== 'done' && state !== 'skipped');
+    const through = open < 0 ? steps.length : open;
     return JSON.stringify({ ...this.#live, through, skipped, undoing, problems } satisfies Position);
   }
 

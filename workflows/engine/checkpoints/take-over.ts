@@ -1,7 +1,7 @@
 import { isCancellation, patched } from '@temporalio/workflow';
 import type { FoundCheckpoint, LostRun } from '../../../activities/storage/checkpoints/contract.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../../contracts/recovery/input.ts';
-import type { Plan } from '../../../contracts/recovery/plan.ts';
+import { groupConcurrent, type Plan, sumSeconds } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
 import { formatTime } from '../../../lib/text.ts';
@@ -69,8 +69,7 @@ export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>
 export function resume({ from, position }: TakenOver, steps: readonly Step[], undo: UndoStack, run: RecoveryRun): void {
   run.journal.state.problems.push(...position.problems);
   if (position.undoing) throw new AbortRequested(`lost run ${from}`, 'it had started to roll back');
-  const begun = steps[position.through];
-  if (begun !== undefined) undo.begin(begun);
+  for (const begun of groupConcurrent(steps.slice(position.through))[0] ?? []) undo.begin(begun);
 }
 
 /** A successor saves the original plan again, so that it can be taken over too. */
@@ -142,7 +141,7 @@ function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undo
     summary: `Take over lost run ${lost.recoveryId} and ${what}: ${plan.summary}`,
     // The plan's steps do not say what their rollbacks delete.
     ...(undoing && { unplanned: [{ stepId: 'rollback', name: 'the rollback' }] }),
-    recoveryTimeSeconds: rest.reduce((sum, { expectedSeconds }) => sum + expectedSeconds, 0),
+    recoveryTimeSeconds: sumSeconds(rest),
     approvalBecause: `run ${lost.recoveryId}, last seen at ${formatTime(lost.savedAt)}, is unknown to this Temporal: confirm that its workers are stopped and that the target has not been repaired manually`,
     warnings: [
       `this is the lost run's plan, and the input of this run is ignored; ${howToDiscard(lost)}`,

@@ -24,6 +24,8 @@ export class Gate {
   /** The plan that awaits approval. */
   #awaited: Extract<Question, { kind: 'approval' }> | null = null;
   #decision: OperatorDecision | null = null;
+  /** Concurrent steps ask one question at a time. */
+  #isAsking = false;
 
   constructor(journal: Journal, until: typeof condition = condition) {
     this.#journal = journal;
@@ -83,6 +85,8 @@ export class Gate {
     plan: Plan | null = this.#journal.state.plan,
   ): Promise<Approval | null> {
     if (plan === null) throw new Error('there is no plan to approve');
+    while (this.#isAsking) await this.#until(() => !this.#isAsking);
+    this.#isAsking = true;
     this.#approval = null;
     this.#awaited = { kind: 'approval', since: this.#journal.now(), plan, fourEyes };
     this.#journal.stand('awaiting-approval');
@@ -91,6 +95,7 @@ export class Gate {
       answered = await this.#until(() => this.#approval !== null, timeoutSeconds * 1000);
     } finally {
       this.#awaited = null;
+      this.#isAsking = false;
     }
     this.#journal.stand(null);
     return answered ? this.#approval : null;
@@ -114,6 +119,8 @@ export class Gate {
   /** Waits for an operator's decision. `abort` throws AbortRequested; the others are returned. */
   async park(stepId: string, title: string, error: unknown, allowed: readonly Decision[]): Promise<'retry' | 'skip'> {
     const { code, message, next } = failureFacts(error);
+    while (this.#isAsking) await this.#until(() => !this.#isAsking);
+    this.#isAsking = true;
     this.#decision = null;
     this.#journal.note(`${title} needs an operator: ${code}: ${message}`);
     this.#journal.state.operatorRequest = {
@@ -126,7 +133,11 @@ export class Gate {
       allowed,
     };
     this.#journal.stand('needs-operator');
-    await this.#until(() => this.#decision !== null);
+    try {
+      await this.#until(() => this.#decision !== null);
+    } finally {
+      this.#isAsking = false;
+    }
     const { decision, actor } = this.#decision as unknown as OperatorDecision;
     this.#journal.state.operatorRequest = null;
     this.#journal.stand(null);

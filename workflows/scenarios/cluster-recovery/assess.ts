@@ -6,7 +6,7 @@ import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
 import { previewChildAsOf } from './as-of.ts';
-import { type ChildSpec, previewChild } from './children.ts';
+import { type ChildSpec, previewChild, startOf } from './children.ts';
 import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
 import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
 import { layerNames } from './model.ts';
@@ -23,6 +23,7 @@ const maxConcurrentPreviews = 10;
 export async function assess(
   { input }: Admitted<ClusterRecoveryInput>,
   context: ScenarioContext,
+  approved?: ClusterFacts,
 ): Promise<ClusterFacts> {
   const seen: LayerAssessment[] = [];
   const ground = await createLayerContext(input, context);
@@ -32,7 +33,7 @@ export async function assess(
       seen.push({ layer, kind: 'later' });
       continue;
     }
-    const parts = await previewLayer(layer, ground, context);
+    const parts = await previewLayer(layer, ground, context, findReusable(layer, seen, approved));
     seen.push({ layer, kind: 'seen', parts });
     reachable = layer !== 'control-plane' || parts.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
   }
@@ -41,6 +42,26 @@ export async function assess(
     (one) => one.kind === 'seen' && one.parts.some(({ part }) => part.slug === 'zone-evacuation'),
   );
   return { layers: seen, criticalNamespaces, ...(isEvacuating && { impaired: await ground.impairedZones() }) };
+}
+
+/**
+ * The approved plans of many volumes. Each child plans again and asks if its hash has changed, so a second preview would only delay all of
+ * them. Damage in a lower layer can change every plan, and one question is then better than many.
+ */
+function findReusable(
+  layer: Layer,
+  below: readonly LayerAssessment[],
+  approved?: ClusterFacts,
+): readonly ChildPreview[] {
+  const listParts = (all: readonly LayerAssessment[]) => all.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
+  if (layer !== 'data' || approved === undefined) return [];
+  const lower = listParts([...below, ...approved.layers.slice(0, below.length)]);
+  const parts = listParts(approved.layers.filter((one) => one.layer === layer));
+  const isReusable =
+    parts.length > maxConcurrentPreviews &&
+    parts.every(({ foreseen }) => foreseen.kind === 'planned') &&
+    lower.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
+  return isReusable && patched('reuses-approved-volume-plans') ? parts : [];
 }
 
 /** The cluster and namespaces to assess. */
@@ -86,14 +107,17 @@ function listCritical(
   return criticalNamespaces.map(({ name }) => name).filter((name) => only?.includes(name) ?? true);
 }
 
-/** Previews the child recoveries that the layer needs now. */
+/** Previews the child recoveries that the layer needs now. Returns `approved` if it has exactly those. */
 export async function previewLayer(
   layer: Layer,
   ground: LayerContext,
   context: ScenarioContext,
+  approved: readonly ChildPreview[] = [],
 ): Promise<readonly ChildPreview[]> {
   context.report(`Assessing the ${layerNames[layer]}`);
   const parts = await listCandidateChildren(layer, ground);
+  const listIds = (some: readonly ChildSpec[]) => some.map((part) => startOf(part).workflowId).join();
+  if (listIds(approved.map(({ part }) => part)) === listIds(parts)) return approved;
   const { asOf } = ground;
   const preview =
     asOf === undefined

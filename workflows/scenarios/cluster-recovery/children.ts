@@ -11,7 +11,7 @@ import { scenario as volumeRebind } from '../volume-rebind/part.ts';
 import * as zoneContract from '../zone-evacuation/contract.ts';
 import { scenario as zoneEvacuation } from '../zone-evacuation/part.ts';
 
-/** A child recovery. Lower ranks run first, and equal ranks run concurrently. */
+/** A child recovery. Lower ranks start first. */
 export type ChildSpec = { readonly rank: number } & (
   | { readonly slug: 'etcd-restore'; readonly input: etcdContract.EtcdRestoreInput }
   | { readonly slug: 'node-replacement'; readonly input: nodeContract.NodeReplacementInput }

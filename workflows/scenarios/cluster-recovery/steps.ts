@@ -1,30 +1,18 @@
-import { ApplicationFailure, CancellationScope, CancelledFailure, isCancellation } from '@temporalio/workflow';
-import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
+import { ApplicationFailure, CancellationScope, CancelledFailure, condition } from '@temporalio/workflow';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
-import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
-import { detailOf } from '../../../contracts/recovery/result.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
-import { runChildRecovery } from '../../engine/child-recovery.ts';
-import { failureFacts } from '../../engine/failure.ts';
 import { type ActivityCall, logActivities } from '../../engine/legacy/activity-log.ts';
 import { findLegacyLayerHash, isReplayingLegacyPlan } from '../../engine/legacy/legacy-plans.ts';
-import { parentChecksOutcome } from '../../engine/outcome.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { type AssessmentScope, createLayerContext, previewLayer } from './assess.ts';
 import { type ChildSpec, startOf, subjectOf } from './children.ts';
 import type { Layer } from './contract.ts';
 import { anyChildNeedsApproval, leftParts, plannedParts } from './decide.ts';
 import { draftOf } from './draft.ts';
-import type {
-  ChildOutcome,
-  ChildPreview,
-  ClusterPlanData,
-  ClusterStepState,
-  LayerPlanData,
-  PlannedChild,
-} from './model.ts';
+import type { ChildOutcome, ChildPreview, ClusterPlanData, ClusterStepState, LayerPlanData } from './model.ts';
 import { hasEvacuation, layerNames } from './model.ts';
+import { type OpenChildren, runChildren } from './run-children.ts';
 
 /** The ETA estimate for a layer that is not planned yet. */
 const unknownSeconds = 300;
@@ -38,8 +26,18 @@ const layerTitles: Readonly<Record<Layer, string>> = {
 
 /** One step for each layer. Its child recoveries have their own rollbacks and reports. */
 export function steps(work: ClusterPlanData, memory: ClusterStepState, context: ScenarioContext): readonly Step[] {
+  const open: OpenChildren = new Map();
+  const getContext = (layer: Layer): ScenarioContext => ({
+    ...context,
+    report: (detail) => context.report(detail, layer),
+    partBegun: (workflowId) => context.partBegun(workflowId, layer),
+  });
+  // Everything needs the control plane, and `approveEach` promises one layer at a time.
+  const overlaps = (below: LayerPlanData | undefined): boolean =>
+    below !== undefined && below.layer !== 'control-plane' && work.approval !== 'each';
   return work.layers.map(
-    (layer): Step => ({
+    (layer, index): Step => ({
+      ...(overlaps(work.layers[index - 1]) && { concurrent: true }),
       id: layer.layer,
       title: getTitle(layer),
       target: targetOf(layer),
@@ -51,7 +49,7 @@ export function steps(work: ClusterPlanData, memory: ClusterStepState, context: 
         title: `Cancel the recovery of the ${layerNames[layer.layer]}`,
         run: async () => describeCancelledLayer(layer.layer, memory),
       },
-      run: () => recover(layer, work, memory, context),
+      run: () => recover(layer, { work, memory, open, context: getContext(layer.layer) }),
     }),
   );
 }
@@ -63,33 +61,47 @@ function getTitle(layer: LayerPlanData): string {
   return layer.parts?.every(({ part }) => part.slug === 'zone-evacuation') ? evacuate : `${evacuate}. ${title}`;
 }
 
+interface LayerRun {
+  readonly work: ClusterPlanData;
+  readonly memory: ClusterStepState;
+  readonly context: ScenarioContext;
+  readonly open: OpenChildren;
+}
+
+/**
+ * Volumes are restored while nodes launch, but not during an evacuation, which moves volumes itself. A namespace waits for the nodes,
+ * because Velero and admission webhooks run on them.
+ */
+function awaitsNodes(layer: Layer, { context, open }: LayerRun): boolean {
+  if ((layer !== 'data' && layer !== 'applications') || !context.isStepOpen?.('nodes')) return false;
+  const [first] = open.get('nodes') ?? [];
+  return layer === 'applications' || first?.part.slug !== 'node-replacement';
+}
+
 /** Idempotent: a child that succeeded in an earlier attempt has nothing to do. */
-async function recover(
-  { layer, parts, left }: LayerPlanData,
-  work: ClusterPlanData,
-  memory: ClusterStepState,
-  context: ScenarioContext,
-): Promise<string> {
+async function recover(planned: LayerPlanData, run: LayerRun): Promise<string> {
+  const { layer } = planned;
+  const { memory, context } = run;
+  if (awaitsNodes(layer, run)) {
+    context.report('Waiting for the nodes');
+    await condition(() => !awaitsNodes(layer, run) && !context.paused());
+  }
   const startedAt = memory.times[layer]?.startedAt ?? Date.now();
   memory.times[layer] = { startedAt, provedAt: null };
-  // Per-layer approval covers the layer's current state. Approval of the whole plan does not cover a layer that was
-  // not planned yet.
-  const look = parts === null || work.approval === 'each';
-  const assessLayer = async () =>
-    previewLayer(layer, await createLayerContext(getAssessmentScope(work), context), context);
-  const { result: seen, calls } = look ? await logActivities(assessLayer) : { result: null, calls: [] };
-  const open = seen === null ? (parts ?? []) : plannedParts(seen);
-  for (const { part, workflowId, code, next } of seen === null ? left : leftParts(seen)) {
-    memory.ended[workflowId] = { ...notRun(layer, part), detail: `cannot be recovered: ${code}`, next };
-  }
-  const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || anyChildNeedsApproval(seen));
-  const plan = asks ? await keepLegacyHash(planOfLayer(layer, seen), { layer, work, calls }, context) : null;
-  const refused = plan === null ? null : await context.approvalOf(plan);
-  if (refused === null) await runChildren(layer, open, { memory, context, agreed: asks || work.approval === 'whole' });
-  for (const { part } of refused === null ? [] : open) {
-    const detail = `${refused?.code}: ${refused?.message}`;
-    const next = 'Re-run the recovery when you are ready to approve it.';
-    memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), detail, next };
+  const isEarly = layer === 'data' && context.isStepOpen?.('nodes');
+  await planAndRun(planned, run);
+  // A volume may have been refused only because its zone had no node, or a webhook was down. An operator's answer stands.
+  const refused = endedIn(layer, memory).filter(
+    ([, one]) => one.status === 'refused' && !one.detail.startsWith('approval-'),
+  );
+  if (isEarly && refused.length > 0) {
+    context.report('Waiting for the nodes, to plan the refused volumes again');
+    await condition(() => !context.isStepOpen?.('nodes') && !context.paused());
+    await planAndRun(
+      { layer, parts: null, left: [] },
+      run,
+      refused.map(([workflowId]) => workflowId),
+    );
   }
   if (CancellationScope.current().consideredCancelled)
     throw new CancelledFailure(`cancelled during the recovery of the ${layerNames[layer]}`);
@@ -99,6 +111,35 @@ async function recover(
   const ended = endedIn(layer, memory);
   if (ended.length === 0) return 'nothing is lost';
   return ended.map(([workflowId, { status }]) => `${workflowId}: ${status}`).join('; ');
+}
+
+/** Plans the layer and asks for approval if necessary, then runs its children, or `only` those with these workflow ids. */
+async function planAndRun(
+  { layer, parts, left }: LayerPlanData,
+  run: LayerRun,
+  only?: readonly string[],
+): Promise<void> {
+  const { work, memory, context } = run;
+  // Per-layer approval covers the layer's current state. Approval of the whole plan does not cover a layer that was
+  // not planned yet.
+  const look = parts === null || work.approval === 'each';
+  const assessLayer = async () =>
+    previewLayer(layer, await createLayerContext(getAssessmentScope(work), context), context);
+  const { result, calls } = look ? await logActivities(assessLayer) : { result: null, calls: [] };
+  const seen = result?.filter(({ part }) => only?.includes(startOf(part).workflowId) ?? true) ?? null;
+  const open = seen === null ? (parts ?? []) : plannedParts(seen);
+  for (const { part, workflowId, code, next } of seen === null ? left : leftParts(seen)) {
+    memory.ended[workflowId] = { ...notRun(layer, part), detail: `cannot be recovered: ${code}`, next };
+  }
+  const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || anyChildNeedsApproval(seen));
+  const plan = asks ? await keepLegacyHash(planOfLayer(layer, seen), { layer, work, calls }, context) : null;
+  const refused = plan === null ? null : await context.approvalOf(plan);
+  if (refused === null) await runChildren(layer, open, { ...run, agreed: asks || work.approval === 'whole' });
+  for (const { part } of refused === null ? [] : open) {
+    const detail = `${refused?.code}: ${refused?.message}`;
+    const next = 'Re-run the recovery when you are ready to approve it.';
+    memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), detail, next };
+  }
 }
 
 /** A layer that release 0.1.0 asked about keeps the hash that its approver was given. */
@@ -138,12 +179,13 @@ function targetOf({ parts, left }: LayerPlanData): string {
   ].join(', ');
 }
 
-/** Children of the same rank run concurrently. */
+/** Volumes, and other children of the same rank, run concurrently. */
 function expectedOf({ parts }: LayerPlanData): number {
   if (parts === null) return unknownSeconds;
   const longest = new Map<number, number>();
   for (const { part, expectedSeconds } of parts) {
-    longest.set(part.rank, Math.max(longest.get(part.rank) ?? 0, expectedSeconds));
+    const rank = part.slug === 'volume-rebind' ? 0 : part.rank;
+    longest.set(rank, Math.max(longest.get(rank) ?? 0, expectedSeconds));
   }
   return [...longest.values()].reduce((sum, seconds) => sum + seconds, 0);
 }
@@ -190,98 +232,6 @@ export function planOfLayer(layer: Layer, seen: readonly ChildPreview[]): Plan {
     // Children of the same rank run concurrently, so the longest determines the estimate.
     recoveryTimeSeconds: Math.max(0, ...parts.map(({ expectedSeconds }) => expectedSeconds)),
   };
-}
-
-interface Run {
-  readonly memory: ClusterStepState;
-  readonly context: ScenarioContext;
-  /** Whether an operator has approved the children's plans. */
-  readonly agreed: boolean;
-}
-
-/** The limit on child events in the combined report. Each child's own report has all of them. */
-const mostEntries = 1_000;
-
-/** The maximum number of concurrent child recoveries. */
-const maxConcurrentChildren = 20;
-
-/** Runs the children rank by rank and stores their results in `memory`. A failed child does not throw. */
-async function runChildren(layer: Layer, parts: readonly PlannedChild[], run: Run): Promise<void> {
-  const ranks = [...new Set(parts.map(({ part }) => part.rank))].sort((left, right) => left - right);
-  for (const rank of ranks) {
-    const open = parts.filter(({ part }) => part.rank === rank);
-    for (let from = 0; from < open.length; from += maxConcurrentChildren) {
-      const some = open.slice(from, from + maxConcurrentChildren);
-      run.context.report(`Under way: ${some.map(({ part }) => startOf(part).workflowId).join(', ')}`);
-      await Promise.all(some.map((planned) => runChild(layer, planned, run)));
-    }
-  }
-}
-
-async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<void> {
-  const { memory, context } = run;
-  const { workflowType, workflowId } = startOf(planned.part);
-  const before = memory.ended[workflowId];
-  const subject = { layer, ...subjectOf(planned.part), seconds: null, recoveryPoint: null } as const;
-  let ended: ChildOutcome;
-  try {
-    // A workload may need several child recoveries before it works.
-    const child = { workflowType, workflowId, input: inputOf(planned, run), memo: parentChecksOutcome };
-    const result = await runChildRecovery(child, context);
-    ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
-    remember(workflowId, result.report, memory);
-  } catch (error) {
-    if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'cancelled before it started' };
-    else if (runsAlready(error)) ended = { ...subject, ...heldByAnother };
-    else {
-      const { code, message, next } = failureFacts(error);
-      ended = { ...subject, status: 'failed', detail: `${code}: ${message}`, next };
-    }
-  }
-  // Keep the first attempt's result: a retry finds nothing to do.
-  if (before?.status === 'recovered' && ended.status === 'nothing-to-do') return;
-  memory.ended[workflowId] = ended;
-}
-
-/** The SDK does not export the class to workflows. */
-function runsAlready(error: unknown): boolean {
-  return error instanceof Error && error.name === 'WorkflowExecutionAlreadyStartedError';
-}
-
-const heldByAnother = {
-  status: 'refused',
-  detail: 'scope-held: the same recovery was started separately and is still running',
-  next: 'Wait for it to finish or cancel it, then decide `retry` here or re-run this recovery.',
-} as const;
-
-function getMeasurements(report: PartReport | undefined): Partial<Pick<ChildOutcome, 'seconds' | 'recoveryPoint'>> {
-  if (report === undefined) return {};
-  const { startedAt, verifiedAt, recoveryPoint } = report;
-  return { seconds: verifiedAt === null ? null : (verifiedAt - startedAt) / 1000, recoveryPoint };
-}
-
-function remember(workflowId: string, report: PartReport | undefined, { timeline }: ClusterStepState): void {
-  const room = Math.max(0, mostEntries - timeline.length);
-  const entries = (report?.timeline ?? []).slice(0, room);
-  timeline.push(...entries.map((entry) => ({ ...entry, what: `${workflowId}: ${entry.what}` })));
-}
-
-/**
- * An operator's approval covers only this plan hash. If the plan has changed, the child asks again while the others
- * continue.
- */
-function inputOf({ part: { input }, planHash }: PlannedChild, { agreed, context }: Run): RecoveryInput {
-  const { workflowId } = context;
-  const asked = { ...input, reason: `part of ${workflowId}`, requestedBy: context.requestedBy ?? workflowId };
-  return { ...asked, ...(agreed ? { approval: 'required', planHash } : { approval: 'automatic' }) };
-}
-
-function summarizeResult(result: PartResult): Pick<ChildOutcome, 'status' | 'detail' | 'next' | 'undone' | 'stays'> {
-  const ended = { status: result.status, detail: detailOf(result) };
-  if (result.status === 'refused') return { ...ended, next: result.next };
-  if (result.status === 'cancelled') return { ...ended, undone: result.undone, stays: result.left };
-  const [first] = result.status === 'partial' ? result.problems : [];
-  return { ...ended, ...(first !== undefined && { next: first.next }) };
 }
 
 /**

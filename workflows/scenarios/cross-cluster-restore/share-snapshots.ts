@@ -4,7 +4,7 @@ import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.
 import type { SharingClusters, SharingPlan } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
 import type { StoredSurvey } from '../../../activities/restore/cross-cluster/contract.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { CrossPlanData } from './model.ts';
 import { readSnapshotSharing, shareSnapshots, unshareSnapshots } from './proxies.ts';
@@ -41,7 +41,7 @@ export function sharingSteps(
   if (work.sharing === undefined) return [];
   const { fromCluster, accountId, snapshotIds } = work.sharing;
   const { cluster } = work.restore;
-  const named = `${snapshotIds.slice(0, 3).join(', ')}${snapshotIds.length > 3 ? ` and ${snapshotIds.length - 3} more` : ''}`;
+  const named = formatList(snapshotIds, 3);
   return [
     {
       id: 'share-snapshots',

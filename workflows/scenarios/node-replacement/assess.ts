@@ -12,11 +12,12 @@ import {
   isKarpenterNode,
 } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
-import { findFenceCandidates, isFenceOnly } from './fence-plan.ts';
+import { findFenceCandidates, findTerminated, isFenceOnly } from './fence-plan.ts';
 import { findDeadKarpenterNodes } from './karpenter-plan.ts';
 import type { NodeFacts } from './model.ts';
 import { readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
 import { describeMissingNodes } from './skipped-nodes.ts';
+import { smallestWave } from './waves.ts';
 
 /** Kubernetes marks a silent node NotReady after 50 s. Twice that lets Kubernetes and EC2 agree. */
 const maxPolls = 10;
@@ -36,7 +37,9 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
     const awaited = findReasonToWait(admitted.input, facts, classified, extent, launches);
     if (awaited === null || poll === maxPolls) {
       const complete = await addWorkloads(admitted.input, facts, classified);
-      return launches ? { ...complete, quota: await readQuota(admitted, facts) } : complete;
+      if (!launches) return complete;
+      const scalesWaves = classified.length > 2 * smallestWave && patched('waves-sized-by-cluster');
+      return { ...complete, ...(scalesWaves && { scalesWaves }), quota: await readQuota(admitted, facts) };
     }
     context.report(awaited);
     await sleep(pauseMs);
@@ -56,7 +59,10 @@ function findReasonToWait(
     (one) => one.group !== null || isKarpenterNode(one) || (isFenceOnly(one, input) && patched(fenceOnlyPatch)),
   );
   if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${describeNodes(settling)}`;
-  const missing = kind === 'none' && !launches ? describeMissingNodes(facts, classified) : [];
+  const missing =
+    kind === 'none' && !launches && findTerminated(facts, [], input).length === 0
+      ? describeMissingNodes(facts, classified)
+      : [];
   return missing.length === 0 ? null : missing.join('; ');
 }
 
@@ -69,6 +75,7 @@ async function observe({ input, settings }: Admitted<NodeReplacementInput>): Pro
     allowNoGroups: true,
     instanceIds: [
       ...cluster.nodes.flatMap(({ instanceId }) => instanceId ?? []),
+      ...(cluster.deleted ?? []).map(({ instanceId }) => instanceId),
       ...cluster.ready.flatMap(([instanceId]) => instanceId ?? []),
     ],
   });

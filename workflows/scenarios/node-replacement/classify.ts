@@ -1,5 +1,6 @@
 import type { Machine } from '../../../activities/aws/autoscaling/contract.ts';
 import type { NodeView } from '../../../activities/kubernetes/nodes/contract.ts';
+import { isKubeletGone } from '../../../contracts/aws-states.ts';
 import { plural } from '../../../lib/text.ts';
 import type { NodeFacts } from './model.ts';
 
@@ -7,7 +8,7 @@ import type { NodeFacts } from './model.ts';
  * The state of a node according to both Kubernetes and EC2.
  *
  * - `alive`       Ready
- * - `dead`        NotReady with a stale Lease, and the instance is stopped, terminated, missing or impaired
+ * - `dead`        NotReady with a stale Lease, and the instance is stopped, terminated, missing or impaired; or see `isKubeletGone`
  * - `partitioned` NotReady with a stale Lease, but the instance is healthy, so its pods may still run
  * - `settling`    Kubernetes and EC2 disagree, or EC2 does not report the instance
  * - `ill`         NotReady with a live kubelet, which a new instance may not fix
@@ -51,7 +52,8 @@ export function classifyNodes({ cluster, cloud }: NodeFacts): readonly Classifie
     const { instanceId } = node;
     const machine = instanceId === null ? null : (machines.get(instanceId) ?? healthyInstance(instanceId));
     const lifecycle = leftAlone.get(instanceId ?? '') ?? null;
-    const state = lifecycle !== null && node.ready !== 'True' ? 'aside' : classifyNode(node, machine, rightPlace);
+    const found = classifyNode(node, machine, rightPlace);
+    const state = lifecycle !== null && (node.ready !== 'True' || found === 'dead') ? 'aside' : found;
     const group = findGroup(machine, cloud.groups);
     return {
       node,
@@ -93,6 +95,7 @@ function findGroup(machine: ClassifiedNode['machine'], groups: NodeFacts['cloud'
 
 function classifyNode(node: NodeSignals, machine: ClassifiedNode['machine'], rightPlace: boolean): NodeState {
   if (machine === null) return 'foreign';
+  if (node.hasMissedHeartbeat && isKubeletGone(machine.state, node.leaseAgeSeconds)) return 'dead';
   const gone = isGone(machine, rightPlace);
   if (node.ready === 'True') return gone ? 'settling' : 'alive';
   const silent = node.leaseAgeSeconds === null || node.leaseAgeSeconds > staleLeaseSeconds;
@@ -135,7 +138,11 @@ export function classifyExtent(classified: readonly ClassifiedNode[]): FailureEx
   const dead = of('dead');
   const partitioned = of('partitioned');
   const ours = classified.filter(({ state }) => state !== 'foreign');
-  if (ours.length > 1 && ours.every(({ node }) => node.ready !== 'True') && !classified.some(isWitness)) {
+  if (
+    ours.length > 1 &&
+    ours.every(({ node, state }) => node.ready !== 'True' || state === 'dead') &&
+    !classified.some(isWitness)
+  ) {
     const well = classified.filter(({ state }) => state === 'partitioned' || state === 'ill').length;
     return {
       kind: 'observer',

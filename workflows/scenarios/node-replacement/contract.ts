@@ -9,13 +9,13 @@ export interface NodeReplacementInput extends RecoveryInput {
   readonly autoScalingGroups?: readonly string[];
   /** The final desired capacity of each named group, at least the current one. Default: unchanged. */
   readonly desiredCapacity?: number;
-  /** Maximum number of nodes per wave. Default: 10. */
+  /** Maximum number of nodes per wave. Default: half of the cluster, from 10 to 100; 10 for live nodes. */
   readonly maxParallel?: number;
   /** Live nodes to drain, within their PodDisruptionBudgets, and replace. */
   readonly drainNodes?: readonly string[];
   /** How long evictions may be blocked before the step waits for an operator. Default: 600. */
   readonly drainTimeoutSeconds?: number;
-  /** Maximum number of pods that a wave of several nodes displaces. Default: 300. */
+  /** Maximum number of pods that a wave of several nodes displaces. Default: 30 times the default of `maxParallel`. */
   readonly maxPodsPerWave?: number;
   /** How long to wait for Kubernetes to clear a dead node before force-deleting its pods. Default: 90. */
   readonly stuckPodSeconds?: number;

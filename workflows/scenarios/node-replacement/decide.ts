@@ -1,11 +1,12 @@
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
+import { formatList } from '../../../lib/text.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import { type ClassifiedNode, classifyExtent, classifyNodes, describeNodes, type FailureExtent } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { draftPlan } from './draft.ts';
-import { formatNames, planFencing } from './fence-plan.ts';
+import { findTerminated, planFencing } from './fence-plan.ts';
 import { planKarpenter } from './karpenter-plan.ts';
 import type { GroupPlan, NodeFacts, ReplacementPlanData } from './model.ts';
 import { listDeadInstances } from './model.ts';
@@ -17,11 +18,10 @@ import {
   listKubeletMessages,
   summarizeStates,
 } from './skipped-nodes.ts';
-import { type Candidate, planWaves } from './waves.ts';
+import { type Candidate, getDefaultWaveSize, planWaves, smallestWave, type WaveLimits } from './waves.ts';
 
 const defaults = {
-  maxParallel: 10,
-  maxPodsPerWave: 300,
+  podsPerNode: 30,
   maxUnhealthyPercent: 20,
   joinTimeoutSeconds: 600,
   launchPatienceSeconds: 120,
@@ -44,7 +44,7 @@ export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFact
   const kept = (admitted.input.drainNodes ?? []).filter((name) => !replaced.has(name));
   return warnOfIneffectiveOptions(verdict, admitted.input, {
     desiredCapacity: !grows && 'the groups already have this desired capacity',
-    drainNodes: kept.length > 0 && `${formatNames(kept)} cannot be drained or replaced by this run`,
+    drainNodes: kept.length > 0 && `${formatList(kept)} cannot be drained or replaced by this run`,
     drainTimeoutSeconds: !waves.some(({ kind }) => kind === 'drained') && 'no node is drained',
     stuckPodSeconds: !replacesDead && fenced.length === 0 && 'no dead node is replaced or fenced',
     maxUnhealthyPercent: !replacesDead && 'no dead node is replaced',
@@ -62,8 +62,12 @@ function planReplacement(
   const { cloud } = facts;
   const classified = classifyNodes(facts);
   const fenced = planFencing(facts, classified, input);
-  const podsPerWave = input.maxPodsPerWave ?? defaults.maxPodsPerWave;
-  const waveLimits = { nodes: input.maxParallel ?? defaults.maxParallel, pods: podsPerWave };
+  const getLimits = (size: number): WaveLimits => ({
+    nodes: input.maxParallel ?? size,
+    pods: input.maxPodsPerWave ?? size * defaults.podsPerNode,
+  });
+  // Live nodes serve traffic, so their waves do not grow with the cluster.
+  const [waveLimits, drainLimits] = [getLimits(getDefaultWaveSize(facts)), getLimits(smallestWave)];
   const karpenter = planKarpenter(facts, classified, input, waveLimits);
   const outsideGroups = [...fenced, ...(karpenter?.waves.flat() ?? [])];
   const lacksGroups = cloud.groups.length === 0 && outsideGroups.length === 0;
@@ -105,7 +109,8 @@ function planReplacement(
     ),
   ];
   const missing = [...describeMissingNodes(facts, classified), ...checkHasNodes(facts, classified)];
-  if (replaced.length === 0 && outsideGroups.length === 0 && !growing) {
+  const terminated = findTerminated(facts, dead, input);
+  if (replaced.length + outsideGroups.length + terminated.length === 0 && !growing) {
     const overview = `${summarizeStates(classified)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
     return decideWithoutWork(extent, [...aside, ...missing, ...listKubeletMessages(classified)], overview);
   }
@@ -124,7 +129,8 @@ function planReplacement(
     cluster: input.cluster,
     region: settings.region,
     groups: involved,
-    waves: planWaves(dead, drained, involved, waveLimits),
+    waves: planWaves(dead, drained, involved, waveLimits, drainLimits),
+    ...(terminated.length > 0 && { terminated }),
     ...(fenced.length > 0 && { fenced }),
     ...(karpenter !== null && { karpenter }),
     ...(unreplaceable.length > 0 && { unreplaceable }),
@@ -132,12 +138,14 @@ function planReplacement(
     launchPatienceSeconds: input.launchPatienceSeconds ?? defaults.launchPatienceSeconds,
     drainTimeoutSeconds: input.drainTimeoutSeconds ?? defaults.drainTimeoutSeconds,
     stuckPodSeconds: input.stuckPodSeconds ?? defaults.stuckPodSeconds,
-    startingPods: Math.ceil(podsPerWave * startingShare),
+    startingPods: Math.ceil(waveLimits.pods * startingShare),
   };
   const maxUnhealthyPercent = input.maxUnhealthyPercent ?? defaults.maxUnhealthyPercent;
   const draft = draftPlan({ work, facts, classified, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
   const fallback =
-    fenced.length > 0 ? 'dead nodes that are not replaced still hold pods or volumes' : 'no node is dead';
+    fenced.length + terminated.length > 0
+      ? 'dead nodes that are not replaced still hold pods or volumes'
+      : 'no node is dead';
   const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
   return { kind: 'proceed', reason: [reason, summarizeStates(classified), ...missing].join('; '), work, draft };
 }
@@ -237,10 +245,10 @@ function isDrainable(one: ClassifiedNode): boolean {
 }
 
 /** Null for control-plane and etcd nodes, and for nodes outside the named groups. */
-function toCandidate({ node, machine, group }: ClassifiedNode): Candidate | null {
+function toCandidate({ node, machine, group, state }: ClassifiedNode): Candidate | null {
   const { name, uid, zone, pods = 0 } = node;
   if (name === undefined || uid === undefined || machine === null || group === null || node.controlPlane) return null;
-  return { node: name, nodeUid: uid, instanceId: machine.instanceId, group, zone, pods, ready: node.ready === 'True' };
+  return { node: name, nodeUid: uid, instanceId: machine.instanceId, group, zone, pods, ready: state === 'alive' };
 }
 
 /** What the plan hash covers. Pure. */

@@ -35,6 +35,9 @@ export function draftPlan(parts: DraftParts): PlanDraft {
       ...summarizeWaves(work, dead.length, drained.length),
       ...(work.karpenter === undefined ? [] : [summarizeKarpenter(work.karpenter)]),
       ...(work.fenced === undefined ? [] : [summarizeFencing(work.fenced)]),
+      ...(work.terminated === undefined
+        ? []
+        : [`Release the pods and volumes of ${plural(work.terminated.length, 'terminated instance')}`]),
     ].join('. '),
     recoveryPoint: {
       seconds: 0,

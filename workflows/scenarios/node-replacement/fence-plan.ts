@@ -1,12 +1,10 @@
 /** Plans the fencing of dead nodes that this scenario does not replace. Pure. */
 
-import { plural } from '../../../lib/text.ts';
+import type { NodeRef } from '../../../activities/kubernetes/nodes/contract.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import { type ClassifiedNode, isKarpenterNode } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import type { FencedNode, NodeFacts } from './model.ts';
-
-/** Names in one sentence; the plan of a mass failure must stay readable. */
-const maxNames = 5;
 
 /**
  * Whether the node is in scope but never replaced: a control-plane node, or a node with neither a known Auto Scaling group nor a NodeClaim. A run that
@@ -41,6 +39,26 @@ export function findFenceCandidates(
   });
 }
 
+/** Terminated instances that still have VolumeAttachments: those among the `dead` nodes, and those whose Node is deleted. */
+export function findTerminated(
+  { cluster, cloud }: NodeFacts,
+  dead: readonly NodeRef[],
+  { autoScalingGroups }: NodeReplacementInput,
+): readonly NodeRef[] {
+  const terminated = cloud.machines.filter(
+    ({ state, group }) => state === 'terminated' && (autoScalingGroups?.includes(group ?? '') ?? true),
+  );
+  const attached = cluster.nodes.filter(({ hasMissedHeartbeat, attachments }) => hasMissedHeartbeat && attachments > 0);
+  return [
+    ...dead.filter(({ nodeUid }) => attached.some(({ uid }) => uid === nodeUid)),
+    // No Node has this uid, so a new node with the same name is left alone.
+    ...(cluster.deleted ?? []).map((one) => ({ ...one, nodeUid: 'deleted' })),
+  ]
+    .filter(({ instanceId }) => terminated.some((one) => one.instanceId === instanceId))
+    .map(({ node, nodeUid, instanceId }) => ({ node, nodeUid, instanceId }))
+    .sort((one, other) => one.node.localeCompare(other.node));
+}
+
 /** The candidates on which the out-of-service taint frees at least one pod that a controller recreates. */
 export function planFencing(
   { workloads = [] }: NodeFacts,
@@ -57,7 +75,7 @@ export function planFencing(
 /** Also the summary of the result, so it says that the nodes stay down. */
 export function summarizeFencing(nodes: readonly FencedNode[]): string {
   const count = countMovablePods(nodes);
-  const names = formatNames(nodes.map(({ node }) => node));
+  const names = formatList(nodes.map(({ node }) => node));
   const action = `Fence ${names}: force-delete and reschedule ${plural(count, 'pod')}`;
   const [first] = nodes;
   if (first !== undefined && nodes.length === 1) return `${action}. Node ${names} stays down. ${describeRepair(first)}`;
@@ -67,16 +85,16 @@ export function summarizeFencing(nodes: readonly FencedNode[]): string {
 export function listFenceWarnings(node: FencedNode): readonly string[] {
   const { node: name, instanceId, instanceState, controlPlane, workloads, pinnedPods, unmanagedPods } = node;
   const reason = controlPlane ? 'is a control-plane node' : 'is in no Auto Scaling group of the inventory';
-  const moved = formatNames(workloads.map((one) => `${one.kind} ${one.namespace}/${one.name}`));
+  const moved = formatList(workloads.map((one) => `${one.kind} ${one.namespace}/${one.name}`));
   return [
     `${name} (${instanceId}, ${instanceState}) ${reason}, so it is not replaced and stays down. ${describeRepair(node)}`,
     `${name}: pods are force-deleted and their volumes detached for ${moved}`,
     ...(pinnedPods.length === 0
       ? []
-      : [`${name}: these pods tolerate the out-of-service taint and will not move: ${formatNames(pinnedPods)}`]),
+      : [`${name}: these pods tolerate the out-of-service taint and will not move: ${formatList(pinnedPods)}`]),
     ...(unmanagedPods.length === 0
       ? []
-      : [`${name}: these pods have no controller and will not be recreated: ${formatNames(unmanagedPods)}`]),
+      : [`${name}: these pods have no controller and will not be recreated: ${formatList(unmanagedPods)}`]),
   ];
 }
 
@@ -88,11 +106,6 @@ export function describeRepair({ instanceId, instanceState, controlPlane }: Fenc
   }
   const lost = controlPlane ? 'see etcd-restore' : 'replace it and delete the Node';
   return `Start its instance (aws ec2 start-instances --instance-ids ${instanceId}). If the host is permanently lost, ${lost}.`;
-}
-
-export function formatNames(names: readonly string[]): string {
-  const listed = names.slice(0, maxNames).join(', ');
-  return names.length > maxNames ? `${listed} and ${names.length - maxNames} more` : listed;
 }
 
 function countMovablePods(nodes: readonly FencedNode[]): number {

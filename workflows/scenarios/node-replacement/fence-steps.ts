@@ -2,9 +2,9 @@
 
 import type { RescheduledNode, WorkloadStatus } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
-import { describeRepair, formatNames } from './fence-plan.ts';
+import { describeRepair } from './fence-plan.ts';
 import type { FencedNode, ReplacementPlanData } from './model.ts';
 import { clearNodes, fenceNodes, limits, unfenceNodes, waitPodsRescheduled } from './proxies.ts';
 import { identityOf } from './wave-steps.ts';
@@ -20,7 +20,7 @@ export function createFenceSteps(work: ReplacementPlanData, context: ScenarioCon
     {
       id: 'fence-unreplaced',
       title: 'Apply the out-of-service taint to force-delete pods and detach volumes',
-      target: formatNames(nodes.map(({ node }) => node)),
+      target: formatList(nodes.map(({ node }) => node)),
       effect: 'delete',
       expectedSeconds: 30,
       skippable: true,
@@ -49,7 +49,7 @@ export function createRescheduleSteps(work: ReplacementPlanData): readonly Step[
     {
       id: 'wait-rescheduled',
       title: 'Wait until the displaced pods are Ready on other nodes',
-      target: `pods of ${formatNames(work.fenced.map(({ node }) => node))}`,
+      target: `pods of ${formatList(work.fenced.map(({ node }) => node))}`,
       effect: 'read',
       expectedSeconds: 40,
       skippable: true,

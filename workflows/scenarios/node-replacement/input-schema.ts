@@ -29,7 +29,7 @@ export const inputSchema = z
       .min(1, '1 to 100')
       .max(100, '1 to 100')
       .optional()
-      .describe('Maximum number of nodes per wave. Default: 10.'),
+      .describe('Maximum number of nodes per wave. Default: half of the cluster, from 10 to 100; 10 for live nodes.'),
     drainNodes: z
       .array(subdomain('the name of a node'))
       .min(1, 'at least one node')
@@ -45,7 +45,9 @@ export const inputSchema = z
       .min(1, '1 to 10000')
       .max(10_000, '1 to 10000')
       .optional()
-      .describe('Maximum number of pods that a wave of several nodes displaces. Default: 300.'),
+      .describe(
+        'Maximum number of pods that a wave of several nodes displaces. Default: 30 times the default of `maxParallel`.',
+      ),
     stuckPodSeconds: seconds(5)
       .optional()
       .describe('How long to wait for Kubernetes to clear a dead node before force-deleting its pods. Default: 90.'),

@@ -2,10 +2,9 @@
 
 import type { DisplacedWorkload, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import { type ClassifiedNode, isKarpenterNode } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
-import { formatNames } from './fence-plan.ts';
 import type { KarpenterNode, KarpenterPlanData, NodeFacts } from './model.ts';
 import { splitIntoWaves, type WaveLimits } from './waves.ts';
 
@@ -86,6 +85,6 @@ export function listKarpenterWarnings({ workloads, unmanagedPods }: KarpenterPla
     ),
     ...(unmanagedPods.length === 0
       ? []
-      : [`These pods have no controller and will not be recreated: ${formatNames(unmanagedPods)}`]),
+      : [`These pods have no controller and will not be recreated: ${formatList(unmanagedPods)}`]),
   ];
 }

@@ -2,10 +2,9 @@
 
 import type { NodeClaimRef } from '../../../activities/kubernetes/karpenter/contract.ts';
 import type { NodeRef, WorkloadStatus } from '../../../activities/kubernetes/nodes/contract.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
-import { formatNames } from './fence-plan.ts';
 import { describeWorkloads } from './fence-steps.ts';
 import type { KarpenterPlanData, ReplacementPlanData } from './model.ts';
 import {
@@ -35,7 +34,7 @@ export function createPauseSteps({ cluster, karpenter }: ReplacementPlanData, { 
     {
       id: 'pause-consolidation',
       title: 'Pause Karpenter consolidation and drift (add a disruption budget of 0 nodes)',
-      target: `NodePool ${formatNames(nodePools)}`,
+      target: `NodePool ${formatList(nodePools)}`,
       effect: 'change',
       expectedSeconds: 2,
       skippable: true,
@@ -73,12 +72,12 @@ function createWaveSteps(
 ): readonly Step[] {
   const { cluster, region } = work;
   const wave = `Karpenter wave ${number} of ${count}`;
-  const target = `NodeClaim ${formatNames(nodes.map(({ nodeClaim }) => nodeClaim))}`;
+  const target = `NodeClaim ${formatList(nodes.map(({ nodeClaim }) => nodeClaim))}`;
   return [
     {
       id: `fence-karpenter-${number}`,
       title: `${wave}: apply the out-of-service taint to force-delete pods and detach volumes`,
-      target: formatNames(nodes.map(({ node }) => node)),
+      target: formatList(nodes.map(({ node }) => node)),
       effect: 'delete',
       expectedSeconds: 30,
       skippable: true,
@@ -141,7 +140,7 @@ function createRemovalStep(work: ReplacementPlanData, nodes: readonly NodeClaimR
   return {
     id: 'wait-nodeclaims',
     title: 'Wait until Karpenter has terminated the instances and removed the NodeClaims',
-    target: `NodeClaim ${formatNames(nodes.map(({ nodeClaim }) => nodeClaim))}`,
+    target: `NodeClaim ${formatList(nodes.map(({ nodeClaim }) => nodeClaim))}`,
     effect: 'delete',
     expectedSeconds: 60,
     skippable: true,
@@ -165,7 +164,7 @@ function createRescheduleSteps(cluster: string, karpenter: KarpenterPlanData): r
     {
       id: 'wait-karpenter-pods',
       title: 'Wait until the displaced pods are Ready on other nodes',
-      target: formatNames(karpenter.workloads.map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`)),
+      target: formatList(karpenter.workloads.map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`)),
       effect: 'read',
       expectedSeconds: 60,
       skippable: true,

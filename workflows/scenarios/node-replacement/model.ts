@@ -19,6 +19,8 @@ export interface NodeFacts {
   readonly workloads?: readonly NodeWorkloads[];
   /** Only when replaying a run of a release that refused a cluster without Auto Scaling groups. */
   readonly requiresGroups?: true;
+  /** Absent in a small cluster, and when replaying a run whose default wave size was fixed. */
+  readonly scalesWaves?: true;
   /** Null where nothing would be launched. */
   readonly quota: VcpuQuota | null;
 }
@@ -86,6 +88,8 @@ export interface ReplacementPlanData {
   readonly waves: readonly Wave[];
   /** Absent when there are none. */
   readonly fenced?: readonly FencedNode[];
+  /** Terminated instances whose volumes are still attached in Kubernetes; absent when there are none. */
+  readonly terminated?: readonly NodeRef[];
   /** Absent when no Karpenter node is dead. */
   readonly karpenter?: KarpenterPlanData;
   /** Absent when there are none. */

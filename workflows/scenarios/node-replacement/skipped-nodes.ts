@@ -1,5 +1,5 @@
 import { instanceStates, memberState } from '../../../contracts/aws-states.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import { type ClassifiedNode, describeNodes, isKarpenterNode } from './classify.ts';
 import type { NodeFacts, UnreplaceableNode } from './model.ts';
 
@@ -164,7 +164,7 @@ export function describeMissingNodes({ cloud }: NodeFacts, classified: readonly 
     // EKS is launching and terminating its members.
     if (busyNodeGroup !== undefined) return [];
     const alone = memberIds.filter((id) => !joined.has(id)).map((id) => `${id} (${machines.get(id) ?? 'running'})`);
-    const most = alone.length > 5 ? `${alone.slice(0, 5).join(', ')} and ${alone.length - 5} more` : alone.join(', ');
+    const most = formatList(alone);
     return [
       ...(alone.length === 0
         ? []

@@ -3,6 +3,7 @@ import { createFenceSteps, createRescheduleSteps } from './fence-steps.ts';
 import { createKarpenterSteps, createPauseSteps } from './karpenter-steps.ts';
 import { listWaveNodes, type ReplacementPlanData, type ReplacementStepState, type Wave } from './model.ts';
 import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
+import { createReleaseSteps } from './terminated.ts';
 import { identityOf, waitForReplacements, waveSteps } from './wave-steps.ts';
 
 /**
@@ -22,7 +23,8 @@ export function steps(
   return [
     ...(work.groups.length === 0 ? [] : [suspendGroupsStep(work, memory, context)]),
     ...createPauseSteps(work, context),
-    ...listWaveSteps('dead'),
+    // Concurrently with the first launch.
+    ...listWaveSteps('dead').toSpliced(1, 0, ...createReleaseSteps(work, context)),
     ...createFenceSteps(work, context),
     ...createKarpenterSteps(work, context),
     ...listWaveSteps('drained'),

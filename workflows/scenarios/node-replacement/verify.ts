@@ -1,15 +1,15 @@
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import type { Check } from '../../engine/scenario.ts';
 import type { NodeReplacementInput } from './contract.ts';
-import { formatNames } from './fence-plan.ts';
 import { createRescheduleChecks } from './fence-steps.ts';
 import { createKarpenterChecks } from './karpenter-steps.ts';
 import type { NodeFacts } from './model.ts';
 import { type GroupPlan, listWaveNodes, type ReplacementPlanData, type ReplacementStepState } from './model.ts';
 import { readGroups, readNodes } from './proxies.ts';
 import { unreplaceableRemarks } from './skipped-nodes.ts';
+import { createReleaseChecks } from './terminated.ts';
 
 /**
  * Runs after the groups are released. Checks capacity, node readiness, and that dead nodes are empty. The group checks
@@ -27,6 +27,7 @@ export function checks(work: ReplacementPlanData, memory: ReplacementStepState):
       ...createOtherMembersChecks(work, group, readState),
     ]),
     ...(work.groups.length === 0 ? [] : [createDeadNodesEmptyCheck(work, readState)]),
+    ...createReleaseChecks(work),
     ...createKarpenterChecks(work),
     ...createRescheduleChecks(work),
     ...createUnreplaceableChecks(work),
@@ -42,11 +43,11 @@ function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementPlanDa
     const notReady = new Set(nodes.filter(({ ready }) => ready !== 'True').map(({ uid }) => uid));
     const down = unreplaceable.filter(({ nodeUid }) => notReady.has(nodeUid));
     if (down.length === 0) {
-      const detail = `Ready again or deleted: ${formatNames(unreplaceable.map(({ node }) => node))}`;
+      const detail = `Ready again or deleted: ${formatList(unreplaceable.map(({ node }) => node))}`;
       return { ...about, outcome: 'proved', detail };
     }
     const remarks = [...new Set(down.map(({ computeType }) => unreplaceableRemarks[computeType]))];
-    const detail = `still NotReady: ${formatNames(down.map(({ node }) => node))}`;
+    const detail = `still NotReady: ${formatList(down.map(({ node }) => node))}`;
     return {
       ...about,
       outcome: 'disproved',
@@ -59,8 +60,8 @@ function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementPlanDa
 
 /** The pods that the failure of these nodes may have affected, wherever they are now. Pure. */
 export function getOutcomeScope({ autoScalingGroups }: NodeReplacementInput, { cluster }: NodeFacts): OutcomeScope {
-  const failedAt = cluster.nodes.flatMap(({ ready, since }) =>
-    ready === 'True' || since === null ? [] : Date.parse(since),
+  const failedAt = cluster.nodes.flatMap(({ ready, since, hasMissedHeartbeat }) =>
+    (ready === 'True' && !hasMissedHeartbeat) || since === null ? [] : Date.parse(since),
   );
   return {
     namespaces: null,

@@ -1,3 +1,4 @@
+import { formatList } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ReplacementPlanData, Wave } from './model.ts';
 import {
@@ -34,7 +35,7 @@ export function waveSteps(work: ReplacementPlanData, index: number, context: Sce
     context,
     number,
     title: `Wave ${number} of ${work.waves.length}`,
-    target: describeWaveNodes(wave),
+    target: formatList(wave.nodes.map(({ node }) => node)),
   };
   return wave.kind === 'dead'
     ? [launchStep(about), fenceStep(about), terminateStep(about), emptyStep(about)]
@@ -78,8 +79,7 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
     },
     run: async () => {
       const fenced = await fenceNodes({ ...identityOf(work, context), nodes: toNodeRefs(wave) });
-      // Clear before terminating: the taint is deleted with the Node, and volumes would then detach only after six
-      // minutes.
+      // Clear before terminating: the taint is deleted with the Node, and volumes would then move up to a minute later.
       return `${fenced}; ${await clear(work, wave, context, 'fenced')}`;
     },
   };
@@ -183,9 +183,4 @@ export function waitForReplacements(
 
 function toNodeRefs({ nodes }: Wave) {
   return nodes.map(({ node, nodeUid, instanceId }) => ({ node, nodeUid, instanceId }));
-}
-
-function describeWaveNodes({ nodes }: Wave): string {
-  const names = nodes.slice(0, 5).map(({ node }) => node);
-  return nodes.length > 5 ? `${names.join(', ')} and ${nodes.length - 5} more` : names.join(', ');
 }

@@ -1,4 +1,4 @@
-import type { GroupPlan, PlannedNode, Wave } from './model.ts';
+import type { GroupPlan, NodeFacts, PlannedNode, Wave } from './model.ts';
 
 export interface WaveLimits {
   readonly nodes: number;
@@ -11,6 +11,24 @@ export interface Candidate extends PlannedNode {
   readonly pods: number;
   /** Whether its group counts it as Ready. */
   readonly ready: boolean;
+}
+
+export const smallestWave = 10;
+/** The limit of `maxParallel`. It keeps the input of a wave's activities small. */
+const largestWave = 100;
+
+/**
+ * The default number of dead nodes per wave: half of the cluster, but no more than the vCPU quota can launch at once. Rounded down to
+ * tens, so that an autoscaler seldom changes a plan that waits for approval. Pure.
+ */
+export function getDefaultWaveSize({ cluster, quota, scalesWaves }: NodeFacts): number {
+  if (!scalesWaves) return smallestWave;
+  const launchable =
+    quota === null || 'unread' in quota
+      ? largestWave
+      : (quota.limit - quota.used) / Math.max(1, ...quota.each.map(({ vcpus }) => vcpus ?? 0));
+  const size = Math.min((cluster.nodes.length + cluster.ready.length) / 2, launchable, largestWave);
+  return Math.max(smallestWave, size - (size % smallestWave));
 }
 
 type ZonedNode = Pick<Candidate, 'instanceId' | 'zone' | 'pods'>;
@@ -53,6 +71,7 @@ export function planWaves(
   drained: readonly Candidate[],
   groups: readonly GroupPlan[],
   limits: WaveLimits,
+  drainLimits: WaveLimits = limits,
 ): readonly Wave[] {
   /** Ready nodes that earlier waves added, by group. */
   const gained = new Map<string, number>();
@@ -74,7 +93,7 @@ export function planWaves(
   };
   return [
     ...splitIntoWaves(dead, limits).map((nodes) => plan('dead', nodes)),
-    ...splitIntoWaves(drained, limits).map((nodes) => plan('drained', nodes)),
+    ...splitIntoWaves(drained, drainLimits).map((nodes) => plan('drained', nodes)),
   ];
 }
 

@@ -4,6 +4,7 @@ import type { ReadDefinitionsResult } from '../../../activities/storage/reports/
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { volumeId as volumeIdRule } from '../../../contracts/names.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { prefetch } from '../../engine/concurrency.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
   dryRunChanges,
@@ -22,7 +23,7 @@ import { findLineage } from './lineage/abandoned.ts';
 import { toSiblingRequest } from './lineage/siblings.ts';
 import type { RebindFacts } from './model.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
-import { dryRunSource, readOptional, withOtherSources } from './sources/assess.ts';
+import { dryRunSource, findCopies, readOptional, withOtherSources } from './sources/assess.ts';
 import { dropStaleVolume, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
 
 /**
@@ -30,14 +31,16 @@ import { dropStaleVolume, knownVolumeId, savedVolume, storageRoute } from './sto
  * that the plan shows a missing permission, an unusable zone, a policy or a quota before approval.
  */
 export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
-  const facts = await withSiblings(admitted, await withOtherSources(admitted, await readFacts(admitted)));
+  const getCopies = prefetch(() => findCopies(admitted.input));
+  const facts = await withSiblings(admitted, await withOtherSources(admitted, await readFacts(admitted), getCopies));
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed') return facts;
   const { work } = verdict;
+  const getDryRun = prefetch(() => dryRunChanges(dryRunInput(work, context)));
   const tried = await dryRunSource(work, facts, context);
   // Runs that started before this patch skip the dry run.
   if (!patched('volume-rebind-dry-run')) return { ...facts, ...tried };
-  const dryRun = await dryRunChanges(dryRunInput(work, context));
+  const dryRun = await getDryRun();
   const refusal = dryRun.refused.find(({ change }) => /^(patch|delete) Pod /.test(change));
   if (refusal === undefined) return { ...facts, ...tried, dryRun };
   // The pod cannot be stopped alone, so the plan offers to scale the StatefulSet down.
@@ -102,6 +105,8 @@ async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindF
     return { cluster, ...none, clusterSnapshots: noSnapshots };
 
   const known = knownVolumeId(cluster.volume, saved);
+  const getKnownVolume =
+    known && route.kind !== 'csi' ? prefetch(() => readVolume({ region, volumeId: known.volumeId })) : null;
   const list = () =>
     listClusterSnapshots({
       cluster: name,
@@ -153,7 +158,7 @@ async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindF
     ec2Snapshots,
     ...(copies.length > 0 && { copies }),
     clusterSnapshots,
-    ec2Volume: volumeId === null ? null : await readVolume({ region, volumeId }),
+    ec2Volume: volumeId === null ? null : await (getKnownVolume?.() ?? readVolume({ region, volumeId })),
     volumeIdBasis: volumeId === null ? null : (known?.basis ?? 'snapshot'),
   };
   const related = { ...facts, ...(await findRelatedVolumes(admitted, facts)) };

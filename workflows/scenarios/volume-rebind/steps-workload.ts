@@ -57,7 +57,7 @@ export function holdSteps(work: RebindPlanData, memory: RebindStepState, context
 export function waitQuiet(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): Step {
   return {
     id: 'wait-quiet',
-    title: 'Wait until no pod uses the PVC',
+    title: 'Wait until no pod uses the PVC; on a terminated instance, delete its pod and attachment',
     target: claimTarget(work),
     effect: 'read',
     expectedSeconds: 10,
@@ -67,8 +67,14 @@ export function waitQuiet(work: RebindPlanData, memory: RebindStepState, context
   };
 }
 
-async function ensureQuiet(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): Promise<string> {
-  const { cluster, namespace, claim, oldVolume, newClaim, workloads } = work;
+async function ensureQuiet(
+  work: RebindPlanData,
+  memory: RebindStepState,
+  context: ScenarioContext,
+  // Without its PersistentVolume no attacher can detach: a leftover attachment is removed once the PV exists again.
+  volumeName: string | null = work.oldVolume?.name ?? null,
+): Promise<string> {
+  const { cluster, namespace, claim, newClaim, workloads } = work;
   const { heldPod } = findHeldPod(work);
   if (memory.isStopUnsure) {
     for (const held of workloads) await holdWorkload({ ...identityOf(work, context), ...holdInput(held) });
@@ -78,8 +84,7 @@ async function ensureQuiet(work: RebindPlanData, memory: RebindStepState, contex
       cluster,
       namespace,
       claim,
-      // Without its PersistentVolume no attacher can detach: a leftover attachment is removed once the PV exists again.
-      volumeName: oldVolume?.name ?? null,
+      volumeName,
       completedPodsCount: newClaim !== null && newClaim.replaceUid !== null,
       limitSeconds: limits.quiet,
       workloads: workloads.flatMap(({ workload, reconcilers, pod }) => (pod ? [] : { ...workload, reconcilers })),
@@ -89,6 +94,26 @@ async function ensureQuiet(work: RebindPlanData, memory: RebindStepState, contex
     if (failureFacts(error).code === 'hold-reverted') memory.isStopUnsure = true;
     throw error;
   }
+}
+
+/**
+ * An undeleted volume keeps its id, so a VolumeAttachment that outlived the PV would pass for its attachment, and Kubernetes would never
+ * attach it. After `step` has created the PV, this waits until that attachment is deleted.
+ */
+export function thenWaitDetached(
+  step: Step,
+  work: RebindPlanData,
+  memory: RebindStepState,
+  context: ScenarioContext,
+): Step {
+  const { oldVolume, source, volumeObject } = work;
+  if (oldVolume !== null || source.kind !== 'ebs-volume' || !source.undelete) return step;
+  const run = async (): Promise<string> => {
+    const detail = await step.run();
+    if (patched('undelete-waits-for-detach')) await ensureQuiet(work, memory, context, volumeObject?.name);
+    return detail;
+  };
+  return { ...step, run };
 }
 
 /** For steps that need the PVC unused. After a failure or a reverted stop, such a step first stops the workloads again. */

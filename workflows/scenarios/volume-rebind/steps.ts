@@ -15,7 +15,7 @@ import { withLineage } from './lineage/record.ts';
 import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
 import { undeleteSnapshots, undeleteVolume } from './recycle-bin/steps.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
-import { holdSteps, startWorkloads, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
+import { holdSteps, startWorkloads, thenWaitDetached, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
 
 /**
  * The workload is untouched until the new volume exists. Nothing is deleted until its definition is saved and the PV
@@ -50,16 +50,17 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
       : [...before, ...stop, ...exchange, ...start, bound, ...ready];
   }
   const { source } = work;
+  // After the PV is set to Retain, so that the driver does not delete the volume again.
+  const fetch = [...undeleteVolume(work), ...fetchSnapshot(work, memory, context)];
+  const create = source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : [];
+  const prepare = [...before, ...fetch, ...create];
   return [
     ...undeleteSnapshots(work, memory),
-    ...before,
-    // After the PV is set to Retain, so that the driver does not delete the volume again.
-    ...undeleteVolume(work),
-    ...fetchSnapshot(work, memory, context),
-    ...(source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : []),
+    // None of the other three steps needs the result of another, or deletes anything.
+    ...prepare.map((step, index): Step => (index > 0 && fetch.length === 0 ? { ...step, concurrent: true } : step)),
     ...stop,
     ...claimSteps(work, memory, context).map(guard),
-    guard(swapVolumeObject(work, memory, context)),
+    thenWaitDetached(guard(swapVolumeObject(work, memory, context)), work, memory, context),
     bound,
     ...start,
     ...ready,

@@ -7,6 +7,7 @@ import type {
   ZoneSurvey,
   ZoneVolume,
 } from '../../../activities/kubernetes/zones/contract.ts';
+import { formatList } from '../../../lib/text.ts';
 
 export interface ZoneFacts {
   readonly survey: ZoneSurvey;
@@ -105,5 +106,5 @@ export function stateOf(memory: ZoneStepState, move: PlannedMove): MoveState {
 
 /** The first few names, and how many more there are. */
 export function formatNames(names: readonly string[], most = 10): string {
-  return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
+  return formatList(names, most);
 }

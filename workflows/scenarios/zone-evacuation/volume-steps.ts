@@ -12,6 +12,7 @@ import { quantityBytes } from '../../../contracts/quantity.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
+import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { classTags, parameterOf } from '../../shared/volumes/class-parameters.ts';
@@ -121,7 +122,7 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
   const { recoveryId, workflowId } = context;
   const deleteVolumes = async (moves: readonly PlannedMove[]) => {
     let count = 0;
-    await runLimited(moves, async (move) => {
+    await runLimited(moves, concurrency, async (move) => {
       const state = stateOf(memory, move);
       const ours = { region: work.region, recoveryId, workflowId, pvName: move.pv.metadata.name };
       const { deleted } = await deleteRecoveryVolume({ ...ours, volumeId: state.volumeId ?? null });
@@ -158,7 +159,7 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
     },
     run: async () => {
       const sets = listRestorableSets(work, memory);
-      await runLimited(sets.flat(), create);
+      await runLimited(sets.flat(), concurrency, create);
       const failed = sets.filter((set) => !hasVolumes(set, memory)).flatMap((set) => set.map(({ move }) => move));
       await deleteVolumes(failed.filter((move) => stateOf(memory, move).volumeId !== undefined));
       const created = sets.filter((set) => hasVolumes(set, memory)).flat();
@@ -172,18 +173,6 @@ const snapshotProblems: readonly string[] = ['volume-creation-failed', 'snapshot
 
 function hasVolumes(set: readonly Restore[], memory: ZoneStepState): boolean {
   return set.every(({ move }) => stateOf(memory, move).volumeId !== undefined);
-}
-
-/** Runs `concurrency` at a time. After a failure it starts no more, and throws once the running ones have ended. */
-async function runLimited<T>(items: readonly T[], run: (item: T) => Promise<void>): Promise<void> {
-  const queue = [...items];
-  const errors: unknown[] = [];
-  const drain = async () => {
-    for (let item = queue.shift(); item !== undefined && errors.length === 0; item = queue.shift())
-      await run(item).catch((error: unknown) => errors.push(error));
-  };
-  await Promise.all(Array.from({ length: concurrency }, drain));
-  if (errors.length > 0) throw errors.find(isCancellation) ?? errors[0];
 }
 
 /** The same request on every call, because EC2 compares it with the first one that had its client token. Pure. */

@@ -16,16 +16,25 @@ import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { findRbdPool } from './offer.ts';
 
-/** Adds the PVC's copies in backup tools and Rook mirrors. */
+export function findCopies({
+  cluster,
+  namespace,
+  pvc: claim,
+  backup,
+  asOf,
+}: VolumeRebindInput): ReturnType<typeof findClaimCopies> {
+  const time = asOf === undefined ? {} : { asOf: new Date(parseAsOf(asOf)).toISOString() };
+  return findClaimCopies({ cluster, namespace, claim, backup: backup ?? null, ...time });
+}
+
+/** Adds the PVC's copies in backup tools, which `find` returns, and in Rook mirrors. */
 export async function withOtherSources(
-  { input }: Admitted<VolumeRebindInput>,
+  { input: { cluster } }: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
+  find: () => ReturnType<typeof findCopies>,
 ): Promise<RebindFacts> {
   if (!facts.cluster.namespaceFound || !patched('volume-rebind-sources')) return facts;
-  const { cluster, namespace, pvc: claim, backup = null } = input;
   const unread = [...(facts.unread ?? [])];
-  const time = input.asOf === undefined ? {} : { asOf: new Date(parseAsOf(input.asOf)).toISOString() };
-  const find = () => findClaimCopies({ cluster, namespace, claim, backup, ...time });
   const tools = await readOptional('copies in backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
   if (findRbdPool(facts.cluster) === null) return { ...facts, tools, unread };
   const mirrors = await readOptional('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);

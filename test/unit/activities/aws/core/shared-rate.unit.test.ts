@@ -1,5 +1,5 @@
-import { expect, it } from 'vitest';
-import { sharedRetryStrategy } from '../../../../../activities/aws/core/client.ts';
+import { expect, it, vi } from 'vitest';
+import { BurstRateLimiter, sharedRetryStrategy } from '../../../../../activities/aws/core/client.ts';
 
 /** Milliseconds until a call of the strategy may go out. */
 async function held(strategy: ReturnType<typeof sharedRetryStrategy>): Promise<number> {
@@ -28,4 +28,19 @@ it('repeats a call that counts only where AWS refused it before any effect', asy
   await expect(again('TRANSIENT')).rejects.toThrow('not retried');
   await expect(again('SERVER_ERROR')).rejects.toThrow('not retried');
   expect((await again('THROTTLING')).getRetryCount()).toBe(1);
+});
+
+it('slows down once for a burst of throttled responses', ({ onTestFinished }) => {
+  vi.useFakeTimers({ now: 0 });
+  onTestFinished(() => void vi.useRealTimers());
+  const getRateAfter = (throttled: number) => {
+    const limiter = new BurstRateLimiter();
+    for (let call = 0; call < 200; call += 1) {
+      vi.advanceTimersByTime(10);
+      limiter.updateClientSendingRate({});
+    }
+    for (let call = 0; call < throttled; call += 1) limiter.updateClientSendingRate({ errorType: 'THROTTLING' });
+    return Math.round(Reflect.get(limiter, 'fillRate'));
+  };
+  expect([getRateAfter(1), getRateAfter(30)]).toEqual([70, 70]);
 });

@@ -58,7 +58,8 @@ describe('a dead node that Kubernetes does not free', () => {
   const clear = (which: ClearNodesInput['which'] = 'all') =>
     clearNodes(api, region, { ...about, which, nodes: [ref], patienceSeconds: 30, limitSeconds: 60 }, pace);
 
-  it('is left to Kubernetes for the patience', async () => {
+  it('is left to Kubernetes for the patience while its instance is only stopped', async () => {
+    state = 'stopped';
     addPod('web-1');
     pace.onSleep = (elapsed) => {
       if (elapsed > 10_000) void api.remove(kinds.pod, { namespace: 'apps', name: 'web-1' });

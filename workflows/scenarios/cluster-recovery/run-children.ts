@@ -1,0 +1,143 @@
+/** Starts the child recoveries of a layer, each as soon as its dependencies allow, and records their results. */
+import { condition, isCancellation, patched } from '@temporalio/workflow';
+import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
+import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
+import { detailOf } from '../../../contracts/recovery/result.ts';
+import { formatList } from '../../../lib/text.ts';
+import { runChildRecovery } from '../../engine/child-recovery.ts';
+import { runLimited } from '../../engine/concurrency.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import { parentChecksOutcome } from '../../engine/outcome.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { startOf, subjectOf } from './children.ts';
+import type { Layer } from './contract.ts';
+import type { ChildOutcome, ClusterStepState, PlannedChild } from './model.ts';
+
+/** The approved children of each layer that have not ended. A layer has no entry until it starts them. */
+export type OpenChildren = Map<Layer, Set<PlannedChild>>;
+
+interface Run {
+  readonly memory: ClusterStepState;
+  readonly context: ScenarioContext;
+  readonly open: OpenChildren;
+  /** Whether an operator has approved the children's plans. */
+  readonly agreed: boolean;
+}
+
+/** The limit on child events in the combined report. Each child's own report has all of them. */
+const mostEntries = 1_000;
+
+/** The maximum number of concurrent child recoveries of one rank. */
+const maxConcurrentChildren = 20;
+/** The same for volumes, of any rank. A worker runs 400 activities at once, and a volume-rebind up to three. */
+const maxConcurrentVolumes = 100;
+
+/**
+ * Stores the children's results in `memory`. A failed child does not throw. Volumes do not depend on each other, so their ranks only order
+ * the starts. Other children wait for all lower ranks: a namespace may need their CRDs, webhooks or databases.
+ */
+export async function runChildren(layer: Layer, parts: readonly PlannedChild[], run: Run): Promise<void> {
+  const { context } = run;
+  run.open.set(layer, new Set(parts));
+  const report = (some: readonly PlannedChild[]): void =>
+    context.report(
+      `Under way: ${formatList(
+        some.map(({ part }) => startOf(part).workflowId),
+        maxConcurrentChildren,
+      )}`,
+    );
+  const ordered = parts.toSorted((one, other) => one.part.rank - other.part.rank);
+  if (
+    parts.length > 1 &&
+    parts.every(({ part }) => part.slug === 'volume-rebind') &&
+    patched('volumes-start-together')
+  ) {
+    report(ordered);
+    return runLimited(ordered, maxConcurrentVolumes, (planned) => runChild(layer, planned, run));
+  }
+  for (const rank of new Set(ordered.map(({ part }) => part.rank))) {
+    if (layer === 'applications' && awaitsVolumes(rank, run)) {
+      context.report('Waiting for the volumes of namespaces with a higher priority');
+      await condition(() => !awaitsVolumes(rank, run));
+    }
+    const ofRank = parts.filter(({ part }) => part.rank === rank);
+    for (let from = 0; from < ofRank.length; from += maxConcurrentChildren) {
+      const some = ofRank.slice(from, from + maxConcurrentChildren);
+      report(some);
+      await Promise.all(some.map((planned) => runChild(layer, planned, run)));
+    }
+  }
+}
+
+function awaitsVolumes(rank: number, { context, open }: Run): boolean {
+  if (!context.isStepOpen?.('data')) return false;
+  const volumes = open.get('data');
+  return volumes === undefined || [...volumes].some(({ part }) => part.rank < rank);
+}
+
+async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<void> {
+  const { memory, context } = run;
+  const { workflowType, workflowId } = startOf(planned.part);
+  const before = memory.ended[workflowId];
+  const subject = { layer, ...subjectOf(planned.part), seconds: null, recoveryPoint: null } as const;
+  let ended: ChildOutcome;
+  try {
+    // A workload may need several child recoveries before it works.
+    const child = { workflowType, workflowId, input: inputOf(planned, run), memo: parentChecksOutcome };
+    const result = await runChildRecovery(child, context);
+    ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
+    remember(workflowId, result.report, memory);
+  } catch (error) {
+    if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'cancelled before it started' };
+    else if (runsAlready(error)) ended = { ...subject, ...heldByAnother };
+    else {
+      const { code, message, next } = failureFacts(error);
+      ended = { ...subject, status: 'failed', detail: `${code}: ${message}`, next };
+    }
+  }
+  run.open.get(layer)?.delete(planned);
+  // Keep the first attempt's result: a retry finds nothing to do.
+  if (before?.status === 'recovered' && ended.status === 'nothing-to-do') return;
+  memory.ended[workflowId] = ended;
+}
+
+/** The SDK does not export the class to workflows. */
+function runsAlready(error: unknown): boolean {
+  return error instanceof Error && error.name === 'WorkflowExecutionAlreadyStartedError';
+}
+
+const heldByAnother = {
+  status: 'refused',
+  detail: 'scope-held: the same recovery was started separately and is still running',
+  next: 'Wait for it to finish or cancel it, then decide `retry` here or re-run this recovery.',
+} as const;
+
+function getMeasurements(report: PartReport | undefined): Partial<Pick<ChildOutcome, 'seconds' | 'recoveryPoint'>> {
+  if (report === undefined) return {};
+  const { startedAt, verifiedAt, recoveryPoint } = report;
+  return { seconds: verifiedAt === null ? null : (verifiedAt - startedAt) / 1000, recoveryPoint };
+}
+
+function remember(workflowId: string, report: PartReport | undefined, { timeline }: ClusterStepState): void {
+  const room = Math.max(0, mostEntries - timeline.length);
+  const entries = (report?.timeline ?? []).slice(0, room);
+  timeline.push(...entries.map((entry) => ({ ...entry, what: `${workflowId}: ${entry.what}` })));
+}
+
+/**
+ * An operator's approval covers only this plan hash. If the plan has changed, the child asks again while the others
+ * continue.
+ */
+function inputOf({ part: { input }, planHash }: PlannedChild, { agreed, context }: Run): RecoveryInput {
+  const { workflowId } = context;
+  const asked = { ...input, reason: `part of ${workflowId}`, requestedBy: context.requestedBy ?? workflowId };
+  return { ...asked, ...(agreed ? { approval: 'required', planHash } : { approval: 'automatic' }) };
+}
+
+function summarizeResult(result: PartResult): Pick<ChildOutcome, 'status' | 'detail' | 'next' | 'undone' | 'stays'> {
+  const ended = { status: result.status, detail: detailOf(result) };
+  if (result.status === 'refused') return { ...ended, next: result.next };
+  if (result.status === 'cancelled') return { ...ended, undone: result.undone, stays: result.left };
+  const [first] = result.status === 'partial' ? result.problems : [];
+  return { ...ended, ...(first !== undefined && { next: first.next }) };
+}
