@@ -36,14 +36,9 @@ export function downloadsForbidden(): boolean {
   return process.env.REKINDLE_PARTS_OFFLINE === '1';
 }
 
-/**
- * When Kubernetes and Temporal come from conda-forge (`REKINDLE_PARTS_CONDA`). Its versions differ from the pinned ones, so `always`
- * and `never` select the version under test.
- */
-export function condaPreference(): 'auto' | 'always' | 'never' {
-  const value = process.env.REKINDLE_PARTS_CONDA || 'auto';
-  if (value === 'auto' || value === 'always' || value === 'never') return value;
-  throw new Error(`REKINDLE_PARTS_CONDA is ${JSON.stringify(value)}. Set it to auto, always or never.`);
+/** The minor version of Kubernetes to test (`REKINDLE_SANDBOX_KUBERNETES`). Default: whichever is quickest to get. */
+export function requestedKubernetes(): string | undefined {
+  return process.env.REKINDLE_SANDBOX_KUBERNETES || undefined;
 }
 
 /** True when etcd must call fsync (`REKINDLE_SANDBOX_FSYNC=1`). Off by default: a machine that loses power may lose its sandbox. */

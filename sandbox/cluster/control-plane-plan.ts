@@ -3,6 +3,7 @@ import type { SandboxContext } from '../context.ts';
 import { etcdFsyncs } from '../environment.ts';
 import type { HostDirectory } from '../hosts/host-directory.ts';
 import { partVersions } from '../parts/catalogue.ts';
+import { ensurePart } from '../parts/ensure-part.ts';
 import { awsClusterName } from '../topology.ts';
 import { apiServerPortName } from './api-server-health.ts';
 
@@ -63,7 +64,7 @@ export async function planControlPlane(
   const frontAdmin = `http://127.0.0.1:${await context.state.port('aws-front-admin')}`;
   return {
     etcdVersion: partVersions.etcd,
-    kubernetesVersion: partVersions['kube-apiserver'],
+    kubernetesVersion: (await ensurePart('kube-apiserver', context.report)).version,
     fsync: etcdFsyncs(),
     initialCluster: hosts.map((host) => `${host.name}=${of(host).endpoints.etcdPeer}`).join(','),
     of,

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { condaPreference, partsCacheDirectory } from '../environment.ts';
+import { partsCacheDirectory, requestedKubernetes } from '../environment.ts';
 import { withLock } from '../processes/exclusive-lock.ts';
 import { type LocatedPart, type PartName, PartSource, partVersions } from './catalogue.ts';
 import { findConda } from './conda-packages.ts';
@@ -28,6 +28,18 @@ function cached(name: PartName): LocatedPart | undefined {
   return existsSync(completeMark(name)) && existsSync(path) ? located(name, path, PartSource.cache) : undefined;
 }
 
+/** conda-forge has an older Kubernetes than the pinned one, so a requested version decides the source. */
+function getCondaPreference(name: PartName): 'auto' | 'always' | 'never' {
+  const requested = requestedKubernetes();
+  if (requested === undefined || recipes[name].prebuilt !== 'kubernetes-conda') return 'auto';
+  const [older, pinned] = [partVersions['kubernetes-conda'], partVersions[name]].map((one) =>
+    one.replace(/\.\d+$/, ''),
+  );
+  if (requested === older) return 'always';
+  if (requested === pinned) return 'never';
+  throw new Error(`REKINDLE_SANDBOX_KUBERNETES is ${JSON.stringify(requested)}. Set it to ${older} or ${pinned}.`);
+}
+
 async function getFromConda(name: PartName, environment: PartName, report: Report): Promise<LocatedPart> {
   const part = await ensurePart(environment, report);
   return { ...part, name, path: join(part.path, 'bin', name) };
@@ -36,7 +48,7 @@ async function getFromConda(name: PartName, environment: PartName, report: Repor
 /** Undefined if the part has to be compiled instead. */
 async function tryConda(name: PartName, report: Report): Promise<LocatedPart | undefined> {
   const { prebuilt } = recipes[name];
-  if (prebuilt === undefined || condaPreference() === 'never' || findConda() === undefined) return undefined;
+  if (prebuilt === undefined || getCondaPreference(name) === 'never' || findConda() === undefined) return undefined;
   return getFromConda(name, prebuilt, report).catch((error: Error) => {
     report(`${name}: the installation from conda-forge failed: ${error.message}`);
     return undefined;
@@ -69,11 +81,11 @@ const found = new Map<PartName, Promise<LocatedPart>>();
 
 async function find(name: PartName, report: Report): Promise<LocatedPart> {
   const { prebuilt } = recipes[name];
-  if (prebuilt && condaPreference() === 'always') return getFromConda(name, prebuilt, report);
+  if (prebuilt && getCondaPreference(name) === 'always') return getFromConda(name, prebuilt, report);
   const installed = await recipes[name].findInstalled();
   if (installed) return located(name, installed, PartSource.path);
   // Before the cached source builds, so that all Kubernetes programs keep one version once the environment is installed.
-  if (prebuilt && condaPreference() === 'auto' && cached(prebuilt)) return getFromConda(name, prebuilt, report);
+  if (prebuilt && getCondaPreference(name) === 'auto' && cached(prebuilt)) return getFromConda(name, prebuilt, report);
   const known = cached(name);
   if (known) return known;
   mkdirSync(partsCacheDirectory(), { recursive: true });

@@ -41,7 +41,7 @@ export function readMark(context: SandboxContext, volumeId: string): string | un
   }
 }
 
-function deployment(namespace: string, name: string): V1Deployment {
+function deployment(namespace: string, name: string, startupSeconds: number): V1Deployment {
   const labels = { app: name };
   return {
     metadata: { name, namespace, labels },
@@ -50,7 +50,7 @@ function deployment(namespace: string, name: string): V1Deployment {
       strategy: { type: 'Recreate' },
       selector: { matchLabels: labels },
       template: {
-        metadata: { labels, annotations: { [startupSecondsAnnotation]: '0' } },
+        metadata: { labels, annotations: { [startupSecondsAnnotation]: `${startupSeconds}` } },
         spec: {
           terminationGracePeriodSeconds: 1,
           containers: [
@@ -69,6 +69,7 @@ export async function deployLightWorkloads(
   namespace: string,
   count: number,
   claimSpec: V1PersistentVolumeClaimSpec = {},
+  startupSeconds = 0,
 ): Promise<LightWorkload[]> {
   await access.api.create<V1Namespace>(resources.namespaces, { metadata: { name: namespace } });
   const names = Array.from({ length: count }, (_, index) => `light-${String(index).padStart(3, '0')}`);
@@ -76,7 +77,9 @@ export async function deployLightWorkloads(
   // In groups, so that the scheduler and EC2 are busy but nothing times out.
   for (let start = 0; start < names.length; start += 20) {
     made.push(
-      ...(await Promise.all(names.slice(start, start + 20).map((name) => one(access, namespace, name, claimSpec)))),
+      ...(await Promise.all(
+        names.slice(start, start + 20).map((name) => one(access, namespace, name, claimSpec, startupSeconds)),
+      )),
     );
   }
   return made;
@@ -87,12 +90,13 @@ async function one(
   namespace: string,
   name: string,
   claimSpec: V1PersistentVolumeClaimSpec,
+  startupSeconds: number,
 ): Promise<LightWorkload> {
   const { api, context } = access;
   const spec = { namespace, name, storageClass: storageClassNames.gp3, size: '1Gi' };
   const usual = claim(spec, name);
   await api.create<V1PersistentVolumeClaim>(resources.claims, { ...usual, spec: { ...usual.spec, ...claimSpec } });
-  await api.create(resources.deployments, deployment(namespace, name));
+  await api.create(resources.deployments, deployment(namespace, name, startupSeconds));
   const { claim: object, volume, handle } = await whenBound(api, namespace, name);
   const mark = randomUUID();
   writeFileSync(join(volumeRoots(context).ebs, handle, markFile), mark);

@@ -26,6 +26,8 @@ export interface FaultRule {
   readonly remaining?: number;
   /** 0 to 1, the share of matching calls that it strikes; default 1. */
   readonly probability?: number;
+  /** Strikes only calls that find their token bucket empty. As in EC2, each action has its own. */
+  readonly bucket?: { readonly size: number; readonly refillPerSecond: number };
   /** Milliseconds, for latency. */
   readonly ms?: number;
   /** For `error`: the error code and HTTP status; default the service's internal error, 500. */
@@ -79,17 +81,37 @@ function matches(rule: FaultRule, call: CallToStrike): boolean {
  *
  * @param random gives a number from 0 up to 1, once for each rule that has a probability
  */
-export function strikingRules(rules: Iterable<FaultRule>, call: CallToStrike, random: () => number): FaultRule[] {
+export function strikingRules(
+  rules: Iterable<FaultRule>,
+  call: CallToStrike,
+  random: () => number,
+  takeToken: (rule: FaultRule) => boolean = () => false,
+): FaultRule[] {
   const struck: FaultRule[] = [];
   let failing = false;
   for (const rule of rules) {
     if (!matches(rule, call)) continue;
     if (rule.kind !== FaultKind.latency && failing) continue;
     if (rule.probability !== undefined && random() >= rule.probability) continue;
+    if (takeToken(rule)) continue;
     struck.push(rule);
     if (rule.kind !== FaultKind.latency) failing = true;
   }
   return struck;
+}
+
+export class TokenBuckets {
+  readonly #levels = new Map<string, { readonly tokens: number; readonly at: number }>();
+
+  /** False if the rule has no bucket, or that of the action is empty. */
+  take({ id, bucket }: FaultRule, action: string, now: number): boolean {
+    if (bucket === undefined) return false;
+    const key = `${id}/${action}`;
+    const last = this.#levels.get(key) ?? { tokens: bucket.size, at: now };
+    const tokens = Math.min(bucket.size, last.tokens + ((now - last.at) / 1000) * bucket.refillPerSecond);
+    if (tokens >= 1) this.#levels.set(key, { tokens: tokens - 1, at: now });
+    return tokens >= 1;
+  }
 }
 
 /** The error codes that each service throttles with, and their HTTP status. */

@@ -33,6 +33,7 @@ import {
   otherInternalErrorCode,
   otherThrottlingError,
   strikingRules,
+  TokenBuckets,
   throttlingErrors,
 } from './faults.ts';
 import { getCallerAccount } from './identities.ts';
@@ -67,6 +68,7 @@ interface Outcome {
 }
 
 const jsonType = 'application/x-amz-json-1.1';
+const tokenBuckets = new TokenBuckets();
 const longestForm = 16 * 1_048_576;
 
 export function createFront(world: World, journal: Journal): Server {
@@ -192,6 +194,7 @@ function strike(world: World, call: Call): FaultRule[] {
     world.faultRules.values(),
     { service, action: call.action, userAgent, region: world.region },
     Math.random,
+    (rule) => tokenBuckets.take(rule, call.action, Date.now()),
   );
   for (const rule of struck) {
     if (rule.remaining === undefined) continue;

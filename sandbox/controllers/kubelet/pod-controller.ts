@@ -225,7 +225,8 @@ export class PodController {
     const began = memory.attachedAt ?? Date.now();
     const before = pod.status?.containerStatuses?.[0]?.state?.running?.startedAt;
     const startedAt = before === undefined ? new Date(began).toISOString() : `${before}`;
-    const ready = Date.now() - new Date(startedAt).getTime() >= seconds * 1_000;
+    // The API server rounds `startedAt` down to a second.
+    const ready = Date.now() - Math.min(began, Date.parse(startedAt) + 1_000) >= seconds * 1_000;
     return { phase: 'running', ready, startedAt, message: ready ? undefined : 'the application is starting' };
   }
 
