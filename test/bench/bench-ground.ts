@@ -4,8 +4,10 @@ import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { type ClusterAccess, openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads } from '../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
+import bringUpToDate from '../built.ts';
 import { recoveredProblems } from '../worlds/claim-problems.ts';
 import { type ClaimWorld, inputOf, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world.ts';
+import { withInventory } from '../worlds/own-inventory.ts';
 import {
   openRecoveryGround,
   type RecoveryGround,
@@ -31,10 +33,17 @@ function memorySettings(): Record<string, string> {
   return Object.fromEntries(settings.map(([, name = '', value = '']) => [name, process.env[name] ?? value]));
 }
 
+/** The sandbox's own inventory has short heartbeats, for tests that kill workers. */
+export function withDefaultHeartbeats(sandbox: Sandbox): Sandbox {
+  return withInventory(sandbox, 'defaults', (inventory) => ({ ...inventory, temporal: {} }));
+}
+
 export async function openBenchGround(
   sandbox: Sandbox,
   variables: Readonly<Record<string, string>> = {},
 ): Promise<BenchGround> {
+  // Once, and not in each worker and agent.
+  bringUpToDate();
   const access = await openCluster(sandbox.context);
   const ground = await openRecoveryGround(sandbox, `bench-${randomUUID().slice(0, 6)}`, {
     ...memorySettings(),

@@ -6,34 +6,30 @@ import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { readOptions } from '../read-options.ts';
 import { type BenchGround, openBenchGround } from './bench-ground.ts';
 import { benchTemporalCloud } from './cloud/bench.ts';
-import { benchClusterRecovery } from './cluster-recovery/bench.ts';
 import { benchEtcdRestore } from './etcd-restore/bench.ts';
 import { benchFiles } from './files/bench.ts';
-import { measureKill } from './measure-kill.ts';
-import { measureMany } from './measure-many.ts';
-import { measureNodes } from './measure-nodes.ts';
-import { measureOne } from './measure-one.ts';
 import { benchNamespaceRestore } from './namespace-restore/bench.ts';
 import { benchReadiness } from './readiness/bench.ts';
-import { type Figures, renderFigures, renderProcessorTime } from './render.ts';
-import { renderNodes } from './render-nodes.ts';
+import { benchRto } from './rto/bench.ts';
+import { rtoCases } from './rto/cases.ts';
 import { benchScale } from './scale/bench.ts';
-import { replaceSection, sectionOf } from './sections.ts';
+import { replaceSection } from './sections.ts';
 import { benchServer } from './server/bench.ts';
-import { renderProfile } from './time-profile.ts';
+import { benchSoak } from './soak/bench.ts';
+import { benchVolumeRebind } from './volume-rebind/bench.ts';
 import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 
-const usage = `npm run bench -- volume-rebind | node-replacement | etcd-restore | namespace-restore | cluster-recovery | zone-evacuation | readiness | server | scale | files | temporal-cloud [options]
+const usage = `npm run bench -- rto | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | server | scale | files | temporal-cloud [options]
+
+rto:
+  --cases C,...      ${Object.keys(rtoCases).join(', ')} (default all); each has its own sandbox
+  --tools T,...      rekindle, runbook (default both)
+
+soak:
+  --minutes N        duration (default 60)
 
 volume-rebind:
-  --parts P,...      one, kill, many (default all)
   --rounds N         recoveries behind each median (default 5)
-  --at-once N        volumes lost at once (default 100)
-  --plain-sample N   recoveries of the plain program behind its figure for that (default 10)
-
-node-replacement:
-  --sizes N,...      dead nodes (default 10,100,500); sizes of an earlier run stay in the table
-  --plain-nodes N    nodes that the plain program replaces one after another (default 3)
 
 etcd-restore:
   --rounds N         restores of a small snapshot behind each median; a third of them of a large one (default 5)
@@ -41,11 +37,9 @@ etcd-restore:
 
 namespace-restore:
   --rounds N         restores behind each median (default 1)
-  --objects N,...    objects of each backup (default 2000,4000); 31000 and 100000 are worth a look, too
-  --by-velero N      Velero restores no more than that (default 4000)
-
-cluster-recovery:
-  --volumes N        volumes lost beside those of two databases (default 8)
+  --objects N,...    objects of each backup (default 10,10000); 31000 and 100000 are worth a look, too
+  --by-velero N      Velero restores no more than that (default 10000)
+  --mixed N          objects of a backup with custom resources and PVCs (default 4000; 0 for none)
 
 zone-evacuation:
   --pvcs N,...       PVCs in the zone that goes down (default 30,300)
@@ -77,16 +71,16 @@ const { values, positionals } = readOptions(
     allowPositionals: true,
     allowNegative: true,
     options: {
-      parts: { type: 'string', default: 'one,kill,many' },
+      cases: { type: 'string', default: Object.keys(rtoCases).join() },
+      tools: { type: 'string', default: 'rekindle,runbook' },
+      minutes: { type: 'string', default: '60' },
       rounds: { type: 'string' },
       'at-once': { type: 'string', default: '100' },
-      'plain-sample': { type: 'string', default: '10' },
       sizes: { type: 'string', default: '10,100,500' },
-      'plain-nodes': { type: 'string', default: '3' },
       'snapshot-mib': { type: 'string', default: '500' },
-      objects: { type: 'string', default: '2000,4000' },
-      'by-velero': { type: 'string', default: '4000' },
-      volumes: { type: 'string', default: '8' },
+      objects: { type: 'string', default: '10,10000' },
+      'by-velero': { type: 'string', default: '10000' },
+      mixed: { type: 'string', default: '4000' },
       pvcs: { type: 'string', default: '30,300' },
       recoveries: { type: 'string', default: '500' },
       workers: { type: 'string', default: '1,2,4' },
@@ -101,40 +95,6 @@ const { values, positionals } = readOptions(
 const rounds = Number(values.rounds ?? 5);
 const benchmarks = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));
 
-async function volumeSection(ground: BenchGround): Promise<string> {
-  const wanted = (part: string) => values.parts.split(',').includes(part);
-  const figures: { -readonly [part in keyof Figures]: Figures[part] } = {};
-  if (wanted('one')) {
-    console.log(`one recovery at a time, ${rounds} rounds`);
-    figures.one = await measureOne(ground, rounds);
-    console.log(`  by activity: ${renderProfile(figures.one.profile, 7, 2)}`);
-  }
-  if (wanted('kill')) {
-    console.log(`SIGKILL, ${rounds} rounds of each kind`);
-    figures.kill = await measureKill(ground, rounds);
-  }
-  if (wanted('many')) {
-    console.log(`${values['at-once']} volumes lost at once`);
-    figures.many = await measureMany(ground, Number(values['at-once']), Number(values['plain-sample']));
-    console.log(`  CPU time: ${renderProcessorTime(figures.many.used)}`);
-  }
-  return renderFigures('volume-rebind', figures);
-}
-
-/** Written after each size, so that a large one that fails takes nothing of the others with it. */
-async function nodesSection(ground: BenchGround): Promise<string> {
-  const slug = 'node-replacement';
-  const sizes = values.sizes.split(',').map(Number);
-  const before = sectionOf(readFileSync(benchmarks, 'utf8'), slug);
-  let section = '';
-  const leaveLast = values.sandbox === undefined;
-  await measureNodes(ground, sizes, Number(values['plain-nodes']), leaveLast, (recoveries) => {
-    section = renderNodes(slug, recoveries, before);
-    publish(slug, section);
-  });
-  return section;
-}
-
 function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: Sandbox) => Promise<string> {
   return async (sandbox) => {
     const ground = await openBenchGround(sandbox);
@@ -147,8 +107,8 @@ function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: 
 }
 
 const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> = {
-  'volume-rebind': onGround(volumeSection),
-  'node-replacement': onGround(nodesSection),
+  'volume-rebind': onGround((ground) => benchVolumeRebind(ground, rounds)),
+  soak: (sandbox) => benchSoak(sandbox, Number(values.minutes)),
   scale: (sandbox) =>
     benchScale(sandbox, {
       workers: values.workers.split(',').map(Number),
@@ -158,7 +118,6 @@ const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> 
     }),
   'temporal-cloud': (sandbox) => benchTemporalCloud(sandbox, rounds),
   'etcd-restore': (sandbox) => benchEtcdRestore(sandbox, rounds, Number(values['snapshot-mib'])),
-  'cluster-recovery': (sandbox) => benchClusterRecovery(sandbox, Number(values.volumes)),
   'zone-evacuation': (sandbox) =>
     benchZoneEvacuation(sandbox, values.pvcs.split(',').map(Number), { leaveLast: values.sandbox === undefined }),
   'namespace-restore': onGround((ground) =>
@@ -167,6 +126,7 @@ const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> 
       {
         rounds: Number(values.rounds ?? 1),
         sizes: values.objects.split(',').map(Number),
+        mixed: Number(values.mixed),
         mostByVelero: Number(values['by-velero']),
         leaveObjects: values.sandbox === undefined,
       },
@@ -177,12 +137,16 @@ const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> 
 
 const whatItNeeds: Readonly<Record<string, UpOptions>> = {
   'etcd-restore': { hosts: 3 },
-  'cluster-recovery': { hosts: 3, extras: ['velero'] },
+  soak: { extras: ['velero'] },
   'namespace-restore': { extras: ['velero'] },
 };
 
 async function main(): Promise<number> {
   const [slug = ''] = positionals;
+  if (slug === 'rto') {
+    publish(slug, await benchRto(values.cases.split(','), values.tools.split(',')));
+    return 0;
+  }
   if (slug === 'readiness') {
     publish(slug, await benchReadiness(values.sizes.split(',').map(Number), new Date()));
     return 0;

@@ -43,6 +43,13 @@ export function watchProcessorTime(ground: BenchGround): () => ProcessorTime {
   };
 }
 
+export function renderProcessorTime({ worker, temporal, controlPlane, standIns }: ProcessorTime): string {
+  const parties = { worker, Temporal: temporal, 'control plane': controlPlane, emulators: standIns };
+  return Object.entries(parties)
+    .map(([party, ms]) => `${party} ${(ms / 1000).toFixed(1)} s`)
+    .join(', ');
+}
+
 export function usedByAll(pids: readonly number[]): number {
   return pids.reduce((sum, pid) => sum + usedBy(pid), 0);
 }

@@ -8,9 +8,12 @@ export type TimeProfile = ReadonlyMap<string, number>;
 export const between = 'between activities';
 
 /** Kinds of activities that ran at the same moment share it equally. Of one that was retried only the last attempt is known. Pure. */
-export function timeProfile({ events: given }: RecordedHistory): TimeProfile {
+export function timeProfile(
+  { events: given }: RecordedHistory,
+  window = { from: 0, to: Number.POSITIVE_INFINITY },
+): TimeProfile {
   const events = given ?? [];
-  const times = events.map(({ eventTime }) => tsToMs(eventTime));
+  const times = events.map(({ eventTime }) => Math.min(window.to, Math.max(window.from, tsToMs(eventTime))));
   const spans = events.flatMap(({ activityTaskCompletedEventAttributes: completed }, index) => {
     if (!completed) return [];
     const scheduled = events[Number(completed.scheduledEventId) - 1]?.activityTaskScheduledEventAttributes;

@@ -1,6 +1,5 @@
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { median } from '../bench-ground.ts';
-import { ratio } from '../render.ts';
 import { renderHeading, renderTable } from '../sections.ts';
 import { renderProfile } from '../time-profile.ts';
 import { demandWithinMemory, mebibytes, openRestoreBench, type RestoreFigures } from './measure-restore.ts';
@@ -63,4 +62,8 @@ function peaksOf({ peaks }: RestoreFigures): string {
   const worker = peaks.get('worker') ?? 0;
   const agents = [...peaks].filter(([process]) => process !== 'worker').map(([, bytes]) => bytes);
   return `worker ${mebibytes(worker)} MiB, agents at most ${mebibytes(Math.max(...agents))} MiB`;
+}
+
+function ratio(rekindle: number, plain: number, digits: number): string {
+  return `**${(rekindle / plain).toFixed(digits)}** (${rekindle.toFixed(1)} s : ${plain.toFixed(1)} s)`;
 }

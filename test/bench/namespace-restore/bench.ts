@@ -8,11 +8,16 @@ export interface RestoreBenchOptions {
   readonly rounds: number;
   /** Objects of each backup. */
   readonly sizes: readonly number[];
+  /** Objects of the mixed backup; 0 for none. */
+  readonly mixed: number;
   /** Velero restores no more than that: its rate hardly depends on the size, and 100,000 objects take it most of an hour. */
   readonly mostByVelero: number;
   /** Where the sandbox is thrown away afterwards: deleting a namespace takes longer than restoring it. */
   readonly leaveObjects: boolean;
 }
+
+/** Velero is run without its client limits only up to this size: they make little difference. */
+const mostWithoutLimits = 4_000;
 
 /**
  * The same backups restored by a bare Velero Restore, with its defaults and without its client limits, and by a run, in turns. Velero says no more
@@ -21,20 +26,24 @@ export interface RestoreBenchOptions {
  */
 export async function benchNamespaceRestore(
   ground: BenchGround,
-  { rounds, sizes, mostByVelero, leaveObjects }: RestoreBenchOptions,
+  { rounds, sizes, mixed, mostByVelero, leaveObjects }: RestoreBenchOptions,
   publish: (section: string) => void,
 ): Promise<string> {
   const began = performance.now();
   const told = (line: string) => console.log(`[${((performance.now() - began) / 1000).toFixed(0)} s] ${line}`);
   const measured: Measured[] = [];
   let section = '';
-  for (const objects of sizes) {
-    const bench = await openRestoreBench(ground, objects, mostByVelero);
+  for (const [index, objects] of [...sizes, ...(mixed > 0 ? [mixed] : [])].entries()) {
+    const isMixed = index === sizes.length;
+    const bench = await openRestoreBench(ground, objects, isMixed ? objects : mostByVelero, isMixed);
+    // The first run of a worker also compiles its code and opens its connections.
+    if (index === 0) await bench.byRekindle();
     told(`${objects} objects: the API server creates ${bench.createRate.toFixed(0)} a second; the backup is taken`);
     const velero: Record<'default' | 'raised', number[]> = { default: [], raised: [] };
     const runs: Awaited<ReturnType<typeof bench.byRekindle>>[] = [];
     for (let round = 1; round <= rounds; round += 1) {
       for (const limits of objects > mostByVelero ? [] : (['default', 'raised'] as const)) {
+        if (limits === 'raised' && objects > mostWithoutLimits) continue;
         const seconds = await bench.byVelero(limits);
         velero[limits].push(seconds);
         told(`round ${round} of ${rounds}: Velero with ${limits} limits took ${seconds.toFixed(1)} s`);
@@ -49,6 +58,7 @@ export async function benchNamespaceRestore(
     const rate = (seconds: readonly number[]) => (seconds.length === 0 ? null : objects / median(seconds));
     measured.push({
       objects,
+      isMixed,
       createRate: bench.createRate,
       veleroRate: rate(velero.default),
       raisedRate: rate(velero.raised),

@@ -1,6 +1,7 @@
 /** A namespace full of ConfigMaps, its backup, and the ways to bring it back that are compared. */
 import { randomUUID } from 'node:crypto';
-import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { type Kind, kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import type { PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../../activities/kubernetes/api/port.ts';
 import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
@@ -23,6 +24,8 @@ import {
 import { seedBackup } from '../../worlds/restores/seeded-backup.ts';
 import type { BenchGround } from '../bench-ground.ts';
 import { type ProcessorTime, watchProcessorTime } from '../processor-time.ts';
+import { renderProfile, timeProfile } from '../time-profile.ts';
+import { prepareMixed, widgetKind } from './mixed.ts';
 
 /** So many requests are under way while the API server's own rate is measured: more do not make it faster here. */
 const requestsAtOnce = 64;
@@ -56,14 +59,16 @@ export async function openRestoreBench(
   ground: BenchGround,
   objects: number,
   mostByVelero: number,
+  isMixed: boolean,
 ): Promise<RestoreBench> {
   const { sandbox } = ground;
   const { context } = sandbox;
   const port = openPort(sandbox);
   const namespace = `bench-${randomUUID().slice(0, 6)}`;
   const patience = { timeoutMs: 300_000 + objects * 60, intervalMs: 250 };
-  await webNamespace(port, namespace);
-  const createRate = await fill(sandbox.kubeconfigPath, namespace, Math.min(objects, mostByVelero));
+  const demandData = isMixed ? await prepareMixed(ground, port, namespace) : await webNamespace(port, namespace);
+  const filled = isMixed ? [configMapKind, widgetKind] : [configMapKind];
+  const createRate = await fill(sandbox.kubeconfigPath, namespace, Math.min(objects, mostByVelero), filled);
   if (objects > mostByVelero) {
     const maps = Array.from({ length: objects }, (_, index) => ({
       kind: configMapKind,
@@ -80,11 +85,14 @@ export async function openRestoreBench(
 
   const remove = async () => {
     await port.remove(kinds.namespace, { name: namespace });
-    const gone = async () => (await port.read(kinds.namespace, { name: namespace })) === null;
+    const gone = async () =>
+      (await port.read(kinds.namespace, { name: namespace })) === null &&
+      (await port.list<PersistentVolume>(kinds.volume)).every(({ spec }) => spec.claimRef?.namespace !== namespace);
     await waitFor(`the end of namespace ${namespace}`, gone, patience);
   };
   const demand = async () => {
-    const found = (await port.list(configMapKind, { namespace })).length;
+    await demandData?.();
+    const found = (await Promise.all(filled.map((one) => port.list(one, { namespace })))).flat().length;
     if (found < objects) throw new Error(`${found} of ${objects} objects are there`);
   };
 
@@ -116,7 +124,13 @@ export async function openRestoreBench(
       const result = await resultOf(handle, patience.timeoutMs);
       const whole = (Date.now() - since) / 1000;
       const used = usedSince();
-      if (result.status !== 'recovered') throw new Error(`the run ended ${JSON.stringify(result)}`);
+      console.log(`  ${renderProfile(timeProfile(await handle.fetchHistory()), 12, 2)}`);
+      // No database runs on the PVCs, so only this benchmark can check their data.
+      const isUnchecked =
+        isMixed &&
+        result.status === 'partial' &&
+        result.problems.every(({ target }) => target.startsWith('restored data'));
+      if (result.status !== 'recovered' && !isUnchecked) throw new Error(`the run ended ${JSON.stringify(result)}`);
       await demand();
       const { steps }: Report = await handle.query(reportQuery);
       const { startedAt = 0, endedAt = 0 } = steps.find(({ id }) => id === 'apply-objects') ?? {};
@@ -138,13 +152,13 @@ export async function openRestoreBench(
 }
 
 /** The same client as that of a recovery, with nothing to read, prepare or judge. */
-async function fill(kubeconfig: string, namespace: string, objects: number): Promise<number> {
+async function fill(kubeconfig: string, namespace: string, objects: number, of: readonly Kind[]): Promise<number> {
   const bulk = connectKubernetes({ prod: { context: 'prod', kubeconfig } }).bulk('prod');
   let next = 0;
   const lane = async () => {
     while (next < objects) {
       next += 1;
-      await bulk.create(configMapKind, mapOf(namespace, next));
+      await bulk.create(of[next % of.length] ?? configMapKind, mapOf(namespace, next));
     }
   };
   const began = performance.now();

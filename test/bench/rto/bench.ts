@@ -1,0 +1,212 @@
+/** `npm run bench -- rto`: the time from approval until the applications are available, against the floor and the runbook. */
+import type { V1Pod } from '@kubernetes/client-node';
+import { approveUpdate } from '../../../contracts/recovery/messages.ts';
+import { forEachLimited } from '../../../lib/concurrency.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import { ObjectStore } from '../../../sandbox/controllers/kubernetes/object-store.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { linkParts } from '../../../sandbox/parts/binaries-directory.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
+import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
+import { readMark } from '../../../sandbox/seed/light-workloads.ts';
+import { isReadyPod } from '../../../sandbox/seed/wait-for-workload.ts';
+import { temporarySandbox } from '../../../sandbox/temporary-sandbox.ts';
+import * as etcdBackup from '../../../workflows/scenarios/etcd-backup/contract.ts';
+import { answerEverything } from '../../worlds/answering.ts';
+import { startHostAgent } from '../../worlds/etcd/host-agents.ts';
+import { awaitsApproval, progressAtRest, resultOf, type StartedRecovery } from '../../worlds/recovery-in-namespace.ts';
+import { type BenchGround, openBenchGround, withDefaultHeartbeats } from '../bench-ground.ts';
+import { renderProcessorTime, watchProcessorTime } from '../processor-time.ts';
+import { renderHeading, renderTable } from '../sections.ts';
+import { renderProfile, timeProfile } from '../time-profile.ts';
+import { isApplicationPod, type Outage, type RtoCase, rtoCases, type Stage } from './cases.ts';
+import { computeFloor, delayTemporal, waits } from './conditions.ts';
+import { followRunbook } from './runbook.ts';
+
+/** Longer than Kubernetes' own timeouts, which the runbook may have to wait for. */
+const patienceMs = 1_200_000;
+
+/** Seconds. `verification` lasts from the availability of the applications to the result. */
+interface Measured {
+  readonly floor: number;
+  readonly available: number;
+  readonly verification: number;
+}
+
+export async function benchRto(names: readonly string[], tools: readonly string[]): Promise<string> {
+  const cases = names.map((name) => {
+    const found = rtoCases[name];
+    if (found === undefined) throw new Error(`--cases: got ${name}, expected ${Object.keys(rtoCases).join(', ')}`);
+    return found;
+  });
+  if (tools.some((tool) => tool !== 'rekindle' && tool !== 'runbook'))
+    throw new Error('--tools: expected rekindle, runbook or both');
+  const measured = new Map<RtoCase, Measured>();
+  const baselines = new Map<RtoCase, number>();
+  for (const one of tools.includes('rekindle') ? cases : []) measured.set(one, await inSandbox(one, measureRekindle));
+  const heading = renderHeading('rto');
+  // The scripts mostly wait, so two sandboxes can share the machine.
+  await forEachLimited(tools.includes('runbook') ? cases : [], 2, async (one) => {
+    baselines.set(one, await inSandbox(one, measureRunbook));
+  });
+  const rows = cases.map((one) => {
+    const [own, baseline] = [measured.get(one), baselines.get(one)];
+    return [
+      ...[
+        one.title,
+        own?.floor.toFixed(1),
+        own?.available.toFixed(1),
+        own && `**${(own.available / own.floor).toFixed(2)}**`,
+      ],
+      ...[
+        `${one.goal}`,
+        own?.verification.toFixed(1),
+        baseline && `${baseline.toFixed(0)}${one.sample < one.size ? '\\*' : ''}`,
+      ],
+    ].map((cell) => cell || '');
+  });
+  const header = ['Case', 'Floor, s', 'Available after, s', 'Ratio', 'Goal', 'Result after a further, s', 'Runbook, s'];
+  return [...heading, ...renderTable([header, ...rows])].join('\n');
+}
+
+type Bench = BenchGround & Stage;
+
+async function inSandbox<T>(one: RtoCase, measure: (one: RtoCase, bench: Bench) => Promise<T>): Promise<T> {
+  const { sandbox, remove } = temporarySandbox('bench', () => {}, undefined);
+  let ground: BenchGround | undefined;
+  try {
+    await sandbox.up({ hosts: one.losesEtcd ? 3 : 1 });
+    const TEMPORAL_ADDRESS = await delayTemporal(sandbox.context.state.knownPort('temporal'));
+    ground = await openBenchGround(withDefaultHeartbeats(sandbox), { TEMPORAL_ADDRESS });
+    const { start, temporal } = ground;
+    for (const host of one.losesEtcd ? sandbox.hosts('prod') : []) await startHostAgent(host, temporal.env);
+    const input = { cluster: 'prod', approval: 'automatic' };
+    const backUpEtcd = async () =>
+      requireRecovered(await start(etcdBackup.workflowType, etcdBackup.workflowId(input), input));
+    return await measure(one, { ...ground, backUpEtcd });
+  } finally {
+    await ground?.close();
+    await remove();
+  }
+}
+
+async function requireRecovered(handle: StartedRecovery): Promise<void> {
+  const result = await resultOf(handle, patienceMs);
+  if (result.status !== 'recovered') throw new Error(`${handle.workflowId} ended ${JSON.stringify(result)}`);
+}
+
+async function measureRekindle(one: RtoCase, bench: Bench): Promise<Measured> {
+  const { access } = bench;
+  const outage = await one.strike(bench, one.size);
+  const startedAt = Date.now();
+  const handle = await bench.start(outage.workflowType, outage.workflowId, { ...outage.input, approval: 'required' });
+  const { plan, result } = await progressAtRest(
+    handle,
+    'the plan',
+    (now) => awaitsApproval(now) || now.result !== null,
+    patienceMs,
+  );
+  if (plan === null || result !== null) throw new Error(`${handle.workflowId} ended ${JSON.stringify(result)}`);
+  const [after, getUsed] = [await access.front.journalMark(), watchProcessorTime(bench)];
+  const approvedAt = Date.now();
+  await handle.executeUpdate(approveUpdate, {
+    args: [{ actor: 'operator', planHash: plan.hash, decision: 'approve' }],
+  });
+  // Only the layers above a restored control plane ask again, and each query costs the worker time.
+  const operator = answerEverything(handle, one.losesEtcd ? 400 : 10_000);
+  const [[availableAt, used], endedAt] = await Promise.all([
+    waitUntilAvailable(bench, outage).then((at) => [at, getUsed()] as const),
+    requireRecovered(handle).then(Date.now),
+  ]).finally(() => void operator.stop());
+  await requireData(bench, outage);
+
+  const launchSeconds =
+    outage.deadNodes.length === 0 ? 0 : waits.launch - (approvedAt - (outage.launchedAt ?? approvedAt)) / 1000;
+  const floor = computeFloor({ volumes: outage.lostVolumes.length, launchSeconds });
+  const [available, verification] = [(availableAt - approvedAt) / 1000, (endedAt - availableAt) / 1000];
+  console.log(
+    `${one.title}: ratio to floor ${(available / floor).toFixed(2)} (available after ${available.toFixed(1)} s, floor ${floor.toFixed(1)} s, goal ${one.goal}); ` +
+      `verification and clean-up ${verification.toFixed(1)} s; planning ${((approvedAt - startedAt) / 1000).toFixed(1)} s`,
+  );
+  await printProfiles(bench, approvedAt, availableAt);
+  const calls = await access.front.journal({ userAgent: 'rekindle', after });
+  const throttled = groupBy(
+    calls.filter(({ faults }) => faults.includes('throttle')),
+    ({ action }) => action,
+  );
+  console.log(
+    `  CPU: ${renderProcessorTime(used)}; further questions: ${(await operator.stop()).join(', ') || 'none'}`,
+  );
+  console.log(
+    `  AWS calls: ${calls.length}; throttled: ${[...throttled].map(([action, { length }]) => `${action} ${length}`).join(', ') || 'none'}`,
+  );
+  return { floor, available, verification };
+}
+
+/** Where the time went in the last run of each workflow type. */
+async function printProfiles({ temporal: { client } }: Bench, from: number, to: number): Promise<void> {
+  const seen = new Set<string>();
+  for await (const { type, workflowId, runId, startTime, closeTime } of client.workflow.list()) {
+    if (
+      closeTime === undefined ||
+      closeTime.getTime() < from ||
+      seen.has(type) ||
+      workflowId.startsWith('notifications/')
+    )
+      continue;
+    seen.add(type);
+    const profile = timeProfile(await client.workflow.getHandle(workflowId, runId).fetchHistory(), { from, to });
+    console.log(
+      `  ${workflowId} from ${(Math.max(0, startTime.getTime() - from) / 1000).toFixed(1)} s: ${renderProfile(profile, 10, 1)}`,
+    );
+  }
+}
+
+/** Of a sample, only the commands are extrapolated. That leaves out the wait for the last node, so it is a lower bound. */
+async function measureRunbook(one: RtoCase, bench: Bench): Promise<number> {
+  await linkParts(bench.sandbox.context, ['kubectl', 'aws', 'jq']);
+  const outage = await one.strike(bench, one.sample);
+  const began = Date.now();
+  const script = followRunbook(bench.sandbox, one, outage).then(Date.now);
+  const [endedAt] = await Promise.all([one.sample < one.size ? script : waitUntilAvailable(bench, outage), script]);
+  await requireData(bench, outage);
+  const seconds = ((endedAt - began) / 1000) * (one.size / one.sample);
+  console.log(
+    `${one.title}: runbook ${seconds.toFixed(0)} s${one.sample < one.size ? `, extrapolated from ${one.sample}` : ''}`,
+  );
+  return seconds;
+}
+
+/** Watches the pods. Returns the time when as many are Ready as before, not counting those that lost their node or volume. */
+async function waitUntilAvailable({ access }: Stage, { pods, deadNodes, lostVolumes }: Outage): Promise<number> {
+  const namespaces = new Set(pods.map(({ metadata }) => metadata?.namespace));
+  const lost = new Set(
+    pods
+      .filter(({ metadata }) => metadata?.namespace === lostVolumes[0]?.namespace)
+      .map(({ metadata }) => metadata?.uid),
+  );
+  const serves = (pod: V1Pod) =>
+    isApplicationPod(pod) &&
+    isReadyPod(pod) &&
+    namespaces.has(pod.metadata?.namespace) &&
+    !lost.has(pod.metadata?.uid) &&
+    !deadNodes.includes(pod.spec?.nodeName ?? '');
+  const [store, watch] = [new ObjectStore<V1Pod>(access.api, resources.pods, () => {}), new AbortController()];
+  void store.run(watch.signal);
+  try {
+    await waitFor('the applications', () => store.list().filter(serves).length >= pods.length, {
+      timeoutMs: patienceMs,
+      intervalMs: 50,
+    });
+    return Date.now();
+  } finally {
+    watch.abort();
+  }
+}
+
+async function requireData({ access }: Stage, { lostVolumes }: Outage): Promise<void> {
+  for (const { namespace, claim, mark } of lostVolumes) {
+    const volume = await boundVolume(access.api, namespace, claim);
+    if (readMark(access.context, volume?.handle ?? '') !== mark) throw new Error(`PVC ${claim} lacks its data`);
+  }
+}

@@ -1,0 +1,147 @@
+/** The outages of `npm run bench -- rto`. Each one happens in a new sandbox. */
+import { SuspendProcessesCommand } from '@aws-sdk/client-auto-scaling';
+import type { V1Node, V1Pod } from '@kubernetes/client-node';
+import { groupName } from '../../../sandbox/aws/seed.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
+import type { Sandbox } from '../../../sandbox/sandbox.ts';
+import type { ClusterAccess } from '../../../sandbox/seed/cluster-access.ts';
+import { makeFleet } from '../../../sandbox/seed/fleet.ts';
+import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
+import * as clusterRecovery from '../../../workflows/scenarios/cluster-recovery/contract.ts';
+import * as nodeReplacement from '../../../workflows/scenarios/node-replacement/contract.ts';
+import * as volumeRebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
+import { type ClaimWorld, lose, worldOfLight } from '../../worlds/claim-world.ts';
+import { terminateNodeOf } from '../../worlds/nodes/terminated-node.ts';
+import { deployInZone, listZoneNodes, waitForZoneNodes } from '../../worlds/nodes/zone-workloads.ts';
+import { applyAwsTiming, waits } from './conditions.ts';
+
+const [cluster, zone] = ['prod', 'us-east-1a'];
+
+export interface Stage {
+  readonly sandbox: Sandbox;
+  readonly access: ClusterAccess;
+  backUpEtcd(): Promise<void>;
+}
+
+export interface Outage {
+  readonly workflowType: string;
+  readonly workflowId: string;
+  readonly input: object;
+  /** The pods of all applications before the outage. */
+  readonly pods: readonly V1Pod[];
+  readonly lostVolumes: readonly ClaimWorld[];
+  readonly deadNodes: readonly string[];
+  /** When Auto Scaling began to replace them, in epoch milliseconds. Absent if it waits for the recovery. */
+  readonly launchedAt?: number;
+}
+
+export interface RtoCase {
+  readonly title: string;
+  readonly goal: number;
+  /** Three control-plane hosts, which lose their etcd data. */
+  readonly losesEtcd?: true;
+  /** The number of lost volumes or nodes, and the number that the runbook's time is extrapolated from. */
+  readonly size: number;
+  readonly sample: number;
+  /** Ends with AWS-like timing in force. */
+  strike(stage: Stage, size: number): Promise<Outage>;
+}
+
+async function deploy({ access }: Stage, namespace: string, count: number): Promise<ClaimWorld[]> {
+  return (await deployLightWorkloads(access, namespace, count, {}, waits.startApplication)).map(worldOfLight);
+}
+
+export function isApplicationPod({ metadata, status }: V1Pod): boolean {
+  const owner = metadata?.ownerReferences?.[0]?.kind;
+  return (owner === 'ReplicaSet' || owner === 'StatefulSet') && status?.phase === 'Running';
+}
+
+async function listPods({ access }: Stage): Promise<V1Pod[]> {
+  const list = async () => {
+    const { items } = await access.api.list<V1Pod>(resources.pods);
+    return items.every(({ status }) => status?.phase !== 'Pending') && items.filter(isApplicationPod);
+  };
+  return waitFor('all pods', list, { timeoutMs: 300_000, intervalMs: 1_000 });
+}
+
+const namesOf = (nodes: readonly V1Node[]) => nodes.map(({ metadata }) => metadata?.name ?? '');
+const wholeCluster = {
+  workflowType: clusterRecovery.workflowType,
+  workflowId: clusterRecovery.workflowId({ cluster }),
+  input: { cluster },
+};
+
+async function loseVolumes(
+  stage: Stage,
+  size: number,
+  before?: (world: ClaimWorld) => Promise<unknown>,
+): Promise<Outage> {
+  const lostVolumes = await deploy(stage, 'lost', size);
+  const pods = (await listPods(stage)).filter(({ metadata }) => metadata?.namespace === 'lost');
+  for (const world of lostVolumes) {
+    await before?.(world);
+    await lose(stage.sandbox, world);
+  }
+  await applyAwsTiming(stage.access.front);
+  const input = { cluster, namespace: 'lost', pvc: lostVolumes[0]?.claim ?? '' };
+  const recovery =
+    size === 1
+      ? { workflowType: volumeRebind.workflowType, workflowId: volumeRebind.workflowId(input), input }
+      : { ...wholeCluster, input: { cluster, layers: ['nodes', 'data', 'applications'] } };
+  return { ...recovery, pods, lostVolumes, deadNodes: [] };
+}
+
+/** The sandbox has two nodes in each of three zones. All nodes of one zone stop, so its volumes need new ones. */
+async function loseNodes(stage: Stage, size: number): Promise<Outage> {
+  const { sandbox, access } = stage;
+  const fleet = size > 2 ? await makeFleet(sandbox, access, 'fleet', 3 * size - 8) : { groups: [] };
+  await deployInZone(access, zone, () => deploy(stage, 'kept', 4));
+  const [pods, deadNodes] = [await listPods(stage), namesOf(await listZoneNodes(access, zone))];
+  const suspend = { AutoScalingGroupName: groupName(cluster, 'a'), ScalingProcesses: ['ReplaceUnhealthy'] };
+  await withAutoScaling(sandbox, (client) => client.send(new SuspendProcessesCommand(suspend)));
+  await sandbox.break('nodes-dead', { zone, count: 'all', state: 'stopped' });
+  await waitForZoneNodes(access, zone, false);
+  await applyAwsTiming(access.front);
+  const input = {
+    cluster,
+    autoScalingGroups: [...fleet.groups, ...['a', 'b', 'c'].map((one) => groupName(cluster, one))],
+  };
+  const recovery = { workflowType: nodeReplacement.workflowType, workflowId: nodeReplacement.workflowId(input), input };
+  return { ...recovery, pods, lostVolumes: [], deadNodes };
+}
+
+/** Auto Scaling keeps its defaults, so it replaces the terminated instances while etcd is down. */
+async function loseEverything(stage: Stage, size: number): Promise<Outage> {
+  const { sandbox, access } = stage;
+  const [lostVolumes] = await deployInZone(access, zone, () =>
+    Promise.all([deploy(stage, 'lost', size), deploy(stage, 'kept', 2)]),
+  );
+  const [pods, deadNodes] = [await listPods(stage), namesOf(await listZoneNodes(access, zone))];
+  await stage.backUpEtcd();
+  await applyAwsTiming(access.front);
+  for (const world of lostVolumes) await lose(sandbox, world);
+  await sandbox.break('nodes-dead', { zone, count: 'all', state: 'terminated' });
+  const launchedAt = Date.now();
+  await sandbox.break('etcd-corrupt-all');
+  return { ...wholeCluster, pods, lostVolumes, deadNodes, launchedAt };
+}
+
+export const rtoCases: Readonly<Record<string, RtoCase>> = {
+  volume: { title: 'One lost volume', goal: 1.1, size: 1, sample: 1, strike: loseVolumes },
+  'replaced-node': {
+    ...{ title: 'The same, after its node died and was replaced', goal: 1.1, size: 1, sample: 1 },
+    strike: (stage, size) => loseVolumes(stage, size, (world) => terminateNodeOf(stage.access, world)),
+  },
+  volumes: { title: '100 lost volumes', goal: 1.5, size: 100, sample: 2, strike: loseVolumes },
+  nodes: { title: 'A third of 100 nodes', goal: 1.2, size: 34, sample: 2, strike: loseNodes },
+  cluster: {
+    title: 'Control plane, a zone and 2 volumes',
+    goal: 1.25,
+    losesEtcd: true,
+    size: 2,
+    sample: 2,
+    strike: loseEverything,
+  },
+};
