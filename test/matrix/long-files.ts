@@ -18,7 +18,6 @@ export const longFiles: Readonly<Record<string, string>> = {
     'test/unit/activities/restore/volumes/claim-data.unit.test.ts',
   'test/sandbox/etcd-restore/fallback.velero.test.ts': 'test/workflow/etcd-restore/velero-fallback.workflow.test.ts',
   'test/sandbox/faults/cluster-backup.velero.test.ts': 'test/unit/workflows/scenarios/cluster-backup',
-  'test/sandbox/faults/cluster-recovery.faults.test.ts': 'test/sandbox/cluster-recovery/volumes.sandbox.test.ts',
   'test/sandbox/faults/consistency-check.faults.test.ts': 'test/unit/activities/databases',
   'test/sandbox/faults/cross-cluster-restore.velero.test.ts':
     'test/unit/activities/restore/planned-from-backup.unit.test.ts',

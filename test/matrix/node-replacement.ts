@@ -9,6 +9,7 @@ import { statefulSetOn } from '../worlds/nodes/node-pods.ts';
 import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/nodes/node-world.ts';
 import { settled } from '../worlds/settled-pods.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { afterNodeTerminated } from './situations/terminated-node.ts';
 
 /** One of two instances of a group died, or lives and is to be drained. */
 function situation(which: 'dead' | 'drained', cancelledIn?: string): Situation {
@@ -93,6 +94,7 @@ const fenceOnly: Situation = {
 };
 
 const situations = {
+  'node-terminated': afterNodeTerminated('node-replacement'),
   'fence-only': fenceOnly,
   'node-dead': situation('dead'),
   'node-drained': situation('drained'),
@@ -123,7 +125,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     waitReplacements: everyTime,
     fenceNodes: [...everyTime, { situation: 'node-dead', call: 2 }],
     retireMachines: [...everyTime, ...drained],
-    clearNodes: [...everyTime, { situation: 'node-dead', call: 2 }],
+    clearNodes: [...everyTime, { situation: 'node-terminated' }, { situation: 'node-dead', call: 2 }],
     waitPodsStarted: everyTime,
     waitPodsRescheduled: [{ situation: 'fence-only' }, { situation: 'fence-only', call: 2, points: ['before'] }],
     drainNodes: drained,

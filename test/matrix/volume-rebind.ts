@@ -23,6 +23,7 @@ import { deleteSnapshotsOf, retainDeleted } from '../worlds/restores/retention-r
 import { deployStatefulSet, getPodUids } from '../worlds/stateful-set.ts';
 import { approveWhenAsked } from './approve.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { afterNodeTerminated } from './situations/terminated-node.ts';
 
 interface SituationShape {
   /** Default: a light workload. */
@@ -184,6 +185,7 @@ function binnedSituation(type: 'EBS_VOLUME' | 'EBS_SNAPSHOT', cancelledIn?: stri
 }
 
 const situations = {
+  'node-terminated': afterNodeTerminated('volume-rebind'),
   'volume-binned': binnedSituation('EBS_VOLUME'),
   'volume-binned-cancelled': binnedSituation('EBS_VOLUME', 'waitClaimBound'),
   'snapshot-binned': binnedSituation('EBS_SNAPSHOT'),
@@ -245,7 +247,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     createVolumeFromSnapshot: everyTime,
     waitVolumeAvailable: everyTime,
     holdWorkload: [...everyTime, { situation: 'member' }],
-    waitWorkloadQuiet: everyTime,
+    waitWorkloadQuiet: [...everyTime, { situation: 'node-terminated' }],
     recreateClaim: [...withoutClaim, { situation: 'member-ceph' }],
     swapPersistentVolume: [...everyTime, ...withoutClaim],
     waitClaimBound: everyTime,

@@ -1,8 +1,14 @@
+import { ARCZonalShift } from '@aws-sdk/client-arc-zonal-shift';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
+import { homeRegion } from '../../sandbox/aws/account.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
+import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import { fault as zoneDown } from '../../sandbox/faults/nodes/zone-down.ts';
+import type { Sandbox } from '../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
+import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/zone-evacuation/contract.ts';
+import { skipGracePeriod } from '../worlds/nodes/terminated-node.ts';
 import {
   deployZoneWorkloads,
   listEvacuationProblems,
@@ -13,6 +19,7 @@ import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const cluster = 'prod';
 const zone = 'us-east-1a';
+const seededNodes = 6;
 const taintKey = 'rekindle.io/zone-evacuated';
 
 /** Settles when the latest world is removed. A lane prepares the next world during a run, which would evacuate it too. */
@@ -31,6 +38,14 @@ async function unfence(access: ClusterAccess): Promise<void> {
   }
 }
 
+async function cancelShifts(sandbox: Sandbox): Promise<void> {
+  const arc = new ARCZonalShift({ endpoint: sandbox.awsEndpoint, region: homeRegion, credentials: sandboxCredentials });
+  const resourceIdentifier = `arn:aws:eks:${homeRegion}:123456789012:cluster/Shop_Prod`;
+  const { zonalShifts = [] } = await arc.getManagedResource({ resourceIdentifier });
+  for (const { zonalShiftId } of zonalShifts) await arc.cancelZonalShift({ zonalShiftId });
+  arc.destroy();
+}
+
 /** The zone becomes unreachable with two StatefulSets in it. Its volumes can still be snapshotted. */
 function situation(cancelledIn?: string): Situation {
   const end = cancelledIn === undefined ? 'recovered' : 'cancelled';
@@ -46,22 +61,29 @@ function situation(cancelledIn?: string): Situation {
       await earlier;
       const remove = async () => {
         await zoneDown.heal?.(sandbox, { cluster, zone });
-        await access.front.setEksCluster('Shop_Prod', { zonalShift: false });
+        await cancelShifts(sandbox);
         await waitForZoneNodes(access, zone, true);
         await unfence(access);
-        await access.api.delete(resources.namespaces, { name });
+        await removeNamespace(access, name);
       };
       try {
         await access.front.setEksCluster('Shop_Prod', { zonalShift: true });
         const workloads = await deployZoneWorkloads(access, name, 2, zone);
         await zoneDown.break(sandbox, { cluster, zone, snapshots: 'complete', lists: 'omit', announced: 'false' });
-        await waitForZoneNodes(access, zone, false);
+        for (const { metadata } of await listZoneNodes(access, zone))
+          await skipGracePeriod(access, metadata?.name ?? '');
         const problems = async (result: RecoveryResult) => {
           if (result.status !== end) return [`the run ended ${JSON.stringify(result)} instead of ${end}`];
           if (end === 'recovered') return listEvacuationProblems(access, workloads, zone);
           return (await listFenced(access, zone)).map(({ metadata }) => `node ${metadata?.name} is still fenced`);
         };
-        return { input: { cluster, zone, approval: 'automatic' }, problems, remove: () => remove().finally(endTurn) };
+        // Added nodes outlive a run, so only the first one adds any.
+        const addCapacity = (await access.api.list(resources.nodes)).items.length <= seededNodes;
+        return {
+          input: { cluster, zone, addCapacity, approval: 'automatic' },
+          problems,
+          remove: () => remove().finally(endTurn),
+        };
       } catch (error) {
         endTurn();
         throw error;
@@ -86,10 +108,11 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   situations,
   steeredIn: { situation: 'zone-down', activity: 'fenceZone' },
   entries: {
+    // First, because only a run that adds capacity calls it.
+    readZoneGroups: once,
     surveyZone: once,
     readZoneStatus: once,
     readZoneVolumes: once,
-    readZoneGroups: once,
     startZonalShift: everyTime,
     fenceZone: everyTime,
     stopZonePods: everyTime,

@@ -25,7 +25,7 @@ function hook(owner: object, method: string, before: (self: unknown, args: unkno
 
 function isChange(method: string, path: string, body: unknown = ''): boolean {
   if (method === 'GET') return /\/exec\?/.test(path);
-  const isAwsRead = /(^|&)(Action=(Describe|Get|List)|DryRun=true)/.test(String(body).slice(0, 10_000));
+  const isAwsRead = /(^|&)(Action=(Describe|Get|List|AssumeRole)|DryRun=true)/.test(String(body).slice(0, 10_000));
   return method !== 'HEAD' && !isAwsRead && !/dryRun=All/.test(path);
 }
 

@@ -166,7 +166,7 @@ it('copies a backup to another region and account, where no credentials can dele
     '-o',
     'json',
   );
-  const listed: ClusterBackups = JSON.parse(stdout);
+  const listed: ClusterBackups = JSON.parse(stdout).clusters[0];
   expect(listed.exposed).toEqual([]);
   expect(listed.offsite?.copies).toContainEqual(expect.objectContaining({ backup, isIntact: true }));
   expect(listed.points.filter(({ domain }) => domain === 'elsewhere')).toMatchObject([

@@ -10,7 +10,6 @@ import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-r
 import { auditSince, isOurs, isReading } from '../../worlds/audit-log.ts';
 import { recoveredProblems } from '../../worlds/claim-problems.ts';
 import { type ClaimWorld, databaseWorld, workflowIdOf } from '../../worlds/claim-world.ts';
-import { breakEverything } from '../../worlds/disaster.ts';
 import { type EtcdGround, etcdCluster, etcdPatienceMs, openEtcdGround } from '../../worlds/etcd/etcd-ground.ts';
 import { awaitsApproval, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
@@ -59,7 +58,8 @@ it('says of a healthy cluster that nothing is lost, layer by layer, and changes 
 it('brings a cluster back that lost its etcd, a zone and two volumes, from the ground up, though the worker dies on the way', async () => {
   const living = (await etcd.core.listNode()).items.length;
   const { namespace, claim, pod, rows, checksum } = productionDatabase;
-  await breakEverything(sandbox, [productionDatabase, second]);
+  // Auto Scaling keeps its defaults, so it terminates and replaces the zone's instances while etcd is down.
+  await sandbox.break('disaster');
   const handle = await start({ approval: 'required' });
   const { plan } = await progressAtRest(handle, 'the question for an approval', awaitsApproval, etcdPatienceMs);
   expect(plan?.steps.map(({ id }) => id)).toEqual(['control-plane', 'nodes', 'data']);
@@ -99,8 +99,8 @@ it('brings a cluster back that lost its etcd, a zone and two volumes, from the g
   expect(result, JSON.stringify([steps, evidence])).toMatchObject({ status: 'recovered' });
   expect([died, approved.size >= 2]).toEqual([true, true]);
 
-  const back = layers?.flatMap(({ recoveryTimeSeconds }) => recoveryTimeSeconds ?? []) ?? [];
-  expect(back).toEqual(back.toSorted((left, right) => left - right));
+  const [controlPlane = 0, ...above] = layers?.flatMap(({ recoveryTimeSeconds }) => recoveryTimeSeconds ?? []) ?? [];
+  expect(Math.min(...above)).toBeGreaterThan(controlPlane);
   expect(layers?.map(({ layer }) => layer)).toEqual(['control-plane', 'nodes', 'data']);
   const claims = [`${namespace}/${claim}`, `${second.namespace}/${second.claim}`];
   const lost = recoveryPoints?.filter(({ of, seconds }) => of === 'claim' && seconds !== null);
