@@ -60,7 +60,7 @@ export async function judgeRestored(deps: RestoreDependencies, input: VerifyRest
     }
     pace.report(`waiting for owners to adopt ${plural(seen.withoutOwner, 'object')}`);
     // Most controllers adopt at once, but each check reads every object.
-    await pace.sleep(Math.min(pauseMs, Math.max(500, pace.now() - began)));
+    await pace.sleep(Math.max(500, Math.min(pauseMs, pace.now() - began, until - pace.now())));
   }
 }
 
