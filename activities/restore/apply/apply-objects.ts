@@ -59,7 +59,7 @@ export async function applyObjects(deps: RestoreDependencies, input: ApplyInput)
   return summarizeChunk(deps, input, done);
 }
 
-/** An idle PV controller needs milliseconds. If it is down, the restore goes on without it. */
+/** An idle PV controller needs milliseconds. If it is down, the restore continues without it. */
 const volumeControllerMs = 3_000;
 
 /** A PVC that the PV controller sees before its PV is bound only at the next resync, up to 15 s later. */
