@@ -15,6 +15,7 @@ export async function findTemporalCli(cacheFolder: string, report: (line: string
   const known = [
     'temporal',
     ...filesIn(join(cacheFolder, 'parts'), /^temporal-[\d.]+$/, 'temporal'),
+    ...filesIn(join(cacheFolder, 'parts'), /^temporal-conda-[\d.]+$/, 'conda', 'bin', 'temporal'),
     ...filesIn(fetched),
   ];
   for (const program of known) if (await isUsable(program)) return program;
