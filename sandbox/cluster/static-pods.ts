@@ -3,6 +3,7 @@
  * The flags are kubeadm's where a process on 127.0.0.1 can keep them.
  */
 import { join } from 'node:path';
+import { gte } from 'semver';
 import { stringify } from 'yaml';
 import type { HostDirectory } from '../hosts/host-directory.ts';
 import { slowDiskOf } from '../hosts/slow-disk.ts';
@@ -88,6 +89,10 @@ function etcdManifest(plan: ControlPlanePlan, host: HostDirectory): string {
   );
 }
 
+export function hasStableMutatingPolicies(kubernetesVersion: string): boolean {
+  return gte(kubernetesVersion, '1.36.0');
+}
+
 function apiServerManifest(plan: ControlPlanePlan, host: HostDirectory): string {
   const { ports } = plan.of(host);
   const pki = (file: string) => join(host.pki, file);
@@ -106,6 +111,11 @@ function apiServerManifest(plan: ControlPlanePlan, host: HostDirectory): string 
       'authentication-token-webhook-cache-ttl': '0s',
       'authorization-mode': 'Node,RBAC',
       'enable-admission-plugins': 'NodeRestriction',
+      // The fault `kubelet-blind` needs this API, which is on by default from 1.36.
+      ...(!hasStableMutatingPolicies(plan.kubernetesVersion) && {
+        'feature-gates': 'MutatingAdmissionPolicy=true',
+        'runtime-config': 'admissionregistration.k8s.io/v1beta1=true',
+      }),
       'enable-bootstrap-token-auth': true,
       'client-ca-file': pki('ca.crt'),
       'tls-cert-file': pki('apiserver.crt'),

@@ -1,14 +1,22 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { unseenAnnotation } from '../../cluster/kwok-stages.ts';
-import { resource, resources } from '../../controllers/kubernetes/resource.ts';
+import { hasStableMutatingPolicies } from '../../cluster/static-pods.ts';
+import { type Resource, resource, resources } from '../../controllers/kubernetes/resource.ts';
+import { ensurePart } from '../../parts/ensure-part.ts';
 import { waitFor } from '../../processes/wait-for.ts';
 import { openCluster } from '../../seed/cluster-access.ts';
 import type { Fault } from '../fault.ts';
 
-const apiVersion = 'admissionregistration.k8s.io/v1';
-const policies = resource(apiVersion, 'MutatingAdmissionPolicy', 'mutatingadmissionpolicies', false);
-const bindings = resource(apiVersion, 'MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', false);
 const name = 'kubelet-blind.sandbox.rekindle.io';
+
+async function getPolicyResources(): Promise<{ readonly policies: Resource; readonly bindings: Resource }> {
+  const { version } = await ensurePart('kube-apiserver');
+  const apiVersion = `admissionregistration.k8s.io/${hasStableMutatingPolicies(version) ? 'v1' : 'v1beta1'}`;
+  return {
+    policies: resource(apiVersion, 'MutatingAdmissionPolicy', 'mutatingadmissionpolicies', false),
+    bindings: resource(apiVersion, 'MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', false),
+  };
+}
 
 /** One kwok plays every kubelet, so an admission policy hides the new pods of one node from it. Pods that the scheduler binds are not hidden. */
 function policyFor(node: string) {
@@ -39,6 +47,7 @@ export const fault: Fault = {
 
   async break({ context }, { cluster = 'prod', node = '' }) {
     const { api } = await openCluster(context, cluster);
+    const { policies, bindings } = await getPolicyResources();
     await api.delete(policies, { name });
     await api.create(policies, policyFor(node));
     const binding = { metadata: { name }, spec: { policyName: name } };
@@ -68,6 +77,7 @@ export const fault: Fault = {
 
   async heal({ context }, { cluster = 'prod' }) {
     const { api } = await openCluster(context, cluster);
+    const { policies, bindings } = await getPolicyResources();
     await api.delete(bindings, { name });
     await api.delete(policies, { name });
     for (const { metadata } of (await api.list<V1Pod>(resources.pods)).items) {
