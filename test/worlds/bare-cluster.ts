@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { apiServerAnswers } from '../../sandbox/cluster/api-server-health.ts';
 import { ensureKubeconfig, setUpKubeconfig } from '../../sandbox/cluster/cluster-directory.ts';
 import type { SandboxContext } from '../../sandbox/context.ts';
 import { endContainer } from '../../sandbox/hosts/container-process.ts';
@@ -11,6 +12,7 @@ import { controlPlanePart } from '../../sandbox/hosts/control-plane-part.ts';
 import type { HostDirectory } from '../../sandbox/hosts/host-directory.ts';
 import { parkManifest, returnManifest } from '../../sandbox/hosts/parked-manifests.ts';
 import { ensurePart } from '../../sandbox/parts/ensure-part.ts';
+import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { chooseHostCount, clusterHosts } from '../../sandbox/topology.ts';
 
@@ -62,6 +64,8 @@ export async function openBareCluster(hosts = 1): Promise<BareCluster> {
       if (awayMs === 0) return;
       await sleep(awayMs);
       returnManifest(host, 'kube-apiserver.yaml');
+      // It accepts writes before it is ready, so a restore can end earlier.
+      await waitFor('the API server', () => apiServerAnswers(context, host), { timeoutMs: 120_000 });
     },
     close: remove,
   };
