@@ -71,6 +71,9 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
     verbs: [delete]
+  - apiGroups: [""]
+    resources: [pods/status]
+    verbs: [patch]
   # Volumes of other CSI drivers are restored from snapshots.
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshots]

@@ -106,7 +106,13 @@ export interface KubernetesPort {
   /** Throws `already-exists` if the name is taken. */
   create<T extends KubernetesObject>(kind: Kind, object: T): Promise<T>;
   /** JSON merge patch; `null` removes a field. A resourceVersion in `when` makes it a compare-and-set. */
-  patch<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, body: MergePatch, when?: Precondition): Promise<T>;
+  patch<T extends KubernetesObject>(
+    kind: Kind,
+    ref: ObjectRef,
+    body: MergePatch,
+    when?: Precondition,
+    subresource?: 'status',
+  ): Promise<T>;
   /**
    * Dry-runs a merge patch and returns the rejection, or null. The rejection may quote the object's values, so do not
    * display it.

@@ -419,11 +419,18 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
       const body = { ...object, apiVersion: kind.apiVersion, kind: kind.kind };
       return (await call('POST', path, describeRef(kind, object.metadata), { body })) as T;
     },
-    async patch<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, body: MergePatch, when: Precondition = {}) {
+    async patch<T extends KubernetesObject>(
+      kind: Kind,
+      ref: ObjectRef,
+      body: MergePatch,
+      when: Precondition = {},
+      subresource?: 'status',
+    ) {
       // In a merge patch, metadata.uid and metadata.resourceVersion act as preconditions.
       const guarded = { ...body, metadata: { ...(body.metadata as object | undefined), ...when } };
       const contentType = 'application/merge-patch+json';
-      return (await call('PATCH', objectPath(kind, ref), describeRef(kind, ref), { body: guarded, contentType })) as T;
+      const path = `${objectPath(kind, ref)}${subresource === undefined ? '' : `/${subresource}`}`;
+      return (await call('PATCH', path, describeRef(kind, ref), { body: guarded, contentType })) as T;
     },
     async rehearsePatch(kind, ref, body) {
       const contentType = 'application/merge-patch+json';

@@ -11,6 +11,7 @@ import { kinds } from '../api/kinds.ts';
 import type { Pod, VolumeAttachment } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { instanceIdOf, isReady, type Lease, leaseNamespace, type Node, nodeKinds } from './node-objects.ts';
+import { hasPodFinished } from './pods-of-nodes.ts';
 
 /** Seconds since each kubelet renewed its Lease, by node name. `only` limits the read to one node. */
 export async function readLeaseAges(
@@ -64,6 +65,22 @@ export async function forceDeletePod(port: KubernetesPort, { metadata }: Pod): P
   return deletionGracePeriodSeconds !== 0 && (await port.remove(kinds.pod, { name, namespace }, { uid }, 0));
 }
 
+/**
+ * A finalizer keeps a force-deleted pod, and Kubernetes attaches a pod's volumes to its node until the pod has finished. Like the pod
+ * garbage collector, this sets the phase to Failed first. Otherwise the recovered volume would be attached to the dead node.
+ */
+async function failAndDeletePod(port: KubernetesPort, pod: Pod): Promise<boolean> {
+  const { name, namespace, uid = '', finalizers = [] } = pod.metadata;
+  if (finalizers.length > 0 && !hasPodFinished(pod)) {
+    await port
+      .patch(kinds.pod, { name, namespace }, { status: { phase: 'Failed' } }, { uid }, 'status')
+      .catch((error: unknown) => {
+        if (!(error instanceof RekindleError) || (error.code !== 'not-found' && error.code !== 'conflict')) throw error;
+      });
+  }
+  return forceDeletePod(port, pod);
+}
+
 /** A node that is not terminated is checked again after this long. */
 const recheckMs = 5_000;
 
@@ -94,7 +111,7 @@ export class TerminatedInstanceCleaner {
     if (deletionTimestamp === undefined || nodeName === undefined) return false;
     // A finalizer can keep the pod after its VolumeAttachment, which named the instance, is deleted.
     if (this.#stoppedPods.has(uid)) return true;
-    const isStopped = await this.#release(nodeName, `pod ${name}`, () => forceDeletePod(this.#port, pod));
+    const isStopped = await this.#release(nodeName, `pod ${name}`, () => failAndDeletePod(this.#port, pod));
     if (isStopped) this.#stoppedPods.add(uid);
     return isStopped;
   }

@@ -20,8 +20,7 @@ it.concurrent.for([
   ['node-replacement', 1, 'nodeReplacement', 'release-terminated'],
 ] as const)(
   '%s releases the volume of a terminated instance without a Node (replicas: %i)',
-  async ([slug, replicas, type, step], { expect, skip }) => {
-    skip(replicas === 2, 'known failure: a pod remains after the run (docs/limits.md)');
+  async ([slug, replicas, type, step], { expect }) => {
     const [situation, name] = [afterNodeTerminated(slug, replicas), `terminated-${slug}-${replicas}`];
     const world = await situation.prepare(
       { sandbox, access: await openCluster(sandbox.context), temporal: ground.temporal },

@@ -87,6 +87,21 @@ it('keeps the VolumeAttachment while a pod that is not being deleted uses the PV
 });
 
 it.each([
+  ['terminated', 'Failed'],
+  ['stopped', 'Running'],
+])('a deleted pod that a finalizer keeps on a %s instance is %s', async (state, phase) => {
+  const { api, wait } = setUp({ state });
+  const ref = { namespace: 'shop', name: 'db-0' };
+  api.add(kinds.pod, {
+    metadata: { ...ref, finalizers: ['example.com/keep'], deletionTimestamp: '2026-01-01T00:00:00Z' },
+    spec: { nodeName: 'node-1', volumes: [{ persistentVolumeClaim: { claimName: 'data' } }] },
+    status: { phase: 'Running' },
+  });
+  await wait().catch(({ code }) => expect(code).toBe('workload-not-quiet'));
+  expect((await api.read(kinds.pod, ref)).status.phase).toBe(phase);
+});
+
+it.each([
   ['terminated', 25, '1 fenced'],
   ['terminated', 15, 'machine-alive'],
   ['stopped', 25, 'machine-alive'],
