@@ -5,8 +5,8 @@ import { type Authenticity, checkAuthenticity, signRecord } from '../../../confi
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
 
-/** A save holds a PVC, its PV, its workload and a few related objects. */
-const maxObjects = 200;
+/** The largest saves hold the PVs of a zone evacuation, or the NodeClaims of a wave. */
+const maxObjects = 1_000;
 
 /**
  * Serialises definitions as multi-document YAML for `kubectl apply -f`. Equal objects give equal bytes.

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { UpdateAutoScalingGroupCommand } from '@aws-sdk/client-auto-scaling';
+import { approveUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { groupName } from '../../../sandbox/aws/seed.ts';
 import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
@@ -12,14 +13,12 @@ import {
   workflowType,
   type ZoneEvacuationInput,
 } from '../../../workflows/scenarios/zone-evacuation/contract.ts';
-import { answerEverything } from '../../worlds/answering.ts';
 import {
   deployZoneWorkloads,
   listEvacuationProblems,
   listZoneNodes,
   waitForZoneNodes,
 } from '../../worlds/nodes/zone-workloads.ts';
-import { resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { type BenchGround, openBenchGround } from '../bench-ground.ts';
 import { peakResidentBytes } from '../etcd-restore/memory.ts';
 import { type Evacuation, renderEvacuations } from './render.ts';
@@ -90,7 +89,16 @@ async function resizeZone({ sandbox, access }: BenchGround, nodes: number): Prom
 
 async function run(ground: BenchGround, input: ZoneEvacuationInput): Promise<void> {
   const handle = await ground.start(workflowType, workflowId(input), { ...input, approval: 'automatic' });
-  const operator = answerEverything(handle);
-  const result = await resultOf(handle, 3_600_000).finally(() => operator.stop());
-  if (result.status !== 'recovered') throw new Error(`${handle.workflowId} ended ${JSON.stringify(result)}`);
+  // Retrying a failed step would hide the failure. Each query costs the worker time.
+  const hasEnded = async () => {
+    const { result, operatorRequest, standstill, plan } = await handle.query(progressQuery);
+    if (standstill === 'awaiting-approval' && plan !== null)
+      await handle.executeUpdate(approveUpdate, {
+        args: [{ actor: 'bench', planHash: plan.hash, decision: 'approve' }],
+      });
+    return result ?? operatorRequest ?? false;
+  };
+  const result = await waitFor('the evacuation', hasEnded, { timeoutMs: 3_600_000, intervalMs: 2_000 });
+  if (!('status' in result) || result.status !== 'recovered')
+    throw new Error(`${handle.workflowId} ended ${JSON.stringify(result)}`);
 }

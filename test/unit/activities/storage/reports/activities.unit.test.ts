@@ -2,6 +2,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { beforeEach, describe, expect, it } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
 import type { KubernetesDefinition } from '../../../../../activities/kubernetes/api/objects.ts';
+import { maxPvcsPerRun } from '../../../../../activities/kubernetes/zones/survey.ts';
 import { createS3Activities } from '../../../../../activities/storage/reports/activities.ts';
 import type { S3Activities, SaveDefinitionsInput } from '../../../../../activities/storage/reports/contract.ts';
 import { KeyRing } from '../../../../../config/keys/key-ring.ts';
@@ -43,6 +44,14 @@ describe('saving definitions', () => {
     const body = [...s3.objects.values()][0]?.body ?? '';
     expect(saved.bytes).toBe(Buffer.byteLength(body));
     expect(parseAllDocuments(body).map((document) => document.toJS())).toEqual([volume, claim]);
+  });
+
+  it('takes the PVs of the largest zone evacuation', async () => {
+    const volumes = Array.from({ length: maxPvcsPerRun }, (_, index) => ({
+      ...volume,
+      metadata: { name: `${index}` },
+    }));
+    expect(await save('r1', volumes)).toMatchObject({ objects: maxPvcsPerRun });
   });
 
   it('is the same object for a repeat, with the time of the first', async () => {
