@@ -7,6 +7,7 @@ import { encryptionConfiguration } from '../../../sandbox/cluster/encryption-con
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
+import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
 import * as clusterBackup from '../../../workflows/scenarios/cluster-backup/contract.ts';
 import * as etcdBackup from '../../../workflows/scenarios/etcd-backup/contract.ts';
 import type { ClusterReadiness, Reason } from '../../../workflows/services/readiness/contract.ts';
@@ -68,8 +69,10 @@ it('a cluster with backups can be recovered, and what is not proved yet is said'
   expect(found.targets).toContainEqual(expect.objectContaining({ name: 'production/data-db-0', recoverable: 'yes' }));
   expect(about(found, 'namespace production').map(({ question }) => question)).toEqual(['proved']);
   expect(found.recycleBin).toMatchObject({ state: 'gap', targets: expect.arrayContaining(['production/data-db-0']) });
+  const { handle } = await whenBound(access.api, 'production', 'data-db-0');
+  const zone = (await access.cloud.volume(handle))?.AvailabilityZone;
   expect(found.zones).toContainEqual(
-    expect.objectContaining({ zone: 'us-east-1a', state: 'ok', pvcs: 1, dataLossSeconds: expect.any(Number) }),
+    expect.objectContaining({ zone, state: 'ok', pvcs: 1, dataLossSeconds: expect.any(Number) }),
   );
   expect(found.offsite).toMatchObject({ state: 'gap', rpoSeconds: null });
 });
