@@ -92,7 +92,7 @@ function situation(cancelledIn?: string): Situation {
   };
 }
 
-const situations = { 'zone-down': situation(), 'zone-cancelled': situation('fenceZone') };
+const situations = { 'zone-down': situation(), 'zone-cancelled': situation('stopZonePods') };
 
 const everyTime = [{ situation: 'zone-down' }] as const;
 const once = [{ situation: 'zone-down', points: ['before'] }] as const;
