@@ -8,7 +8,7 @@ import type { Settings } from '../../config/settings.ts';
 import { adviceFor, type Unreadable } from '../../contracts/recovery/unreadable.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
 import { entryOf } from '../../errors/codes.ts';
-import { formatTime } from '../../lib/text.ts';
+import { formatList, formatTime } from '../../lib/text.ts';
 import { connectClient } from '../../temporal/client.ts';
 import { createTolerantClient, findUndecodable, listWorkflows } from '../../temporal/codec/tolerant-client.ts';
 import { RunChecker } from '../../temporal/run-checker.ts';
@@ -85,9 +85,7 @@ function findMemoProblem({ memo }: WorkflowExecutionInfo): Unreadable | null {
 }
 
 function formatIds(runs: readonly WorkflowExecutionInfo[]): string {
-  const ids = [...new Set(runs.map(({ workflowId }) => workflowId))];
-  const more = ids.length > maxNamed ? ` and ${ids.length - maxNamed} more` : '';
-  return `${ids.slice(0, maxNamed).join(', ')}${more}`;
+  return formatList([...new Set(runs.map(({ workflowId }) => workflowId))], maxNamed);
 }
 
 /**

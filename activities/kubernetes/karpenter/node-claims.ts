@@ -3,7 +3,7 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
 import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -209,9 +209,8 @@ function describeRemaining(
 ): RemainingNodeClaims {
   const byReason = [...groupBy(remaining, ({ reason }) => reason)] as [WaitReason, typeof remaining][];
   const details = byReason.map(([reason, all]) => {
-    const names = all.slice(0, maxNames).map(({ ref }) => `${ref.nodeClaim} (${ref.instanceId})`);
-    const more = all.length > maxNames ? ` and ${all.length - maxNames} more` : '';
-    return `NodeClaim ${names.join(', ')}${more}: ${explanations[reason].cause}`;
+    const names = all.map(({ ref }) => `${ref.nodeClaim} (${ref.instanceId})`);
+    return `NodeClaim ${formatList(names, maxNames)}: ${explanations[reason].cause}`;
   });
   return {
     names: remaining.map(({ ref }) => ref.nodeClaim),

@@ -1,6 +1,5 @@
-import { isCancellation } from '@temporalio/workflow';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
-import { failureFacts } from '../../engine/failure.ts';
+import { tryRead } from '../../engine/retries.ts';
 import { readLineage } from '../volume-rebind/part.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import type { ZoneFacts } from './model.ts';
@@ -26,10 +25,6 @@ export async function assess({ input, settings: { region } }: Admitted<ZoneEvacu
 async function tryReadGroups(
   input: Parameters<typeof readZoneGroups>[0],
 ): Promise<Pick<ZoneFacts, 'groups' | 'groupsUnread'>> {
-  try {
-    return { groups: await readZoneGroups(input) };
-  } catch (error) {
-    if (isCancellation(error)) throw error;
-    return { groups: [], groupsUnread: failureFacts(error).message };
-  }
+  const read = await tryRead(() => readZoneGroups(input));
+  return read.kind === 'answer' ? { groups: read.answer } : { groups: [], groupsUnread: read.because };
 }

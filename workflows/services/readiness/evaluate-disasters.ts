@@ -1,6 +1,6 @@
 import type { RetentionRule, RuleTag } from '../../../activities/aws/recycle-bin/contract.ts';
 import { ownValue } from '../../../lib/objects.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
@@ -37,8 +37,7 @@ function unread(what: string, { because, next }: Silence): Outlook {
 }
 
 function listNames(names: readonly string[]): string {
-  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '';
-  return `${names.slice(0, maxNamed).join(', ')}${more}`;
+  return formatList(names, maxNamed);
 }
 
 function secondsSince(at: string, now: number): number {
