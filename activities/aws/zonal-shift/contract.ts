@@ -16,7 +16,7 @@ export interface AvailabilityZone {
   readonly state: string;
 }
 
-/** An active shift of the cluster, whoever started it. */
+/** An active shift of the cluster, including those that Rekindle did not start. */
 export interface ZonalShift {
   /** Null for an autoshift. */
   readonly id: string | null;

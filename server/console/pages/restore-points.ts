@@ -100,7 +100,7 @@ async function scan(viewer: Viewer, selection: Selection, namespace: string): Pr
     return {
       body: emptyState(
         'Listing restore points',
-        'Rekindle is querying every backup tool. This page refreshes by itself.',
+        'Rekindle is querying every backup tool. This page refreshes automatically.',
       ),
       live: true,
     };
