@@ -49,7 +49,7 @@ function etcdGet(key: string): string {
   return execFileSync(etcdctl, [`--endpoints=${endpoint}`, ...credentials, 'get', key], { encoding: 'latin1' });
 }
 
-test('the rights of workers open no subresource that this API server serves but those for commands, connections and evictions', async () => {
+test('the rights of workers open no subresource that this API server serves but those for commands, connections, evictions and pod status', async () => {
   const { resources } = await core.getAPIResources();
   const doors = resources
     .filter(({ name }) => name.includes('/'))
@@ -66,6 +66,7 @@ test('the rights of workers open no subresource that this API server serves but 
   expect(opened.sort()).toEqual([
     'create pods/eviction',
     ...['create pods/exec', 'create pods/portforward', 'get pods/exec', 'get pods/portforward'],
+    'patch pods/status',
   ]);
 });
 

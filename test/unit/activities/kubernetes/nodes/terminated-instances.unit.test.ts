@@ -97,7 +97,9 @@ it.each([
     spec: { nodeName: 'node-1', volumes: [{ persistentVolumeClaim: { claimName: 'data' } }] },
     status: { phase: 'Running' },
   });
-  await wait().catch(({ code }) => expect(code).toBe('workload-not-quiet'));
+  // The fake ignores finalizers.
+  api.remove = async () => true;
+  await expect(wait()).rejects.toMatchObject({ code: 'workload-not-quiet' });
   expect((await api.read(kinds.pod, ref)).status.phase).toBe(phase);
 });
 
