@@ -14,6 +14,7 @@ import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import { poll } from '../runtime/polling.ts';
 import type { BreakInput, DeleteEvacuatedVolumesInput } from './contract.ts';
 import { workerOf } from './inspect-cluster.ts';
+import { probePod } from './isolate.ts';
 
 /** Timeout for deleting a namespace with its volumes, or an attached volume. */
 const deletionTimeoutSeconds = 240;
@@ -41,7 +42,10 @@ export async function breakCluster(
 ): Promise<string> {
   if (instanceIds.length + groups.length > 0) await requireOwnMachines(drill, machines, { instanceIds, groups }, pace);
   for (const name of groups) await machines.suspend(name, replacement);
-  if (instanceIds.length > 0) await machines.stopMachines(instanceIds, true);
+  if (instanceIds.length > 0) {
+    await deleteProbePods(drill, recoveryId, pace);
+    await machines.stopMachines(instanceIds, true);
+  }
   if (volumeIds.length > 0) await requireOwnVolumes(drill, volumeIds, recoveryId, pace);
   await Promise.all(volumeIds.map((volumeId) => forceDeleteVolume(volumes, volumeId, pace)));
   for (const name of namespaces) {
@@ -60,6 +64,13 @@ export async function breakCluster(
     ...(volumeIds.length + namespaces.length === 0 ? [] : [`deleted: ${[...volumeIds, ...namespaces].join(', ')}`]),
   ];
   return told.join('; ') || 'no resources were selected';
+}
+
+/** An evacuation leaves pods without a controller in the zone, and then ends `partial`. The probes are over by now. */
+async function deleteProbePods(drill: KubernetesPort, recoveryId: string, pace: ActivityRuntime): Promise<void> {
+  const namespaces = await drill.list(kinds.namespace, {}, pace.signal());
+  for (const { metadata } of namespaces.filter((one) => getRecoveryId(one) === recoveryId))
+    await drill.remove(kinds.pod, { namespace: metadata.name, name: probePod });
 }
 
 export async function resumeReplacement(machines: AutoScalingRegion, groups: readonly string[]): Promise<string> {

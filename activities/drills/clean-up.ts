@@ -6,8 +6,9 @@ import { folderOf } from '../aws/s3/keys.ts';
 import type { S3Region } from '../aws/s3/port.ts';
 import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { type Kind, kinds } from '../kubernetes/api/kinds.ts';
-import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import type { PersistentVolume, VolumeAttachment } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import { deleteAttachment } from '../kubernetes/nodes/terminated-instances.ts';
 import { getEbsVolumeId } from '../kubernetes/volumes/volume-state.ts';
 import { findUnusedIngressClass, ingressClassKind } from '../restore/cross-cluster/ingress-class.ts';
 import { isShared } from '../restore/cross-cluster/location.ts';
@@ -90,7 +91,7 @@ async function deletePods(
     await poll(pace, podsSeconds, 'not-yet', async () => {
       const left = await drill.list(kinds.pod, { namespace }, pace.signal());
       if (left.length > 0) return { missing: `waiting for ${plural(left.length, 'pod')} in ${namespace} to terminate` };
-      const attached = await countAttachments(drill, remains.volumes, pace);
+      const attached = await releaseAttachments(drill, remains.volumes, namespace, pace);
       return attached === 0 ? { done: true } : { missing: `waiting for ${plural(attached, 'volume')} to detach` };
     }).catch((error: unknown) => {
       if (!(error instanceof RekindleError && error.code === 'not-yet')) throw error;
@@ -98,18 +99,30 @@ async function deletePods(
   }
 }
 
-interface Attachment extends KubernetesObject {
-  readonly spec: { readonly source: { readonly persistentVolumeName?: string } };
-}
-
-async function countAttachments(
+/**
+ * Counts the VolumeAttachments of the drill's volumes, and deletes those whose Node is gone. An evacuation leaves these, and Kubernetes
+ * would keep them, and so the PVs, for six minutes. Call only when the drill's pods in the namespace are gone.
+ */
+async function releaseAttachments(
   drill: KubernetesPort,
   volumes: readonly DrillVolume[],
+  namespace: string,
   pace: ActivityRuntime,
 ): Promise<number> {
-  const names = new Set(volumes.map(({ name }) => name));
-  const all = await drill.list<Attachment>(kinds.attachment, {}, pace.signal());
-  return all.filter(({ spec }) => names.has(spec.source.persistentVolumeName ?? '')).length;
+  const all = await drill.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
+  const findVolume = ({ spec }: VolumeAttachment) =>
+    volumes.find(({ name }) => name === spec.source.persistentVolumeName);
+  const attachments = all.filter((one) => findVolume(one) !== undefined);
+  if (attachments.length === 0) return 0;
+  const nodes = new Set((await drill.list(kinds.node, {}, pace.signal())).map(({ metadata }) => metadata.name));
+  for (const attachment of attachments) {
+    if (nodes.has(attachment.spec.nodeName) || findVolume(attachment)?.claim?.namespace !== namespace) continue;
+    await ignoreIfDeleted(() => deleteAttachment(drill, attachment)).catch((error: unknown) => {
+      // Without the permission, the clean-up waits for Kubernetes.
+      if (!(error instanceof RekindleError && error.code === 'forbidden')) throw error;
+    });
+  }
+  return attachments.length;
 }
 
 async function checkDeleted(drill: KubernetesPort, { remains }: DeleteDrillResourcesInput, pace: ActivityRuntime) {

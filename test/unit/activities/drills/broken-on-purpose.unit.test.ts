@@ -64,6 +64,13 @@ describe('a drill breaks', () => {
     expect(calls).toEqual(['suspend workers', 'stop i-1']);
   });
 
+  it('nodes after deleting its own probe pods, which an evacuation would not move', async () => {
+    const probes = ['shop', 'theirs'].map((namespace) => ({ namespace, name: 'rekindle-drill-probe' }));
+    for (const metadata of probes) dr.add(kinds.pod, { metadata });
+    await breaking({ instanceIds: ['i-1'] });
+    expect(probes.map((ref) => dr.has(kinds.pod, ref))).toEqual([false, true]);
+  });
+
   it('no machine of another cluster, and holds no other group; one that it has stopped before may have lost its node', async () => {
     const foreign = { code: 'drill-namespace-taken' };
     await expect(breaking({ instanceIds: ['i-1', 'i-2'] })).rejects.toMatchObject(foreign);

@@ -72,6 +72,22 @@ describe('what a drill has left', () => {
   });
 });
 
+it.each([
+  ['is deleted if its Node is gone', 'drill-shop', 'gone', false],
+  ['is kept while its Node exists', 'drill-shop', 'node', true],
+  ['is kept if its PV belongs to another namespace', 'shop', 'gone', true],
+])('a VolumeAttachment %s', async (_what, namespace, nodeName, isKept) => {
+  drillNamespace('drill-shop');
+  dr.add(kinds.node, { metadata: { name: 'node' } });
+  const csi = { driver: 'd', volumeHandle: 'h' };
+  dr.add(kinds.volume, { metadata: { name: 'pv' }, spec: { claimRef: { namespace }, csi } });
+  dr.add(kinds.attachment, { metadata: { name: 'csi-1' }, spec: { nodeName, source: { persistentVolumeName: 'pv' } } });
+  const input = { ...place, ...holder, remains: await find(), limitSeconds: 10 };
+  // The fake has no CSI driver that would delete the PV.
+  await deleteDrillResources(dr, input, pace).catch(({ code }) => expect(code).toBe('not-yet'));
+  expect(dr.has(kinds.attachment, { name: 'csi-1' })).toBe(isKept);
+});
+
 describe('leftovers', () => {
   it('are those of the same two clusters, whoever started the drill', () => {
     const all = [drillNamespace('by-hand')];
