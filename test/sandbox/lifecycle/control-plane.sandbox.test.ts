@@ -49,7 +49,7 @@ function etcdGet(key: string): string {
   return execFileSync(etcdctl, [`--endpoints=${endpoint}`, ...credentials, 'get', key], { encoding: 'latin1' });
 }
 
-test('the rights of workers open no subresource that this API server serves but those for commands, connections, evictions and pod status', async () => {
+test('RBAC permits a worker no core subresource except exec, port-forward, eviction and pod status', async () => {
   const { resources } = await core.getAPIResources();
   const doors = resources
     .filter(({ name }) => name.includes('/'))
