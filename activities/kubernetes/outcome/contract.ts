@@ -40,7 +40,7 @@ export interface Outcome {
 export const outcomeTimeouts = {
   /** Containers are starting, or another recovery is working on it. */
   starting: 300,
-  /** A controller retries: the pod is crash-looping or unschedulable. */
+  /** A controller retries: the pod is crash-looping, unschedulable or on a deleted Node. */
   retrying: 90,
   /** It needs an operator, unless the status is merely stale. */
   blocked: 15,

@@ -33,11 +33,21 @@ export function diagnosePod(pod: Pod, context: PodContext): PodDiagnosis | null 
   const { nodeName } = spec;
   const deletedAt = parseTime(metadata.deletionTimestamp);
   const inspect = `Run \`${describeCommand('pod', pod)}\`.`;
+  if (nodeName !== undefined && !context.nodes.has(nodeName)) {
+    return {
+      cause: `pod ${metadata.name} is on node ${nodeName}, which no longer exists`,
+      next: `Kubernetes deletes such a pod within 80 s, so check that kube-controller-manager is running. ${inspect}`,
+      // The pod garbage collector runs every 20 s, and first waits 40 s for the Node to reappear.
+      progress: 'retrying',
+      since: null,
+      failure: 'node',
+    };
+  }
   if (nodeName !== undefined) {
     const ready = context.nodes.get(nodeName)?.status?.conditions?.find(({ type }) => type === 'Ready');
     if (ready?.status !== 'True') {
       return {
-        cause: `pod ${metadata.name} is on node ${nodeName}, which ${context.nodes.has(nodeName) ? 'is not Ready' : 'no longer exists'}`,
+        cause: `pod ${metadata.name} is on node ${nodeName}, which is not Ready`,
         next: `Replace the node with \`${formatStartCommand('node-replacement', context.cluster)}\`.`,
         // DaemonSet pods are placed on a node before it is Ready.
         progress: ready?.status === 'False' ? 'retrying' : 'blocked',

@@ -117,7 +117,7 @@ describe('the outcome check fails', () => {
     [
       'a Ready pod is on a deleted node',
       [deployment(), pod({}, { nodeName: 'b' })],
-      /no longer exists.*node-replacement/,
+      /no longer exists.*kube-controller-manager/,
     ],
     [
       'a pod is stuck Terminating',
@@ -260,6 +260,17 @@ describe('the outcome check waits', () => {
     expect(result.lines).toEqual([]);
     expect(result.reports[0]).toMatch(/^Waiting for Deployment shop\/web: .*ContainerCreating/);
   });
+
+  it.each(['after-change', 'unchanged'] as const)(
+    'for Kubernetes to replace a pod of a deleted node (%s)',
+    async (wait) => {
+      const getPod = (seconds: number) => {
+        const replacement = pod({ phase: 'Pending', ...waitingFor('ContainerCreating', 80) });
+        return seconds < 80 ? pod({}, { nodeName: 'deleted' }) : seconds < 120 ? replacement : pod();
+      };
+      expect((await check((seconds) => [...base, deployment(), getPod(seconds)], {}, wait)).lines).toEqual([]);
+    },
+  );
 
   it('until its timeout, and then names the cause', async () => {
     const result = await check([...base, deployment(), starting], {}, 'after-change');
