@@ -26,7 +26,7 @@ export interface EbsDriverOptions {
 }
 
 export function createEbsDriver({ cloud, cluster, directoryOf }: EbsDriverOptions): StorageDriver {
-  /** Devices that an attachment under way has chosen, as `<instance>/<device>`: EC2 does not know of them yet. */
+  /** `<instance>/<device>`, reserved until the volume is attached, as in the real driver's `pkg/cloud/devicemanager`. */
   const chosen = new Set<string>();
 
   /** `/dev/xvdaa` ... `/dev/xvddz`, the first that the instance does not use. Marked as chosen: the caller gives it back. */
@@ -58,6 +58,20 @@ export function createEbsDriver({ cloud, cluster, directoryOf }: EbsDriverOption
 
   function attachmentTo(volume: Volume | undefined, instanceId: string): string | undefined {
     return volume?.Attachments?.find((entry) => entry.InstanceId === instanceId)?.State;
+  }
+
+  async function waitUntilAttached(handle: string, node: AttachedNode): Promise<Record<string, string>> {
+    const attached = await waitFor(
+      `the attachment of ${handle} to ${node.id}`,
+      async () => {
+        const now = await cloud.volume(handle);
+        if (now === undefined) return 'gone';
+        return attachmentTo(now, node.id) === 'attached' ? now : undefined;
+      },
+      polling,
+    );
+    if (attached === 'gone') throw gone(handle, node);
+    return { devicePath: attached.Attachments?.find((entry) => entry.InstanceId === node.id)?.Device ?? '' };
   }
 
   return {
@@ -92,28 +106,17 @@ export function createEbsDriver({ cloud, cluster, directoryOf }: EbsDriverOption
       if (other !== undefined && volume.MultiAttachEnabled !== true) {
         throw new StorageError('FailedPrecondition', `Volume "${handle}" is attached to "${other.InstanceId}" already`);
       }
-      if (attachmentTo(volume, node.id) === undefined) {
-        const device = await chooseDevice(node.id);
-        try {
-          await cloud.attachVolume(handle, node.id, device);
-        } catch (error) {
-          const text = `Could not attach volume "${handle}" to node "${node.id}": ${awsCode(error)}: ${(error as Error).message}`;
+      if (attachmentTo(volume, node.id) !== undefined) return waitUntilAttached(handle, node);
+      const device = await chooseDevice(node.id);
+      try {
+        await cloud.attachVolume(handle, node.id, device).catch((error: Error) => {
+          const text = `Could not attach volume "${handle}" to node "${node.id}": ${awsCode(error)}: ${error.message}`;
           throw new StorageError('Internal', text, { cause: error });
-        } finally {
-          chosen.delete(`${node.id}/${device}`);
-        }
+        });
+        return await waitUntilAttached(handle, node);
+      } finally {
+        chosen.delete(`${node.id}/${device}`);
       }
-      const attached = await waitFor(
-        `the attachment of ${handle} to ${node.id}`,
-        async () => {
-          const now = await cloud.volume(handle);
-          if (now === undefined) return 'gone';
-          return attachmentTo(now, node.id) === 'attached' ? now : undefined;
-        },
-        polling,
-      );
-      if (attached === 'gone') throw gone(handle, node);
-      return { devicePath: attached.Attachments?.find((entry) => entry.InstanceId === node.id)?.Device ?? '' };
     },
 
     async detach(handle, node) {

@@ -23,6 +23,7 @@ export const resources = {
   configMaps: resource('v1', 'ConfigMap', 'configmaps'),
   services: resource('v1', 'Service', 'services'),
   events: resource('v1', 'Event', 'events'),
+  leases: resource('coordination.k8s.io/v1', 'Lease', 'leases'),
   statefulSets: resource('apps/v1', 'StatefulSet', 'statefulsets'),
   deployments: resource('apps/v1', 'Deployment', 'deployments'),
   autoscalers: resource('autoscaling/v2', 'HorizontalPodAutoscaler', 'horizontalpodautoscalers'),

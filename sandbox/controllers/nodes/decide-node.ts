@@ -10,8 +10,6 @@ export const NodeStep = {
   beat: 'beat',
   /** The kubelet does not run or cannot reach the API server: heartbeats off. */
   silence: 'silence',
-  /** It was told so, and kwok beats on: heartbeats on, so that they can be taken off once more. */
-  wake: 'wake',
   /** The instance is gone and the Node no longer reports: the cloud controller removes it. */
   remove: 'remove',
   none: 'none',
@@ -24,12 +22,7 @@ export interface NodeFacts {
   readonly instance: Instance | undefined;
   /** The instance is well, but cut off from the API server. */
   readonly partitioned: boolean;
-  /** Since when its heartbeats are off, seconds; 0 when they are on. */
-  readonly silentSeconds?: number;
 }
-
-/** The controller manager's grace period is 50 s; on a busy machine it looks late. */
-const longestReadySeconds = 90;
 
 export function isReady(node: V1Node): boolean {
   return (
@@ -47,7 +40,7 @@ export function machineRuns(instance: Instance | undefined): boolean {
   return instance !== undefined && instance.state === 'running' && !instance.impaired;
 }
 
-export function decideNode({ node, instance, partitioned, silentSeconds = 0 }: NodeFacts): NodeStep {
+export function decideNode({ node, instance, partitioned }: NodeFacts): NodeStep {
   const alive = machineRuns(instance) && !partitioned;
   if (node === undefined) {
     return alive && instance?.joins === true && instance.privateIp !== '' ? NodeStep.register : NodeStep.none;
@@ -55,7 +48,6 @@ export function decideNode({ node, instance, partitioned, silentSeconds = 0 }: N
   const gone = instance === undefined || instance.state === 'terminated';
   const beating = beats(node);
   if (!alive && beating) return NodeStep.silence;
-  if (!alive && isReady(node) && silentSeconds > longestReadySeconds) return NodeStep.wake;
   // As the AWS cloud controller: a terminated instance's Node goes only once it has stopped reporting.
   if (gone && !isReady(node)) return NodeStep.remove;
   if (alive && !beating) return NodeStep.beat;

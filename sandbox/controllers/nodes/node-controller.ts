@@ -8,7 +8,7 @@ import type { Cloud } from '../cloud.ts';
 import type { ClusterView } from '../cluster-view.ts';
 import { isConflict, isNotFound } from '../kubernetes/kubernetes-error.ts';
 import { resources } from '../kubernetes/resource.ts';
-import { beats, correctShift, correctTaints, decideNode, machineRuns, NodeStep } from './decide-node.ts';
+import { correctShift, correctTaints, decideNode, machineRuns, NodeStep } from './decide-node.ts';
 import type { Instance } from './instance.ts';
 import { csiNodeObject, instanceIdOf, nodeName, nodeObject } from './node-objects.ts';
 import { readPartitioned } from './partitioned-instances.ts';
@@ -31,8 +31,6 @@ export class NodeController {
   readonly #options: NodeControllerOptions;
   #instances: ReadonlyMap<string, Instance> | undefined;
   #partitioned: ReadonlySet<string> = new Set();
-  /** Since when a Node is seen without heartbeats, by its uid. */
-  readonly #silentSince = new Map<string, number>();
 
   constructor(options: NodeControllerOptions) {
     this.#options = options;
@@ -68,10 +66,8 @@ export class NodeController {
     this.#instances = instances;
     this.#partitioned = partitioned;
 
-    const present = view.nodes.list();
-    this.#forgetGone(present);
     const nodes = new Map<string, V1Node>();
-    for (const node of present) {
+    for (const node of view.nodes.list()) {
       const id = instanceIdOf(node);
       if (id !== undefined) nodes.set(id, node);
     }
@@ -87,23 +83,16 @@ export class NodeController {
     const { view } = this.#options;
     const { api } = view;
     const name = { name: node?.metadata?.name ?? '' };
-    const uid = node?.metadata?.uid ?? '';
-    const silentSeconds = this.#silentSeconds(node, uid);
-    const step = decideNode({ node, instance, partitioned, silentSeconds });
-    switch (step) {
+    switch (decideNode({ node, instance, partitioned })) {
       case NodeStep.register:
         if (instance !== undefined) await this.#register(instance);
         break;
       case NodeStep.beat:
-      case NodeStep.wake:
-        this.#silentSince.delete(uid);
-        await api.patch(resources.nodes, name, { metadata: { labels: { [kubeletLabel.name]: kubeletLabel.value } } });
-        view.report(
-          `node ${name.name} ${step === NodeStep.wake ? 'is ready long after it fell silent' : 'beats again'}`,
-        );
+        await this.#setHeartbeats(name.name, true);
+        view.report(`node ${name.name} beats again`);
         break;
       case NodeStep.silence:
-        await api.patch(resources.nodes, name, { metadata: { labels: { [kubeletLabel.name]: null } } });
+        await this.#setHeartbeats(name.name, false);
         view.report(
           `node ${name.name} fell silent: ${instance?.id ?? 'its instance'} is ${partitioned ? 'cut off' : (instance?.state ?? 'gone')}`,
         );
@@ -130,17 +119,17 @@ export class NodeController {
     }
   }
 
-  /** From the first look at a Node without heartbeats: the call that took them off may have failed in the end, and yet have done it. */
-  #silentSeconds(node: V1Node | undefined, uid: string): number {
-    if (node === undefined || beats(node)) return 0;
-    const since = this.#silentSince.get(uid) ?? Date.now();
-    this.#silentSince.set(uid, since);
-    return (Date.now() - since) / 1000;
-  }
-
-  #forgetGone(present: readonly V1Node[]): void {
-    const uids = new Set(present.map(({ metadata }) => metadata?.uid));
-    for (const uid of this.#silentSince.keys()) if (!uids.has(uid)) this.#silentSince.delete(uid);
+  /** kwok misses the removal of its label while the API server is down, but it never renews a Lease that has another holder. */
+  async #setHeartbeats(name: string, isOn: boolean): Promise<void> {
+    const { api } = this.#options.view;
+    const spec = isOn ? { holderIdentity: null } : { holderIdentity: name, leaseDurationSeconds: 2 ** 30 };
+    try {
+      await api.patch(resources.leases, { namespace: 'kube-node-lease', name }, { spec });
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+    }
+    const labels = { [kubeletLabel.name]: isOn ? kubeletLabel.value : null };
+    await api.patch(resources.nodes, { name }, { metadata: { labels } });
   }
 
   async #register(instance: Instance): Promise<void> {
