@@ -13,6 +13,14 @@ const { checkOutcome } = proxyActivities<OutcomeActivities>(waiting(360));
 /** The memo of a child recovery whose parent checks the outcome after all its children have finished. */
 export const parentChecksOutcome = { parentChecksOutcome: true } as const;
 
+/** The same if the parent first recovers the nodes, so that the child need not wait for dead nodes to become NotReady. */
+export const parentRecoversNodes = { ...parentChecksOutcome, parentRecoversNodes: true } as const;
+
+export function doesParentRecoverNodes(): boolean {
+  const { parent, memo } = workflowInfo();
+  return parent !== undefined && memo?.parentRecoversNodes === true;
+}
+
 const source = 'GET workloads, pods, nodes, PVCs, PVs, Services, EndpointSlices';
 
 /**

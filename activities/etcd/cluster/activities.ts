@@ -139,7 +139,7 @@ export function createEtcdActivities({
     checkClusterApi: async (input) => checkClusterApi(clusters.cluster(input.cluster), input, pace.signal()),
 
     /** Safe to retry: a probe pod is named after the recovery and its node, so a retry finds it. */
-    probeKubelets: async (input) => probeKubelets(clusters.cluster(input.cluster), input, pace),
+    probeKubelets: async (input) => probeKubelets(clusters.cluster(input.cluster), machines, input, pace),
 
     /** Safe to retry: deletes the probe pods that are left. */
     deleteKubeletProbes: async ({ cluster }) => deleteKubeletProbes(clusters.cluster(cluster), pace.signal()),

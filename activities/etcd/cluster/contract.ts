@@ -109,6 +109,8 @@ export interface ProbedKubelets {
   readonly silent: NodeNames;
   /** Nodes that were not checked because they are not Ready. */
   readonly notReady: NodeNames;
+  /** Ready nodes that were not checked because their instance is stopped or terminated. Only with `skipDownInstances`. */
+  readonly down?: NodeNames;
 }
 
 /** The method names are Temporal activity types. */
@@ -171,7 +173,13 @@ export const etcdInputs = {
     /** A watch from this revision must expire. Null: etcd was not rolled back. */
     staleRevision: count.nullable(),
   }),
-  probeKubelets: z.strictObject({ ...ofCluster, ...identity, limitSeconds: seconds }),
+  probeKubelets: z.strictObject({
+    ...ofCluster,
+    ...identity,
+    limitSeconds: seconds,
+    /** Only if the nodes are recovered afterwards: until a dead node is NotReady, its pods look healthy. */
+    skipDownInstances: z.exactOptional(z.strictObject({ region })),
+  }),
   deleteKubeletProbes: z.strictObject(ofCluster),
 };
 

@@ -9,8 +9,10 @@ import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
+import { type AutoScalingRegion, type AutoScalingRegions, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
+import { instanceIdOf, isReady, type Node } from '../../kubernetes/nodes/node-objects.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { type PollResult, poll } from '../../runtime/polling.ts';
 import type { NodeNames, ProbedKubelets, ProbeKubeletsInput } from './contract.ts';
@@ -24,10 +26,6 @@ const concurrency = 16;
 /** Keeps the result small in a cluster of thousands of nodes. */
 const maxNames = 30;
 
-interface Node extends KubernetesObject {
-  readonly status?: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
-}
-
 interface Pod extends KubernetesObject {
   readonly status?: { readonly startTime?: string };
 }
@@ -38,6 +36,7 @@ interface Pod extends KubernetesObject {
  */
 export async function probeKubelets(
   port: KubernetesPort,
+  regions: AutoScalingRegions,
   input: ProbeKubeletsInput,
   pace: ActivityRuntime,
 ): Promise<ProbedKubelets> {
@@ -52,13 +51,18 @@ export async function probeKubelets(
     const probeOf = ({ metadata }: Node) => pods.get(probeName(input.recoveryId, metadata.name));
     // Only a kubelet sets startTime, also on a pod that it rejects.
     const responded = (node: Node) => typeof probeOf(node)?.status?.startTime === 'string';
-    const silent = nodes.filter((node) => isReady(node) && !responded(node));
-    const unprobed = silent.filter((node) => probeOf(node) === undefined);
+    const awaited = nodes.filter((node) => isReady(node) && !responded(node));
+    const unprobed = awaited.filter((node) => probeOf(node) === undefined);
     await forEachLimited(unprobed, concurrency, async ({ metadata }) => {
       pace.signal().throwIfAborted();
       await createProbe(port, input, metadata.name);
     });
+    // Until a kubelet has responded, the check has no result, and new nodes may still join.
+    const skip = nodes.some(responded) ? input.skipDownInstances : undefined;
+    const down = skip ? await findDownNodes(awaited, regions.region(skip.region), pace.signal()) : [];
+    const silent = awaited.filter((node) => !down.includes(node));
     last = {
+      ...(down.length > 0 && { down: namesOf(down) }),
       responded: nodes.filter(responded).length,
       silent: namesOf(silent),
       notReady: namesOf(nodes.filter((node) => !isReady(node) && !responded(node))),
@@ -85,8 +89,22 @@ export async function deleteKubeletProbes(port: KubernetesPort, signal?: AbortSi
   return pods.length;
 }
 
-function isReady({ status }: Node): boolean {
-  return status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True') ?? false;
+/** None if EC2 does not answer: the probe then waits until Kubernetes marks the nodes NotReady. */
+async function findDownNodes(
+  nodes: readonly Node[],
+  region: AutoScalingRegion,
+  signal: AbortSignal,
+): Promise<readonly Node[]> {
+  const ids = nodes.flatMap((node) => instanceIdOf(node) ?? []);
+  if (ids.length === 0) return [];
+  try {
+    const machines = await region.machines(ids, signal);
+    const down = new Set(machines.filter(isConfirmedDead).map(({ instanceId }) => instanceId));
+    return nodes.filter((node) => down.has(instanceIdOf(node) ?? ''));
+  } catch (error) {
+    if (error instanceof RekindleError) return [];
+    throw error;
+  }
 }
 
 function namesOf(nodes: readonly Node[]): NodeNames {

@@ -7,7 +7,7 @@ import { formatList } from '../../../lib/text.ts';
 import { runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
-import { parentChecksOutcome } from '../../engine/outcome.ts';
+import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { startOf, subjectOf } from './children.ts';
 import type { Layer } from './contract.ts';
@@ -83,7 +83,8 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<
   let ended: ChildOutcome;
   try {
     // A workload may need several child recoveries before it works.
-    const child = { workflowType, workflowId, input: inputOf(planned, run), memo: parentChecksOutcome };
+    const memo = layer === 'control-plane' && context.isStepOpen?.('nodes') ? parentRecoversNodes : parentChecksOutcome;
+    const child = { workflowType, workflowId, input: inputOf(planned, run), memo };
     const result = await runChildRecovery(child, context);
     ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
     remember(workflowId, result.report, memory);

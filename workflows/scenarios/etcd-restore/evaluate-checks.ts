@@ -109,8 +109,10 @@ export function evaluateSigningKey(facts: readonly HostFacts[], wanted: string |
 const checkKubeletsManually = 'Run `systemctl restart kubelet` on every node, or check that a new pod starts on each.';
 
 /** Nodes that are not Ready are named but do not fail the check: they are the job of node-replacement. */
-export function evaluateKubelets({ responded, silent, notReady }: ProbedKubelets): Judgement {
-  const skipped = notReady.count === 0 ? '' : `; not Ready, so not checked: ${listNodes(notReady)}`;
+export function evaluateKubelets({ responded, silent, notReady, down }: ProbedKubelets): Judgement {
+  const skipped =
+    (notReady.count === 0 ? '' : `; not Ready, so not checked: ${listNodes(notReady)}`) +
+    (down === undefined ? '' : `; stopped or terminated, so not checked: ${listNodes(down)}`);
   if (silent.count > 0) {
     return {
       outcome: 'disproved',

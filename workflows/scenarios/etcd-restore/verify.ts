@@ -3,6 +3,7 @@ import type { ApiFinding } from '../../../activities/etcd/cluster/contract.ts';
 import { apiFindingIds } from '../../../contracts/api-finding-ids.ts';
 import type { Evidence, Judgement } from '../../../contracts/recovery/result.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { doesParentRecoverNodes } from '../../engine/outcome.ts';
 import { reading } from '../../engine/retries.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { runConfiguredChecks } from '../../shared/database-checks/check-recovered.ts';
@@ -170,12 +171,18 @@ function apiChecks(
  * The kubelet of every Ready node acts on a pod that was created after the recovery. After a member replacement too: the kubelet of that
  * host lost its API server, and can take over a minute to reconnect. The probe pods are deleted however the check ends.
  */
-function kubeletChecks({ cluster }: HostsPlanData, { recoveryId, workflowId }: ScenarioContext): readonly Check[] {
+function kubeletChecks(
+  { cluster }: HostsPlanData,
+  { recoveryId, workflowId, settings }: ScenarioContext,
+): readonly Check[] {
   if (!patched('etcd-restore-kubelet-probes')) return [];
+  const skip = doesParentRecoverNodes() && { skipDownInstances: { region: settings.region } };
   const about = { claim: 'ready', target: `the kubelets of ${cluster}`, source: 'POST, LIST pods' } as const;
   const probe = async (): Promise<Judgement> => {
     try {
-      return evaluateKubelets(await probeKubelets({ cluster, recoveryId, workflowId, limitSeconds: limits.kubelets }));
+      return evaluateKubelets(
+        await probeKubelets({ cluster, recoveryId, workflowId, limitSeconds: limits.kubelets, ...skip }),
+      );
     } catch (error) {
       if (isCancellation(error)) throw error;
       return evaluateProbeFailure(failureFacts(error));

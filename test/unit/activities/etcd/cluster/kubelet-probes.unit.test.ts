@@ -14,6 +14,7 @@ const input = { cluster: 'prod', recoveryId: 'r', workflowId: 'w', limitSeconds:
 interface Kubelet {
   readonly actsAt?: number;
   readonly notReadyAt?: number;
+  readonly instance?: string;
 }
 
 function clusterOf(kubelets: Readonly<Record<string, Kubelet>>) {
@@ -23,6 +24,7 @@ function clusterOf(kubelets: Readonly<Record<string, Kubelet>>) {
   const listNodes = () =>
     Object.entries(kubelets).map(([name, { notReadyAt }]) => ({
       metadata: { name },
+      spec: { providerID: `aws:///us-east-1a/i-${name}` },
       status: { conditions: [{ type: 'Ready', status: hasPassed(notReadyAt) ? 'Unknown' : 'True' }] },
     }));
   const listPods = () =>
@@ -37,7 +39,12 @@ function clusterOf(kubelets: Readonly<Record<string, Kubelet>>) {
     list: async ({ kind }: { kind: string }) => (kind === 'Node' ? listNodes() : listPods()),
     create: async (_kind: unknown, pod: KubernetesObject) => pods.push(pod),
   } as unknown as KubernetesPort;
-  return { port, pods, pace, judge: async () => evaluateKubelets(await probeKubelets(port, input, pace)) };
+  const ec2 = {
+    machines: async (ids) => ids.map((id) => ({ instanceId: id, state: kubelets[id.slice(2)].instance ?? 'running' })),
+  };
+  const judge = async (more = {}) =>
+    evaluateKubelets(await probeKubelets(port, { region: () => ec2 }, { ...input, ...more }, pace));
+  return { port, pods, pace, ec2, judge, hasPassed };
 }
 
 it('waits for a kubelet that reconnects late, and creates one probe per node, also when it is retried', async () => {
@@ -59,6 +66,26 @@ it('names, but does not count, a dead node that the snapshot shows as Ready', as
     outcome: 'proved',
     detail: expect.stringContaining('not Ready, so not checked: b'),
   });
+});
+
+const skip = { skipDownInstances: { region: 'us-east-1' } };
+
+it.each([
+  ['terminated', skip, false],
+  ['stopped', skip, false],
+  ['shutting-down', skip, true],
+  ['missing', skip, true],
+  ['terminated', {}, true],
+])('with a %s instance and %j, waits until its node is NotReady: %s', async (instance, more, waits) => {
+  const { judge, hasPassed } = clusterOf({ a: { actsAt: 10 }, b: { notReadyAt: 50, instance } });
+  expect(await judge(more)).toMatchObject({ outcome: 'proved', detail: expect.stringContaining('not checked: b') });
+  expect([hasPassed(10), hasPassed(50)]).toEqual([true, waits]);
+});
+
+it('waits for Kubernetes if EC2 does not answer', async () => {
+  const { judge, ec2 } = clusterOf({ a: { actsAt: 0 }, b: { notReadyAt: 50, instance: 'terminated' } });
+  ec2.machines = () => Promise.reject(new RekindleError('forbidden', 'DescribeInstances'));
+  expect(await judge(skip)).toMatchObject({ outcome: 'proved', detail: expect.stringContaining('not Ready') });
 });
 
 it('is inconclusive without a Ready node', async () => {
