@@ -7,8 +7,8 @@ import { createReleaseSteps } from './terminated.ts';
 import { identityOf, waitForReplacements, waveSteps } from './wave-steps.ts';
 
 /**
- * Suspends the groups' own replacement. Each wave then launches capacity, fences or drains the old nodes, and only
- * then terminates them. Waves are sequential, so instances that do not join stop the run.
+ * Suspends the groups' own replacement. Each wave then launches capacity, fences the old nodes meanwhile or drains them
+ * afterwards, and only then terminates them. Waves are sequential, so instances that do not join stop the run.
  * Fence-only nodes follow the dead waves, which provide capacity for their pods, and precede the drains, which a
  * PodDisruptionBudget would block while those pods are down. Karpenter's nodes are the last of the dead ones, because
  * its controller usually runs on the others.

@@ -71,6 +71,8 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
     target,
     effect: 'delete',
     expectedSeconds: 30,
+    // With the launch: pods move to free capacity at once, and volumes are detached before the new nodes are Ready.
+    concurrent: true,
     skippable: true,
     undo: {
       kind: 'put-back',

@@ -50,7 +50,7 @@ describe('a terminated instance', () => {
       'hold-groups',
       'launch-1',
       '+release-terminated',
-      'fence-1',
+      '+fence-1',
       'retire-1',
       'empty-1',
     ]);
