@@ -40,6 +40,7 @@ export async function swapPersistentVolume(
     await removeVolumeObject(port, there, pace);
   }
   const created = await createVolumeObject(port, input);
+  if (input.claim !== null) await waitForPvController(port, created, pace);
   await annotatePvc(port, input.claim, input.recoveryId);
   return { name, uid: created.metadata.uid ?? '', alreadyThere: false };
 }
@@ -75,6 +76,29 @@ export function originalOf(holder: RecoveryIdentity, original: PersistentVolume)
   const retained = { ...original, spec: { ...original.spec, persistentVolumeReclaimPolicy: 'Retain' } };
   const marks = { ...recoveryAnnotations(holder), [formerPolicyAnnotation]: former };
   return withAnnotations(retained, marks) as PersistentVolume;
+}
+
+const pvControllerPatienceMs = 3_000;
+
+/**
+ * A change of a Lost PVC makes the PV controller bind it, but only if its cache already has the new PV. Otherwise the PVC stays Lost
+ * until the controller's next resync, up to 15 s later.
+ */
+async function waitForPvController(
+  port: KubernetesPort,
+  created: PersistentVolume,
+  pace: ActivityRuntime,
+): Promise<void> {
+  const deadline = pace.now() + pvControllerPatienceMs;
+  let volume: PersistentVolume | null = created;
+  for (
+    let pauseMs = eagerIntervals.firstMs;
+    volume?.status?.phase === 'Pending' && pace.now() < deadline;
+    pauseMs *= 2
+  ) {
+    await pace.sleep(pauseMs);
+    volume = await port.read<PersistentVolume>(kinds.volume, { name: created.metadata.name }, pace.signal());
+  }
 }
 
 /** Null removes the annotation. Ignores a deleted or recreated PVC. */

@@ -50,7 +50,8 @@ function world({ policy = 'Retain' } = {}) {
   const cluster = new ClusterWithFinalizers();
   const claim = cluster.add<PersistentVolumeClaim>(kinds.claim, { metadata: claimRef, spec: { volumeName: 'pvc-1' } });
   const old = cluster.add(kinds.volume, object('vol-old', policy));
-  const activities = createClaimActivities({ clusters: cluster.clusters, pace: new TestPace() });
+  const pace = new TestPace();
+  const activities = createClaimActivities({ clusters: cluster.clusters, pace });
   const { metadata: _metadata, ...rest } = object('vol-new', 'Retain');
   const desired: PersistentVolume = { metadata: { name: 'pvc-1' }, ...rest };
   const swap = () =>
@@ -69,7 +70,7 @@ function world({ policy = 'Retain' } = {}) {
   } as PersistentVolume;
   const restore = () => activities.restorePersistentVolume({ ...identity, name: 'pvc-1', original, claim: claimRef });
   const now = () => cluster.read<PersistentVolume>(kinds.volume, { name: 'pvc-1' });
-  return { cluster, activities, old, swap, restore, now };
+  return { cluster, pace, activities, old, swap, restore, now };
 }
 
 describe('the exchange of a PersistentVolume', () => {
@@ -82,6 +83,24 @@ describe('the exchange of a PersistentVolume', () => {
       'rekindle.io/recovery': 'recovery-1',
       'rekindle.io/former-reclaim-policy': 'Delete',
     });
+  });
+
+  it.each([
+    [200, 'Bound'],
+    [Number.POSITIVE_INFINITY, 'Pending'],
+  ])('annotates the PVC after a short wait for a PV controller that needs %d ms', async (needsMs, phase) => {
+    const { cluster, pace, swap, now } = world();
+    const setPhase = (to: string) => cluster.edit(kinds.volume, { name: 'pvc-1' }, { status: { phase: to } });
+    const create = cluster.create.bind(cluster);
+    cluster.create = (kind, created) => create(kind, { ...created, status: { phase: 'Pending' } });
+    pace.onSleep = (elapsedMs) => {
+      expect(cluster.effects.filter((effect) => effect.includes('PersistentVolumeClaim'))).toEqual([]);
+      if (elapsedMs >= needsMs) setPhase('Bound');
+    };
+    await swap();
+    expect((await now())?.status?.phase).toBe(phase);
+    expect(cluster.effects.at(-1)).toContain('PersistentVolumeClaim');
+    expect(pace.now() - pace.began()).toBeLessThan(6_000);
   });
 
   it('is done once: a repeat finds its own object', async () => {
