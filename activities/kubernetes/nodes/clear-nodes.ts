@@ -27,8 +27,8 @@ const concurrency = 10;
 
 /**
  * Waits until dead nodes have no pods or VolumeAttachments. Each deletion directly follows EC2's confirmation that the instance is dead:
- * - at once: the pods of a terminated instance, its VolumeAttachments if its Node is gone, and Terminating pods on a fenced node, which
- *   Kubernetes would collect only every 20 s;
+ * - at once: the pods of a terminated instance, its VolumeAttachments if its Node is gone, its Node if that is Ready and has none, and
+ *   Terminating pods on a fenced node, which Kubernetes would collect only every 20 s;
  * - after `patienceSeconds`: other stuck pods, then the Node of a terminated instance, then pods that tolerate every taint.
  * It never removes finalizers. Clear fenced nodes before terminating their instances: without the Node and its taint, Kubernetes needs up
  * to a minute to notice a detach.
@@ -52,7 +52,22 @@ export async function clearNodes(
     const staying = all.filter((pod) => !pods.includes(pod) && pod.spec.volumes?.some(isClaimed));
     const kept = new Set(staying.map(({ spec }) => spec.nodeName));
     const attachments = attachmentsOf(contents).filter(({ spec }) => !kept.has(spec.nodeName));
-    if (pods.length === 0 && attachments.length === 0) {
+    const isEmpty = pods.length === 0 && attachments.length === 0;
+    // A Node that is still Ready would receive pods again as soon as its taint is removed.
+    const isSchedulable = ({ node }: NodeContents['theirs'][number]) => {
+      const object = contents.nodes.get(node);
+      return input.which === 'all' && object !== undefined && isReady(object);
+    };
+    if (!isEmpty || contents.theirs.some(isSchedulable))
+      await forceDelete(
+        port,
+        region,
+        contents,
+        { which: input.which, isOverdue: pace.now() >= patience },
+        forced,
+        pace,
+      );
+    if (isEmpty) {
       const by =
         forced.pods + forced.nodes === 0
           ? ''
@@ -60,7 +75,6 @@ export async function clearNodes(
       const detached = forced.attachments === 0 ? '' : `; deleted ${plural(forced.attachments, 'VolumeAttachment')}`;
       return { done: `cleared ${plural(contents.theirs.length, 'dead node')}${by}${detached}` };
     }
-    await forceDelete(port, region, contents, { which: input.which, isOverdue: pace.now() >= patience }, forced, pace);
     const description = pods.length === 0 ? '' : ` (${describePods(pods)})`;
     return {
       missing: `${plural(pods.length, 'pod')}${description} and ${plural(attachments.length, 'VolumeAttachment')} remain on dead nodes`,

@@ -113,6 +113,20 @@ it.each([
   expect(await fence().catch(({ code }) => code)).toBe(expected);
 });
 
+it.each([
+  ['terminated', 25, 0],
+  ['terminated', 2, 1],
+  ['stopped', 55, 1],
+])(
+  'clearing an empty Ready node whose instance is %s and whose Lease is %i s old leaves %i Nodes',
+  async (state, leaseAge, left) => {
+    const { api, clear } = setUp({ state, node: { instanceId: 'i-1', leaseAge } });
+    await api.remove(kinds.attachment, { name: 'csi-1' });
+    expect(await clear()).toContain('cleared 1 dead node');
+    expect(await api.list(kinds.node)).toHaveLength(left);
+  },
+);
+
 it('reports deleted Nodes with VolumeAttachments, and Ready nodes that have missed a heartbeat', async () => {
   expect((await setUp({}).read()).deleted).toEqual([{ node: 'node-1', instanceId: 'i-1' }]);
   const { nodes, deleted } = await setUp({ node: { instanceId: 'i-1', leaseAge: 25 } }).read();
