@@ -18,7 +18,7 @@ import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../../sandbox/seed/cluster-access.ts';
 import type { NodeReplacementInput } from '../../../workflows/scenarios/node-replacement/contract.ts';
 
-/** The grace period of nodes is 50 s; what the sandbox does about a Node that stays ready takes 90 s and as much again. */
+/** The grace period of nodes is 50 s. On a busy machine, the controller manager notices much later. */
 const longestDeathMs = 170_000;
 const outOfService = 'node.kubernetes.io/out-of-service';
 
