@@ -210,10 +210,11 @@ it('a Ready node whose kubelet ignores new pods fails the kubelet check by name'
     etcdCluster,
   );
   const input = { cluster: etcdCluster, recoveryId: 'blind', workflowId: 'blind', limitSeconds: 1 };
+  const noRegions = { region: () => expect.unreachable('EC2 is read only with skipDownInstances') };
   await expect
-    .poll(() => probeKubelets(port, input, realPace))
+    .poll(() => probeKubelets(port, noRegions, input, realPace))
     .toMatchObject({ responded: nodes.length - 1, silent: { names: [node] } });
-  expect(evaluateKubelets(await probeKubelets(port, input, realPace))).toMatchObject({
+  expect(evaluateKubelets(await probeKubelets(port, noRegions, input, realPace))).toMatchObject({
     outcome: 'disproved',
     next: expect.stringContaining(`\`systemctl restart kubelet\` on ${node}`),
   });
