@@ -12,7 +12,15 @@ import { renderInventory } from './inventory.ts';
 import { clusterHosts, clustersOf } from './topology.ts';
 import { writeIfChanged } from './write-if-changed.ts';
 
-const standardPorts = ['aws-front', 'aws-front-admin', 'temporal', 'temporal-ui', 'codec-server', 'server'] as const;
+const standardPorts = [
+  'aws-front',
+  'aws-front-admin',
+  'aws-metadata',
+  'temporal',
+  'temporal-ui',
+  'codec-server',
+  'server',
+] as const;
 
 async function chooseStandardPorts(context: SandboxContext): Promise<void> {
   for (const port of standardPorts) await context.state.port(port);

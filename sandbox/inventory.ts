@@ -60,6 +60,7 @@ function clusterEntry(
     criticalNamespaces: cluster.workloads ? [{ name: 'production', priority: 1 }] : [],
     targets: { recoveryTimeMinutes: 15, recoveryPointMinutes: 1440 },
     drill: cluster.name === 'dr',
+    drills: { metadataEndpoint: `127.0.0.1:${context.state.knownPort('aws-metadata')}` },
     approval: { default: 'automatic' },
     configBackup: { recipients: [ageRecipient(context)], identityFile: ageIdentityPath(context) },
   };

@@ -14,7 +14,7 @@ import { createBackupToolActivities } from '../activities/backup-tools/activitie
 import { createCoordinationActivities } from '../activities/coordination/activities.ts';
 import { createLeaseClient, knowsRun } from '../activities/coordination/client.ts';
 import { createDatabaseActivities } from '../activities/databases/activities.ts';
-import { createDrillActivities, defaultProbeImage } from '../activities/drills/activities.ts';
+import { createDrillActivities, defaultMetadataEndpoint, defaultProbeImage } from '../activities/drills/activities.ts';
 import { createEtcdActivities } from '../activities/etcd/cluster/activities.ts';
 import { createKastenActivities, createKastenRestoreActivities } from '../activities/kasten/activities.ts';
 import { connectKubernetes } from '../activities/kubernetes/client/client.ts';
@@ -159,6 +159,7 @@ export function createAllActivities(
       mayBreak: (cluster) => ownValue(inventory.clusters, cluster)?.drill === true,
       probing: (source, cluster) => ({
         endpoints: ownValue(inventory.clusters, source)?.drills.outOfReach ?? [],
+        metadataEndpoint: ownValue(inventory.clusters, cluster)?.drills.metadataEndpoint ?? defaultMetadataEndpoint,
         image: ownValue(inventory.clusters, cluster)?.drills.probeImage ?? defaultProbeImage,
       }),
     }),

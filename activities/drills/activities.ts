@@ -10,7 +10,7 @@ import { inspectDrillCluster } from './inspect-cluster.ts';
 import { isolate } from './isolate.ts';
 import { type ProbeSettings, probeProduction } from './probe.ts';
 
-export { defaultProbeImage } from './probe.ts';
+export { defaultMetadataEndpoint, defaultProbeImage } from './probe.ts';
 
 import type { ConsistencyCheck } from '../../config/schema.ts';
 import { ownValue } from '../../lib/objects.ts';

@@ -22,7 +22,7 @@ const policyPropagationMs = 15_000;
 const maxPods = 5;
 
 /** With the instance's credentials, a pod would have the node's AWS permissions. */
-const instanceMetadata = '169.254.169.254:80';
+export const defaultMetadataEndpoint = '169.254.169.254:80';
 
 /** Small, multi-architecture, and includes a shell and `nc`. */
 export const defaultProbeImage = 'docker.io/library/busybox:1.37';
@@ -30,6 +30,8 @@ export const defaultProbeImage = 'docker.io/library/busybox:1.37';
 export interface ProbeSettings {
   /** `host:port` endpoints to probe in addition to the source's API server. */
   readonly endpoints: readonly string[];
+  /** `host:port` of the instance metadata service of the drill cluster's nodes. */
+  readonly metadataEndpoint: string;
   /** Has a shell and `nc`. */
   readonly image: string;
 }
@@ -49,7 +51,11 @@ export async function probeProduction(
   const [control] = (await apiAddresses(drill, pace.signal())).toReversed();
   // The address of an EKS cluster comes from its region.
   const server = await readSource(input, pace.signal(), () => source.getServer());
-  const asked = [...(server === undefined ? [] : [endpointOf(server)]), ...settings.endpoints, instanceMetadata];
+  const asked = [
+    ...(server === undefined ? [] : [endpointOf(server)]),
+    ...settings.endpoints,
+    settings.metadataEndpoint,
+  ];
   const questions = [...(control === undefined ? [] : [`${control.address}:${control.port}`]), ...asked];
   let answeredAt: number | null = null;
   for (;;) {

@@ -31,6 +31,11 @@ const drillsSchema = z.strictObject({
     .describe(
       'Endpoints (`host:port`) that drills of this cluster must not reach, such as a production database. Its API server is always included.',
     ),
+  metadataEndpoint: hostAndPort
+    .optional()
+    .describe(
+      'Instance metadata service (`host:port`) that drill pods in this cluster must not reach. Default: `169.254.169.254:80`.',
+    ),
   probeImage: text
     .optional()
     .describe(

@@ -87,6 +87,7 @@ export const awsFrontPart: ManagedPart = {
   async start(context) {
     const port = await context.state.port('aws-front');
     const adminPort = await context.state.port('aws-front-admin');
+    const metadataPort = await context.state.port('aws-metadata');
     const moto = await context.state.port('moto');
     if (runningProcess(context, 'aws-front') && (await listens(port)) && (await listens(adminPort))) return;
     await stopProcess(context, 'aws-front');
@@ -94,7 +95,7 @@ export const awsFrontPart: ManagedPart = {
       name: 'aws-front',
       ...nodeProgram(frontProgram, [
         ...['--port', `${port}`, '--admin-port', `${adminPort}`, '--moto', `http://127.0.0.1:${moto}`],
-        ...['--state', context.path('aws'), '--data', context.dir],
+        ...['--metadata-port', `${metadataPort}`, '--state', context.path('aws'), '--data', context.dir],
       ]),
     });
     const admin = frontAdmin(context);

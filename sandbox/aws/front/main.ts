@@ -1,8 +1,9 @@
 /**
- * The front as a process: `main.ts --port P --admin-port A --moto URL --state DIR --data DIR`.
+ * The front as a process: `main.ts --port P --admin-port A --metadata-port M --moto URL --state DIR --data DIR`.
  * Its tables and journal live in `--state`, the volumes' data in `--data`. It ends in good order on SIGTERM.
  */
 import { mkdirSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { startReconciling } from '../autoscaling/reconcile.ts';
@@ -20,6 +21,7 @@ const { values } = parseArgs({
   options: {
     port: { type: 'string' },
     'admin-port': { type: 'string' },
+    'metadata-port': { type: 'string' },
     moto: { type: 'string' },
     state: { type: 'string' },
     data: { type: 'string' },
@@ -47,13 +49,16 @@ const clock = setInterval(() => accounts.forEach(settle), 100);
 const sweep = setInterval(() => accounts.forEach(forgetOldTokens), 60_000);
 const front = createFront(world, journal).listen(Number(option('port')), '127.0.0.1');
 const admin = createAdmin(world, journal).listen(Number(option('admin-port')), '127.0.0.1');
+// The mock instance metadata service that drills probe. It answers as IMDSv2 does without a token.
+const metadata = createServer((_request, response) => response.writeHead(401).end());
+metadata.listen(Number(option('metadata-port')), '127.0.0.1');
 
 for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   process.on(signal, () => {
     clearInterval(clock);
     clearInterval(sweep);
     for (const stop of reconcilers) stop();
-    for (const server of [front, admin]) {
+    for (const server of [front, admin, metadata]) {
       server.close();
       server.closeAllConnections();
     }

@@ -37,6 +37,8 @@ export function describeInventory(context = `rekindle@${cluster}`): InventoryFil
         context,
         region: homeRegion,
         autoScalingGroups: [],
+        // No test here runs a drill. One that does must not probe this machine's metadata service.
+        drills: { metadataEndpoint: '127.0.0.1:9' },
         controlPlane: { hosts: controlPlaneHosts },
         buckets: { artefacts: buckets.artefacts.name, etcd: buckets.etcd.name, account: accountId },
       },

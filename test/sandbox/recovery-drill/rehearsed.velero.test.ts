@@ -306,6 +306,8 @@ describe('a drill is refused', () => {
     await sandbox.heal('network-policies-ignored', { cluster: 'dr' });
     expect(result, JSON.stringify(report.timeline)).toMatchObject({ status: 'refused', reason: 'drill-not-isolated' });
     expect(result).toHaveProperty('message', expect.stringMatching(/reaches 127\.0\.0\.1:\d+/));
+    const metadataMock = `127.0.0.1:${sandbox.context.state.knownPort('aws-metadata')}`;
+    expect(result).toHaveProperty('message', expect.stringContaining(metadataMock));
     expect(report.steps.find(({ id }) => id === 'restore-1')).toMatchObject({ state: 'pending' });
     expect(await remainsOf(drPort, report.recoveryId)).toEqual([]);
   });
