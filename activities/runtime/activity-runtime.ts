@@ -5,6 +5,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { Context } from '@temporalio/activity';
+import { throwIfAttemptRefused } from './attempt-fence.ts';
 
 const latest = new WeakMap<Context, string>();
 /** Activities for which a timer sends the heartbeats. */
@@ -48,7 +49,7 @@ export interface ActivityRuntime {
   ends?(): number;
   /** Counts from 1. Absent: the first attempt. */
   attempt?(): number;
-  /** Rejects on cancellation. */
+  /** Rejects on cancellation, and once the fence has refused a change of this attempt. */
   sleep(milliseconds: number): Promise<void>;
   /** Aborted on cancellation. Pass it to reads. */
   signal(): AbortSignal;
@@ -93,7 +94,11 @@ export const activityRuntime: ActivityRuntime = {
     return getAttemptStart(context) + Math.min(inAll, inOne) - resultMarginMs;
   },
   attempt: () => Context.current().info.attempt,
-  sleep: (milliseconds) => Context.current().sleep(milliseconds),
+  sleep: async (milliseconds) => {
+    // A loop that tolerates errors would repeat the refused change until its deadline, which the next attempt inherits.
+    throwIfAttemptRefused();
+    await Context.current().sleep(milliseconds);
+  },
   signal: () => {
     const { cancellationSignal } = Context.current();
     // More than ten concurrent requests may listen to the signal, which is not a leak.

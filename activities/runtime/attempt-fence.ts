@@ -77,6 +77,10 @@ export class AttemptFence {
     return this.#refusal;
   }
 
+  throwIfRefused(): void {
+    if (this.#refusal !== null) throw this.#refusal;
+  }
+
   async send<T>(request: () => Promise<T>): Promise<T> {
     await this.confirm();
     // The request may have to wait for a connection, and the next one should not have to wait for Temporal.
@@ -129,6 +133,11 @@ export class AttemptFence {
 /** Call directly before a change that starts synchronously, with no other `await` in between. @throws RekindleError `attempt-unconfirmed` */
 export async function confirmAttempt(): Promise<void> {
   await attemptFence.getStore()?.confirm();
+}
+
+/** Ends an attempt that can no longer change anything. Does not call Temporal. @throws RekindleError `attempt-unconfirmed` */
+export function throwIfAttemptRefused(): void {
+  attemptFence.getStore()?.throwIfRefused();
 }
 
 /** Sends one request that changes something. @throws RekindleError `attempt-unconfirmed` */

@@ -3,15 +3,18 @@ import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { DeleteVolumeCommand, DescribeVolumesCommand, EC2Client } from '@aws-sdk/client-ec2';
+import { MockActivityEnvironment } from '@temporalio/testing';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { withMiddleware } from '../../../../activities/aws/core/client.ts';
 import { awsConnection } from '../../../../activities/aws/core/connection.ts';
+import { runDetached } from '../../../../activities/databases/run-detached.ts';
 import { revertData, setAsideData, swapData } from '../../../../activities/etcd/agent/data/restore-data.ts';
 import { startSurvivor } from '../../../../activities/etcd/agent/data/survivor.ts';
 import { startPods } from '../../../../activities/etcd/agent/host/pods.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import { connectKubernetes } from '../../../../activities/kubernetes/client/client.ts';
 import { outbox } from '../../../../activities/notifications/client.ts';
+import { activityRuntime } from '../../../../activities/runtime/activity-runtime.ts';
 import { AttemptFence, confirmAttempt, fenced, getSendingFence } from '../../../../activities/runtime/attempt-fence.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
 import { etcdManifest, type HostFolder, hostFolder, setRuntime } from '../../../worlds/etcd/host-folder.ts';
@@ -265,4 +268,14 @@ describe('an agent that freezes while it checks that etcd is stopped', () => {
     await expect(run(() => action(here))).rejects.toMatchObject(refused);
     expect([here.read('etcd/member/db'), here.read('parked/etcd.yaml')]).toEqual(['live', manifest]);
   });
+});
+
+it('a refused exec ends a database check at once, so the next attempt has the rest of its time limit', async () => {
+  const attempt = createAttempt();
+  attempt.freeze();
+  const exec = vi.fn(() => fenced(async () => expect.unreachable()));
+  const script = { namespace: 'shop', pod: 'db-0', container: null, id: 'check', script: 'true', args: [] };
+  const check = () => attempt.run(() => runDetached({ exec }, script, activityRuntime, Date.now() + 10_000));
+  await expect(new MockActivityEnvironment().run(check)).rejects.toMatchObject(refused);
+  expect(exec).toHaveBeenCalledTimes(1);
 });
