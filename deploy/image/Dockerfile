@@ -2,10 +2,10 @@
 #
 #   docker build -f deploy/image/Dockerfile -t registry.example.com/rekindle:VERSION .
 #
-# Debian, because Temporal's native library needs glibc. The digests are the multi-platform ones of Node 22.23.3 and 22.23.4 from
+# Debian, because Temporal's native library needs glibc. The digests are the multi-platform ones of Node 24.21.0 and 24.22.2 from
 # docker-library/repo-info. Update them with each release to get security fixes.
-ARG BUILDER=node:22-bookworm@sha256:0e5f906573693feaa1e21057ebdcfdb5bd5021f050b2dc7c9deceb629c7da2a8
-ARG NODE=node:22-bookworm-slim@sha256:5ec23b7c622b00547753bc6ffd78085dd868a68aeb41c8e0a1418f033e13d96d
+ARG BUILDER=node:24-bookworm@sha256:3d27e5c11e5786e309ec3e03f93ae536eb36e6e5eb3714d5eb3300a36157add0
+ARG NODE=node:24-bookworm-slim@sha256:01d566e8d94d8c619591d78652babfccd3c6992a3dffa9ed5ab39e11cf6c70e9
 
 FROM ${BUILDER} AS build
 WORKDIR /source

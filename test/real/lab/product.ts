@@ -22,7 +22,7 @@ async function listSources(): Promise<string[]> {
   return files.filter((file) => file !== '' && existsSync(join(repositoryRoot, file)));
 }
 
-/** Stand-ins for `node:22-bookworm` and its slim variant. Only the builder has the machine's CA bundle and npm registry. */
+/** Stand-ins for `node:24-bookworm` and its slim variant. Only the builder has the machine's CA bundle and npm registry. */
 async function writeBaseImages(dir: string): Promise<void> {
   const [base, node] = [await partPath('debian-base'), await partPath('nodejs')];
   const layers = [base, { '/usr/local/bin': join(node, 'bin'), '/usr/local/lib': join(node, 'lib') }];

@@ -23,7 +23,7 @@ it('every base image is pinned by its digest', () => {
   const images = [...dockerfile.matchAll(/^FROM (\S+)/gm)].map(([, image = '']) =>
     image.replace(/^\$\{(\w+)\}$/, (_, name) => new RegExp(`^ARG ${name}=(\\S+)`, 'm').exec(dockerfile)?.[1] ?? ''),
   );
-  const pinned = expect.stringMatching(/^node:22\S+@sha256:[0-9a-f]{64}$/);
+  const pinned = expect.stringMatching(/^node:24\S+@sha256:[0-9a-f]{64}$/);
   expect(images).toEqual([pinned, pinned]);
 });
 
