@@ -5,6 +5,7 @@ import { openContext, type SandboxContext } from './context.ts';
 import { sandboxDirectory, silenceSdkNotice } from './environment.ts';
 import { sandboxEnvironment } from './environment-file.ts';
 import type { FaultParameters } from './faults/fault.ts';
+import { linkEtcdTools } from './hosts/etcdctl.ts';
 import type { HostDirectory } from './hosts/host-directory.ts';
 import { type PartStatus, resetAll, startAll, statusOfAll, stopAll } from './lifecycle.ts';
 import { withLock } from './processes/exclusive-lock.ts';
@@ -17,6 +18,8 @@ export interface UpOptions {
   readonly hosts?: number;
   /** Extras to have from now on, `velero` or `dr`. Default none. */
   readonly extras?: readonly string[];
+  /** False leaves etcdctl and etcdutl to a later `up`, or to the first fault that runs them. Default true. */
+  readonly etcdTools?: boolean;
 }
 
 export interface Sandbox {
@@ -76,11 +79,12 @@ export function openSandbox(dir: string = sandboxDirectory(), report: (line: str
       return sandboxEnvironment(context);
     },
     hosts: (cluster) => clusterHosts(context, cluster),
-    up: ({ hosts, extras = [] } = {}) =>
+    up: ({ hosts, extras = [], etcdTools = true } = {}) =>
       alone(async () => {
         if (extras.length > 0) chooseExtras(context, extras);
         if (hosts !== undefined) chooseHostCount(context, hosts);
         await startAll(context);
+        if (etcdTools) await linkEtcdTools(context);
       }),
     down: () => alone(() => stopAll(context)),
     reset: () => alone(() => resetAll(context)),

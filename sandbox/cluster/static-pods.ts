@@ -89,8 +89,9 @@ function etcdManifest(plan: ControlPlanePlan, host: HostDirectory): string {
   );
 }
 
-export function hasStableMutatingPolicies(kubernetesVersion: string): boolean {
-  return gte(kubernetesVersion, '1.36.0');
+export function getMutatingPolicyApi(kubernetesVersion: string): string {
+  const earlier = gte(kubernetesVersion, '1.34.0') ? 'v1beta1' : 'v1alpha1';
+  return `admissionregistration.k8s.io/${gte(kubernetesVersion, '1.36.0') ? 'v1' : earlier}`;
 }
 
 function apiServerManifest(plan: ControlPlanePlan, host: HostDirectory): string {
@@ -112,9 +113,9 @@ function apiServerManifest(plan: ControlPlanePlan, host: HostDirectory): string 
       'authorization-mode': 'Node,RBAC',
       'enable-admission-plugins': 'NodeRestriction',
       // The fault `kubelet-blind` needs this API, which is on by default from 1.36.
-      ...(!hasStableMutatingPolicies(plan.kubernetesVersion) && {
+      ...(!gte(plan.kubernetesVersion, '1.36.0') && {
         'feature-gates': 'MutatingAdmissionPolicy=true',
-        'runtime-config': 'admissionregistration.k8s.io/v1beta1=true',
+        'runtime-config': `${getMutatingPolicyApi(plan.kubernetesVersion)}=true`,
       }),
       'enable-bootstrap-token-auth': true,
       'client-ca-file': pki('ca.crt'),

@@ -3,7 +3,7 @@ import { ensurePart, type Report } from '../parts/ensure-part.ts';
 
 /** Programs in one row share their sources or their package, so each reuses the work of the previous one. */
 const components: readonly (readonly PartName[])[] = [
-  ['etcd', 'etcdctl', 'etcdutl'],
+  ['etcd'],
   ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubectl'],
   ['snapshot-crds', 'kwok'],
   ['temporal'],

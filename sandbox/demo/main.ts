@@ -5,7 +5,7 @@ import { openSandbox, type Sandbox } from '../sandbox.ts';
 import { productionDatabase } from '../seed/production.ts';
 import { installComponents } from './install-components.ts';
 import { describeTable, isIntact, readProduction } from './production-database.ts';
-import { runRekindle, startWorker } from './rekindle-processes.ts';
+import { buildRekindle, runRekindle, startWorker } from './rekindle-processes.ts';
 import { startConsole } from './start-console.ts';
 
 const { namespace, claim, pod } = productionDatabase;
@@ -21,8 +21,8 @@ async function demo(sandbox: Sandbox): Promise<void> {
   announce('Get the components (only the first run installs them)');
   await installComponents((line) => console.log(line));
 
-  announce('Start a local cluster');
-  await sandbox.up();
+  announce('Start a local cluster and build Rekindle');
+  await Promise.all([sandbox.up({ etcdTools: false }), buildRekindle()]);
   if (!isIntact(await readProduction(sandbox))) {
     console.log('an earlier run changed the database; resetting the sandbox');
     await sandbox.reset();
@@ -50,19 +50,17 @@ async function demo(sandbox: Sandbox): Promise<void> {
   const after = await readProduction(sandbox);
   console.log(`after   ${describeTable(after)}`);
   if (!isIntact(after)) throw new Error('the restored rows differ from the original');
-  console.log(`all rows restored ${seconds} s after the command`);
 
-  announce('Show the report');
-  if ((await runRekindle(sandbox, ['report', workflowId])) !== 0) throw new Error('the report cannot be read');
-
-  announce('Next steps');
   const { link, linkMinutes, tokenFile } = await startConsole(sandbox);
+  announce('Result');
+  console.log(`Recovered ${namespace}/${claim}: all rows restored ${seconds} s after the command.\n`);
   console.log(`console          ${link}`);
   console.log(
     `                 the link logs you in for the next ${linkMinutes} min; after that, use the token in ${tokenFile}`,
   );
   console.log(`Temporal UI      ${sandbox.temporalUiUrl}/namespaces/default/workflows`);
   console.log(`CLI              set -a; . ${sandbox.dir}/env; set +a; npx rekindle list`);
+  console.log(`full report      npx rekindle --env-file ${sandbox.dir}/env report ${workflowId}`);
   console.log('inject a fault   npm run sandbox -- break');
   console.log('stop everything  npm run sandbox -- down');
 }

@@ -1,11 +1,17 @@
 /** Runs the Rekindle CLI and a worker against a sandbox. `sandbox down` also stops the worker. */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { repositoryRoot, toolEnvironment } from '../environment.ts';
 import { ensureProcess, stopProcess, untilServing } from '../processes/detached-process.ts';
 import type { Sandbox } from '../sandbox.ts';
 
 const rekindle = join(repositoryRoot, 'bin', 'rekindle.js');
+
+/** In a checkout, any command first brings `dist/` up to date. */
+export async function buildRekindle(): Promise<void> {
+  await promisify(execFile)(process.execPath, [rekindle, '--version']);
+}
 
 /** Runs a command of Rekindle on this terminal. Returns its exit code. */
 export function runRekindle(sandbox: Sandbox, args: readonly string[]): Promise<number> {

@@ -26,7 +26,6 @@ interface NamedCluster {
 }
 
 const components = ['etcd', 'kube-apiserver', 'kube-controller-manager', 'kube-scheduler'] as const;
-const tools = ['etcdctl', 'etcdutl'] as const;
 const program = new URL('./supervisor-main.ts', import.meta.url).pathname;
 
 function hostsOf(context: SandboxContext, cluster: NamedCluster): HostDirectory[] {
@@ -90,7 +89,7 @@ export function controlPlanePart(cluster: NamedCluster): ManagedPart {
     name: `${cluster.name}-control-plane`,
     dependsOn: [],
     async start(context) {
-      await linkParts(context, [...components, ...tools]);
+      await linkParts(context, components);
       const hosts = hostsOf(context, cluster);
       const pki = await ensureClusterPki(context, cluster.name);
       const plan = await planControlPlane(context, hosts);

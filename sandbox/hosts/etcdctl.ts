@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { SandboxContext } from '../context.ts';
+import { linkParts } from '../parts/binaries-directory.ts';
 import type { HostDirectory } from './host-directory.ts';
 import { parseStaticPod } from './static-pod.ts';
 
@@ -20,8 +21,14 @@ export function etcdctlEnvironment(host: HostDirectory): Record<string, string> 
   };
 }
 
+/** Only agents and etcd faults run these. */
+export function linkEtcdTools(context: SandboxContext): Promise<void> {
+  return linkParts(context, ['etcdctl', 'etcdutl']);
+}
+
 /** What etcdctl prints; rejects where it does not end with 0. */
 export async function etcdctl(context: SandboxContext, host: HostDirectory, ...args: string[]): Promise<string> {
+  await linkEtcdTools(context);
   const env = etcdctlEnvironment(host);
   return (await promisify(execFile)(context.path('bin', 'etcdctl'), args, { env })).stdout;
 }

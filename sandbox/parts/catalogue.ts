@@ -14,6 +14,8 @@ export const partVersions = {
   /** conda-forge's builds. They replace the versions above on a machine that would otherwise compile those. */
   'kubernetes-conda': '1.34.3',
   'temporal-conda': '1.7.0',
+  /** The oldest version that EKS supports. Only `REKINDLE_SANDBOX_KUBERNETES` selects it. */
+  'kubernetes-oldest': '1.32.3',
   /** The AWS CLI: any version on PATH is taken. */
   aws: '1.45.11',
   /** The commands of the runbook read JSON with it; any version on PATH is taken. */
@@ -52,7 +54,7 @@ export const partVersions = {
   /** The rest is for `npm run test:real`. `kubeadm` includes the kubelet, kubectl and the control plane of its version. */
   kubeadm: '1.34.3',
   crictl: '1.34.0',
-  nodejs: '22',
+  nodejs: '24',
   /** With the sidecars that `modules/ebs-csi` pins. */
   'ebs-csi-driver': '1.63.0',
   /** The configuration template and the SQL schemas that Temporal's images hold. */

@@ -28,16 +28,16 @@ function cached(name: PartName): LocatedPart | undefined {
   return existsSync(completeMark(name)) && existsSync(path) ? located(name, path, PartSource.cache) : undefined;
 }
 
-/** conda-forge has an older Kubernetes than the pinned one, so a requested version decides the source. */
-function getCondaPreference(name: PartName): 'auto' | 'always' | 'never' {
+/** The part that has the requested version of a Kubernetes program: a conda environment, or the pinned program itself. */
+function findRequestedSource(name: PartName): PartName | undefined {
   const requested = requestedKubernetes();
-  if (requested === undefined || recipes[name].prebuilt !== 'kubernetes-conda') return 'auto';
-  const [older, pinned] = [partVersions['kubernetes-conda'], partVersions[name]].map((one) =>
-    one.replace(/\.\d+$/, ''),
+  if (requested === undefined || recipes[name].prebuilt !== 'kubernetes-conda') return undefined;
+  const sources = ['kubernetes-oldest', 'kubernetes-conda', name] as const;
+  const minors = sources.map((one) => partVersions[one].split('.', 2).join('.'));
+  if (minors.includes(requested)) return sources[minors.indexOf(requested)];
+  throw new Error(
+    `REKINDLE_SANDBOX_KUBERNETES is ${JSON.stringify(requested)}. Set it to one of ${minors.join(', ')}.`,
   );
-  if (requested === older) return 'always';
-  if (requested === pinned) return 'never';
-  throw new Error(`REKINDLE_SANDBOX_KUBERNETES is ${JSON.stringify(requested)}. Set it to ${older} or ${pinned}.`);
 }
 
 async function getFromConda(name: PartName, environment: PartName, report: Report): Promise<LocatedPart> {
@@ -48,7 +48,7 @@ async function getFromConda(name: PartName, environment: PartName, report: Repor
 /** Undefined if the part has to be compiled instead. */
 async function tryConda(name: PartName, report: Report): Promise<LocatedPart | undefined> {
   const { prebuilt } = recipes[name];
-  if (prebuilt === undefined || getCondaPreference(name) === 'never' || findConda() === undefined) return undefined;
+  if (prebuilt === undefined || findRequestedSource(name) === name || findConda() === undefined) return undefined;
   return getFromConda(name, prebuilt, report).catch((error: Error) => {
     report(`${name}: the installation from conda-forge failed: ${error.message}`);
     return undefined;
@@ -81,11 +81,12 @@ const found = new Map<PartName, Promise<LocatedPart>>();
 
 async function find(name: PartName, report: Report): Promise<LocatedPart> {
   const { prebuilt } = recipes[name];
-  if (prebuilt && getCondaPreference(name) === 'always') return getFromConda(name, prebuilt, report);
+  const requested = findRequestedSource(name);
+  if (requested !== undefined && requested !== name) return getFromConda(name, requested, report);
   const installed = await recipes[name].findInstalled();
   if (installed) return located(name, installed, PartSource.path);
   // Before the cached source builds, so that all Kubernetes programs keep one version once the environment is installed.
-  if (prebuilt && getCondaPreference(name) === 'auto' && cached(prebuilt)) return getFromConda(name, prebuilt, report);
+  if (prebuilt && requested === undefined && cached(prebuilt)) return getFromConda(name, prebuilt, report);
   const known = cached(name);
   if (known) return known;
   mkdirSync(partsCacheDirectory(), { recursive: true });

@@ -7,8 +7,17 @@ import { runTool } from './run-tool.ts';
 const modules = new URL('./modules/', import.meta.url).pathname;
 // The same flags on every machine, so that Go's own build cache makes the second build of a part a matter of seconds.
 const stripped = '-s -w';
-// The linker drops debug information, so the compiler need not generate it.
-const compilerFlags = ['-trimpath', '-gcflags=all=-dwarf=false'];
+/** The control plane, and the programs that benchmarks compare with. */
+const speedMatters = /^(go\.etcd\.io|go\.temporal\.io|k8s\.io|github\.com\/(temporalio|vmware-tanzu))\//;
+
+/**
+ * The linker drops debug information, so the compiler need not generate it. Mostly idle programs are not optimised either, which takes much
+ * of a build's time. The standard library has the same flags in both cases, so that it is compiled once.
+ */
+function getCompilerFlags(goPackage: string): string[] {
+  const unoptimised = speedMatters.test(goPackage) ? '' : ' -N -l';
+  return ['-trimpath', `-gcflags=all=-dwarf=false${unoptimised}`, '-gcflags=std=-dwarf=false'];
+}
 
 function goTool(): string {
   const usual = '/usr/local/go/bin/go';
@@ -30,7 +39,15 @@ export async function buildFromModule(
   const scratch = `${target}.build`;
   await runTool(
     goTool(),
-    ['build', ...compilerFlags, '-ldflags', `${stripped}${linkerFlags && ` ${linkerFlags}`}`, '-o', scratch, goPackage],
+    [
+      'build',
+      ...getCompilerFlags(goPackage),
+      '-ldflags',
+      `${stripped}${linkerFlags && ` ${linkerFlags}`}`,
+      '-o',
+      scratch,
+      goPackage,
+    ],
     { cwd: join(modules, module), env: { GOFLAGS: '' }, task, report },
   );
   renameSync(scratch, target);
@@ -46,7 +63,7 @@ export async function buildCommand(
 ): Promise<void> {
   const scratch = join(directory, '.build');
   mkdirSync(scratch, { recursive: true });
-  const args = ['install', ...compilerFlags, '-ldflags', stripped, `${goPackage}@v${version}`];
+  const args = ['install', ...getCompilerFlags(goPackage), '-ldflags', stripped, `${goPackage}@v${version}`];
   await runTool(goTool(), args, { env: { GOBIN: scratch, GOFLAGS: '' }, task, report });
   const name = goPackage.split('/').at(-1) ?? '';
   renameSync(join(scratch, name), join(directory, name));

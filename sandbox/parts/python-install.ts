@@ -9,15 +9,15 @@ function python(): string {
   return found;
 }
 
-/** A virtual environment in `directory` that holds the requirement. */
+/** A virtual environment in `directory` that holds the requirements. Python compiles a module on its first import. */
 export async function installInVenv(
   directory: string,
-  requirement: string,
+  requirements: readonly string[],
   task: string,
   report: Report,
 ): Promise<void> {
   await runTool(python(), ['-m', 'venv', directory], { task, report });
-  const pip = ['-m', 'pip', 'install', '--disable-pip-version-check', '--no-input', requirement];
+  const pip = ['-m', 'pip', 'install', '--disable-pip-version-check', '--no-input', '--no-compile', ...requirements];
   await runTool(`${directory}/bin/python`, pip, { task, report });
 }
 

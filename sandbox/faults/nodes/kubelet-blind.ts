@@ -1,6 +1,6 @@
 import type { V1Pod } from '@kubernetes/client-node';
 import { unseenAnnotation } from '../../cluster/kwok-stages.ts';
-import { hasStableMutatingPolicies } from '../../cluster/static-pods.ts';
+import { getMutatingPolicyApi } from '../../cluster/static-pods.ts';
 import { type Resource, resource, resources } from '../../controllers/kubernetes/resource.ts';
 import { ensurePart } from '../../parts/ensure-part.ts';
 import { waitFor } from '../../processes/wait-for.ts';
@@ -11,7 +11,7 @@ const name = 'kubelet-blind.sandbox.rekindle.io';
 
 async function getPolicyResources(): Promise<{ readonly policies: Resource; readonly bindings: Resource }> {
   const { version } = await ensurePart('kube-apiserver');
-  const apiVersion = `admissionregistration.k8s.io/${hasStableMutatingPolicies(version) ? 'v1' : 'v1beta1'}`;
+  const apiVersion = getMutatingPolicyApi(version);
   return {
     policies: resource(apiVersion, 'MutatingAdmissionPolicy', 'mutatingadmissionpolicies', false),
     bindings: resource(apiVersion, 'MutatingAdmissionPolicyBinding', 'mutatingadmissionpolicybindings', false),

@@ -18,7 +18,9 @@ afterAll(async () => {
 
 it('`npm run demo` restores the database, and a dry run prints the steps that the README shows', async () => {
   const demo = (await npm('run', 'demo')).stdout;
-  expect(demo).toContain('all rows restored');
+  expect(demo.split('\n').slice(-12).join('\n')).toContain('all rows restored');
+  const report = await run('sh', '-c', /^full report +(.+)/m.exec(demo)[1]);
+  expect(report.stdout).toContain('# volume-rebind');
 
   const link = new URL(/http:\S+\/login\/link\S+/.exec(demo)[0]);
   const cookie = (await fetch(link, { redirect: 'manual' })).headers.get('set-cookie').split(';')[0];
