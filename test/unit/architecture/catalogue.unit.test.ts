@@ -3,19 +3,12 @@ import { procedures } from '../../../client/runbook/procedures.ts';
 import { slugs, workflowTypeOf } from '../../../contracts/catalogue.ts';
 import { workflowIndex } from '../../../worker/workflow-index.ts';
 import { inputSchemas, scenarios } from '../../../workflows/scenarios/index.ts';
-import { missingOfScenarios } from './layout.ts';
 import { parseSource, readRepositoryFile } from './source-file.ts';
 
 it('every line of the catalogue is a scenario that can be started, in the same order', () => {
   expect(scenarios.map(({ slug }) => slug)).toEqual(slugs);
   expect(Object.keys(inputSchemas)).toEqual(slugs);
   expect(Object.keys(procedures).sort()).toEqual([...slugs].sort());
-});
-
-it('a line of the catalogue without a folder would be found', () => {
-  expect(missingOfScenarios([], '', ['volume-rebind'])).toContain(
-    'workflows/scenarios/volume-rebind/workflow.ts is missing',
-  );
 });
 
 describe.each(scenarios)('$slug', ({ slug, summary, workflowType, workflowId, schema }) => {

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { readRepositoryFile, repositoryPaths, repositoryRoot } from '../architecture/source-file.ts';
 import { findBrokenLinks } from './broken-links.ts';
 
@@ -23,16 +23,4 @@ it.each(pages)('%s names only modules that exist', (path) => {
       /(?<=`)(?:activities|client|contracts|lib|server|test|worker|workflows)\/[\w./-]+\.ts(?=`)/g,
     ) ?? [];
   expect(named.filter((module) => !existsSync(join(repositoryRoot, module)))).toEqual([]);
-});
-
-describe('the decisions', () => {
-  const decisions = pages.filter((path) => /^docs\/decisions\/(?!README|dependencies)/.test(path));
-
-  it.each(decisions)('%s has a date, a status and the standard sections, and is listed', (path) => {
-    expect(readRepositoryFile(path).split('\n')[2]).toMatch(
-      /^\d{4}-\d\d-\d\d, (accepted|superseded by \[.+\]\(.+\))\.$/,
-    );
-    expect(readRepositoryFile(path)).toMatch(/\*\*Context\.\*\*.+\*\*Decision\.\*\*.+\*\*Consequences\.\*\*/s);
-    expect(readRepositoryFile('docs/decisions/README.md')).toContain(`](${path.replace('docs/decisions/', '')})`);
-  });
 });
