@@ -15,10 +15,10 @@ if (major < 20 || (major === 20 && minor < 19)) {
   process.exit(1);
 }
 
-function run(command, args) {
+function run(command, args, stdout = 'inherit') {
   const outcome = spawnSync(command, args, {
     cwd: root,
-    stdio: 'inherit',
+    stdio: ['inherit', stdout, 'inherit'],
     env: { ...process.env, PATH: `${bin}${delimiter}${process.env.PATH}` },
   });
   if (outcome.error) throw outcome.error;
@@ -46,27 +46,13 @@ if (!installed()) {
     );
     process.exit(1);
   }
-  console.log('rekindle: installing the locked dependencies ...');
+  // Progress goes to stderr, because callers read stdout: `npm pack` prints the tarball's name there.
+  console.error('rekindle: installing the locked dependencies ...');
   // An enclosing `npm install --global` or `--omit=dev` passes its settings on through the environment.
   const here = [`--prefix=${root}`, '--global=false', '--location=project', '--include=dev'];
-  const status = run('npm', ['ci', ...here, '--no-audit', '--no-fund']);
+  const status = run('npm', ['ci', ...here, '--no-audit', '--no-fund'], process.stderr);
   if (status !== 0) process.exit(status);
 }
 
-const checks = [
-  ['tsc', ['--project', 'tsconfig.source.json']],
-  ['biome', ['ci', '.']],
-  // `test/fuzz/` would add ten seconds, and is left to `npm test`.
-  ['vitest', ['run', '--project', 'unit', 'test/unit/']],
-];
-const [command, ...words] = process.argv.slice(2);
-const withSlowest = ['--reporter=default', '--reporter=./test/slowest-files.ts'];
-const args = words.flatMap((word) => (command === 'vitest' && word === '--slow' ? withSlowest : [word]));
-if (command === 'check') {
-  for (const [tool, toolArgs] of checks) {
-    const status = run(tool, toolArgs);
-    if (status !== 0) process.exit(status);
-  }
-} else {
-  process.exit(run(command, args));
-}
+const [command, ...args] = process.argv.slice(2);
+process.exit(run(command, args));

@@ -83,3 +83,8 @@ export function standingTestSandbox(): string | undefined {
 export function silenceSdkNotice(): void {
   process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED ??= 'true';
 }
+
+/** Where the test runner collects the results and sandbox logs of one batch (`REKINDLE_TEST_OUTPUT`). */
+export function testOutputDirectory(): string | undefined {
+  return process.env.REKINDLE_TEST_OUTPUT || undefined;
+}

@@ -1,7 +1,8 @@
-import { mkdtempSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { existsSync, mkdtempSync } from 'node:fs';
+import { cp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
+import { testOutputDirectory } from './environment.ts';
 import { guardDirectory } from './guard-directory.ts';
 import { openSandbox, type Sandbox } from './sandbox.ts';
 
@@ -30,6 +31,8 @@ export function temporarySandbox(
     sandbox,
     async remove() {
       await sandbox.down();
+      const [logs, output] = [join(dir, 'logs'), testOutputDirectory()];
+      if (output !== undefined && existsSync(logs)) await cp(logs, join(output, basename(dir)), { recursive: true });
       await rm(dir, { recursive: true, force: true });
       release();
     },

@@ -1,13 +1,11 @@
 /** `npm run matrix`: kills the worker before, at the effect of and after every activity, freezes it before each change, and checks that each run still recovers. */
 
-import { spawnSync } from 'node:child_process';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import bringUpToDate from '../built.ts';
 import { readOptions } from '../read-options.ts';
 import type { CaseOutcome } from './lane.ts';
-import { filesWithLongTests, longFiles } from './long-files.ts';
-import { describeCase, extrasOf, type MatrixCase, matrixCases } from './matrix-case.ts';
+import { describeCase, extrasOf, type MatrixCase, matrixCases, sampleOf } from './matrix-case.ts';
 import { defaultPatienceMs, runMatrix } from './run-matrix.ts';
 import { scenarioMatrices } from './scenarios.ts';
 import { describeSteering, runSteering, steered, steerings } from './steering.ts';
@@ -26,8 +24,7 @@ const usage = `npm run matrix [-- options]
                    or ${freezePoints.join(', ')}: SIGSTOP before the first change, takeover, SIGCONT
   --situation S    only that situation of the scenario
   --storm TEXT     only the storms whose title has that text, and no case; none: only cases
-  --tests TEXT     only the files of tests that \`npm test\` leaves out, whole or in part, and whose path has that
-                   text, or \`all\`; without any option above they run after the cases
+  --sample SEED    only three kill or freeze cases that share a sandbox, chosen by that text
   --lanes N        so many recoveries side by side (default 4)
   --patience N     seconds for the death of a worker, and for the end of the run after it (default ${defaultPatienceMs / 1000})
   --sandbox DIR    use and keep the sandbox of that directory; by default a fresh one is made and removed
@@ -41,7 +38,7 @@ const { values } = readOptions(
       point: { type: 'string' },
       situation: { type: 'string' },
       storm: { type: 'string' },
-      tests: { type: 'string' },
+      sample: { type: 'string' },
       lanes: { type: 'string', default: '4' },
       patience: { type: 'string', default: `${defaultPatienceMs / 1000}` },
       sandbox: { type: 'string' },
@@ -62,18 +59,21 @@ interface Single extends Placed {
 const patienceMs = Number(values.patience) * 1000;
 
 async function main(): Promise<number> {
-  const storms = chosenStorms(values);
+  const { sample } = values;
+  const storms = sample === undefined ? chosenStorms(values) : [];
   const matrices = values.storm === undefined || values.storm === 'none' ? scenarioMatrices : [];
-  const cases = matrixCases(matrices, values);
+  const matching = matrixCases(matrices, values);
+  const cases = sample === undefined ? matching : sampleOf(matching, 3, sample);
+  const unsampled = sample === undefined ? matrices : [];
   const singles = [
-    ...storeLosses(matrices, values).map(
+    ...storeLosses(unsampled, values).map(
       (one): Single => ({
         ...one,
         title: describeStoreLoss(one),
         run: (sandbox) => runStoreLoss(sandbox, one, patienceMs),
       }),
     ),
-    ...steerings(matrices, values).map(
+    ...steerings(unsampled, values).map(
       (one): Single => ({
         ...one,
         title: describeSteering(one),
@@ -149,21 +149,4 @@ async function onGround(
   }
 }
 
-/** Vitest counts these by itself. */
-function runLongFiles(text: string): number {
-  const known = Object.keys({ ...longFiles, ...filesWithLongTests }).sort();
-  const files = known.filter((file) => text === 'all' || file.includes(text));
-  if (files.length === 0) {
-    console.error(`--tests: got ${JSON.stringify(text)}; allowed is all, or a part of:\n${known.join('\n')}`);
-    return 1;
-  }
-  if (!values.list) return spawnSync('vitest', ['run', '--mode', 'matrix', ...files], { stdio: 'inherit' }).status ?? 1;
-  console.log(files.join('\n'));
-  return 0;
-}
-
-const { scenario, activity, point, situation, storm, tests } = values;
-const whole = [scenario, activity, point, situation, storm].every((option) => option === undefined);
-const ofCases = tests === undefined ? await main() : 0;
-const ofFiles = tests !== undefined || whole ? runLongFiles(tests ?? 'all') : 0;
-process.exitCode = ofCases || ofFiles;
+process.exitCode = await main();

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { type CrashPoint, crashPoints, type FreezePoint, freezePoints } from './worker/crash-order.ts';
 
@@ -63,11 +64,18 @@ export function matrixCases(matrices: readonly ScenarioMatrix[], filter: CaseFil
     );
 }
 
-/** `count` cases spread evenly over the list. */
-export function sampleOf(cases: readonly MatrixCase[], count: number): MatrixCase[] {
-  if (cases.length <= count) return [...cases];
-  return Array.from(
-    { length: count },
-    (_unused, index) => cases[Math.floor(((index + 0.5) * cases.length) / count)],
-  ).filter((chosen) => chosen !== undefined);
+/** Up to `count` cases of one matrix, so that they need one sandbox. They keep their order, on which some matrices depend. */
+export function sampleOf(cases: readonly MatrixCase[], count: number, seed: string): MatrixCase[] {
+  const shuffled = cases
+    .map((one) => ({
+      one,
+      rank: createHash('sha256')
+        .update(`${seed} ${describeCase(one)}`)
+        .digest()
+        .readUInt32BE(),
+    }))
+    .sort((left, right) => left.rank - right.rank)
+    .map(({ one }) => one);
+  const chosen = shuffled.filter(({ matrix }) => matrix === shuffled[0]?.matrix).slice(0, count);
+  return cases.filter((one) => chosen.includes(one));
 }

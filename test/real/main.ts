@@ -14,6 +14,7 @@ import { findOnPath } from '../../sandbox/parts/installed-program.ts';
 import { withLock } from '../../sandbox/processes/exclusive-lock.ts';
 import { listProcesses } from '../../sandbox/processes/process-identity.ts';
 import { processTree, signal } from '../../sandbox/processes/process-tree.ts';
+import { getReporterArguments, readResults, summarize } from '../tiers/results.ts';
 import { createLabCgroups, removeCgroups } from './lab/cgroups.ts';
 import { lab, labCache, labSource, partPath, report } from './lab/layout.ts';
 import { buildProduct, productDirectory } from './lab/product.ts';
@@ -75,15 +76,16 @@ async function runInLab(command: readonly string[]): Promise<number> {
 async function runTests(args: readonly string[]): Promise<number> {
   if (args.includes('--shell')) return runInLab(['env', `KUBECONFIG=${lab.path('admin.conf')}`, 'bash']);
   const results = lab.path('results.json');
-  const reporters = ['--reporter=verbose', '--reporter=json', `--outputFile.json=${results}`];
+  const reporters = ['--reporter=verbose', ...getReporterArguments(results)];
   const code = await runInLab(['vitest', 'run', '--config', 'test/real/vitest.config.ts', ...reporters, ...args]).catch(
     (error: unknown) => {
       console.error(error);
       return 1;
     },
   );
-  const summary = [join(repositoryRoot, '.ci/summary.js'), '0', `${code}`, results];
-  return spawnSync(process.execPath, summary, { stdio: 'inherit' }).status ?? 1;
+  const summary = summarize(readResults(results, code));
+  console.log(summary.text);
+  return summary.exitCode;
 }
 
 const unmet = findUnmetRequirement();

@@ -7,20 +7,18 @@ declare module 'vitest' {
   export interface ProvidedContext {
     /** The state directory of the sandbox that the tests share. */
     sandboxDirectory: string;
-    /** For the projects that run later: the directory of a sandbox that no test needs any more. */
-    finishedSandbox?: string;
   }
 }
 
 /**
  * One sandbox for all files of a project, in a fresh directory, gone without a trace afterwards; or the one that
- * REKINDLE_TEST_SANDBOX names, which is left running. `options`: what it has; null: the first file starts it.
+ * REKINDLE_TEST_SANDBOX names, which is left running.
  */
-export async function shareSandbox(project: TestProject, options: UpOptions | null): Promise<() => Promise<void>> {
+export async function shareSandbox(project: TestProject, options: UpOptions): Promise<() => Promise<void>> {
   const report = (line: string) => console.log(`sandbox: ${line}`);
   const { sandbox, remove } = temporarySandbox('sandbox', report, standingTestSandbox());
   try {
-    if (options !== null) await sandbox.up(options);
+    await sandbox.up(options);
   } catch (error) {
     await remove();
     throw error;
@@ -29,10 +27,6 @@ export async function shareSandbox(project: TestProject, options: UpOptions | nu
   return remove;
 }
 
-export default async function setup(project: TestProject): Promise<() => Promise<void>> {
-  const remove = await shareSandbox(project, {});
-  if (standingTestSandbox() === undefined && !project.vitest.config.watch) {
-    project.vitest.provide('finishedSandbox', project.getProvidedContext().sandboxDirectory);
-  }
-  return remove;
+export default function setup(project: TestProject): Promise<() => Promise<void>> {
+  return shareSandbox(project, { etcdTools: project.vitest.config.mode !== 'quick' });
 }

@@ -1,9 +1,11 @@
 /** A worker in a process of its own and the recoveries that it runs, in a Temporal namespace of their own. */
+import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { WorkflowHandle, WorkflowHandleWithFirstExecutionRunId } from '@temporalio/client';
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
+import { testOutputDirectory } from '../../sandbox/environment.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { type OwnNamespace, openNamespace } from '../matrix/temporal-namespace.ts';
@@ -124,7 +126,12 @@ export async function resultOf(handle: WorkflowHandle, timeoutMs = 300_000): Pro
   const deadline = Date.now() + timeoutMs;
   const result = () => client.withDeadline(deadline, () => handle.result() as Promise<RecoveryResult>);
   try {
-    return await waitFor(`the result of ${handle.workflowId}`, result, { timeoutMs, intervalMs: 500 });
+    const ended = await waitFor(`the result of ${handle.workflowId}`, result, { timeoutMs, intervalMs: 500 });
+    const output = testOutputDirectory();
+    // The integration tier fails unless this file names every scenario.
+    if (output !== undefined && ended.status === 'recovered')
+      appendFileSync(join(output, 'recovered'), `${handle.workflowId.split('/')[0]}\n`);
+    return ended;
   } catch (cause) {
     const stands = await client
       .withDeadline(Date.now() + 10_000, () => handle.query(progressQuery))

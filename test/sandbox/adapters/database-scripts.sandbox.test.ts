@@ -251,7 +251,6 @@ describe('PostgreSQL', () => {
   });
 
   it('reads 5 GiB, and finds a corrupt page at their end', {
-    tags: ['matrix'],
     timeout: 1_800_000,
   }, async () => {
     const checked = await create(
@@ -386,7 +385,7 @@ describe('Redis', () => {
   });
 });
 
-describe('MongoDB', { tags: ['matrix'] }, () => {
+describe('MongoDB', () => {
   const credentials = { MONGO_INITDB_ROOT_USERNAME: 'root', MONGO_INITDB_ROOT_PASSWORD: password };
   let env: Variables;
 

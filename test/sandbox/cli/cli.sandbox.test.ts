@@ -116,9 +116,7 @@ describe('rekindle start', () => {
 });
 
 describe('steering', () => {
-  it('exits 5 from start --wait where a person is awaited, and 4 from watch once it is cancelled by somebody', {
-    tags: ['matrix'],
-  }, async () => {
+  it('exits 5 from start --wait where a person is awaited, and 4 from watch once it is cancelled by somebody', async () => {
     await volumeDeleted.break(sandbox, { cluster: 'prod', namespace, pvc: 'data-db-0' });
     const asked = await start('--input', input, '--approval', 'required', '--wait', '-o', 'json');
     expect(asked.code).toBe(5);

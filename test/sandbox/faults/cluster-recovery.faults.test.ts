@@ -25,7 +25,9 @@ beforeAll(async () => {
   etcd = await openEtcdGround(sandbox, 'disaster');
   access = await openCluster(sandbox.context);
   second = await databaseWorld(access, 'ledger');
+  await etcd.note('before-backup');
   await etcd.backUp();
+  await etcd.note('after-backup');
 });
 
 afterAll(async () => {
@@ -98,6 +100,10 @@ it('brings a cluster back that lost its etcd, a zone and two volumes, from the g
   const { steps, evidence, layers, recoveryPoints, timeline } = await handle.query(reportQuery);
   expect(result, JSON.stringify([steps, evidence])).toMatchObject({ status: 'recovered' });
   expect([died, approved.size >= 2]).toEqual([true, true]);
+
+  const etcdRestore = etcd.ground.temporal.client.workflow.getHandle(`etcd-restore/${etcdCluster}`);
+  expect(await resultOf(etcdRestore)).toMatchObject({ status: 'recovered' });
+  expect((await etcd.notes()).filter((name) => name.endsWith('-backup'))).toEqual(['before-backup']);
 
   const [controlPlane = 0, ...above] = layers?.flatMap(({ recoveryTimeSeconds }) => recoveryTimeSeconds ?? []) ?? [];
   expect(Math.min(...above)).toBeGreaterThan(controlPlane);

@@ -123,9 +123,7 @@ describe('a restore that must not be changes nothing', () => {
     await sandbox.heal('etcd-snapshot-tampered');
   });
 
-  it('with a snapshot of another minor of etcd, or of a newer Kubernetes; one of more members asks for an approval', {
-    tags: ['matrix'],
-  }, async () => {
+  it('with a snapshot of another minor of etcd, or of a newer Kubernetes; one of more members asks for an approval', async () => {
     const older = await recordedAs(sandbox, 'older', { etcdVersion: '3.5.21' });
     await endsAs('snapshot-version-skew', { force: true, snapshot: older });
     const newer = await recordedAs(sandbox, 'newer', { kubernetesVersion: '1.99.0' });
@@ -178,9 +176,7 @@ describe('a restore that must not be changes nothing', () => {
     writeFileSync(file, kept);
   });
 
-  it('while the data of a quorum is whole and etcd only does not serve it, unless a person says so', {
-    tags: ['matrix'],
-  }, async () => {
+  it('while the data of a quorum is whole and etcd only does not serve it, unless a person says so', async () => {
     await sandbox.break('etcd-peers-refused');
     const { approvalBecause } = await etcd.rejected();
     expect(approvalBecause).toMatch(/^the data on prod-1, prod-2, prod-3 is readable/);
@@ -188,14 +184,14 @@ describe('a restore that must not be changes nothing', () => {
     await endsAs('etcd-healthy');
   });
 
-  it('while a quorum answers that has no leader', { tags: ['matrix'] }, async () => {
+  it('while a quorum answers that has no leader', async () => {
     await sandbox.break('etcd-peers-cut');
     expect(await endsAs('etcd-leaderless')).toMatch(/peer\.crt on prod-3 is not valid for 127\.0\.0\.1/);
     await sandbox.heal('etcd-peers-cut');
     await endsAs('etcd-healthy');
   });
 
-  it('when nobody can prove that etcd is stopped on a host', { tags: ['matrix'] }, async () => {
+  it('when nobody can prove that etcd is stopped on a host', async () => {
     await sandbox.break('host-unreachable', { host: 'prod-3' });
     await endsAs('host-unreachable', { force: true });
     await sandbox.heal('host-unreachable');
@@ -365,16 +361,11 @@ describe('with the data of every member damaged', () => {
   it('a cancel in start-api-servers, past the point of no return, leaves the restored cluster running and says so', () =>
     cancelIn('start-api-servers'));
 
-  it(
-    'a cancel in start-controllers, past the point of no return, leaves the restored cluster running and says so',
-    { tags: ['matrix'] },
-    () => cancelIn('start-controllers'),
-  );
+  it('a cancel in start-controllers, past the point of no return, leaves the restored cluster running and says so', () =>
+    cancelIn('start-controllers'));
 });
 
-it('a voter that never came and one broken member have cost the quorum: the advice of the refusal can be followed', {
-  tags: ['matrix'],
-}, async () => {
+it('a voter that never came and one broken member have cost the quorum: the advice of the refusal can be followed', async () => {
   const first = hostDirectory(sandbox.context, etcdCluster, 1);
   const ghost = ['member', 'add', 'ghost', '--peer-urls=https://127.0.0.1:1'];
   // etcd takes a voter only when all others have been connected for some seconds.

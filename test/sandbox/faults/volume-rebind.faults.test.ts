@@ -104,9 +104,9 @@ describe('a lost volume comes back with exactly one new volume', () => {
 
   it('with an approval, when the artefact bucket denies everything', () => recoverWithoutBucket('AccessDenied', 403));
 
-  it('with an approval, when S3 is down', { tags: ['matrix'] }, () => recoverWithoutBucket('ServiceUnavailable', 503));
+  it('with an approval, when S3 is down', () => recoverWithoutBucket('ServiceUnavailable', 503));
 
-  it('when AWS throttles in a burst', { tags: ['matrix'] }, async () => {
+  it('when AWS throttles in a burst', async () => {
     const world = await lostVolume();
     await access.front.throttle({ remaining: 30, userAgent: 'rekindle' });
     await expectRecovered(world, await recover(world));
@@ -134,7 +134,7 @@ describe('a lost volume comes back with exactly one new volume', () => {
     await expectRecovered(world, handle);
   });
 
-  it('when the worker is killed at one moment after another until it is through', { tags: ['matrix'] }, async () => {
+  it('when the worker is killed at one moment after another until it is through', async () => {
     const world = await lostVolume();
     const handle = await recover(world);
     let killed = 0;

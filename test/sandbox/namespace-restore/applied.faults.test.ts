@@ -171,7 +171,7 @@ describe('a cancel', () => {
     await Promise.all(waves.map(run));
   });
 
-  it('in any wave leaves what was created where that is asked for, and lists it', { tags: ['matrix'] }, async () => {
+  it('in any wave leaves what was created where that is asked for, and lists it', async () => {
     const run = async (wave: string, index: number) => {
       const { restore, applied, there } = await cancelledIn(wave, `left-${index}`);
       const seen = await restore.takeBack('leave', applied);

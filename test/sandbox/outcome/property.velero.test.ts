@@ -94,7 +94,7 @@ it('holds for a sample, which has recovered and broken applications', async () =
 const [first = 1, last = first] = (process.env.PROPERTY_SEEDS ?? '1-60').split('-').map(Number);
 const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
 
-describe.concurrent('holds', { tags: ['matrix'] }, () => {
+describe.concurrent('holds', () => {
   it.each(seeds)('for seed %i', { timeout: 900_000 }, async (seed) => {
     await runCase(generateCase(seed));
   });

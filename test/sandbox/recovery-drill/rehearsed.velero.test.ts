@@ -173,9 +173,7 @@ describe('the loss of a namespace of prod, rehearsed in dr', () => {
     expect(await production()).toEqual(before);
   });
 
-  it('again, although its worker is killed, is compared with the first time, and says which target was missed', {
-    tags: ['matrix'],
-  }, async () => {
+  it('again, although its worker is killed, is compared with the first time, and says which target was missed', async () => {
     withInventory(known, 'recovery-drill', ({ clusters: { prod: source, ...others }, ...inventory }) => {
       if (source === undefined) throw new Error('the inventory has no prod');
       const targets = { recoveryTimeMinutes: 60, recoveryPointMinutes: 1 };

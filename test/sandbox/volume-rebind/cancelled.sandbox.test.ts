@@ -19,8 +19,6 @@ const revertible = [
   'swap-volume-object',
   'wait-bound',
 ] as const;
-/** A cancel in the last one takes back all that the others did; one in `create-volume` meets a volume that is still being made. */
-const telling: readonly string[] = ['create-volume', 'wait-bound'];
 
 /** `startupSeconds`: how long the pods take once their volume is there. */
 async function startedUntil(stepId: string, word: string, startupSeconds = 0) {
@@ -102,13 +100,7 @@ async function expectTakenBack(stepId: string): Promise<void> {
 }
 
 describe('a recovery that is cancelled', () => {
-  it.each(telling)('at %s takes back what it did and says so', expectTakenBack);
-
-  it.each(revertible.filter((stepId) => !telling.includes(stepId)))(
-    'at %s takes back what it did and says so',
-    { tags: ['matrix'] },
-    expectTakenBack,
-  );
+  it.each(revertible)('at %s takes back what it did and says so', expectTakenBack);
 
   it('after the workload was started keeps the new volume, because of its new writes, and says so', async () => {
     const { app, ended } = await cancelledAt('wait-ready', 20);

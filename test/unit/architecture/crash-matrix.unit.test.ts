@@ -67,10 +67,11 @@ describe('the choice of cases', () => {
     expect(matrixCases(scenarioMatrices, { scenario: 'none' })).toEqual([]);
   });
 
-  it('samples different cases from the whole length of the list', () => {
-    const sample = sampleOf(all, 6);
-    expect(new Set(sample).size).toBe(6);
-    expect(all.indexOf(sample[5] as (typeof all)[number])).toBeGreaterThan(all.length / 2);
-    expect(sampleOf(all.slice(0, 2), 6)).toHaveLength(2);
+  it('samples the same cases of one matrix for a seed, and other cases for other seeds', () => {
+    const samples = Array.from({ length: 30 }, (_, seed) => sampleOf(all, 3, `${seed}`));
+    expect(sampleOf(all, 3, '0')).toEqual(samples[0]);
+    for (const sample of samples) expect(new Set(sample.map(({ matrix }) => matrix)).size).toBe(1);
+    expect(new Set(samples.flat()).size).toBeGreaterThan(60);
+    expect(new Set(samples.flat().map(({ matrix }) => matrix.slug)).size).toBeGreaterThan(5);
   });
 });

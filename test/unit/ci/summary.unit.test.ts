@@ -1,96 +1,47 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { createFolder } from '../../compat/formats/readers/reader.ts';
+import { readResults, summarize } from '../../tiers/results.ts';
+import { repositoryRoot } from '../architecture/source-file.ts';
 
-const program = fileURLToPath(new URL('../../../.ci/summary.js', import.meta.url));
+const lastLine = (text) => text.trimEnd().split('\n').at(-1);
 
-const file = (status: string, ...tests: string[]) => ({
-  name: `${status}-${tests.length}.sandbox.test.ts`,
-  status,
-  assertionResults: tests.map((outcome) => ({ status: outcome, fullName: `that is ${outcome}` })),
-});
-const report = (...files: ReturnType<typeof file>[]) => ({ testResults: files });
-
-function summary(given: object | null, checkExit: number, testExit: number, again: object | null = null) {
-  const dir = mkdtempSync(join(tmpdir(), 'rekindle-summary-'));
-  try {
-    const path = join(dir, 'tests.json');
-    if (given !== null) writeFileSync(path, JSON.stringify(given));
-    const againPath = join(dir, 'again.json');
-    if (again !== null) writeFileSync(againPath, JSON.stringify(again));
-    const { stdout, status } = spawnSync(process.execPath, [program, `${checkExit}`, `${testExit}`, path, againPath], {
-      encoding: 'utf8',
-    });
-    const lines = stdout.trimEnd().split('\n');
-    return { lastLine: lines.at(-1), status, before: lines.slice(0, -1) };
-  } finally {
-    rmSync(dir, { recursive: true, force: true });
-  }
-}
-
-describe('the summary of a test run', () => {
+describe('the summary of a tier', () => {
   it.each([
-    ['all passed', report(file('passed', 'passed', 'passed')), 0, 0, '2 passed, 0 failed', 0],
-    ['a skipped test is neither', report(file('passed', 'passed', 'skipped')), 0, 0, '1 passed, 0 failed', 0],
-    ['failed tests', report(file('failed', 'passed', 'failed', 'failed')), 0, 1, '1 passed, 2 failed', 1],
-    [
-      'a file whose set-up threw',
-      report(file('failed', 'skipped'), file('passed', 'passed')),
-      0,
-      1,
-      '1 passed, 1 failed',
-      1,
-    ],
-    ['a run that failed outside of its tests', report(file('passed', 'passed')), 0, 1, '1 passed, 1 failed', 1],
-    ['a failed check', report(file('passed', 'passed')), 1, 0, '1 passed, 1 failed', 1],
-    ['no report at all', null, 0, 1, '0 passed, 1 failed', 1],
-    ['no test at all', report(), 0, 0, '0 passed, 0 failed', 1],
-  ])('%s', (_title, given, check, tests, lastLine, status) => {
-    expect(summary(given, check, tests)).toMatchObject({ lastLine, status });
+    ['all passed', { passed: 2, failed: 0 }, 0, '2 passed, 0 failed', 0],
+    ['failed tests', { passed: 1, failed: 2 }, 1, '1 passed, 2 failed', 1],
+    ['a failure outside the tests', { passed: 1, failed: 0 }, 1, '1 passed, 1 failed', 1],
+    ['a killed run without a report', null, null, '0 passed, 1 failed', 1],
+    ['a file whose tests were all skipped', { passed: 0, failed: 0 }, 0, '0 passed, 1 failed', 1],
+  ])('%s', (_title, counts, vitestExit, line, code) => {
+    const path = join(createFolder(), 'results.json');
+    if (counts !== null) writeFileSync(path, JSON.stringify([{ file: 'a', ...counts }]));
+    const { text, exitCode } = summarize(readResults(path, vitestExit, ['a']));
+    expect([lastLine(text), exitCode]).toEqual([line, code]);
   });
 
-  it('counts what was run again as it ended then, and names what only passed then', () => {
-    const first = report(file('failed', 'passed', 'failed'), file('passed', 'passed'));
-    const mended = {
-      ...file('failed', 'passed', 'failed'),
-      ...file('passed', 'passed', 'passed'),
-      name: 'failed-2.sandbox.test.ts',
-    };
-    const ended = summary(first, 0, 0, { testResults: [mended] });
-    expect(ended).toMatchObject({ lastLine: '3 passed, 0 failed', status: 0 });
-    expect(ended.before).toEqual([expect.stringMatching(/needs a look: failed-2.sandbox.test.ts: that is failed/)]);
-  });
-
-  it('fails where the second run failed too', () => {
-    const first = report(file('failed', 'failed'));
-    expect(summary(first, 0, 1, first)).toMatchObject({ lastLine: '0 passed, 1 failed', status: 1, before: [] });
+  it('fails without any test', () => {
+    expect(summarize([]).exitCode).toBe(1);
   });
 });
 
-describe('the files that are run again', () => {
-  const chosen = (...names: string[]) => {
-    const dir = mkdtempSync(join(tmpdir(), 'rekindle-failed-'));
-    try {
-      const path = join(dir, 'tests.json');
-      const testResults = names.map((name) => ({ name: join(process.cwd(), name), status: 'failed' }));
-      const passed = { name: join(process.cwd(), 'good.sandbox.test.ts'), status: 'passed' };
-      writeFileSync(path, JSON.stringify({ testResults: [...testResults, passed] }));
-      const files = fileURLToPath(new URL('../../../.ci/failed-files.js', import.meta.url));
-      return spawnSync(process.execPath, [files, path], { encoding: 'utf8' }).stdout.split('\n').filter(Boolean);
-    } finally {
-      rmSync(dir, { recursive: true, force: true });
-    }
-  };
-
-  it('are the few that failed on real parts', () => {
-    expect(chosen('a.sandbox.test.ts', 'b.faults.test.ts')).toEqual(['a.sandbox.test.ts', 'b.faults.test.ts']);
-  });
-
-  it('are none where a unit test failed, or so many that it is no chance', () => {
-    expect(chosen('a.unit.test.ts', 'b.faults.test.ts')).toEqual([]);
-    expect(chosen(...Array.from({ length: 13 }, (_, index) => `${index}.sandbox.test.ts`))).toEqual([]);
+describe('.ci/run runs each step once, and adds up', () => {
+  it.each([
+    ['a green run', '', '12 passed, 0 failed', 0],
+    ['a lint error', '*lint) exit 1;;', '12 passed, 1 failed', 1],
+    ['failed tests', "test) echo '1 passed, 2 failed'; exit 1;;", '10 passed, 2 failed', 1],
+    ['a step that crashed', '*matrix*) exit 137;;', '9 passed, 1 failed', 1],
+  ])('%s', (_title, fault, line, code) => {
+    const bin = createFolder();
+    const npm = `echo "$*" >> "$0.calls"; case "$*" in ${fault} *test*|*matrix*) echo '3 passed, 0 failed';; esac`;
+    for (const [name, script] of Object.entries({ npm, git: 'echo 0123abcd' }))
+      writeFileSync(join(bin, name), `#!/bin/sh\n${script}\n`, { mode: 0o755 });
+    const env = { PATH: `${bin}:${process.env.PATH}` };
+    const { stdout, status } = spawnSync('bash', [join(repositoryRoot, '.ci/run')], { env, encoding: 'utf8' });
+    expect([lastLine(stdout), status]).toEqual([line, code]);
+    const calls = readFileSync(join(bin, 'npm.calls'), 'utf8').split('\n');
+    expect(calls).toEqual([...new Set(calls)]);
   });
 });

@@ -139,7 +139,7 @@ it('an unreadable lease is named, and is terminated only when no recovery may ho
   expect(await team.recoveries.result(id)).toMatchObject({ status: 'recovered' });
 });
 
-it('a lease whose workflow task starts to fail during a request is named', { tags: ['matrix'] }, async () => {
+it('a lease whose workflow task starts to fail during a request is named', async () => {
   const { world } = await openWorld();
   // This release has no lease workflow.
   await world.startWorker(world.taskQueue, { workflows: 'next-release.ts' });
