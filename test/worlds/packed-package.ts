@@ -9,9 +9,8 @@ const repository = fileURLToPath(new URL('../..', import.meta.url));
 
 /** Packs Rekindle into `folder` and returns the tarball. */
 export async function pack(folder: string): Promise<string> {
-  const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', folder], { cwd: repository });
-  const [packed] = JSON.parse(stdout.slice(stdout.indexOf('[\n'))) as [{ filename: string }];
-  return join(folder, packed.filename);
+  const { stdout } = await run('npm', ['pack', '--silent', '--pack-destination', folder], { cwd: repository });
+  return join(folder, stdout.trim());
 }
 
 /**

@@ -1,4 +1,4 @@
-/** Real `npm install` runs. They need the npm registry and take minutes. */
+/** Real `npm install` runs, including the README's line in a fresh clone. They need the npm registry and take minutes. */
 import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,7 @@ import { afterAll, beforeAll, it } from 'vitest';
 import { serviceCommand } from '../../../client/cli/outcome.ts';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
-import { repositoryRoot } from '../../unit/architecture/source-file.ts';
+import { readRepositoryFile, repositoryRoot } from '../../unit/architecture/source-file.ts';
 import { openDeadAddress } from '../../worlds/dead-address.ts';
 import { pack } from '../../worlds/packed-package.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -45,7 +45,7 @@ afterAll(() => rm(folder, { recursive: true, force: true }));
 
 it.concurrent.for([
   ['tarball', 'local'],
-  ['tarball', 'global'],
+  ['clone', 'global'],
   ['git', 'local'],
   ['git', 'global'],
 ] as const)(
@@ -60,10 +60,17 @@ it.concurrent.for([
       Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/.test(name)),
     );
     const where = scope === 'global' ? ['--global', '--prefix', join(cwd, 'global')] : [];
-    await run('npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', ...where, sources[source]], {
-      cwd,
-      env: shell,
-    });
+    if (source === 'clone') {
+      const [line] = /^npm install .*/m.exec(readRepositoryFile('README.md'));
+      const clone = join(cwd, 'clone');
+      await run('git', ['clone', '--quiet', sources.git.replace('git+', ''), clone]);
+      const settings = { npm_config_prefix: join(cwd, 'global'), npm_config_prefer_offline: 'true' };
+      await run('sh', ['-c', line], { cwd: clone, env: { ...shell, ...settings } });
+      await rm(clone, { recursive: true });
+    } else {
+      const flags = ['--no-audit', '--no-fund', '--prefer-offline', ...where];
+      await run('npm', ['install', ...flags, sources[source]], { cwd, env: shell });
+    }
 
     const command = join(cwd, scope === 'global' ? 'global/bin' : 'node_modules/.bin', 'rekindle');
     const env = { ...shell, ...sandbox.env, TEMPORAL_ADDRESS: await openDeadAddress(onTestFinished) };
