@@ -183,17 +183,22 @@ class AwsRegion implements AutoScalingRegion {
 
   tag(groups: readonly { readonly name: string; readonly tags: Readonly<Record<string, string>> }[]) {
     return this.#call('Auto Scaling CreateOrUpdateTags', namesOf(groups), true, async () => {
-      const Tags = groups.flatMap(({ name, tags }) =>
-        Object.entries(tags).map(([Key, Value]) => ({ ...tagOf(name, Key), Value, PropagateAtLaunch: false })),
-      );
-      await this.#scaling.send(new CreateOrUpdateTagsCommand({ Tags }));
+      // AWS takes 25 tags per call. One call per group never leaves a group with only some of its tags.
+      for (const { name, tags } of groups) {
+        const Tags = Object.entries(tags).map(([Key, Value]) => ({
+          ...tagOf(name, Key),
+          Value,
+          PropagateAtLaunch: false,
+        }));
+        await this.#scaling.send(new CreateOrUpdateTagsCommand({ Tags }));
+      }
     });
   }
 
   untag(groups: readonly { readonly name: string; readonly keys: readonly string[] }[]) {
     return this.#call('Auto Scaling DeleteTags', namesOf(groups), true, async () => {
-      const Tags = groups.flatMap(({ name, keys }) => keys.map((key) => tagOf(name, key)));
-      await this.#scaling.send(new DeleteTagsCommand({ Tags }));
+      for (const { name, keys } of groups)
+        await this.#scaling.send(new DeleteTagsCommand({ Tags: keys.map((key) => tagOf(name, key)) }));
     });
   }
 
