@@ -135,7 +135,7 @@ async function connect(access: AwsAccess, forcePathStyle: boolean): Promise<Site
     getStateMessage: (snapshotId) =>
       call('EC2 DescribeSnapshots', snapshotId, false, async () => {
         const Filters = [{ Name: 'snapshot-id', Values: [snapshotId] }];
-        const { Snapshots } = await ec2.send(new DescribeSnapshotsCommand({ Filters }));
+        const { Snapshots } = await ec2.send(new DescribeSnapshotsCommand({ Filters, OwnerIds: ['self'] }));
         return Snapshots?.[0]?.StateMessage ?? 'EC2 gives no reason';
       }),
     lockSnapshot: (SnapshotId, LockDuration) =>

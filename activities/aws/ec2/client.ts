@@ -5,6 +5,7 @@ import {
   type CreateVolumeCommandInput,
   DeleteSnapshotCommand,
   DeleteVolumeCommand,
+  type DescribeSnapshotsCommandInput,
   DescribeVolumeStatusCommand,
   DescribeVolumesCommand,
   DetachVolumeCommand,
@@ -36,6 +37,7 @@ import type {
   VolumeQuery,
   VolumeRequest,
 } from './port.ts';
+import { SnapshotLookup } from './snapshot-lookup.ts';
 import {
   copyOf,
   ec2ErrorCodes,
@@ -52,6 +54,13 @@ const valuesPerFilter = 200;
 /** DetachVolume errors for a volume that is deleted, detached, or attached to another instance. */
 const notAttached: readonly string[] = ['InvalidVolume.NotFound', 'IncorrectState', 'InvalidAttachment.NotFound'];
 
+/** DescribeSnapshots errors for an ID that does not exist or is malformed. */
+const unknownSnapshot: readonly string[] = [
+  'InvalidSnapshot.NotFound',
+  'InvalidSnapshotID.Malformed',
+  'InvalidParameterValue',
+];
+
 type VolumeLookup = Ec2Volume | { readonly notFound: string };
 
 export function awsEc2Regions(getRole: RoleResolver = () => null): Ec2Regions & { close(): void } {
@@ -64,6 +73,18 @@ class AwsEc2Region implements Ec2Region {
   readonly #sts: STSClient;
   readonly #shared = new SharedReads();
   readonly #volumes = new BatchedReads<VolumeLookup>((ids) => this.#volumesById(ids));
+  readonly #snapshots = new SnapshotLookup({
+    getAll: (ids, signal) =>
+      this.#listSnapshots({ SnapshotIds: [...ids] }, signal).catch((error: unknown) => {
+        if (!unknownSnapshot.includes(awsErrorName(error))) throw error;
+        return null;
+      }),
+    list: (ids, scope) =>
+      this.#listSnapshots({
+        Filters: filtersOf({ 'snapshot-id': ids }),
+        ...(scope === 'owned' ? { OwnerIds: ['self'] } : { RestorableByUserIds: ['self'] }),
+      }),
+  });
 
   constructor(access: AwsAccess) {
     this.region = access.region;
@@ -172,22 +193,29 @@ class AwsEc2Region implements Ec2Region {
     return this.#shared.read('impaired volumes', list, signal);
   }
 
-  snapshots(query: SnapshotQuery, signal?: AbortSignal): Promise<readonly Ec2Snapshot[]> {
-    return this.#call('EC2 DescribeSnapshots', JSON.stringify(query.filters), false, async () => {
-      const pages = paginateDescribeSnapshots(
-        { client: this.#ec2, pageSize: perPage },
-        { Filters: filtersOf(query.filters), ...ownersOf(query.owner) },
-        abortOptions(signal),
-      );
-      const found: Ec2Snapshot[] = [];
-      let read = 0;
-      for await (const page of pages) {
-        found.push(...(page.Snapshots ?? []).map(snapshotOf));
-        read += 1;
-        if (read === query.mostPages) break;
-      }
-      return found;
-    });
+  snapshots({ owner, filters, mostPages }: SnapshotQuery, signal?: AbortSignal): Promise<readonly Ec2Snapshot[]> {
+    return this.#call('EC2 DescribeSnapshots', JSON.stringify(filters), false, () =>
+      owner === 'anyone'
+        ? this.#snapshots.find(filters['snapshot-id'] ?? [], signal)
+        : this.#listSnapshots({ Filters: filtersOf(filters), ...ownersOf(owner) }, signal, mostPages),
+    );
+  }
+
+  async #listSnapshots(
+    request: DescribeSnapshotsCommandInput,
+    signal?: AbortSignal,
+    mostPages?: number,
+  ): Promise<readonly Ec2Snapshot[]> {
+    // EC2 rejects MaxResults together with SnapshotIds.
+    const paging = { client: this.#ec2, ...(request.SnapshotIds === undefined && { pageSize: perPage }) };
+    const found: Ec2Snapshot[] = [];
+    let read = 0;
+    for await (const { Snapshots = [] } of paginateDescribeSnapshots(paging, request, abortOptions(signal))) {
+      found.push(...Snapshots.map(snapshotOf));
+      if (Snapshots.length > 0) read += 1;
+      if (read === mostPages) break;
+    }
+    return found;
   }
 
   fastRestoreZones(snapshotId: string, signal?: AbortSignal): Promise<readonly string[]> {
@@ -311,8 +339,7 @@ function filtersOf(filters: Readonly<Record<string, readonly string[]>>): Filter
   return Object.entries(filters).map(([Name, values]) => ({ Name, Values: values.map(literalFilterValue) }));
 }
 
-function ownersOf(owner: SnapshotQuery['owner']) {
-  if (owner === 'anyone') return {};
+function ownersOf(owner: 'self' | readonly string[]) {
   return owner === 'self' ? { OwnerIds: ['self'] } : { OwnerIds: [...owner], RestorableByUserIds: ['self'] };
 }
 

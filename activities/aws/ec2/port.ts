@@ -10,10 +10,10 @@ export type Ec2Snapshot = SnapshotFacts;
 
 /** Filters are ANDed. The values of one filter are ORed and matched literally. */
 export interface SnapshotQuery {
-  /** With account IDs: only their snapshots that the caller may restore. */
+  /** With account IDs: only their snapshots that the caller may restore. `anyone` takes only the filter `snapshot-id`. */
   readonly owner: 'self' | 'anyone' | readonly string[];
   readonly filters: Readonly<Record<string, readonly string[]>>;
-  /** Pages have 500 snapshots. Default: all. */
+  /** Pages have up to 500 snapshots, and empty ones do not count. Default: all. */
   readonly mostPages?: number;
 }
 
