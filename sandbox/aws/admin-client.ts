@@ -4,6 +4,7 @@ import { accountId, homeRegion } from './account.ts';
 import type { StatusCheck } from './ec2/instance.ts';
 import type { EksCluster, EksClusterSettings, NodeGroupSettings } from './eks/cluster.ts';
 import type { ForeignSnapshot, GenerationStatus, ReceivedNotice, ServiceMarks } from './front/admin.ts';
+import type { Attachment, IamSettings } from './front/attachments.ts';
 import { FaultKind, type FaultRule, type StandingFaults } from './front/faults.ts';
 import type { JournalEntry, JournalQuery } from './front/journal.ts';
 import type { Timing } from './front/timing.ts';
@@ -53,6 +54,29 @@ export class FrontAdmin {
 
   setTiming(changes: Partial<Timing>): Promise<Timing> {
     return this.call('PUT', '/timing', changes);
+  }
+
+  setIam(changes: Partial<IamSettings>): Promise<void> {
+    return this.call('PUT', '/iam', changes);
+  }
+
+  attachPolicy(attachment: Attachment): Promise<void> {
+    return this.call('POST', '/iam/attachments', attachment);
+  }
+
+  /** New snapshots of the volume stay pending for that long. Default: all snapshots and copies. */
+  slowSnapshots(ms: number, volumeId = '*'): Promise<void> {
+    return this.call('PUT', `/slow-snapshots/${volumeId}`, { ms });
+  }
+
+  /** Pending snapshots progress as if that much time had passed. */
+  advanceSnapshots(ms: number, volumeId = '*'): Promise<void> {
+    return this.call('POST', `/slow-snapshots/${volumeId}/advance`, { ms });
+  }
+
+  /** Completes pending snapshots and reverts `slowSnapshots`. */
+  finishSnapshots(volumeId = '*'): Promise<void> {
+    return this.call('DELETE', `/slow-snapshots/${volumeId}`);
   }
 
   faults(): Promise<{ readonly rules: FaultRule[]; readonly standing: StandingFaults }> {

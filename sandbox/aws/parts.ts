@@ -17,16 +17,34 @@ import {
   awsClusterName,
   type ClusterTopology,
   clusterHosts,
+  findCluster,
+  hasAccounts,
   hostInstanceFact,
   managedNodeGroups,
 } from '../topology.ts';
 import { FrontAdmin } from './admin-client.ts';
+import { clusterRole } from './sts/roles.ts';
 
 const mend = 'npm run sandbox -- up';
 
 /** The admin port of a running front. */
 export function frontAdmin(context: SandboxContext, account?: string, region?: string): FrontAdmin {
   return new FrontAdmin(`http://127.0.0.1:${context.state.knownPort('aws-front-admin')}`, account, region);
+}
+
+/**
+ * Attaches an optional policy of `deploy/iam` to the principal that acts for a cluster, until the sandbox is reset.
+ * @param region - `REGION` in the policy. Default: the cluster's.
+ */
+export function attachClusterPolicy(
+  context: SandboxContext,
+  name: string,
+  policy: string,
+  region?: string,
+): Promise<void> {
+  const cluster = { ...findCluster(context, name), ...(region !== undefined && { region }) };
+  const principal = hasAccounts(context) ? clusterRole(cluster).arn : 'orchestrator';
+  return frontAdmin(context).attachPolicy({ principal, policy, cluster });
 }
 
 async function motoAnswers(port: number): Promise<boolean> {
@@ -133,6 +151,9 @@ export function awsSeedPart(clustersOf: (context: SandboxContext) => readonly Se
       // What the front remembers of an earlier life of the emulator belongs to nothing any more.
       if (known.generation !== undefined && !known.motoKnowsIt) await admin.reset();
       const { generation = '' } = known.motoKnowsIt ? known : await admin.markGeneration();
+      const { extras = [] } = context.state.read();
+      const layout = (['regions', 'accounts', 'dr'] as const).find((extra) => extras.includes(extra)) ?? 'single';
+      await admin.setIam({ layout });
       for (const [index, cluster] of clustersOf(context).entries()) {
         const { name, instancesPerGroup, veleroBucket, veleroRegion, ownBuckets } = cluster;
         if (context.state.fact(factOf(name)) === generation) continue;

@@ -3,6 +3,7 @@ import { fault as awsCapacityOut } from './aws/aws-capacity-out.ts';
 import { fault as awsError } from './aws/aws-error.ts';
 import { fault as awsLatency } from './aws/aws-latency.ts';
 import { fault as awsReplyLost } from './aws/aws-reply-lost.ts';
+import { fault as awsSlowSnapshots } from './aws/aws-slow-snapshots.ts';
 import { fault as awsThrottled } from './aws/aws-throttled.ts';
 import { fault as awsVolumeError } from './aws/aws-volume-error.ts';
 import { fault as backupPartial } from './backup-tools/backup-partial.ts';
@@ -72,6 +73,7 @@ export const faults: readonly Fault[] = [
   awsReplyLost,
   awsError,
   awsLatency,
+  awsSlowSnapshots,
   awsVolumeError,
   awsCapacityOut,
   launchSuspended,

@@ -3,6 +3,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { KubernetesObject } from '@kubernetes/client-node';
 import { parse } from 'yaml';
+import { standbyRegion } from '../aws/account.ts';
+import { standbyVeleroKeyId } from '../aws/front/identities.ts';
 import { ensureKubeconfig, setUpKubeconfig } from '../cluster/cluster-directory.ts';
 import { workerRightsInVelero } from '../cluster/worker-rights.ts';
 import type { SandboxContext } from '../context.ts';
@@ -90,7 +92,9 @@ export async function startVeleroServer(
   const endpoint = endpointOf(context);
   const credentials = context.path('velero', cluster, 'credentials');
   mkdirSync(dirname(credentials), { recursive: true });
-  writeIfChanged(credentials, credentialsFile(getAdminCredentials(findCluster(context, cluster)).accessKeyId));
+  const topology = findCluster(context, cluster);
+  const keyId = topology.region === standbyRegion ? standbyVeleroKeyId : getAdminCredentials(topology).accessKeyId;
+  writeIfChanged(credentials, credentialsFile(keyId));
   await ensureProcess(context, {
     name,
     command: join(binariesDirectory(context), 'velero'),

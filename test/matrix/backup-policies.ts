@@ -1,5 +1,6 @@
 /** cluster-backup by a policy for one namespace, named after it: restore tests, the last good copy, and K10 across clusters. */
 import { marks } from '../../contracts/marks.ts';
+import { attachClusterPolicy } from '../../sandbox/aws/parts.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { configured, kastenNamespace, served } from '../../sandbox/kasten/catalogue.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
@@ -159,6 +160,7 @@ const situations = {
       snapshotCopies: { regions: ['eu-west-1'], accounts: [] },
     }),
     async before({ access }, app) {
+      await attachClusterPolicy(access.context, cluster, 'snapshot-fetch');
       await markedSnapshot(access, app, { region: 'eu-west-1', volumeId: 'vol-ffffffff' });
     },
     async after(ground, { namespace: policy }) {

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { accountId } from '../../sandbox/aws/account.ts';
+import { attachClusterPolicy } from '../../sandbox/aws/parts.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import type { LightWorkload } from '../../sandbox/seed/light-workloads.ts';
 import { readOrders } from '../../sandbox/seed/orders-table.ts';
@@ -41,6 +42,7 @@ function situation({ save, plan, end = /"status":"recovered"/, copies = 0, prove
     inventory: () => ({ snapshotCopies: { regions: [region], accounts: [sharer] } }),
     async prepare(ground, namespace) {
       const { sandbox, access, temporal } = ground;
+      await attachClusterPolicy(sandbox.context, 'prod', 'snapshot-fetch');
       const app = await changedWorkload(access, namespace);
       const world = worldOfLight(app);
       const { release, ...input } = await save(ground, app);

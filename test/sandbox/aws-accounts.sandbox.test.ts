@@ -24,6 +24,7 @@ let aws: AwsAlone;
 
 beforeAll(async () => {
   aws = await startAwsAlone();
+  await aws.admin.setIam({ layout: 'accounts' });
 });
 afterAll(() => aws?.stop());
 

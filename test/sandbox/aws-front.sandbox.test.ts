@@ -514,7 +514,7 @@ describe('describes', () => {
       const instances = (page.Reservations ?? []).flatMap((reservation) => reservation.Instances ?? []);
       seen.instances?.push(...instances.map((entry) => entry.InstanceId ?? ''));
     }
-    expect(pages).toEqual([5, 5, 2]);
+    expect(pages).toEqual([0, 5, 5, 2]);
     expect(seen.volumes?.sort()).toEqual([...ids].sort());
     for (const list of Object.values(seen)) expect([list.length, new Set(list).size]).toEqual([12, 12]);
   });

@@ -51,7 +51,7 @@ export function requiredMembers(group: AutoScalingGroup, ids: readonly string[])
 export function requestedRecords(
   parameters: QueryParameters,
   limits: { readonly usual: number; readonly most: number },
-): { maxResults: number; nextToken: string | undefined; invalidTokenCode: string } {
+): { maxResults: number; nextToken: string | undefined; invalidTokenCode: string; emptyPages: number } {
   const asked = parameters.integer('MaxRecords');
   if (asked !== undefined && (asked < 1 || asked > limits.most)) {
     throw validationError(`MaxRecords must be between 1 and ${limits.most}.`);
@@ -60,5 +60,6 @@ export function requestedRecords(
     maxResults: asked ?? limits.usual,
     nextToken: parameters.get('NextToken') || undefined,
     invalidTokenCode: 'InvalidNextToken',
+    emptyPages: parameters.structures('Filters').length > 0 ? 1 : 0,
   };
 }

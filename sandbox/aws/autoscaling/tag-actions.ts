@@ -4,7 +4,7 @@ import { page } from '../wire/pages.ts';
 import { QueryParameters } from '../wire/query.ts';
 import type { AutoScalingGroup, GroupTag } from './group.ts';
 import { tagsXml } from './group-xml.ts';
-import { requestedRecords, requiredGroup } from './request.ts';
+import { requestedRecords, requiredGroup, validationError } from './request.ts';
 
 export function requestedTags(parameters: QueryParameters): GroupTag[] {
   return parameters.structures('Tags').map((tag) => ({
@@ -18,8 +18,17 @@ function tagged(world: World, tag: QueryParameters): AutoScalingGroup {
   return requiredGroup(world, new QueryParameters([['AutoScalingGroupName', tag.get('ResourceId') ?? '']]));
 }
 
+/** From eksctl's `MaximumCreatedTagNumberPerCall`. The API reference names no limit; that of DeleteTags is assumed to be the same. */
+const maxTagsPerCall = 25;
+
+function readTagBatch(parameters: QueryParameters): readonly QueryParameters[] {
+  const tags = parameters.structures('Tags');
+  if (tags.length > maxTagsPerCall) throw validationError(`A request may have at most ${maxTagsPerCall} tags.`);
+  return tags;
+}
+
 const createOrUpdateTags: Action = (world, parameters) => {
-  const named = parameters.structures('Tags');
+  const named = readTagBatch(parameters);
   for (const tag of named) tagged(world, tag);
   for (const tag of named) {
     const group = tagged(world, tag);
@@ -34,7 +43,7 @@ const createOrUpdateTags: Action = (world, parameters) => {
 };
 
 const deleteTags: Action = (world, parameters) => {
-  for (const tag of parameters.structures('Tags')) {
+  for (const tag of readTagBatch(parameters)) {
     const group = tagged(world, tag);
     world.groups.put(group.name, { ...group, tags: group.tags.filter((known) => known.key !== tag.get('Key')) });
   }

@@ -16,10 +16,18 @@ export interface Filterable {
   readonly tags: Readonly<Record<string, string>>;
 }
 
+/** EC2's limit for all filters of a call together. */
+const maxFilterValues = 200;
+
 export function readFilters(parameters: QueryParameters): Filter[] {
-  return parameters
+  const filters = parameters
     .structures('Filter')
     .map((filter) => ({ name: filter.required('Name'), values: filter.list('Value') }));
+  if (filters.flatMap(({ values }) => values).length > maxFilterValues) {
+    const message = `The maximum number of filter values specified on a single call is ${maxFilterValues}`;
+    throw new AwsFailure('FilterLimitExceeded', message);
+  }
+  return filters;
 }
 
 export function wildcard(pattern: string): RegExp {

@@ -78,7 +78,7 @@ export function checkedId(id: string, prefix: string, label: string): string {
 export function requestedPage(
   parameters: QueryParameters,
   limits: { readonly least: number; readonly most: number; readonly idsGiven: boolean },
-): { maxResults: number | undefined; nextToken: string | undefined; invalidTokenCode: string } {
+): { maxResults: number | undefined; nextToken: string | undefined; invalidTokenCode: string; emptyPages: number } {
   const maxResults = parameters.integer('MaxResults');
   if (maxResults !== undefined) {
     if (limits.idsGiven) {
@@ -98,6 +98,8 @@ export function requestedPage(
     maxResults: maxResults === undefined ? undefined : Math.min(maxResults, limits.most),
     nextToken: parameters.get('NextToken') || undefined,
     invalidTokenCode: 'InvalidParameterValue',
+    // Without MaxResults, EC2 returns everything at once.
+    emptyPages: maxResults !== undefined && parameters.structures('Filter').length > 0 ? 1 : 0,
   };
 }
 

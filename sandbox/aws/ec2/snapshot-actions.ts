@@ -1,5 +1,6 @@
 import { awsManagedEbsKey } from '../account.ts';
 import { type Action, type Actions, succeeded } from '../front/action.ts';
+import { snapshotKeyActions } from '../front/kms-requests.ts';
 import { newId, type World } from '../front/world.ts';
 import { binSnapshot } from '../recycle-bin/actions.ts';
 import { AwsFailure } from '../wire/failure.ts';
@@ -27,6 +28,9 @@ const arbitraryVolumeId = 'vol-ffffffff';
 
 /** For each destination region of an account. */
 const maxConcurrentCopies = 20;
+
+/** Stands in for the tens of thousands of public snapshots in a region. */
+const publicSnapshotPages = 20;
 
 function snapshotNotFound(id: string): AwsFailure {
   return new AwsFailure('InvalidSnapshot.NotFound', `The snapshot '${id}' does not exist.`);
@@ -92,7 +96,7 @@ function snapshotOf(
     encrypted: source.encrypted,
     ...(source.kmsKeyId !== undefined && { kmsKeyId: source.kmsKeyId }),
     startTime: now,
-    completesAt: getSnapshotEnd(world, world.volumes.get(volumeId)?.zone, now),
+    completesAt: getSnapshotEnd(world, world.volumes.get(volumeId), now),
     dataReady: false,
     tags,
     public: false,
@@ -100,7 +104,7 @@ function snapshotOf(
   };
 }
 
-const copySnapshot: Action = async (world, parameters) => {
+const copySnapshot: Action = async (world, parameters, mayUseKey) => {
   const source = usableSnapshot(world, parameters.required('SourceSnapshotId'), parameters.required('SourceRegion'));
   const state = snapshotState(source, world.now());
   if (state !== SnapshotState.completed)
@@ -128,7 +132,9 @@ const copySnapshot: Action = async (world, parameters) => {
   world.snapshots.put(copy.id, copy);
   // KMS keys are regional, and EC2 checks the key only after it has accepted the call.
   const keyRegion = /^arn:[^:]+:kms:([^:]+):/.exec(kmsKeyId)?.[1] ?? world.region;
-  if (keyRegion !== world.region) world.snapshots.put(copy.id, { ...copy, failed: 'Given key ID is not accessible' });
+  const hasKeys =
+    keyRegion === world.region && [source, copy].every((one) => mayUseKey(one.kmsKeyId, snapshotKeyActions));
+  if (!hasKeys) world.snapshots.put(copy.id, { ...copy, failed: 'Given key ID is not accessible' });
   else await saveData(world, copy.id, () => world.directories.copySnapshot(copy.id, source.id));
   return { snapshotId: copy.id, tagSet: tagSet(tags) };
 };
@@ -185,7 +191,7 @@ function ownerTest(parameters: QueryParameters, accountId: string): (snapshot: S
     mayUse(snapshot, accountId) &&
     (owners.length === 0 || owners.includes(snapshot.ownerId)) &&
     (restorableBy.length === 0 ||
-      restorableBy.some((user) => (user === 'all' ? snapshot.public : mayUse(snapshot, user))));
+      restorableBy.some((user) => (user === 'all' ? snapshot.public : mayUse({ ...snapshot, public: false }, user))));
 }
 
 const describeSnapshots: Action = (world, parameters) => {
@@ -204,7 +210,9 @@ const describeSnapshots: Action = (world, parameters) => {
       liesIn(snapshot, world.region) &&
       test(filterable(snapshot, now, world.accountId)),
   );
-  const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), asked);
+  const isScoped = [...parameters.list('Owner'), ...parameters.list('RestorableBy')].some((user) => user !== 'all');
+  const emptyPages = isScoped || asked.maxResults === undefined ? asked.emptyPages : publicSnapshotPages;
+  const shown = page(found, (snapshot) => ({ order: snapshot.startTime, key: snapshot.id }), { ...asked, emptyPages });
   return {
     snapshotSet: shown.entries.map((snapshot) => snapshotXml(snapshot, now, world.accountId)),
     nextToken: shown.nextToken,

@@ -16,6 +16,8 @@ export interface Snapshot {
   readonly startTime: number;
   /** `pending` before that moment and while its data is copied. */
   readonly completesAt: number;
+  /** Time that a test has skipped. It counts as progress. */
+  readonly skippedMs?: number;
   readonly dataReady: boolean;
   readonly failed?: string;
   readonly tags: Readonly<Record<string, string>>;
@@ -56,8 +58,9 @@ export function snapshotState(snapshot: Snapshot, now: number): SnapshotState {
 /** `0%` to `99%` while pending, by the time that has passed. */
 export function snapshotProgress(snapshot: Snapshot, now: number): string {
   if (snapshotState(snapshot, now) === SnapshotState.completed) return '100%';
-  const whole = Math.max(1, snapshot.completesAt - snapshot.startTime);
-  return `${Math.min(99, Math.max(0, Math.floor(((now - snapshot.startTime) / whole) * 100)))}%`;
+  const start = snapshot.startTime - (snapshot.skippedMs ?? 0);
+  const whole = Math.max(1, snapshot.completesAt - start);
+  return `${Math.min(99, Math.max(0, Math.floor(((now - start) / whole) * 100)))}%`;
 }
 
 export function tierOf({ storageTier, unarchivedAt = Infinity }: Snapshot, now: number): 'archive' | 'standard' {

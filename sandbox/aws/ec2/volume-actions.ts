@@ -1,5 +1,6 @@
 import { type Action, type Actions, succeeded } from '../front/action.ts';
 import { earlierUse, rememberUse, tokenOfDeleted } from '../front/idempotency.ts';
+import { snapshotKeyActions, volumeKeyActions } from '../front/kms-requests.ts';
 import { newId, type World } from '../front/world.ts';
 import { binVolume } from '../recycle-bin/actions.ts';
 import { AwsFailure } from '../wire/failure.ts';
@@ -31,7 +32,7 @@ export function prepareData(world: World, volume: Volume): void {
   );
 }
 
-const createVolume: Action = async (world, parameters) => {
+const createVolume: Action = async (world, parameters, mayUseKey) => {
   const zones = await world.moto.zones();
   const token = parameters.get('ClientToken');
   const asked = comparable(parameters);
@@ -48,7 +49,11 @@ const createVolume: Action = async (world, parameters) => {
   };
   const request = readVolumeRequest(parameters, { zones, snapshot, now });
   stopDryRun(parameters);
-  const end = failingEnd(world, request.snapshotId);
+  const source = snapshot(request.snapshotId);
+  const sourceActions = source?.ownerId === world.accountId ? volumeKeyActions : snapshotKeyActions;
+  // EC2 checks the keys only after it has accepted the call.
+  const hasKeys = mayUseKey(source?.kmsKeyId, sourceActions) && mayUseKey(request.kmsKeyId, volumeKeyActions);
+  const end = hasKeys ? failingEnd(world, request.snapshotId) : 'gone';
   const id = newId('vol');
   const volume = world.volumes.put(id, {
     ...request,

@@ -1,6 +1,7 @@
 /** The front's other port: faults, journal, seeding and looks behind the scenes, as JSON over HTTP on the loopback interface. */
 import { randomUUID } from 'node:crypto';
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import { isDeepStrictEqual } from 'node:util';
 import { type Instance, InstanceState, type StatusCheck } from '../ec2/instance.ts';
 import { tellMoto } from '../ec2/instance-actions.ts';
 import { beginTermination } from '../ec2/lifetime.ts';
@@ -17,7 +18,8 @@ import {
   putNodeGroup,
 } from '../eks/cluster.ts';
 import { entriesAt, textAt } from '../wire/xml.ts';
-import { setZoneOutage, type ZoneOutage } from '../zones/outage.ts';
+import { never, setZoneOutage, type ZoneOutage } from '../zones/outage.ts';
+import type { Attachment, IamSettings } from './attachments.ts';
 import type { FaultRule, StandingFaults } from './faults.ts';
 import type { Journal, JournalQuery } from './journal.ts';
 import type { Timing } from './timing.ts';
@@ -86,6 +88,21 @@ const routes: Readonly<Record<string, Route>> = {
   'PUT /timing': ({ world, body }) => {
     world.setTiming(body as Partial<Timing>);
     return world.timing;
+  },
+  'PUT /iam': ({ world, body }) => world.setIam(body as Partial<IamSettings>),
+  'POST /iam/attachments': ({ world, body }) => {
+    const others = world.iam.attached.filter((known) => !isDeepStrictEqual(known, body));
+    world.setIam({ attached: [...others, body as Attachment] });
+  },
+  'PUT /slow-snapshots/:id': ({ world, id, body }) => {
+    const { slowSnapshots } = world.standingFaults;
+    world.setStandingFaults({ slowSnapshots: { ...slowSnapshots, [id]: (body as { ms: number }).ms } });
+  },
+  'POST /slow-snapshots/:id/advance': ({ world, id, body }) => advanceSnapshots(world, id, (body as { ms: number }).ms),
+  'DELETE /slow-snapshots/:id': ({ world, id }) => {
+    const { [id]: _ended, ...others } = world.standingFaults.slowSnapshots;
+    world.setStandingFaults({ slowSnapshots: id === '*' ? {} : others });
+    advanceSnapshots(world, id, Infinity);
   },
   'GET /faults': ({ world }) => ({ rules: [...world.faultRules.values()], standing: world.standingFaults }),
   'POST /faults': ({ world, body }) => {
@@ -225,6 +242,16 @@ async function reset(world: World, journal: Journal): Promise<void> {
 /** One that comes again after a lost answer is the same notice. */
 function takeNotice(world: World, notice: ReceivedNotice): void {
   world.notices.put(notice.data.id, notice);
+}
+
+/** Snapshots that hang in a zone outage make no progress. */
+function advanceSnapshots(world: World, volumeId: string, ms: number): void {
+  for (const snapshot of world.snapshots.values()) {
+    const { id, completesAt, skippedMs = 0 } = snapshot;
+    const step = Math.min(ms, completesAt - world.now());
+    if (step > 0 && completesAt !== never && (volumeId === '*' || volumeId === snapshot.volumeId))
+      world.snapshots.put(id, { ...snapshot, completesAt: completesAt - step, skippedMs: skippedMs + step });
+  }
 }
 
 function seedForeignSnapshot(world: World, wanted: ForeignSnapshot): { snapshotId: string } {

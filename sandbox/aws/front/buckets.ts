@@ -7,17 +7,22 @@ import type { World } from './world.ts';
 export interface Bucket {
   readonly accountId: string;
   readonly region: string;
+  /** The key of its default encryption, which the front applies to all its objects. */
+  readonly kmsKeyId?: string | undefined;
 }
 
-function getBucketName({ path }: S3Call): string {
+export function getBucketName({ path }: S3Call): string {
   return path.split('/')[1] ?? '';
 }
 
 /** Called after a successful request. */
-export function recordBucket(world: World, { region }: Caller, s3: S3Call): void {
+export function recordBucket(world: World, { region }: Caller, s3: S3Call, body?: Buffer): void {
   const name = getBucketName(s3);
+  const bucket = world.buckets.get(name);
+  if (bucket !== undefined && /^(Put|Delete)BucketEncryption$/.test(s3.operation))
+    world.buckets.put(name, { ...bucket, kmsKeyId: /<KMSMasterKeyID>([^<]+)</.exec(body?.toString() ?? '')?.[1] });
   if (s3.operation === 'DeleteBucket') world.buckets.delete(name);
-  if (s3.operation === 'CreateBucket' && world.buckets.get(name) === undefined)
+  if (s3.operation === 'CreateBucket' && bucket === undefined)
     world.buckets.put(name, { accountId: world.accountId, region });
 }
 

@@ -50,6 +50,8 @@ export interface StandingFaults {
   readonly failingVolumesEnd: 'error' | 'gone';
   /** By snapshot: how many of the next volumes made of it fail, as when its key cannot be used for them. */
   readonly failingSnapshots: Readonly<Record<string, number>>;
+  /** By volume ID, or `*` for all snapshots and copies: how many milliseconds a new snapshot stays pending. */
+  readonly slowSnapshots: Readonly<Record<string, number>>;
   /** By zone: the instance types that cannot be had there; an empty list means all types. */
   readonly zonesWithoutCapacity: Readonly<Record<string, readonly string[]>>;
   readonly zonesDown: Readonly<Record<string, ZoneOutage>>;

@@ -3,9 +3,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repositoryRoot } from '../../environment.ts';
 import { sandboxCredentials, secondAccountKeyId } from '../../environment-file.ts';
-import { allClusters, type ClusterTopology, drCluster } from '../../topology.ts';
-import { accountId, buckets, homeRegion, secondAccountId, standbyRegion } from '../account.ts';
-import { findSession, type Session } from '../sts/roles.ts';
+import { type ClusterTopology, drCluster } from '../../topology.ts';
+import { accountId, buckets, homeRegion, secondAccountId } from '../account.ts';
+import { findSession } from '../sts/roles.ts';
+import { type IamSettings, listAttachments } from './attachments.ts';
 import type { Caller } from './caller.ts';
 import { isAllowed, type Statement } from './policy.ts';
 
@@ -15,6 +16,9 @@ export const readerKeyId = 'sandbox-reader';
 /** The key of a worker that may only assume the roles of the clusters. */
 export const assumeOnlyKeyId = 'sandbox-worker';
 
+/** The key of the standby cluster's Velero after `up --with regions`. */
+export const standbyVeleroKeyId = 'sandbox-standby-velero';
+
 export interface Identity {
   /** As AWS names it in a refusal. */
   readonly name: string;
@@ -22,79 +26,61 @@ export interface Identity {
   readonly policies: readonly (readonly Statement[])[];
 }
 
-type Role = 'orchestrator' | 'host-agent' | 'velero-reader' | 'assume-cluster-roles';
-
-/** Worker and agent share the key of the sandbox and name themselves; whoever else has a key is an administrator. */
-function roleOf({ accessKeyId, userAgent }: Caller): Role | undefined {
+/** Worker and agent share the key of the sandbox and name themselves. Undefined for an administrator. */
+function findPrincipal({ accessKeyId, userAgent }: Caller): string | undefined {
   if (accessKeyId === readerKeyId) return 'velero-reader';
   if (accessKeyId === assumeOnlyKeyId) return 'assume-cluster-roles';
-  if (accessKeyId !== sandboxCredentials.accessKeyId) return undefined;
+  if (accessKeyId === standbyVeleroKeyId) return 'standby-velero';
+  if (accessKeyId !== sandboxCredentials.accessKeyId) return findSession(accessKeyId)?.role.arn;
   if (/(^|\s)rekindle-agent(\s|$)/.test(userAgent)) return 'host-agent';
   return /(^|\s)rekindle(\s|$)/.test(userAgent) ? 'orchestrator' : undefined;
 }
 
+/** Stands in for the permissions that Velero has before Rekindle is installed: EBS and its own bucket. */
+function getVeleroPolicy(): readonly Statement[] {
+  const bucket = `arn:aws:s3:::${drCluster.veleroBucket}`;
+  const Condition = { StringLike: { 'kms:ViaService': 'ec2.*.amazonaws.com' } };
+  return [
+    { Sid: 'Volumes', Effect: 'Allow', Action: 'ec2:*', Resource: '*' },
+    { Sid: 'VolumeKeys', Effect: 'Allow', Action: 'kms:*', Resource: '*', Condition },
+    { Sid: 'OwnBucket', Effect: 'Allow', Action: 's3:*', Resource: [bucket, `${bucket}/*`] },
+  ];
+}
+
 const known = new Map<string, Identity>();
 
-/** undefined for whoever may do everything. */
-export function identityOf(caller: Caller): Identity | undefined {
-  const session = findSession(caller.accessKeyId);
-  if (session !== undefined) return identityOfSession(session, caller.region);
-  const role = roleOf(caller);
-  if (role === undefined) return undefined;
-  const identity = known.get(role) ?? { name: `rekindle/${role}`, policies: policiesOf(role) };
-  known.set(role, identity);
-  return identity;
-}
-
-export function getCallerAccount({ accessKeyId }: Caller): string {
-  if (accessKeyId === secondAccountKeyId) return secondAccountId;
-  return findSession(accessKeyId)?.role.accountId ?? accountId;
-}
-
-export function mayAssume(caller: Caller, roleArn: string): boolean {
-  const request = { action: 'sts:AssumeRole', resource: roleArn, context: {} };
-  return identityOf(caller)?.policies.some((policy) => isAllowed(policy, request)) ?? true;
-}
-
-/** The policies of one cluster, in the account of the role. */
-function identityOfSession({ role }: Session, region: string): Identity {
-  // The front does not know where the second account's cluster is, so its role serves the standby region too.
-  const cluster =
-    role.accountId === secondAccountId && region === standbyRegion ? { ...role.cluster, region } : role.cluster;
-  const key = `${role.arn}/${cluster.region ?? homeRegion}`;
-  const files = ['orchestrator', 'orchestrator-buckets', 'orchestrator-resilience', 'snapshot-fetch', 'snapshot-share'];
-  if (role.cluster.name === drCluster.name) files.push('chaos-drills');
+/** Undefined for an administrator. */
+export function identityOf(iam: IamSettings, caller: Caller): Identity | undefined {
+  const principal = findPrincipal(caller);
+  if (principal === undefined) return undefined;
+  const key = JSON.stringify([principal, iam]);
   const identity = known.get(key) ?? {
-    name: role.arn,
-    policies: [...files.map((file) => filledIn(file, cluster, role.accountId)), ...offsitePolicies(role.accountId)],
+    name: principal.startsWith('arn:') ? principal : `rekindle/${principal}`,
+    policies: [
+      ...listAttachments(iam)
+        .filter((attachment) => attachment.principal === principal)
+        .map(({ policy, cluster }) => filledIn(policy, cluster)),
+      ...(principal === 'standby-velero' ? [getVeleroPolicy()] : []),
+    ],
   };
   known.set(key, identity);
   return identity;
 }
 
-/** One policy for each cluster, as somebody has it whose worker serves several; and that of chaos drills, where they may happen. */
-function policiesOf(role: Role): readonly (readonly Statement[])[] {
-  const own = allClusters.map((cluster) => filledIn(role, cluster));
-  const ofBuckets = allClusters.map((cluster) => filledIn('orchestrator-buckets', cluster));
-  const fetching = allClusters.map((cluster) => filledIn('snapshot-fetch', cluster));
-  const ofResilience = allClusters.map((cluster) => filledIn('orchestrator-resilience', cluster));
-  const rest = [...ofResilience, filledIn('chaos-drills', drCluster), filledIn('assume-cluster-roles', drCluster)];
-  return role === 'orchestrator' ? [...own, ...ofBuckets, ...fetching, ...rest, ...offsitePolicies(accountId)] : own;
+export function getCallerAccount({ accessKeyId }: Caller): string {
+  if (accessKeyId === secondAccountKeyId || accessKeyId === standbyVeleroKeyId) return secondAccountId;
+  return findSession(accessKeyId)?.role.accountId ?? accountId;
 }
 
-/** Either account may copy any cluster's backups, and receive them in either region. */
-function offsitePolicies(account: string): readonly (readonly Statement[])[] {
-  return allClusters.flatMap((cluster) => [
-    filledIn('offsite-source', cluster, account),
-    ...[homeRegion, standbyRegion].map((region) => filledIn('offsite-destination', { ...cluster, region }, account)),
-  ]);
+export function mayAssume(iam: IamSettings, caller: Caller, roleArn: string): boolean {
+  const request = { action: 'sts:AssumeRole', resource: roleArn, context: {} };
+  return identityOf(iam, caller)?.policies.some((policy) => isAllowed(policy, request)) ?? true;
 }
 
 /** Covers the cluster's names with and without `up --with eks`, and the inventory name that `rekindle init --eks` chooses. */
 function filledIn(
   file: string,
-  { name, eksName, veleroBucket, ownBuckets, region = homeRegion }: ClusterTopology,
-  account = accountId,
+  { name, eksName, veleroBucket, ownBuckets, region = homeRegion, account = accountId }: ClusterTopology,
 ): readonly Statement[] {
   const filled = readFileSync(join(repositoryRoot, 'deploy', 'iam', `${file}.json`), 'utf8')
     .replaceAll('VELERO_BUCKET', veleroBucket)

@@ -8,14 +8,17 @@ import { getRuleArn, type RbinCall } from '../recycle-bin/rules.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import { type ArcCall, getArcResource } from '../zones/zonal-shift.ts';
+import { getBucketName } from './buckets.ts';
 import type { Caller } from './caller.ts';
 import { getCallerAccount, type Identity, identityOf } from './identities.ts';
+import { listKeyRequests, objectKeyActions } from './kms-requests.ts';
 import { isAllowed, type PolicyRequest } from './policy.ts';
 import { existenceRequest, type S3Call, s3Requests } from './s3-requests.ts';
 import type { World } from './world.ts';
 
 type Tags = Readonly<Record<string, string>>;
-type Known = Pick<World, 'groups' | 'instances' | 'volumes' | 'snapshots'> & Partial<Pick<World, 'zonalShifts'>>;
+type Known = Pick<World, 'groups' | 'instances' | 'volumes' | 'snapshots' | 'buckets' | 'iam'> &
+  Partial<Pick<World, 'zonalShifts'>>;
 
 export interface JudgedCall {
   readonly caller: Caller;
@@ -31,21 +34,39 @@ export interface JudgedCall {
 
 /** The refusal as AWS words it; undefined for what the caller may do. */
 export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined {
-  const identity = identityOf(call.caller);
+  const identity = identityOf(known.iam, call.caller);
   // STS decides by itself: GetCallerIdentity needs no permission, and AssumeRole also depends on the trust policy.
   if (identity === undefined || call.caller.service === 'sts') return undefined;
   const denied = requestsOf(known, call).find((request) => !isAllowedTo(identity, request));
   if (denied === undefined) return undefined;
-  const message = `User: ${identity.name} is not authorized to perform: ${denied.action} on resource: ${denied.resource}`;
+  const message = describeDenial(identity, denied);
   if (call.eks !== undefined || call.arc !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   if (call.rbin !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   if (call.caller.service === 'kms') return new AwsFailure('AccessDeniedException', message);
   return new AwsFailure(call.caller.service === 'ec2' ? 'UnauthorizedOperation' : 'AccessDenied', message, 403);
 }
 
+function describeDenial({ name }: Identity, { action, resource }: PolicyRequest): string {
+  return `User: ${name} is not authorized to perform: ${action} on resource: ${resource}`;
+}
+
+/** Why the called service may not use the KMS key for this caller. Undefined if it may. */
+export function findKeyDenial(
+  { iam }: Known,
+  caller: Caller,
+  key: string | undefined,
+  actions: readonly string[],
+): string | undefined {
+  const identity = identityOf(iam, caller);
+  if (identity === undefined) return undefined;
+  const requests = listKeyRequests({ ...caller, accountId: getCallerAccount(caller) }, key, actions);
+  const denied = requests.find((request) => !isAllowedTo(identity, request));
+  return denied && describeDenial(identity, denied);
+}
+
 /** False for whom S3 refuses an object that is not there, instead of saying so. */
-export function learnsOfMissingObjects(caller: Caller, path: string): boolean {
-  const identity = identityOf(caller);
+export function learnsOfMissingObjects({ iam }: Known, caller: Caller, path: string): boolean {
+  const identity = identityOf(iam, caller);
   return identity === undefined || isAllowedTo(identity, existenceRequest(path, getCallerAccount(caller)));
 }
 
@@ -58,7 +79,11 @@ function requestsOf(known: Known, call: JudgedCall): readonly PolicyRequest[] {
   const { service, region } = caller;
   const accountId = getCallerAccount(caller);
   // A bucket of another account is refused before this: see `buckets.ts`.
-  if (s3 !== undefined) return s3Requests(s3, accountId);
+  if (s3 !== undefined) {
+    const key = known.buckets.get(getBucketName(s3))?.kmsKeyId;
+    const keyRequests = listKeyRequests({ service, region, accountId }, key, objectKeyActions[s3.operation] ?? []);
+    return [...s3Requests(s3, accountId), ...keyRequests];
+  }
   if (rbin !== undefined) {
     const resource = action === 'ListRules' ? '*' : getRuleArn(accountId, rbin);
     return [{ action: `rbin:${action}`, resource, context: { 'aws:RequestedRegion': region } }];

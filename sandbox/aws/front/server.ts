@@ -39,7 +39,7 @@ import {
 import { getCallerAccount } from './identities.ts';
 import { type Journal, shownParameters } from './journal.ts';
 import { drain, relay, sendOn } from './pass-through.ts';
-import { deniedTo, learnsOfMissingObjects } from './rights.ts';
+import { deniedTo, findKeyDenial, learnsOfMissingObjects } from './rights.ts';
 import { s3Operation } from './s3-operation.ts';
 import type { S3Call } from './s3-requests.ts';
 import type { World } from './world.ts';
@@ -173,7 +173,8 @@ async function readCall(request: IncomingMessage): Promise<Call> {
     return { ...rest, action: url.searchParams.get('Action') ?? request.method ?? '' };
   const asked = { path: url.pathname, query: url.searchParams, headers: request.headers };
   const action = s3Operation({ method: request.method ?? '', ...asked });
-  return { ...rest, action, s3: { operation: action, ...asked } };
+  const body = action === 'PutBucketEncryption' ? await readBody(request) : undefined;
+  return { ...rest, body, action, s3: { operation: action, ...asked } };
 }
 
 async function readBody(request: IncomingMessage): Promise<Buffer> {
@@ -263,7 +264,7 @@ async function carryOut(
   }
   if (!own) return passOn(world, call, request, response, outcome, loseReply);
   try {
-    const reply = await runOwn(world, call, own);
+    const reply = await runOwn(world, call, own, outcome);
     const made = madeResource(call.action, reply);
     if (made !== undefined) outcome.resource = made;
     outcome.status = 200;
@@ -282,11 +283,15 @@ function ownAction(call: Call): Action | undefined {
   return autoScalingActions[call.action];
 }
 
-async function runOwn(world: World, call: Call, action: Action): Promise<string> {
+async function runOwn(world: World, call: Call, action: Action, outcome: Outcome): Promise<string> {
   settle(world);
   const isEc2 = call.caller.service === 'ec2';
   const seen = isEc2 ? await applyZoneOutages(world, call.caller, call.action, call.parameters) : world;
-  const content = await action(seen, call.parameters);
+  const content = await action(seen, call.parameters, (key, actions) => {
+    const denial = findKeyDenial(world, call.caller, key, actions);
+    if (denial !== undefined) outcome.denied = denial;
+    return denial === undefined;
+  });
   return (call.caller.service === 'ec2' ? ec2ReplyXml : autoScalingReplyXml)(call.action, call.requestId, content);
 }
 
@@ -343,20 +348,20 @@ async function passOn(
     return sendFailure(response, call, failure, outcome);
   }
   outcome.status = backend.statusCode ?? 0;
-  if (call.s3 && outcome.status < 300) recordBucket(world, call.caller, call.s3);
+  if (call.s3 && outcome.status < 300) recordBucket(world, call.caller, call.s3, call.body);
   if (loseReply) {
     await drain(backend);
     return cut(request, outcome);
   }
-  if (outcome.status === 404 && hidesWhatIsMissing(call)) {
+  if (outcome.status === 404 && hidesWhatIsMissing(world, call)) {
     await drain(backend);
     return sendFailure(response, call, new AwsFailure('AccessDenied', 'Access Denied', 403), outcome);
   }
   await relay(backend, response);
 }
 
-function hidesWhatIsMissing({ action, caller, s3 }: Call): boolean {
-  return s3 !== undefined && /^(Get|Head)Object$/.test(action) && !learnsOfMissingObjects(caller, s3.path);
+function hidesWhatIsMissing(world: World, { action, caller, s3 }: Call): boolean {
+  return s3 !== undefined && /^(Get|Head)Object$/.test(action) && !learnsOfMissingObjects(world, caller, s3.path);
 }
 
 function cut(request: IncomingMessage, outcome: Outcome): void {

@@ -11,6 +11,7 @@ import type { Binned, Rule } from '../recycle-bin/rules.ts';
 import type { VolumeDirectories } from '../volumes.ts';
 import type { ZonalShift } from '../zones/zonal-shift.ts';
 import type { ReceivedNotice } from './admin.ts';
+import type { IamSettings } from './attachments.ts';
 import type { Bucket } from './buckets.ts';
 import type { FaultRule, StandingFaults } from './faults.ts';
 import type { Moto } from './moto.ts';
@@ -117,6 +118,14 @@ export class World {
     this.settings.put('timing', { ...(this.settings.get('timing') as Partial<Timing> | undefined), ...changes });
   }
 
+  get iam(): IamSettings {
+    return (this.settings.get('iam') as IamSettings | undefined) ?? { layout: 'single', attached: [] };
+  }
+
+  setIam(changes: Partial<IamSettings>): void {
+    this.settings.put('iam', { ...this.iam, ...changes });
+  }
+
   get standingFaults(): StandingFaults {
     const stored = this.settings.get('standingFaults') as Partial<StandingFaults> | undefined;
     return {
@@ -124,6 +133,7 @@ export class World {
       failingVolumesEnd: 'error',
       failingSnapshots: {},
       zonesWithoutCapacity: {},
+      slowSnapshots: {},
       zonesDown: {},
       brokenLaunchTemplates: [],
       vcpuQuota: 10_000,

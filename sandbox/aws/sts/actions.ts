@@ -68,7 +68,7 @@ function assumeRole(world: World, { caller, parameters }: StsCall): XmlValue {
     getCallerAccount(caller) === accountId &&
     (role?.externalId === undefined || role.externalId === parameters.get('ExternalId'));
   // AWS gives the same answer for an unknown role, a missing permission and a wrong external ID.
-  if (role === undefined || !trusted || !mayAssume(caller, roleArn)) {
+  if (role === undefined || !trusted || !mayAssume(world.iam, caller, roleArn)) {
     const message = `User: ${getCallerIdentity(caller).Arn} is not authorized to perform: sts:AssumeRole on resource: ${roleArn}`;
     throw new AwsFailure('AccessDenied', message, 403);
   }

@@ -34,8 +34,13 @@ export function clusterRole(cluster: ClusterTopology): ClusterRole {
   };
 }
 
+/** The dedicated role of an off-site destination in the second account. */
+export function copiesRole(): ClusterRole {
+  return clusterRole({ ...drInSecondAccount, name: 'copies' });
+}
+
 export function listRoles(): readonly ClusterRole[] {
-  return [...allClusters, drInSecondAccount].map(clusterRole);
+  return [...allClusters.map(clusterRole), clusterRole(drInSecondAccount), copiesRole()];
 }
 
 /** `ASIA<account><expiry in seconds><CLUSTER>` */

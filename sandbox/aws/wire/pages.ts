@@ -20,12 +20,17 @@ export function page<T>(
     readonly maxResults: number | undefined;
     readonly nextToken: string | undefined;
     readonly invalidTokenCode: string;
+    /** Pages without entries that come first. AWS applies filters after it has cut a page. */
+    readonly emptyPages?: number;
   },
 ): Page<T> {
+  const { nextToken = 'empty-0', emptyPages = 0 } = request;
+  const sent = /^empty-(\d+)$/.exec(nextToken)?.[1];
+  if (sent !== undefined && Number(sent) < emptyPages) return { entries: [], nextToken: `empty-${Number(sent) + 1}` };
   const sorted = all
     .map((entry) => ({ entry, ...position(entry) }))
     .sort((a, b) => a.order - b.order || (a.key < b.key ? -1 : a.key > b.key ? 1 : 0));
-  const after = request.nextToken === undefined ? undefined : readToken(request.nextToken, request.invalidTokenCode);
+  const after = sent === undefined ? readToken(nextToken, request.invalidTokenCode) : undefined;
   const rest = after
     ? sorted.filter((at) => at.order > after.order || (at.order === after.order && at.key > after.key))
     : sorted;

@@ -20,7 +20,7 @@ export interface ZoneOutage {
   readonly announced: boolean;
 }
 
-const never = Date.parse('9999-01-01T00:00:00Z');
+export const never = Date.parse('9999-01-01T00:00:00Z');
 const describes = ['DescribeInstances', 'DescribeInstanceStatus', 'DescribeVolumes', 'DescribeVolumeStatus'];
 
 /** Control-plane hosts keep running, as the EKS control plane does. */
@@ -28,8 +28,14 @@ export function isUnreachable(world: World, { zone, tags }: Pick<Instance, 'zone
   return world.standingFaults.zonesDown[zone] !== undefined && !(hostTag in tags);
 }
 
-export function getSnapshotEnd(world: World, zone: string | undefined, now: number): number {
-  return world.standingFaults.zonesDown[zone ?? '']?.snapshots === 'hang' ? never : now + world.timing.snapshotPending;
+export function getSnapshotEnd(
+  world: World,
+  volume: { readonly id: string; readonly zone: string } | undefined,
+  now: number,
+): number {
+  const { zonesDown, slowSnapshots } = world.standingFaults;
+  if (zonesDown[volume?.zone ?? '']?.snapshots === 'hang') return never;
+  return now + (slowSnapshots[volume?.id ?? '*'] ?? slowSnapshots['*'] ?? world.timing.snapshotPending);
 }
 
 /** Null ends the outage, and its pending snapshots complete. */
@@ -39,7 +45,7 @@ export function setZoneOutage(world: World, zone: string, outage: ZoneOutage | n
   for (const snapshot of world.snapshots.values()) {
     if (snapshot.completesAt !== never) continue;
     const volume = world.inAccount(snapshot.ownerId).volumes.get(snapshot.volumeId);
-    world.snapshots.put(snapshot.id, { ...snapshot, completesAt: getSnapshotEnd(world, volume?.zone, world.now()) });
+    world.snapshots.put(snapshot.id, { ...snapshot, completesAt: getSnapshotEnd(world, volume, world.now()) });
   }
 }
 

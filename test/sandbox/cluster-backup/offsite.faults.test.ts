@@ -13,6 +13,7 @@ import {
   standbyRegion,
 } from '../../../sandbox/aws/account.ts';
 import { assumeOnlyKeyId } from '../../../sandbox/aws/front/identities.ts';
+import { attachClusterPolicy } from '../../../sandbox/aws/parts.ts';
 import { sandboxCredentials } from '../../../sandbox/environment-file.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
@@ -60,6 +61,8 @@ let destination: ReturnType<typeof openDestination>;
 
 beforeAll(async () => {
   await sandbox.up({ extras: ['velero', 'regions'] });
+  // The policy `scheduled` copies within the cluster's own account.
+  await attachClusterPolicy(sandbox.context, 'prod', 'offsite-destination', standbyRegion);
   prod = await openCluster(sandbox.context);
   destination = openDestination(sandbox);
   const backups = Object.fromEntries(Object.entries(policies).map(([name, policy]) => [`${name}-${suffix}`, policy]));

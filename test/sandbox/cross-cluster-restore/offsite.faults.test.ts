@@ -5,7 +5,7 @@ import type { KubernetesObject } from '../../../activities/kubernetes/api/port.t
 import type { InventoryFile } from '../../../config/schema.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { accountId, homeRegion, secondAccountId, standbyRegion } from '../../../sandbox/aws/account.ts';
-import { assumeOnlyKeyId } from '../../../sandbox/aws/front/identities.ts';
+import { assumeOnlyKeyId, standbyVeleroKeyId } from '../../../sandbox/aws/front/identities.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, type LightWorkload, readMark } from '../../../sandbox/seed/light-workloads.ts';
 import { readOrders, type TableState, writeOrders } from '../../../sandbox/seed/orders-table.ts';
@@ -124,7 +124,11 @@ describe('with the source region down and its backups deleted', { timeout: 600_0
     expect(volume?.KmsKeyId).toContain(`:${standbyRegion}:${secondAccountId}:`);
     expect(volume?.Tags?.filter(({ Key }) => Key?.includes('offsite'))).toEqual([]);
     expect(await listSourceCalls()).toEqual([]);
-    expect((await dr.front.journal({ after: outage })).filter(({ denied }) => denied !== undefined)).toEqual([]);
+    // Velero tries to write restore results even to a read-only location.
+    const calls = (await dr.front.journal({ after: outage })).filter(
+      ({ accessKeyId, action }) => accessKeyId !== standbyVeleroKeyId || !/^(Put|Delete)Object$/.test(action),
+    );
+    expect(calls.filter(({ denied }) => denied !== undefined)).toEqual([]);
   });
 
   it('asOf restores the older copy under another name, also through Velero', async () => {

@@ -21,6 +21,8 @@ const group = (name: string, tags: Record<string, string>) => [
 const ours = { 'kubernetes.io/cluster/prod': 'owned' };
 const held = { 'rekindle.io/recovery': 'run' };
 const known = {
+  iam: { layout: 'dr', attached: [] },
+  buckets: new Map(),
   groups: new Map([
     group('workers', ours),
     group('held', { ...ours, ...held }),

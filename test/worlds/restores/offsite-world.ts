@@ -6,8 +6,12 @@ import { secondAccountId, standbyRegion } from '../../../sandbox/aws/account.ts'
 import { sandboxCredentials, secondAccountKeyId } from '../../../sandbox/environment-file.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 
-/** An entry of a policy's `copies`. The external ID comes from cluster `dr` (`up --with regions`). */
-export const offsite = { region: standbyRegion, roleArn: `arn:aws:iam::${secondAccountId}:role/rekindle-dr` } as const;
+/** An entry of a policy's `copies`. After `up --with regions`, the role has `offsite-destination.json` and nothing else. */
+export const offsite = {
+  region: standbyRegion,
+  roleArn: `arn:aws:iam::${secondAccountId}:role/rekindle-copies`,
+  externalId: 'sandbox-external-id',
+} as const;
 export const offsiteBucket = getDefaultCopyBucket(secondAccountId, standbyRegion);
 
 /** Clients for the standby region. Default: as the administrator of the second account. */
