@@ -6,6 +6,7 @@ import type { WorkflowHandle } from '@temporalio/client';
 import { type Slug, slugs } from '../../contracts/catalogue.ts';
 import { approveUpdate, decideUpdate } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
+import { groupBy } from '../../lib/objects.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
@@ -212,9 +213,9 @@ if (release === undefined || (names.length > 0 && chosenSlugs.length < names.len
 }
 bringUpToDate();
 const cases = chosenSlugs.map(findCase);
-// A restore of etcd rewinds the whole cluster, so it gets a sandbox of its own.
-for (const hosts of new Set(cases.map(({ matrix }) => matrix.hosts ?? 1))) {
-  const group = cases.filter(({ matrix }) => (matrix.hosts ?? 1) === hosts);
+// An etcd restore and an evacuation change the whole cluster, so each gets its own sandbox.
+for (const group of groupBy(cases, ({ matrix }) => (matrix.apart ? matrix.slug : `${matrix.hosts ?? 1}`)).values()) {
+  const hosts = group[0]?.matrix.hosts ?? 1;
   const { sandbox, remove } = temporarySandbox('release', console.log, undefined);
   try {
     await sandbox.up({ hosts, extras: [...new Set(group.flatMap(extrasOf))] });

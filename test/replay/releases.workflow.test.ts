@@ -1,5 +1,12 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { listReleases, type ReleaseRun, readReleaseRuns } from './release-histories.ts';
+import {
+  getReleaseRun,
+  listRecordedSlugs,
+  listReleases,
+  listScheduledActivities,
+  type ReleaseRun,
+  readReleaseRuns,
+} from './release-histories.ts';
 import { replay } from './replay.ts';
 
 /** The whole history, and the history as it was in each recorded state. */
@@ -23,4 +30,13 @@ describe.each(listReleases())('the current workflows replay, from release %s,', 
   it.each(names)('%s', (name) => {
     expect(errors[names.indexOf(name)]).toBeUndefined();
   });
+});
+
+it('release 0.2.0 has waiting and half-done runs of its 12 scenarios, and an evacuation that moves volumes', () => {
+  const runs = readReleaseRuns('00a51bd0');
+  const states = listRecordedSlugs(runs).map((slug) => Object.keys(getReleaseRun(runs, `${slug}-approved`).states));
+  expect(states).toEqual(Array(12).fill(['awaiting-approval', 'needs-operator', 'half-done']));
+  expect(listScheduledActivities(getReleaseRun(runs, 'zone-evacuation-approved'))).toContainEqual(
+    expect.objectContaining({ activityType: 'moveZoneVolumes' }),
+  );
 });

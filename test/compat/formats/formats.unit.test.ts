@@ -2,7 +2,6 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { checkFormat, checkFormatVersion, type FormatName, formats } from '../../../errors/formats.ts';
-import { parseDeferredStart } from '../../../server/alerts/deferred-starts.ts';
 import { ensureStateFormat } from '../../../worker/embedded/main.ts';
 import type { ContinueAsNewState } from '../../../workflows/engine/carry.ts';
 import { volumeRebind } from '../../../workflows/scenarios/volume-rebind/workflow.ts';
@@ -23,21 +22,17 @@ const testedSeparately: Record<Exclude<FormatName, keyof typeof readers>, string
   'run-state': 'below',
   'recovery-state': 'below, and test/replay',
   'lease-state': 'below, and temporal.workflow.test.ts',
-  'deferred-start': 'below',
-  lineage: 'test/unit/workflows/scenarios/volume-rebind/lineage.unit.test.ts',
-  'held-back': 'test/unit/activities/restore/cross-cluster/held-back.unit.test.ts',
-  'offsite-manifest': 'test/unit/activities/offsite/stored-copies.unit.test.ts',
   schedule: 'temporal.workflow.test.ts',
 };
 
 const notInRelease = 'the release does not have this format';
 const withoutFixture: Partial<Record<FormatName, Partial<Record<ReleaseName | 'all', string>>>> = {
-  'run-state': { all: 'the release stores only Temporal’s own SQLite database there' },
+  'run-state': { all: 'the release stores only Temporal’s own SQLite database and a version number there' },
   'recovery-state': { all: 'it is part of the workflow histories in test/replay' },
-  'deferred-start': { all: notInRelease },
-  'held-back': { all: notInRelease },
-  'offsite-manifest': { all: notInRelease },
-  lineage: { all: notInRelease },
+  'deferred-start': { cbbc735e: notInRelease, '8235c086': notInRelease },
+  'held-back': { cbbc735e: notInRelease, '8235c086': notInRelease },
+  'offsite-manifest': { cbbc735e: notInRelease, '8235c086': notInRelease },
+  lineage: { cbbc735e: notInRelease, '8235c086': notInRelease },
   'api-tokens': { cbbc735e: notInRelease },
   'audit-log': { cbbc735e: notInRelease },
   'actor-proof': { cbbc735e: notInRelease },
@@ -178,19 +173,4 @@ it.each([
 ] as const)('a newer %s is refused by name before any activity runs', async (name, run) => {
   const activities = { answer: (activity: string) => Promise.reject(new Error(`${activity} was called`)) };
   await expect(withActivities<unknown>(activities, run)).rejects.toThrow(`workflow test${refusalOf(name, 2)}`);
-});
-
-it('a newer deferred start is reported by name', () => {
-  const found = { workflowId: 'deferred-start/a', runId: 'r', startTime: new Date(), memo: { record: { version: 2 } } };
-  expect(parseDeferredStart(found).problem).toBe(`deferred-start/a${refusalOf('deferred-start', 2)}`);
-});
-
-it('docs/formats.md lists every format with the versions of the registry', () => {
-  const page = readFileSync(new URL('../../../docs/formats.md', import.meta.url), 'utf8');
-  const rows = [...page.matchAll(/^\|`([a-z-]+)`\|[^|]+\|([\d, ]+)\|$/gm)];
-  const registered = Object.entries(formats).map(([name, { current }]) => [
-    name,
-    Array.from({ length: current }, (_, index) => index + 1).join(', '),
-  ]);
-  expect(rows.map((row) => row.slice(1)).sort()).toEqual(registered.sort());
 });

@@ -43,6 +43,8 @@ export const runbook = {
 };
 
 export const formerGroup = { min: 1, max: 6, desired: 3, suspended: ['AZRebalance', 'Launch'] };
+/** Only version 2 of the hold has it. */
+export const groupSurge = { added: 4, max: 7 };
 
 export const signedAct: Act = {
   verb: 'approve',
@@ -57,3 +59,15 @@ export const auditEntries: readonly AuditEntry[] = [
   { ...call, requestId: '1', action: 'approve', outcome: 'done', status: 200, code: null },
   { ...call, requestId: '2', action: 'cancel', outcome: 'refused', status: 403, code: 'not-allowed' },
 ];
+
+export const lineage = {
+  recordedAt: '2026-01-02T00:00:00.000Z',
+  restoredFrom: { id: 'snap-0a', volume: 'vol-0b', time: '2026-01-01T00:00:00.000Z', backup: 'nightly' },
+  abandoned: [{ volume: 'vol-0b', after: '2026-01-01T00:00:00.000Z', until: '2026-01-02T00:00:00.000Z' }],
+  pending: [{ claim: 'wal-db-0', volume: 'vol-0c', isLost: true }],
+};
+
+export const heldBack = {
+  object: { resource: 'clusterissuers.cert-manager.io', namespace: null, name: 'acme' },
+  restoreInput: { fromCluster: 'prod', toCluster: 'dr', backup: 'nightly' },
+};

@@ -5,6 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import type { S3Regions } from '../../../../activities/aws/s3/port.ts';
 import { findBaseline } from '../../../../activities/databases/activities.ts';
 import { createEtcdActivities, type EtcdDependencies } from '../../../../activities/etcd/cluster/activities.ts';
+import { listCopiedBackups, readManifest } from '../../../../activities/offsite/stored-copies.ts';
 import { readReplaced } from '../../../../activities/restore/apply/replaced.ts';
 import { readList } from '../../../../activities/restore/core/stored-list.ts';
 import { CheckpointFolder } from '../../../../activities/storage/checkpoints/activities.ts';
@@ -85,6 +86,15 @@ const configRecordOf = (release: ReleaseName) => loadFixtures(release, 'config-a
 const reportsIn = (fixtures: Fixtures) => fixtures.filter(({ key }) => key.endsWith('/report.json'));
 
 export const bucketReaders = {
+  'offsite-manifest': {
+    async open(fixtures) {
+      const [{ bucket }] = fixtures;
+      const to = { settings: { cluster: 'prod' }, location: { bucket }, bucket: { objects: bucketWith(fixtures) } };
+      return Promise.all((await listCopiedBackups(to)).map((backup) => readManifest(to, backup)));
+    },
+    expected: (fixtures) => fixtures.map(parseUnsigned),
+    newer: newerJson,
+  },
   report: {
     open(fixtures, release) {
       const bucket = { s3: bucketWith(fixtures), bucket: place.bucket, keys: loadKeys(release) };
@@ -230,7 +240,13 @@ export const bucketReaders = {
       return {
         ...{ kind: 'lost', checkpointId: sha256(latest.body).slice(0, 12), workflowId, recoveryId },
         savedAt: expect.stringContaining(latest.storedAt?.slice(0, 16) ?? ''),
-        basis: { effectsOf: recoveryId, plan, work: object, input: expect.objectContaining({ pvc: 'data-db-0' }) },
+        basis: {
+          effectsOf: recoveryId,
+          plan,
+          work: object,
+          input: expect.objectContaining({ pvc: 'data-db-0' }),
+          ...(release !== '8235c086' && { outcomeScope: { namespaces: ['production'], pvc: 'data-db-0' } }),
+        },
         position: { through: steps.length, skipped: [], undoing: false, problems: [], memory: object, undo: object },
       };
     },

@@ -5,12 +5,14 @@ import type { KubernetesObject } from '../../../../activities/kubernetes/api/por
 import { holdTags, readGroupHold } from '../../../../activities/kubernetes/node-groups/group-hold.ts';
 import { releaseObject } from '../../../../activities/kubernetes/workloads/hold-object.ts';
 import { promoteNeutralised } from '../../../../activities/restore/cross-cluster/activities.ts';
+import { listHeldBack } from '../../../../activities/restore/cross-cluster/held-back-records.ts';
 import { releaseWebhooks } from '../../../../activities/restore/plan/webhooks.ts';
 import { readTests } from '../../../../activities/velero/backup/restore-tests.ts';
+import { parseLineageTags, readLineage } from '../../../../workflows/scenarios/volume-rebind/lineage/record.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
 import { type Fixture, loadKeys } from '../fixtures.ts';
-import { formerGroup, holder, restoreTest, subjects, webhookKind } from '../subjects.ts';
+import { formerGroup, groupSurge, heldBack, holder, lineage, restoreTest, subjects, webhookKind } from '../subjects.ts';
 import { type FormatReader, newerJson, newerPrefix, signal } from './reader.ts';
 
 const serviceKind: Kind = { apiVersion: 'v1', kind: 'Service', plural: 'services', namespaced: true };
@@ -72,9 +74,39 @@ export const clusterReaders = {
       const group: Partial<Group> = { name: 'workers', tags: { [holdTags.recovery]: holder.recoveryId, [key]: body } };
       return readGroupHold(group as Group);
     },
-    expected: () => ({ recoveryId: holder.recoveryId, former: formerGroup }),
+    expected: ([{ body }]) => ({
+      recoveryId: holder.recoveryId,
+      former: formerGroup,
+      ...(body.startsWith('version=') && { surge: groupSurge }),
+    }),
     newer: newerPrefix,
     location: 'tag rekindle.io/former of Auto Scaling group workers',
+  },
+  lineage: {
+    open([{ key, body }, ...tags]) {
+      const read = readLineage([
+        { kind: 'PersistentVolume', metadata: { name: 'data', annotations: { [key]: body } } },
+      ]);
+      if (read.problem !== undefined) throw new Error(read.problem);
+      return [read.lineage, parseLineageTags(Object.fromEntries(tags.map((tag) => [tag.key, tag.body])))];
+    },
+    expected: () => [{ version: 1, ...lineage }, lineage.abandoned],
+    newer: newerJson,
+  },
+  'held-back': {
+    open([{ key: name, body: record, metadata: labels }]) {
+      const cluster = new FakeKubernetes();
+      cluster.add(kinds.configMap, { metadata: { namespace: 'velero', name, labels }, data: { record } });
+      const input = { cluster: 'dr', fromCluster: 'prod', veleroNamespace: 'velero', namespaces: null };
+      return listHeldBack(cluster, input, signal);
+    },
+    expected([{ key }]) {
+      const { object, restoreInput } = heldBack;
+      return [
+        { record: `velero/${key}`, input: restoreInput, count: 1, samples: [`${object.resource} ${object.name}`] },
+      ];
+    },
+    newer: newerJson,
   },
   'restore-test': {
     async open([{ body }], name) {

@@ -67,7 +67,7 @@ export const fileReaders = {
   },
   'restore-marker': {
     open: ([file]) => readMarker(writeFixtureFile(file)),
-    expected: ([{ body }]) => JSON.parse(body),
+    expected: ([{ body }]) => ({ ...JSON.parse(body), version: undefined }),
     newer: newerJson,
   },
   // Auditors read this file, and no Rekindle command does. Only its version can be checked.

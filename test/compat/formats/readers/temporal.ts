@@ -1,7 +1,10 @@
 import { defaultPayloadConverter, type Payload } from '@temporalio/common';
 import proto from '@temporalio/proto';
 import { expect } from 'vitest';
+import { isSignedDeferral } from '../../../../client/recoveries/actor-signer.ts';
+import { canonical } from '../../../../client/schedules/stored-schedule.ts';
 import type { Approval } from '../../../../contracts/recovery/messages.ts';
+import { parseDeferredStart } from '../../../../server/alerts/deferred-starts.ts';
 import { EncryptionCodec } from '../../../../temporal/codec/encryption-codec.ts';
 import { Journal, newJournal } from '../../../../workflows/engine/journal.ts';
 import { ActorAuthenticator } from '../../../../workflows/engine/steering/authenticate-actor.ts';
@@ -31,6 +34,16 @@ export const temporalReaders = {
       return { ...fixture, body: base64(PayloadMessage.encode({ metadata, data: Buffer.from('new') }).finish()) };
     },
     location: 'Temporal payload of ',
+  },
+  'deferred-start': {
+    open([{ key, body, content: publicKey }]) {
+      const read = parseDeferredStart({ workflowId: key, runId: 'r', startTime: new Date(), memo: JSON.parse(body) });
+      if (read.problem !== null) throw new Error(read.problem);
+      expect(isSignedDeferral([String(publicKey)], canonical([key, read.record]), read.signature)).toBe(true);
+      return read.record;
+    },
+    expected: ([{ body }]) => JSON.parse(body).record,
+    newer: (fixture, version) => ({ ...fixture, body: JSON.stringify({ record: { version } }) }),
   },
   'actor-proof': {
     open([{ key, body }]) {

@@ -3,7 +3,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { GetObjectCommand, ListObjectVersionsCommand } from '@aws-sdk/client-s3';
 import proto from '@temporalio/proto';
+import { getDefaultCopyBucket } from '../../../../config/copy-destinations.ts';
 import type { FormatName } from '../../../../errors/formats.ts';
+import { accountId, standbyRegion } from '../../../../sandbox/aws/account.ts';
 import { sandboxS3 } from '../../../worlds/sandbox-s3.ts';
 import type { Fixture } from '../fixtures.ts';
 import type { Release } from './release.ts';
@@ -16,6 +18,7 @@ const formatsByKey: readonly (readonly [RegExp, FormatName])[] = [
   [/^config\/.*\.age$/, 'config-archive'],
   [/^config\/.*\.record\.json$/, 'config-archive-record'],
   [/^checkpoints\//, 'checkpoint'],
+  [/^manifests\//, 'offsite-manifest'],
   [/^baselines\//, 'baseline'],
   [/\.db\.json$/, 'etcd-snapshot-record'],
   [/\/token-\d+$/, 'restore-token'],
@@ -23,9 +26,11 @@ const formatsByKey: readonly (readonly [RegExp, FormatName])[] = [
 
 /** Leaves out objects that name a path of this machine. */
 export async function collectObjects(release: Release): Promise<Recorded> {
-  const s3 = sandboxS3(String(release.environment.AWS_ENDPOINT_URL));
   const recorded: Recorded = {};
-  for (const bucket of ['rekindle-artefacts', 'rekindle-etcd']) {
+  const buckets = [['rekindle-artefacts'], ['rekindle-etcd']];
+  if (release.has('activities/offsite')) buckets.push([getDefaultCopyBucket(accountId, standbyRegion), standbyRegion]);
+  for (const [bucket = '', region] of buckets) {
+    const s3 = sandboxS3(String(release.environment.AWS_ENDPOINT_URL), region);
     const { Versions: versions = [] } = await s3.send(new ListObjectVersionsCommand({ Bucket: bucket }));
     for (const key of new Set(versions.map(({ Key = '' }) => Key))) {
       const [, format] = formatsByKey.find(([pattern]) => pattern.test(key)) ?? [];
@@ -39,8 +44,8 @@ export async function collectObjects(release: Release): Promise<Recorded> {
       recorded[format] ??= [];
       recorded[format].push({ bucket, key, contentType, metadata, storedAt: storedAt.toISOString(), body });
     }
+    s3.destroy();
   }
-  s3.destroy();
   return recorded;
 }
 

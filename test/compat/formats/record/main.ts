@@ -12,7 +12,10 @@ import { Release } from './release.ts';
 import { runBackupsAndDrills, runRestoresAndCommands, startWorkers } from './runs.ts';
 import {
   writeClusterFormats,
+  writeDeferredStart,
+  writeHeldBack,
   writeHostFiles,
+  writeLineage,
   writeRestoreFormats,
   writeRestoreTest,
   writeRunbook,
@@ -27,7 +30,7 @@ if (existsSync(folder)) throw new Error(`${folder} exists: the fixtures of a rel
 const release = new Release(resolve(checkout), mkdtempSync(join(tmpdir(), 'rekindle-')));
 try {
   await release.sandbox('up', '--with', 'dr');
-  startWorkers(release);
+  await startWorkers(release);
   await runBackupsAndDrills(release);
   // The report and the checkpoint of the etcd restore name paths of this machine.
   const objects = await collectObjects(release);
@@ -36,6 +39,7 @@ try {
   for (const collect of [
     ...[collectObjects, collectFiles, collectFromTemporal, writeRestoreTest, writeRunbook],
     ...[writeClusterFormats, writeRestoreFormats, writeHostFiles, writeServerFormats],
+    ...[writeLineage, writeHeldBack, writeDeferredStart],
   ]) {
     Object.assign(recorded, await collect(release));
   }

@@ -2,9 +2,23 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDocument } from 'yaml';
+import { standbyRegion } from '../../../../sandbox/aws/account.ts';
+import { openContext } from '../../../../sandbox/context.ts';
 import type { Release } from './release.ts';
 
-export function startWorkers(release: Release): void {
+function setInProd(release: Release, path: readonly string[], value: unknown): void {
+  const file = join(release.sandboxDir, 'rekindle.yaml');
+  const inventory = parseDocument(readFileSync(file, 'utf8'));
+  inventory.setIn(['clusters', 'prod', ...path], value);
+  writeFileSync(file, inventory.toString());
+}
+
+export async function startWorkers(release: Release): Promise<void> {
+  // From 0.3.0 on, a sandbox role has an optional policy only once it is attached.
+  const { attachClusterPolicy } = await import(join(release.checkout, 'sandbox/aws/parts.ts'));
+  await attachClusterPolicy?.(openContext(release.sandboxDir), 'prod', 'offsite-destination', standbyRegion);
+  if (release.has('activities/offsite'))
+    setInProd(release, ['policies', 'backups', 'production', 'copies'], [{ region: standbyRegion }]);
   release.startService(['worker']);
   release.startService(['agent', '--config', join(release.sandboxDir, 'hosts/prod-1/agent.yaml')]);
 }
@@ -35,10 +49,7 @@ export async function runRestoresAndCommands(release: Release): Promise<void> {
     const output = join(release.sandboxDir, 'evidence');
     await release.rekindle('evidence', '-c', 'prod', '--from', today, '--to', today, '--output', output);
   }
-  const file = join(release.sandboxDir, 'rekindle.yaml');
-  const inventory = parseDocument(readFileSync(file, 'utf8'));
-  inventory.setIn(['clusters', 'prod', 'schedules'], { 'config-backup': { cron: '0 0 1 7 *' } });
-  writeFileSync(file, inventory.toString());
+  setInProd(release, ['schedules'], { 'config-backup': { cron: '0 0 1 7 *' } });
   await release.rekindle('schedules', 'apply');
   await release.recover('etcd-restore', { force: true });
 }

@@ -7,7 +7,10 @@ import type { Fixture } from '../fixtures.ts';
 import {
   auditEntries,
   formerGroup,
+  groupSurge,
+  heldBack,
   holder,
+  lineage,
   restoreTest,
   runbook,
   signedAct,
@@ -58,7 +61,7 @@ export async function writeClusterFormats(release: Release): Promise<Recorded> {
     'activities/restore/cross-cluster/neutralise.ts',
     'activities/backup-stores/neutralise.ts',
   );
-  const { writeFormer } = await load(
+  const { writeFormer, formatHoldTag = writeFormer } = await load(
     release,
     'activities/kubernetes/node-groups/group-hold.ts',
     'activities/autoscaling/group-hold.ts',
@@ -77,7 +80,7 @@ export async function writeClusterFormats(release: Release): Promise<Recorded> {
     'workload-hold': annotation('rekindle.io/hold', await cluster.read(kinds.deployment, deployment.metadata)),
     'webhook-hold': annotation('rekindle.io/webhook-hold', await cluster.read(webhookKind, webhook.metadata)),
     neutralised: annotation('rekindle.io/neutralised', JSON.parse(rules[0].mergePatches[0].patchData)),
-    'group-hold': [{ key: 'rekindle.io/former', body: writeFormer(formerGroup) }],
+    'group-hold': [{ key: 'rekindle.io/former', body: formatHoldTag(formerGroup, groupSurge) }],
   };
 }
 
@@ -186,18 +189,72 @@ export async function writeHostFiles(release: Release): Promise<Recorded> {
   }
 }
 
+async function createSigner(release: Release): Promise<Module> {
+  const { ActorSigner } = await load(release, 'client/recoveries/actor-signer.ts', 'client/server/actor-signer.ts');
+  return new ActorSigner(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }));
+}
+
 export async function writeServerFormats(release: Release): Promise<Recorded> {
   if (!release.has('server', 'client/server')) return {};
   const { AuditLog } = await load(release, 'server/auth/audit-log.ts', 'client/server/audit-log.ts');
-  const { ActorSigner } = await load(release, 'client/recoveries/actor-signer.ts', 'client/server/actor-signer.ts');
   const file = join(release.sandboxDir, 'audit.jsonl');
   rmSync(file, { force: true });
   const log = new AuditLog(file);
   for (const entry of auditEntries) log.write(entry);
   log.close();
-  const signer = new ActorSigner(generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }));
+  const signer = await createSigner(release);
   return {
     'audit-log': [{ key: 'audit.jsonl', body: readFileSync(file, 'utf8') }],
     'actor-proof': [{ key: signer.publicKey, body: signer.proofOf(signedAct) }],
   };
+}
+
+export async function writeLineage(release: Release): Promise<Recorded> {
+  const path = 'workflows/scenarios/volume-rebind/lineage/record.ts';
+  if (!release.has(path)) return {};
+  const { withLineage, toLineageTags } = await load(release, path);
+  const marks = { ...withLineage({ metadata: {} }, lineage).metadata.annotations, ...toLineageTags(lineage.abandoned) };
+  return { lineage: Object.entries<string>(marks).map(([key, body]) => ({ key, body })) };
+}
+
+export async function writeHeldBack(release: Release): Promise<Recorded> {
+  const path = 'activities/restore/cross-cluster/held-back-records.ts';
+  if (!release.has(path)) return {};
+  const { recordHeldBack } = await load(release, path);
+  const { FakeKubernetes } = await load(release, 'test/adapters/fake-kubernetes.ts');
+  const { FakeS3Region } = await load(release, 'test/adapters/fake-s3.ts');
+  const { storeList } = await load(release, 'activities/restore/core/stored-list.ts');
+  const [cluster, { regions }] = [new FakeKubernetes(), new FakeS3Region(bucket)];
+  const { object, restoreInput } = heldBack;
+  const list = await storeList(regions, place, holder, 'plan', [{ ...object, action: 'skip', heldBack: true }]);
+  await recordHeldBack(
+    { regions, pace, clusters: { cluster: () => cluster } },
+    { ...holder, cluster: 'dr', fromCluster: 'prod', veleroNamespace: 'velero', lists: place, list, restoreInput },
+  );
+  const [{ metadata, data }] = await cluster.list(kinds.configMap);
+  return { 'held-back': [{ key: metadata.name, body: data.record, metadata: metadata.labels }] };
+}
+
+/** The body is the workflow's memo before encryption. The content is the public key of its signature. */
+export async function writeDeferredStart(release: Release): Promise<Recorded> {
+  const path = 'server/alerts/deferred-starts.ts';
+  if (!release.has(path)) return {};
+  const { DeferredStarts } = await load(release, path);
+  const signer = await createSigner(release);
+  const saved: Fixture[] = [];
+  const start = (_type: string, { workflowId, memo }: Module) =>
+    saved.push({ key: workflowId, body: JSON.stringify(memo), content: signer.publicKey });
+  const recoveries = { asking: (_action: string, _id: string, call: () => unknown) => call() };
+  const store = new DeferredStarts({ workflow: { start } }, recoveries, { temporal: { taskQueue: 'q' } }, [], signer);
+  const labels = new Map([['namespace', 'shop']]);
+  const signal = { source: 'alertmanager', fingerprint: 'f1', startsAt: '2026-01-01T00:00:00.000Z', labels };
+  const request = {
+    work: 'shop',
+    rule: 'deleted',
+    about: 'NamespaceDeleted',
+    input: { requestedBy: 'alerts' },
+    signal,
+  };
+  await store.add({ ...request, workflowId: holder.workflowId }, holder.recoveryId);
+  return { 'deferred-start': saved };
 }
