@@ -1,10 +1,11 @@
 /** Small files that kube-apiserver reads beside its flags. */
+import { gte } from 'semver';
 import { stringify } from 'yaml';
 
 /** Nobody is anonymous, but for the probes that say whether the server lives and is ready. */
-export function authenticationConfiguration(): string {
+export function authenticationConfiguration(kubernetesVersion: string): string {
   return stringify({
-    apiVersion: 'apiserver.config.k8s.io/v1',
+    apiVersion: `apiserver.config.k8s.io/${gte(kubernetesVersion, '1.34.0') ? 'v1' : 'v1beta1'}`,
     kind: 'AuthenticationConfiguration',
     anonymous: { enabled: true, conditions: [{ path: '/livez' }, { path: '/readyz' }] },
   });

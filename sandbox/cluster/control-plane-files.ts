@@ -69,7 +69,7 @@ export async function writeControlPlaneFiles(
     mkdirSync(dir, { recursive: true, mode: 0o700 });
   }
   await ensureHostPki(pki, host);
-  writeIfChanged(join(host.pki, 'authentication-config.yaml'), authenticationConfiguration());
+  writeIfChanged(join(host.pki, 'authentication-config.yaml'), authenticationConfiguration(plan.kubernetesVersion));
   writeIfChanged(join(host.pki, 'token-webhook.conf'), tokenWebhookKubeconfig(plan.tokenWebhookUrl(host)));
   writeIfChanged(join(host.pki, 'audit-policy.yaml'), auditPolicy());
   await writeKubeconfigs(plan, pki, host);
