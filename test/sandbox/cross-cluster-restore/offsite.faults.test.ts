@@ -6,6 +6,7 @@ import type { InventoryFile } from '../../../config/schema.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { accountId, homeRegion, secondAccountId, standbyRegion } from '../../../sandbox/aws/account.ts';
 import { assumeOnlyKeyId, standbyVeleroKeyId } from '../../../sandbox/aws/front/identities.ts';
+import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, type LightWorkload, readMark } from '../../../sandbox/seed/light-workloads.ts';
 import { readOrders, type TableState, writeOrders } from '../../../sandbox/seed/orders-table.ts';
@@ -145,6 +146,8 @@ describe('with the source region down and its backups deleted', { timeout: 600_0
     expect(volumes.map(({ VolumeId = '' }) => readMark(sandbox.context, VolumeId)).sort(), log).toEqual(
       workloads.map(({ mark }) => mark).sort(),
     );
+    for (const { name, mark } of workloads)
+      expect(readMark(sandbox.context, (await boundVolume(dr.api, files, name)).handle), name).toBe(mark);
     expect(report.evidence.find(({ claim }) => claim === 'bound')?.outcome, log).toBe('proved');
   });
 
