@@ -32,7 +32,7 @@ export interface Systems {
   readonly quotas: QuotaRegions;
 }
 
-/** Runs all checks of one cluster concurrently. */
+/** Runs all checks of one cluster. */
 export async function checkCluster(name: string, cluster: Cluster, systems: Systems): Promise<readonly Finding[]> {
   const { region, buckets } = cluster;
   const reach =
@@ -46,6 +46,7 @@ export async function checkCluster(name: string, cluster: Cluster, systems: Syst
   const getKeyState = connectKms(access);
   const s3 = systems.s3.region(region);
   const veleroStore = backupStoresOf({ clusters: { [name]: cluster } })(name);
+  const account = checkAwsAccount(name, cluster, systems, eks);
   const api = async (): Promise<readonly Finding[]> => {
     // An exec plugin has its own time limit, and its failure comes with its own fix.
     try {
@@ -61,13 +62,11 @@ export async function checkCluster(name: string, cluster: Cluster, systems: Syst
     // The remaining checks would only repeat the same failure.
     if (reached.some(({ state }) => state === 'fail')) return reached;
     const velero = checkVelero(name, systems.clusters.cluster(name), cluster.velero?.namespace ?? 'velero', Date.now());
-    const asked = [
-      ...listRequiredPermissions(cluster.velero?.namespace).map(permissions),
-      snapshotKinds(),
-      velero,
-      volumeKeys(),
-    ];
-    return [...reached, ...(await Promise.all(asked)).flat()];
+    const read = await Promise.all([snapshotKinds(), velero, volumeKeys()]);
+    // The hundreds of access reviews come last. They take every connection, so another check's read would time out behind them.
+    await account;
+    const reviewed = await Promise.all(listRequiredPermissions(cluster.velero?.namespace).map(permissions));
+    return [reached, ...reviewed, ...read].flat();
   };
   // Only a warning: a worker needs no permissions for scenarios that it does not run.
   const permissions = ({ name: what, rights }: RequiredPermissions) => {
@@ -106,7 +105,7 @@ export async function checkCluster(name: string, cluster: Cluster, systems: Syst
     );
   const looks = [
     api(),
-    checkAwsAccount(name, cluster, systems, eks),
+    account,
     ...(eks === null
       ? []
       : [
