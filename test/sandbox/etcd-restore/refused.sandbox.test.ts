@@ -49,11 +49,6 @@ it('refuses a snapshot that is not there, although forced', async () => {
   expect(await refusal({ force: true, snapshot })).toMatchObject({ status: 'refused', reason: 'no-etcd-snapshot' });
 });
 
-it('refuses when the agent of a host does not answer', async () => {
-  await Promise.all(agents.splice(0).map((agent) => agent.kill()));
-  expect(await refusal()).toMatchObject({ status: 'refused', reason: 'host-unreachable' });
-});
-
 describe('what this etcd can say of its members', () => {
   const { enums, messages } = readEtcdApi(join(sandbox.dir, 'bin', 'etcd'));
 

@@ -43,7 +43,8 @@ beforeAll(async () => {
 });
 afterAll(() => rm(folder, { recursive: true, force: true }));
 
-it.concurrent.for([
+// One at a time: four builds at once starve the files that run beside this one.
+it.for([
   ['tarball', 'local'],
   ['clone', 'global'],
   ['git', 'local'],
