@@ -1,6 +1,6 @@
-/** For generated applications and faults: a good result implies a working application. `PROPERTY_SEEDS=100-199` chooses the seeds of the long run. */
+/** For generated applications and faults: a good result implies a working application. `PROPERTY_SEEDS=100-199` chooses the seeds. */
 import { randomBytes } from 'node:crypto';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { approveUpdate, cancelUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { volumeRoots } from '../../../sandbox/controllers/volume-roots.ts';
@@ -20,12 +20,6 @@ const suffix = randomBytes(2).toString('hex');
 const patienceMs = 200_000;
 let access: ClusterAccess;
 let ground: RecoveryGround;
-
-beforeAll(async () => {
-  access = await openCluster(sandbox.context);
-  ground = await openRecoveryGround(sandbox, `property-${suffix}`);
-});
-afterAll(() => ground?.close());
 
 function start({ scenario, pvc }: Case, namespace: string): Promise<StartedRecovery> {
   const common = { cluster: 'prod', approval: 'automatic' };
@@ -85,17 +79,29 @@ async function runCase(generated: Case) {
   }
 }
 
-it('holds for a sample, which has recovered and broken applications', async () => {
-  const ended = await Promise.all([16, 18, 27, 28, 49, 51].map(generateCase).map(runCase));
-  expect(ended.filter(({ result }) => result.status === 'recovered')).not.toEqual([]);
-  expect(ended.filter(({ defects }) => defects.length > 0)).not.toEqual([]);
-});
+/** The seeds are divided among three files, so that each fits into a shard. */
+export function testThirdOfSeeds(third: 1 | 2 | 3): void {
+  const [first = 1, last = first] = (process.env.PROPERTY_SEEDS ?? '1-60').split('-').map(Number);
+  const all = Array.from({ length: last - first + 1 }, (_, index) => first + index);
+  const size = Math.ceil(all.length / 3);
+  const ended: Awaited<ReturnType<typeof runCase>>[] = [];
 
-const [first = 1, last = first] = (process.env.PROPERTY_SEEDS ?? '1-60').split('-').map(Number);
-const seeds = Array.from({ length: last - first + 1 }, (_, index) => first + index);
-
-describe.concurrent('holds', () => {
-  it.each(seeds)('for seed %i', { timeout: 900_000 }, async (seed) => {
-    await runCase(generateCase(seed));
+  beforeAll(async () => {
+    access = await openCluster(sandbox.context);
+    ground = await openRecoveryGround(sandbox, `property-${suffix}`);
   });
-});
+  afterAll(() => ground?.close());
+
+  it.concurrent.each(all.slice((third - 1) * size, third * size))(
+    'holds for seed %i',
+    { timeout: 900_000 },
+    async (seed) => {
+      ended.push(await runCase(generateCase(seed)));
+    },
+  );
+
+  it.runIf(process.env.PROPERTY_SEEDS === undefined)('the seeds had recovered and broken applications', () => {
+    expect(ended.filter(({ result }) => result.status === 'recovered')).not.toEqual([]);
+    expect(ended.filter(({ defects }) => defects.length > 0)).not.toEqual([]);
+  });
+}

@@ -1,0 +1,3 @@
+import { testThirdOfSeeds } from './property.ts';
+
+testThirdOfSeeds(3);
