@@ -49,7 +49,12 @@ describe.each(releases)('release %s', (release) => {
     const [memo = {}] = await Promise.all(
       loadFixtures(release, 'schedule').map((one) => decodeScheduleMemo(one, release)),
     );
-    expect(memo).toEqual({ madeBy: 'rekindle schedules apply', scenario: 'config-backup', cluster: 'prod' });
+    expect({ version: 1, ...memo }).toEqual({
+      version: 1,
+      madeBy: 'rekindle schedules apply',
+      scenario: 'config-backup',
+      cluster: 'prod',
+    });
     const { name, handle, schedules, changed } = await createSchedule(memo);
     expect(await schedules.apply(changed, [name])).toEqual([{ id: handle.scheduleId, done: 'updated' }]);
   });
