@@ -28,5 +28,5 @@ export async function shareSandbox(project: TestProject, options: UpOptions): Pr
 }
 
 export default function setup(project: TestProject): Promise<() => Promise<void>> {
-  return shareSandbox(project, { etcdTools: project.vitest.config.mode !== 'quick' });
+  return shareSandbox(project, { etcdTools: process.env.REKINDLE_TEST_TIER !== 'quick' });
 }

@@ -66,10 +66,10 @@ async function runBatch({ project, files }: Batch): Promise<{ results: FileResul
   const [resultsPath, recoveredPath] = [join(output, 'results.json'), join(output, 'recovered')];
   writeFileSync(recoveredPath, '');
   const reporters = ['--reporter=default', ...getReporterArguments(resultsPath)];
-  const vitest = spawn('vitest', ['run', '--mode', tier, '--project', project, ...reporters, ...files], {
+  const vitest = spawn('vitest', ['run', '--project', project, ...reporters, ...files], {
     // On a terminal, the progress displays of two lanes would overwrite each other.
     stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, AWS_EC2_METADATA_DISABLED: 'true', REKINDLE_TEST_OUTPUT: output },
+    env: { ...process.env, AWS_EC2_METADATA_DISABLED: 'true', REKINDLE_TEST_TIER: tier, REKINDLE_TEST_OUTPUT: output },
   });
   vitest.stdout.pipe(process.stdout);
   const [exitCode] = await once(vitest, 'close');
