@@ -109,7 +109,7 @@ it('runs all pods again after a third of 60 Karpenter nodes die', long, async ()
 
   const handle = await start({ approval: 'required' });
   const { plan } = await progressAtRest(handle, 'the plan', awaitsApproval);
-  expect(plan?.summary).toContain('20 dead Karpenter nodes in 2 waves');
+  expect(plan?.summary).toContain('20 dead Karpenter nodes in 1 wave');
   await handle.executeUpdate(approveUpdate, {
     args: [{ planHash: plan?.hash ?? '', actor: 'on-call', decision: 'approve' }],
   });
