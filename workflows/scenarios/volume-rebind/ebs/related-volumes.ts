@@ -29,7 +29,8 @@ export async function findRelatedVolumes(
   const living = own === null || known.some((volume) => volume.volumeId === own.volumeId) ? known : [...known, own];
   const alive = living.filter(({ state }) => state === 'available' || state === 'in-use');
   if (alive.length === 0) return { volumes };
-  const instances = alive.flatMap(({ attachments }) => attachments.map(({ instanceId }) => instanceId));
+  // The plan judges the PV's volume by its earlier read, which may show an attachment that has ended since.
+  const instances = [...alive, own].flatMap((volume) => volume?.attachments ?? []).map(({ instanceId }) => instanceId);
   const volumeUsers = await readVolumeUsers({
     cluster,
     volumeIds: alive.map((volume) => volume.volumeId),
