@@ -24,7 +24,7 @@ const recorded: Situation = {
   },
 };
 
-/** The two databases that no test of `npm test` has: they are large to fetch. Rows and documents that go afterwards must be missed. */
+/** These two databases are large to fetch. Rows and documents that go afterwards must be missed. */
 const otherDatabases: Situation = {
   workflowId: (namespace) => workflowId({ cluster, namespace }),
   async prepare(ground, namespace) {
