@@ -108,7 +108,9 @@ describe('a lost volume comes back with exactly one new volume', () => {
 
   it('when AWS throttles in a burst', async () => {
     const world = await lostVolume();
-    await access.front.throttle({ remaining: 30, userAgent: 'rekindle' });
+    // The first S3 read meets all of its service's throttles. Twelve can last over a minute, which is an outage and needs an approval.
+    await access.front.throttle({ service: 's3', remaining: 10, userAgent: 'rekindle' });
+    await access.front.throttle({ service: 'ec2', remaining: 20, userAgent: 'rekindle' });
     await expectRecovered(world, await recover(world));
     const { rules } = await access.front.faults();
     expect(rules.filter(({ remaining = 0 }) => remaining > 0)).toEqual([]);
