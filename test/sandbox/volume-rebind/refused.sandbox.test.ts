@@ -60,7 +60,7 @@ async function tagOnlySnapshot(app: LightWorkload, tags: Record<string, string>)
 }
 
 /** Runs to a refusal, and proves that nothing around the namespace was touched. */
-async function refusal(app: LightWorkload, input: Partial<VolumeRebindInput> & Record<string, unknown> = {}) {
+async function refusal(app: LightWorkload, input: Partial<VolumeRebindInput> = {}) {
   const before = await fingerprint(ground.access, app.namespace);
   const { result, report } = await ground.recover({ namespace: app.namespace, pvc: app.name, ...input });
   expect(await fingerprint(ground.access, app.namespace)).toEqual(before);
@@ -69,7 +69,7 @@ async function refusal(app: LightWorkload, input: Partial<VolumeRebindInput> & R
 }
 
 describe('volume-rebind refuses, with its reason and nothing changed,', () => {
-  it('a volume that is not lost, an unknown claim, an unknown namespace, and an input that is wrong', async () => {
+  it('a volume that is not lost, an unknown PVC and an unknown namespace', async () => {
     const app = await liveApp('alive');
     expect(await refusal(app)).toMatchObject({ status: 'nothing-to-do', reason: 'volume-not-lost' });
     expect(await refusal(app, { pvc: 'no-such-claim' })).toMatchObject({ status: 'refused', reason: 'claim-unknown' });
@@ -77,27 +77,6 @@ describe('volume-rebind refuses, with its reason and nothing changed,', () => {
       status: 'refused',
       reason: 'namespace-unknown',
     });
-    expect(await refusal(app, { cluster: 'prodd' })).toMatchObject({ status: 'refused', reason: 'unknown-cluster' });
-    expect(await refusal(app, { snapshotID: 'snap-0123456789abcdef0' })).toMatchObject({
-      status: 'refused',
-      reason: 'invalid-input',
-      message: expect.stringContaining('Did you mean snapshotId?'),
-    });
-    expect(await refusal(app, { force: 'yes' } as never)).toMatchObject({
-      status: 'refused',
-      reason: 'invalid-input',
-      message: expect.stringContaining('force'),
-    });
-    expect(await refusal(app, { namespace: '' })).toMatchObject({
-      status: 'refused',
-      reason: 'invalid-input',
-      message: expect.stringContaining('namespace'),
-    });
-  });
-
-  it('a claim without a snapshot', async () => {
-    const app = await lostApp('no-snapshot', { snapshot: false });
-    expect(await refusal(app)).toMatchObject({ status: 'refused', reason: 'no-snapshot' });
   });
 
   it('to choose between two equally good snapshots of different clusters; the one that is named becomes a volume of our cluster', async () => {

@@ -2,18 +2,23 @@ import { randomUUID } from 'node:crypto';
 import { Client, Connection } from '@temporalio/client';
 import { NativeConnection, Worker, type WorkflowBundle } from '@temporalio/worker';
 import { beforeAll, expect, inject, it } from 'vitest';
+import { createInventoryActivities } from '../../../activities/admission/activities.ts';
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ClaimActivities } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { S3Activities } from '../../../activities/storage/reports/contract.ts';
+import { parseInventory } from '../../../config/load.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { workflowType } from '../../../workflows/scenarios/volume-rebind/contract.ts';
+import { inputSchema } from '../../../workflows/scenarios/volume-rebind/input-schema.ts';
 import {
   cluster,
   gone,
   living,
   lost,
+  none,
   searched,
   snapshot,
   vantage,
@@ -30,13 +35,19 @@ beforeAll(async () => {
   bundle = await bundledWorkflows(new URL('../../../workflows/scenarios/volume-rebind/workflow.ts', import.meta.url));
 });
 
-/** The report of a dry run for a claim whose volume is lost and has a snapshot, unless `answers` say otherwise. */
-async function planned(answers: Answers): Promise<Report> {
+const inventory = parseInventory(
+  '{version: 1, clusters: {prod: {kind: eks, context: prod, region: us-east-1, buckets: {artefacts: artefacts}}}}',
+  'rekindle.yaml',
+);
+const { admitRecovery } = createInventoryActivities({ inventory, inputSchemas: { 'volume-rebind': inputSchema } });
+
+/** Runs for a PVC whose volume is lost and has a snapshot, unless `answers` differ. The worker has no activity that changes the cluster or EC2. */
+async function run(answers: Answers, input: object): Promise<Report> {
   const address = inject('temporalAddress');
   const taskQueue = `assessed-${randomUUID()}`;
   const connection = await Connection.connect({ address });
   const native = await NativeConnection.connect({ address });
-  const { admitRecovery, saveReport } = new LadderWorld().activities();
+  const { saveReport } = new LadderWorld().activities();
   const usual: Answers = {
     readClaimFacts: async () => cluster,
     readDefinitions: async () => ({ found: null }),
@@ -52,10 +63,11 @@ async function planned(answers: Answers): Promise<Report> {
     connection: native,
     taskQueue,
     workflowBundle: bundle,
+    interceptors: { activity: [failureInterceptor] },
     activities: {
       checkOutcome,
-      admitRecovery: async (asked: { input: object }) =>
-        admitRecovery({ input: { rungs: ['any'], ...asked.input } as never }),
+      admitRecovery,
+      findLostRun: async () => null,
       saveReport,
       findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
       findFastRestores: async () => [],
@@ -70,9 +82,9 @@ async function planned(answers: Answers): Promise<Report> {
       const handle = await new Client({ connection }).workflow.start(workflowType, {
         taskQueue,
         workflowId: taskQueue,
-        args: [{ cluster: 'prod', namespace: 'production', pvc: 'data-db-0', dryRun: true }],
+        args: [{ cluster: 'prod', namespace: 'production', pvc: 'data-db-0', ...input }],
       });
-      expect(await handle.result()).toMatchObject({ status: 'planned' });
+      await handle.result();
       return handle.query(reportQuery);
     });
   } finally {
@@ -80,6 +92,24 @@ async function planned(answers: Answers): Promise<Report> {
     await connection.close();
   }
 }
+
+async function planned(answers: Answers): Promise<Report> {
+  const report = await run(answers, { dryRun: true });
+  expect(report.result).toMatchObject({ status: 'planned' });
+  return report;
+}
+
+it.each([
+  ['an unknown cluster', { cluster: 'prodd' }, {}, 'unknown-cluster', 'Did you mean prod?'],
+  ['a misspelled field', { snapshotID: 'snap-0123456789abcdef0' }, {}, 'invalid-input', 'Did you mean snapshotId?'],
+  ['a value of the wrong type', { force: 'yes' }, {}, 'invalid-input', 'force'],
+  ['an empty namespace', { namespace: '' }, {}, 'invalid-input', 'namespace'],
+  ['a PVC without a snapshot', {}, { findSnapshots: async () => none }, 'no-snapshot', 'data-db-0'],
+])('refuses %s before any step', async (_title, input, answers, reason, text) => {
+  const { result, steps } = await run(answers, input);
+  expect(result).toMatchObject({ status: 'refused', reason, message: expect.stringContaining(text) });
+  expect(steps).toEqual([]);
+});
 
 it('every record is asked for the volume of a claim without objects, and who uses what lives', async () => {
   const asked: unknown[] = [];
