@@ -24,6 +24,6 @@ buildah pull --quiet docker-archive:/build/builder.tar
 buildah pull --quiet docker-archive:/build/runtime.tar
 # Buildah's default limits are higher than a process without CAP_SYS_RESOURCE may set.
 buildah bud --pull-never --ulimit nofile=20000:20000 --ulimit nproc=20000:20000 \
-  --build-arg BUILDER=localhost/node-builder:22 --build-arg NODE=localhost/node-slim:22 \
+  --build-arg BUILDER=localhost/node-builder:24 --build-arg NODE=localhost/node-slim:24 \
   --file /build/source/deploy/image/Dockerfile --tag "$tag" /build/source
 buildah push --quiet "$tag" "docker-archive:/build/image.tar:$tag"

@@ -32,10 +32,10 @@ async function writeBaseImages(dir: string): Promise<void> {
   const runtime = ['PATH=/usr/local/bin:/usr/bin', 'OPENSSL_CONF=/dev/null'];
   const Env = [...runtime, `NODE_EXTRA_CA_CERTS=${bundle}`, `npm_config_registry=${registry}`];
   await writeImageArchive(join(dir, 'runtime.tar'), [
-    { tag: 'localhost/node-slim:22', layers, config: { Env: runtime } },
+    { tag: 'localhost/node-slim:24', layers, config: { Env: runtime } },
   ]);
   await writeImageArchive(join(dir, 'builder.tar'), [
-    { tag: 'localhost/node-builder:22', layers: [...layers, { [bundle]: bundle }], config: { Env } },
+    { tag: 'localhost/node-builder:24', layers: [...layers, { [bundle]: bundle }], config: { Env } },
   ]);
 }
 
