@@ -1,6 +1,7 @@
 /** cross-cluster-restore from off-site copies: whatever happens to the worker, each PVC gets one volume, or none after a cancel. */
 import { kinds } from '../../activities/kubernetes/api/kinds.ts';
 import type { RecoveryStatus } from '../../contracts/recovery/result.ts';
+import { boundVolume } from '../../sandbox/seed/bound-volume.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, readMark } from '../../sandbox/seed/light-workloads.ts';
 import * as backup from '../../workflows/scenarios/cluster-backup/contract.ts';
@@ -33,15 +34,19 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
       return {
         input: { ...clusters, backup: 'latest', namespaces: [namespace], approval: 'automatic' },
         async problems(result, recoveryId) {
-          const { cloud } = await openCluster(sandbox.context, 'dr');
+          const { api, cloud } = await openCluster(sandbox.context, 'dr');
           const status = ['creating', 'available', 'in-use'];
           const volumes = await cloud.volumes({ 'tag:rekindle.io/recovery': recoveryId, status });
-          const marks = volumes.map(({ VolumeId = '' }) => readMark(sandbox.context, VolumeId)).sort();
-          const expected = end === 'cancelled' ? [] : workloads.map(({ mark }) => mark).sort();
-          return [
-            ...(result.status === end ? [] : [`the run ended ${JSON.stringify(result)} instead of ${end}`]),
-            ...(marks.join() === expected.join() ? [] : [`the standby has volumes with ${JSON.stringify(marks)}`]),
-          ];
+          if (result.status !== end) return [`the run ended ${JSON.stringify(result)} instead of ${end}`];
+          const restored = end === 'cancelled' ? [] : workloads;
+          const problems = volumes.length === restored.length ? [] : [`the standby has ${volumes.length} new volumes`];
+          for (const { name, mark } of restored) {
+            const bound = await boundVolume(api, namespace, name);
+            const isNew = volumes.some(({ VolumeId }) => VolumeId === bound?.handle);
+            if (!bound || !isNew || readMark(sandbox.context, bound.handle) !== mark)
+              problems.push(`PVC ${name} is not bound to a new volume with its own data`);
+          }
+          return problems;
         },
         async remove() {
           const ports = [openPort(sandbox), openPort(sandbox, 'dr')];
