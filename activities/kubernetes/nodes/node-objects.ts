@@ -74,6 +74,16 @@ export function instanceIdOf({ spec }: Node): string | null {
   return /^aws:\/\/\/[^/]*\/(i-[0-9a-f]+)$/.exec(spec.providerID ?? '')?.[1] ?? null;
 }
 
+const controlPlaneLabels = [
+  'node-role.kubernetes.io/control-plane',
+  'node-role.kubernetes.io/master',
+  'node-role.kubernetes.io/etcd',
+];
+
+export function isControlPlane({ metadata }: Pick<Node, 'metadata'>): boolean {
+  return controlPlaneLabels.some((label) => label in (metadata.labels ?? {}));
+}
+
 export function zoneOf({ metadata }: Node): string {
   return metadata.labels?.['topology.kubernetes.io/zone'] ?? '';
 }

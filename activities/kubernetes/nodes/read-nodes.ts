@@ -9,6 +9,7 @@ import type { NodeClaimView, NodesView, NodeView } from './contract.ts';
 import {
   getConditionStatus,
   instanceIdOf,
+  isControlPlane,
   isReady,
   karpenterKinds,
   listShiftedZones,
@@ -26,12 +27,6 @@ import { findAttachedInstance, readLeaseAges } from './terminated-instances.ts';
 
 /** Length limits for conditions, which are untrusted input. */
 const longest = { reason: 60, message: 200 };
-
-const controlPlaneLabels = [
-  'node-role.kubernetes.io/control-plane',
-  'node-role.kubernetes.io/master',
-  'node-role.kubernetes.io/etcd',
-];
 
 /** Uses only list calls, so the number of requests grows with pages, not nodes. */
 export async function readNodes(
@@ -141,10 +136,6 @@ async function readNodeClaims(
     if (providerId) views.set(providerId, { name, uid, phase: deletionTimestamp === undefined ? phase : 'deleting' });
   }
   return views;
-}
-
-function isControlPlane({ metadata }: Node): boolean {
-  return controlPlaneLabels.some((label) => label in (metadata.labels ?? {}));
 }
 
 function quorumOf(nodes: readonly Node[]): NodesView['controlPlane'] {

@@ -78,6 +78,8 @@ export const outcomeInputs = {
       autoScalingGroups: z.exactOptional(z.array(autoScalingGroup)),
       /** With `infrastructureOnly`: ignores pods that were unschedulable before this time (epoch milliseconds). */
       nodesFailedAt: z.exactOptional(count),
+      /** The plan announced that these nodes stay down, so their DaemonSet and static pods do not count. */
+      fencedNodes: z.exactOptional(z.array(objectName)),
     }),
     /** When the recovery started (epoch milliseconds). */
     startedAt: count,

@@ -2,6 +2,8 @@ import { formatStartCommand } from '../../../contracts/runbook.ts';
 import { quote } from '../../../lib/shell-quote.ts';
 import type { KubernetesObject, Node, PersistentVolumeClaim, Pod } from '../api/objects.ts';
 import { describePodState, listPvcNames } from '../api/objects.ts';
+import { isControlPlane } from '../nodes/node-objects.ts';
+import { isNodeBoundPod } from '../nodes/pods-of-nodes.ts';
 import { volumeZoneConflict } from '../nodes/scheduling.ts';
 import type { OutcomeProblem, outcomeTimeouts } from './contract.ts';
 
@@ -43,12 +45,16 @@ export function diagnosePod(pod: Pod, context: PodContext): PodDiagnosis | null 
       failure: 'node',
     };
   }
-  if (nodeName !== undefined) {
-    const ready = context.nodes.get(nodeName)?.status?.conditions?.find(({ type }) => type === 'Ready');
+  const node = context.nodes.get(nodeName ?? '');
+  if (node !== undefined) {
+    const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
     if (ready?.status !== 'True') {
       return {
         cause: `pod ${metadata.name} is on node ${nodeName}, which is not Ready`,
-        next: `Replace the node with \`${formatStartCommand('node-replacement', context.cluster)}\`.`,
+        next:
+          isControlPlane(node) && isNodeBoundPod(pod)
+            ? `Start or repair control-plane node ${nodeName}, which node-replacement does not replace. If its host is permanently lost, see etcd-restore.`
+            : `Replace the node with \`${formatStartCommand('node-replacement', context.cluster)}\`.`,
         // DaemonSet pods are placed on a node before it is Ready.
         progress: ready?.status === 'False' ? 'retrying' : 'blocked',
         since: parseTime(ready?.lastTransitionTime),

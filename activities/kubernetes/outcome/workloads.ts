@@ -149,9 +149,13 @@ export function findUnrelatedFailures(
   groups: readonly Group[],
 ): UnrelatedFailures {
   const evacuated = new Set(nodes.filter(isEvacuated).map(({ metadata }) => metadata.name));
-  const explainEvacuated = (pod: Pod) =>
-    isNodeBoundPod(pod) && evacuated.has(pod.spec.nodeName ?? '') ? 'its node is in an evacuated zone' : null;
-  if (scope.infrastructureOnly !== true) return { explainPod: explainEvacuated, explainTemplate: () => null };
+  const explainNodeBound: UnrelatedFailures['explainPod'] = (pod, { failure }) => {
+    const { nodeName = '' } = pod.spec;
+    if (!isNodeBoundPod(pod)) return null;
+    if (evacuated.has(nodeName)) return 'its node is in an evacuated zone';
+    return failure === 'node' && scope.fencedNodes?.includes(nodeName) ? 'its node stays down, as planned' : null;
+  };
+  if (scope.infrastructureOnly !== true) return { explainPod: explainNodeBound, explainTemplate: () => null };
   const byInstance = new Map(nodes.map((node) => [instanceIdOf(node), node]));
   const members = groups.map(({ members, zones }) => ({
     zones,
@@ -168,8 +172,10 @@ export function findUnrelatedFailures(
   const existing = new Set(nodes.map(({ metadata }) => metadata.name));
   return {
     explainTemplate: (spec) => (spec === undefined || mayRunOnGroups(spec) ? null : elsewhere),
-    explainPod(pod, { failure }) {
-      if (explainEvacuated(pod) !== null) return explainEvacuated(pod);
+    explainPod(pod, diagnosis) {
+      const nodeBound = explainNodeBound(pod, diagnosis);
+      if (nodeBound !== null) return nodeBound;
+      const { failure } = diagnosis;
       const { metadata, spec, status } = pod;
       const { nodeName = '' } = spec;
       const isOnOtherDeadNode = failure === 'node' && !isUnrestricted && existing.has(nodeName);

@@ -10,11 +10,13 @@ import { openReplacementGround, type ReplacementGround, runningWorkflow } from '
 const pod = { namespace: 'shop', name: 'db-0' };
 /** By workflow id: acts as the StatefulSet controller once the node is empty. */
 const afterClearing = new Map<string, () => void>();
+const outcomeChecks: unknown[] = [];
 let ground: ReplacementGround;
 
 const interceptor: ActivityInterceptorsFactory = ({ info }) => ({
   inbound: {
     async execute(input, next) {
+      if (info.activityType === 'checkOutcome') outcomeChecks.push(input.args[0]);
       // Shorten the ten-minute wait for a pod that never becomes Ready.
       const shortened = { ...input, args: [{ ...(input.args[0] as object), limitSeconds: 1 }] };
       const result = await next(info.activityType === 'waitPodsRescheduled' ? shortened : input);
@@ -67,6 +69,9 @@ async function recoverFromPowerLoss(replacementReady: boolean) {
 it.concurrent('moves the pod, keeps the instance and the Node, and reports that the node stays down', async () => {
   const { fleet, node, result } = await recoverFromPowerLoss(true);
   expect(result).toMatchObject({ status: 'recovered', summary: expect.stringContaining(`Node ${node} stays down`) });
+  expect(outcomeChecks).toContainEqual(
+    expect.objectContaining({ scope: expect.objectContaining({ fencedNodes: [node] }) }),
+  );
   const again = await ground.start(fleet);
   expect(await again.result()).toMatchObject({ status: 'refused', message: expect.stringContaining(node) });
 });

@@ -59,7 +59,11 @@ function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementPlanDa
 }
 
 /** The pods that the failure of these nodes may have affected, wherever they are now. Pure. */
-export function getOutcomeScope({ autoScalingGroups }: NodeReplacementInput, { cluster }: NodeFacts): OutcomeScope {
+export function getOutcomeScope(
+  { autoScalingGroups }: NodeReplacementInput,
+  { cluster }: NodeFacts,
+  work: ReplacementPlanData | null,
+): OutcomeScope {
   const failedAt = cluster.nodes.flatMap(({ ready, since, hasMissedHeartbeat }) =>
     (ready === 'True' && !hasMissedHeartbeat) || since === null ? [] : Date.parse(since),
   );
@@ -68,6 +72,7 @@ export function getOutcomeScope({ autoScalingGroups }: NodeReplacementInput, { c
     infrastructureOnly: true,
     ...(autoScalingGroups !== undefined && { autoScalingGroups }),
     ...(failedAt.length > 0 && { nodesFailedAt: Math.min(...failedAt) }),
+    ...(work?.fenced !== undefined && { fencedNodes: work.fenced.map(({ node }) => node) }),
   };
 }
 

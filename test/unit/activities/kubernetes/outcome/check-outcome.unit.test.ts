@@ -240,6 +240,36 @@ describe('the outcome check passes', () => {
     ]).toEqual([1, 1]);
   });
 
+  describe('a node replacement despite the DaemonSet and static pods of a fenced node', () => {
+    const scope = { namespaces: null, infrastructureOnly: true, fencedNodes: ['a'] } as const;
+    const labels = { 'node-role.kubernetes.io/control-plane': '' };
+    const down = [namespace, object('Node', 'a', { status: { conditions: conditions('Unknown') } }, { labels })];
+    const daemonSet = object('DaemonSet', 'proxy', { spec: { template }, status: { desiredNumberScheduled: 1 } });
+    const daemonPod = (status = {}) => pod(status, {}, ownedBy('DaemonSet', 'proxy'));
+    const mirror = { name: 'etcd-a', ownerReferences: [], annotations: { 'kubernetes.io/config.mirror': 'x' } };
+    const nodeBound = [...down, daemonSet, daemonPod(), pod({}, {}, mirror)];
+
+    it('and lists them', async () => {
+      const listed = expect.stringContaining('its node stays down, as planned');
+      expect(await check(nodeBound, scope)).toMatchObject({ lines: [], ignored: [listed, listed] });
+    });
+
+    it('but counts them on a node that the plan did not name, and does not advise to replace a control-plane node', async () => {
+      const advice = expect.stringContaining('Start or repair control-plane node a');
+      expect((await check(nodeBound, { ...scope, fencedNodes: ['b'] })).lines).toEqual([advice, advice]);
+    });
+
+    it('but counts a pod that should have moved', async () => {
+      const { lines } = await check([...down, replicaSet, deployment(), pod()], scope);
+      expect(lines).toEqual([expect.stringMatching(/^Deployment shop\/web: .*rekindle start node-replacement/)]);
+    });
+
+    it('but counts a DaemonSet pod that crashes once the node is back', async () => {
+      const objects = [namespace, node(), daemonSet, daemonPod(waitingFor('CrashLoopBackOff', 5))];
+      expect(await check(objects, scope)).toMatchObject({ problemCount: 1, ignored: [] });
+    });
+  });
+
   it('a selective restore despite workloads outside its selection', async () => {
     const objects = [...base, deployment(1, { labels: { tier: 'front' } })];
     const count = async (scope: Partial<OutcomeScope>) => (await check(objects, scope)).problemCount;
