@@ -20,6 +20,8 @@ import { addressesOf } from './static-pod.ts';
 const checkIntervalMs = 5_000;
 /** A pod that crashes more often than this has a fault of its own. */
 const maxRemovals = 3;
+/** The default termination grace period of 30 s, and time for the kill. */
+const stopGraceMs = 35_000;
 
 function crictl({ settings, environment }: Host, args: readonly string[]): Promise<ToolResult> {
   return runTool({ program: settings.tools.crictl, args, env: environment, limitSeconds: 45 });
@@ -46,13 +48,28 @@ export async function removeContainers(host: Host, exited: readonly string[]): P
   if (ids.length > 0) await unlessRuntimeFails(() => crictl(host, ['rm', ...ids]));
 }
 
-export async function clearBackOff(host: Host, names: readonly StaticPodName[]): Promise<void> {
-  const containers = await unlessRuntimeFails(() => readContainers(host));
-  if (containers !== null)
-    await removeContainers(
-      host,
-      names.flatMap((name) => containers(name).exited),
-    );
+/**
+ * For pods whose manifests are parked. After a cancel, the kubelet may still be stopping a container, which starts the back-off when it
+ * exits. So this waits for the exit first, but no longer than the grace period, because the kubelet may be down.
+ */
+export async function clearBackOff(
+  host: Host,
+  names: readonly StaticPodName[],
+  limitSeconds: number,
+  pace: ActivityRuntime,
+): Promise<void> {
+  const deadline = pace.now() + Math.min(limitSeconds * 1000, stopGraceMs);
+  for (;;) {
+    const containers = await unlessRuntimeFails(() => readContainers(host));
+    if (containers === null) return;
+    const stopping = names.filter((name) => containers(name).running.length > 0);
+    if (stopping.length === 0 || pace.now() >= deadline) {
+      const exited = names.flatMap((name) => containers(name).exited);
+      return removeContainers(host, exited);
+    }
+    pace.report(`${host.settings.host}: waiting for ${stopping.join(', ')} to exit before the restart`);
+    await pace.sleep(1_000);
+  }
 }
 
 /**

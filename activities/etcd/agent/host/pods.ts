@@ -137,7 +137,7 @@ export async function startPods(
 ): Promise<string> {
   const { manifests, parked } = host.settings;
   const stopped = names.filter((name) => manifestOf(host, name).place === 'parked');
-  if (stopped.length > 0) await clearBackOff(host, stopped);
+  if (stopped.length > 0) await clearBackOff(host, stopped, limitSeconds, pace);
   await confirmAttempt();
   for (const name of names) {
     const { file, place } = manifestOf(host, name);

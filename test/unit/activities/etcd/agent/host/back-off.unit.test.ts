@@ -38,6 +38,30 @@ describe('the crash back-off', () => {
     expect(here.read('manifests/etcd.yaml')).toBe(etcdManifest(here));
   });
 
+  it('is cleared for a container that is still shutting down when the rollback begins', async () => {
+    here.write('parked/etcd.yaml', etcdManifest(here));
+    setRuntime(here, [containerOf('etcd', 'RUNNING')]);
+    const pace = new TestPace();
+    pace.sleep = async () => {
+      expect(here.has('manifests/etcd.yaml')).toBe(false);
+      setRuntime(here, [exited]);
+    };
+    await startPods(here.host, ['etcd'], 60, false, pace);
+    expect(removals()).toEqual([`rm ${exited.id}`]);
+    expect(here.has('manifests/etcd.yaml')).toBe(true);
+  });
+
+  it('does not keep a manifest parked when the kubelet never stops the container', async () => {
+    here.write('parked/etcd.yaml', etcdManifest(here));
+    setRuntime(here, [containerOf('etcd', 'RUNNING')]);
+    const pace = new TestPace();
+    const began = pace.now();
+    await startPods(here.host, ['etcd'], 60, false, pace);
+    expect(pace.now() - began).toBe(35_000);
+    expect(removals()).toEqual([]);
+    expect(here.has('manifests/etcd.yaml')).toBe(true);
+  });
+
   it('does not keep a manifest parked when the runtime fails', async () => {
     here.write('parked/etcd.yaml', etcdManifest(here));
     setRuntime(here, [], 1);
