@@ -10,6 +10,8 @@ import type { OutcomeProblem, outcomeTimeouts } from './contract.ts';
 export interface PodContext {
   readonly cluster: string;
   readonly now: number;
+  /** When the recovery started. */
+  readonly startedAt: number;
   readonly nodes: ReadonlyMap<string, Node>;
   /** By `namespace/name`. */
   readonly pvcs: ReadonlyMap<string, PersistentVolumeClaim>;
@@ -49,15 +51,18 @@ export function diagnosePod(pod: Pod, context: PodContext): PodDiagnosis | null 
   if (node !== undefined) {
     const ready = node.status?.conditions?.find(({ type }) => type === 'Ready');
     if (ready?.status !== 'True') {
+      const since = parseTime(ready?.lastTransitionTime);
+      // DaemonSet pods are placed on a node before it is Ready. A kubelet also stops reporting while its API server is
+      // down: on a control-plane node, that is the local one.
+      const mayBecomeReady = ready?.status === 'False' || isControlPlane(node) || (since ?? 0) >= context.startedAt;
       return {
         cause: `pod ${metadata.name} is on node ${nodeName}, which is not Ready`,
         next:
           isControlPlane(node) && isNodeBoundPod(pod)
             ? `Start or repair control-plane node ${nodeName}, which node-replacement does not replace. If its host is permanently lost, see etcd-restore.`
             : `Replace the node with \`${formatStartCommand('node-replacement', context.cluster)}\`.`,
-        // DaemonSet pods are placed on a node before it is Ready.
-        progress: ready?.status === 'False' ? 'retrying' : 'blocked',
-        since: parseTime(ready?.lastTransitionTime),
+        progress: mayBecomeReady ? 'retrying' : 'blocked',
+        since,
         failure: 'node',
       };
     }

@@ -45,7 +45,7 @@ export function inspectState(
   input: OutcomeCheckInput,
   now: number,
 ): StateInspection {
-  const { cluster, scope } = input;
+  const { cluster, scope, startedAt } = input;
   const unchecked = state.forbidden.map(describeForbidden);
   if (state.forbidden.some((kind) => essentialKinds.includes(kind))) {
     return { symptoms: unchecked, ignored: [], checked: { workloads: 0, pods: 0, pvcs: 0, services: 0 } };
@@ -53,7 +53,7 @@ export function inspectState(
   const all = groupWorkloads(state);
   const { workloads, pvcs, services } = selectInScope(state, all, scope);
   const context = {
-    ...{ cluster, now },
+    ...{ cluster, now, startedAt },
     nodes: new Map(state.nodes.map((node) => [node.metadata.name, node])),
     pvcs: new Map(state.pvcs.map((pvc) => [keyOf(pvc), pvc])),
   };

@@ -302,6 +302,16 @@ describe('the outcome check waits', () => {
     },
   );
 
+  it.each([
+    ['a control-plane node that stopped reporting long ago', { 'node-role.kubernetes.io/control-plane': '' }, 3600, 0],
+    ['a worker node that stopped reporting during the recovery', {}, 0, 0],
+    ['a worker node that stopped reporting before it, but only briefly', {}, 3600, 1],
+  ])('for %s', async (_, labels, secondsAgo, problems) => {
+    const silent = object('Node', 'a', { status: { conditions: conditions('Unknown', -secondsAgo) } }, { labels });
+    const objects = (seconds: number) => [namespace, seconds < 60 ? silent : node(), replicaSet, deployment(), pod()];
+    expect((await check(objects, {}, 'after-change')).lines).toHaveLength(problems);
+  });
+
   it('until its timeout, and then names the cause', async () => {
     const result = await check([...base, deployment(), starting], {}, 'after-change');
     expect(result).toMatchObject({ problemCount: 1, waited: outcomeTimeouts.starting });
