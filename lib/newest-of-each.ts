@@ -18,8 +18,10 @@ export interface NewestResult<T> {
   readonly omitted: number;
 }
 
-/** Leaves a margin below Temporal's 2 MiB payload limit. */
+/** Keeps the workflow history small. */
 const maxBytes = 1_500_000;
+/** For the best item of each group. Compressed, this leaves a margin below Temporal's 2 MiB payload limit. */
+const maxRequiredBytes = 8_000_000;
 
 /**
  * Keeps the newest items of each group, so that one large group cannot crowd out the others. Each group keeps at least
@@ -41,7 +43,7 @@ export function newestOfEach<T>(
   for (let turn = 0; turn <= most; turn += 1) {
     for (const item of groups.flatMap((group) => group.slice(turn, turn + 1)).toSorted(newestFirst)) {
       bytes += Buffer.byteLength(JSON.stringify(item));
-      if (bytes <= maxBytes) kept.push(item);
+      if (bytes <= (turn === 0 ? maxRequiredBytes : maxBytes)) kept.push(item);
     }
   }
   if (kept.length < groups.length) {

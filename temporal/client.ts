@@ -26,8 +26,11 @@ export async function connectClient(settings: Settings, timeoutMs = 10_000): Pro
   // Load the keys first, so that a bad key file does not leak a connection.
   const dataConverter = createDataConverter(settings.codecKeyFile, 'client');
   const calls = new ClosableCalls();
+  const options = toClientOptions(connectionOptions(temporal));
   const connection = Connection.lazy({
-    ...toClientOptions(connectionOptions(temporal)),
+    ...options,
+    // Temporal limits a page of history by its number of events, so it can exceed gRPC's default of 4 MiB.
+    channelArgs: { ...options.channelArgs, 'grpc.max_receive_message_length': 128 * 1024 ** 2 },
     connectTimeout: timeoutMs,
     interceptors: [calls.interceptor],
   });

@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
-import type { DataConverter } from '@temporalio/common';
+import type { DataConverter, PayloadCodec } from '@temporalio/common';
 import { readKeyFile } from '../config/keys/key-file.ts';
+import { CompressionCodec } from './codec/compression-codec.ts';
 import { EncryptionCodec, type Reader } from './codec/encryption-codec.ts';
 
 /** The workflow bundle must be built with the same failure converter. */
@@ -11,6 +12,11 @@ export const failureConverterPath = fileURLToPath(new URL('./failure-converter.c
  * authenticated. Failures are always encoded as payloads, so that adding a key file encrypts new ones.
  */
 export function createDataConverter(codecKeyFile: string | null, reader: Reader): DataConverter {
-  if (codecKeyFile === null) return { failureConverterPath };
-  return { failureConverterPath, payloadCodecs: [new EncryptionCodec(readKeyFile(codecKeyFile), reader)] };
+  return { failureConverterPath, payloadCodecs: createCodecs(codecKeyFile, reader) };
+}
+
+/** In the order of encoding. */
+export function createCodecs(codecKeyFile: string | null, reader: Reader): PayloadCodec[] {
+  const encryption = codecKeyFile === null ? [] : [new EncryptionCodec(readKeyFile(codecKeyFile), reader)];
+  return [new CompressionCodec(), ...encryption];
 }

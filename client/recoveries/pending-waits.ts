@@ -1,6 +1,9 @@
 /** Adds to a recovery's progress what only Temporal knows: pending activities, child recoveries and the current time. */
 import { type Client, defaultPayloadConverter, type WorkflowHandle } from '@temporalio/client';
-import { decodeOptionalFailureToOptionalError } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
+import {
+  decode,
+  decodeOptionalFailureToOptionalError,
+} from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
 import { optionalTsToMs } from '@temporalio/common/lib/time.js';
 import proto, { type temporal } from '@temporalio/proto';
 import { notificationsWorkflowType } from '../../contracts/notifications/contract.ts';
@@ -128,9 +131,7 @@ async function readActivity(
 }
 
 async function readHeartbeat(client: Client, { heartbeatDetails }: PendingActivity): Promise<string | null> {
-  let payloads = heartbeatDetails?.payloads ?? [];
-  for (const codec of client.options.loadedDataConverter.payloadCodecs) payloads = await codec.decode(payloads);
-  const [payload] = payloads;
+  const [payload] = await decode(client.options.loadedDataConverter.payloadCodecs, heartbeatDetails?.payloads ?? []);
   const detail: unknown = payload === undefined ? null : defaultPayloadConverter.fromPayload(payload);
   // Rekindle's activities report only strings.
   return typeof detail === 'string' && detail !== '' ? bound(detail) : null;

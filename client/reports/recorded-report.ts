@@ -1,5 +1,5 @@
 import { type Client, defaultPayloadConverter } from '@temporalio/client';
-import type { Payload } from '@temporalio/common';
+import { decode } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
 import { z } from 'zod';
 import { type Progress, toChildProgress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
@@ -57,8 +57,8 @@ export async function readRecordedReport(
         activityId: scheduled.activityId ?? '',
         isLocal: false,
       } as const;
-      let payloads: Payload[] = scheduled.input?.payloads?.slice(0, 1) ?? [];
-      for (const codec of loadedDataConverter.payloadCodecs) payloads = await codec.decode(payloads, context);
+      const recorded = scheduled.input?.payloads?.slice(0, 1) ?? [];
+      const payloads = await decode(loadedDataConverter.payloadCodecs, recorded, context);
       // The codec wraps a payload that it cannot authenticate, and the wrapper does not match the schema.
       const input = saveReportInput.safeParse(payloads[0] && defaultPayloadConverter.fromPayload(payloads[0]));
       if (!input.success) return null;

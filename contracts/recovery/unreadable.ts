@@ -1,7 +1,7 @@
 /**
  * Why a run cannot be read or cannot continue.
  * - `codec-key-missing`      a payload is encrypted with a key that this process or the worker does not have
- * - `codec-payload-damaged`  a payload does not decrypt with the key that it names
+ * - `codec-payload-damaged`  a payload does not decrypt with the key that it names, or is malformed
  * - `format-unsupported`     a newer release wrote a payload or the run's state
  * - `nondeterminism`         the history does not replay on the worker's release
  * - `workflow-task-failed`   the workflow task keeps failing for another reason

@@ -5,15 +5,15 @@
 import type { AddressInfo } from 'node:net';
 import cookie from '@fastify/cookie';
 import type { Payload } from '@temporalio/common';
+import { decode, encode } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { readCertificates, readPem, readPrivateFile } from '../../config/files/private-file.ts';
 import { parseStrictJson } from '../../config/files/strict-json.ts';
-import { readKeyFile } from '../../config/keys/key-file.ts';
 import { sameMac } from '../../config/keys/key-ring.ts';
 import { isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { EncryptionCodec } from '../../temporal/codec/encryption-codec.ts';
+import { createCodecs } from '../../temporal/data-converter.ts';
 import { parseBearerToken } from '../auth/access.ts';
 import { createRateLimiter } from '../auth/rate-limiter.ts';
 import { Sessions } from '../auth/sessions.ts';
@@ -48,7 +48,7 @@ type TokenCheck = (
 ) => Promise<'right' | 'wrong' | { readonly waitSeconds: number }>;
 
 export async function startCodecServer(options: CodecServerOptions): Promise<CodecServer> {
-  const codec = new EncryptionCodec(readKeyFile(options.keyFile), 'codec-server');
+  const codecs = createCodecs(options.keyFile, 'codec-server');
   const { host, origins, hosts } = resolveListenOptions(options);
   const tokenDigest = digest(readToken(options.tokenFile));
   // No keys: a restart, which is how the token is rotated, must end all sessions.
@@ -87,14 +87,14 @@ export async function startCodecServer(options: CodecServerOptions): Promise<Cod
       .send({ message: 'send the token as `authorization: Bearer ...`, or log in at the address of this server' });
   };
   for (const [path, convert] of [
-    ['/encode', codec.encode.bind(codec)],
-    ['/decode', codec.decode.bind(codec)],
+    ['/encode', encode],
+    ['/decode', decode],
   ] as const) {
     server.post(path, { onRequest: authenticate }, async (request, reply) => {
       const body = payloadsSchema.safeParse(request.body);
       if (!body.success)
         return reply.code(400).send({ message: 'expected {"payloads": [{"metadata", "data"}]} in base64' });
-      return toJson(await convert(fromJson(body.data)));
+      return toJson(await convert(codecs, fromJson(body.data)));
     });
   }
 

@@ -10,6 +10,7 @@ import {
   type SerializationContext,
   ValueError,
 } from '@temporalio/common';
+import { decode } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
 import { isCodecCause, type Unreadable } from '../../contracts/recovery/unreadable.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { getKeyId } from './encryption-codec.ts';
@@ -70,10 +71,7 @@ export function findUndecodable(values: readonly unknown[]): Unreadable | null {
 
 async function decodeTolerantly(client: Client, payload: Payload, context?: SerializationContext): Promise<Payload> {
   try {
-    let decoded = payload;
-    for (const codec of client.options.loadedDataConverter.payloadCodecs.toReversed()) {
-      [decoded = payload] = await codec.decode([decoded], context);
-    }
+    const [decoded = payload] = await decode(client.options.loadedDataConverter.payloadCodecs, [payload], context);
     // Throws for malformed JSON, and for an encrypted payload when no keys are configured.
     defaultPayloadConverter.fromPayload(decoded);
     return decoded;

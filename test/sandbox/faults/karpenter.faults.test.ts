@@ -85,7 +85,7 @@ it('replaces a dead managed node and an impaired Karpenter node, and waits while
   const readHeartbeat = async () => {
     const [pending] = (await handle.describe()).raw.pendingActivities ?? [];
     const payloads = pending?.heartbeatDetails?.payloads ?? [];
-    const [codec] = ground.temporal.client.options.loadedDataConverter.payloadCodecs;
+    const codec = ground.temporal.client.options.loadedDataConverter.payloadCodecs.at(-1);
     return ((await codec?.decode(payloads)) ?? payloads).map(({ data }) => Buffer.from(data ?? []).toString()).join();
   };
   await expect.poll(readHeartbeat).toContain('Karpenter has not reacted');

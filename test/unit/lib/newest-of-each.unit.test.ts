@@ -26,5 +26,6 @@ it('an answer fits into a message of Temporal, and has what can be used of each 
 });
 
 it('what cannot have each volume is no answer, which would say that the others have nothing', () => {
-  expect(() => newestOfEach(snapshotsOf(5_000), keeping)).toThrow(/too large.*5000 volumes/);
+  expect(newestOfEach(snapshotsOf(5_000), keeping).kept).toHaveLength(5_000);
+  expect(() => newestOfEach(snapshotsOf(20_000), keeping)).toThrow(/too large.*20000 volumes/);
 });

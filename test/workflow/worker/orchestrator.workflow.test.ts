@@ -147,7 +147,7 @@ describe('the orchestrator', () => {
       });
       release();
       const codecs = temporal.client.options.loadedDataConverter;
-      const [detail] = (await codecs.payloadCodecs[0]?.decode(beat.heartbeatDetails?.payloads ?? [])) ?? [];
+      const [detail] = (await codecs.payloadCodecs.at(-1)?.decode(beat.heartbeatDetails?.payloads ?? [])) ?? [];
       expect(detail && codecs.payloadConverter.fromPayload(detail)).toBe('waiting for the volume');
       expect(await handle.result()).toBe('done');
       expect(beat.attempt).toBe(1);
