@@ -1,18 +1,48 @@
+import { allHandlersFinished, condition, continueAsNew, patched, workflowInfo } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
+import { formats } from '../../errors/formats.ts';
+import type { Boundary, Continuation } from './execute.ts';
 import type { JournalState } from './journal.ts';
+import type { PlanHashes } from './plan-and-approve.ts';
+import type { RecoveryRun } from './recovery-run.ts';
 import type { UndoRecord } from './undo-stack.ts';
 
-/**
- * The state that a recovery carries through continue-as-new, between two steps. JSON only; steps and checks are
- * rebuilt from it.
- */
-export interface ContinueAsNewState {
-  /** Version of the `recovery-state` format. */
-  readonly version?: number;
-  readonly journal: JournalState;
-  readonly admitted: Admitted<RecoveryInput>;
+/** Before an assessment. */
+interface PlanningState {
+  /** The plan that an operator has approved, and that the assessment must confirm. */
+  readonly approved: PlanHashes | null;
+}
+
+/** Before a step, or before it is retried. Steps and checks are rebuilt from this. */
+interface ExecutionState {
   readonly work: unknown;
   readonly memory: unknown;
   readonly undo: UndoRecord;
   readonly scopes: readonly string[];
+}
+
+/** The state that a recovery carries through continue-as-new. JSON only. */
+export type ContinueAsNewState = (PlanningState | ExecutionState) & {
+  /** Version of the `recovery-state` format. Version 1 is always an `ExecutionState`. */
+  readonly version?: number;
+  readonly journal: JournalState;
+  readonly admitted: Admitted<RecoveryInput>;
+};
+
+/** Continues the recovery in a new run if Temporal says that the history is long. */
+export function continueIfHistoryIsLong(
+  run: RecoveryRun,
+  boundary: Boundary,
+  input: RecoveryInput,
+  state: (PlanningState | ExecutionState) & Pick<ContinueAsNewState, 'admitted'>,
+): Continuation {
+  if (!workflowInfo().continueAsNewSuggested || run.checkpoints?.opened === false) return null;
+  if (boundary === 'before-repeating' && !patched('continues-before-repeating')) return null;
+  return continueRun(run, input, { version: formats['recovery-state'].current, journal: run.journal.state, ...state });
+}
+
+async function continueRun(run: RecoveryRun, input: RecoveryInput, next: ContinueAsNewState): Promise<void> {
+  await condition(allHandlersFinished);
+  await run.announcements.handedOver();
+  await continueAsNew(input, next);
 }

@@ -4,7 +4,9 @@ import {
   condition,
   ParentClosePolicy,
   startChild,
+  workflowInfo,
 } from '@temporalio/workflow';
+import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { holdSignal } from '../../contracts/recovery/messages.ts';
 import type { PartResult } from '../../contracts/recovery/report.ts';
@@ -34,7 +36,7 @@ export async function runChildRecovery(
     const child = await startChild<Recovery>(workflowType, {
       workflowId,
       args: [{ ...input, ...context.requester?.() }],
-      ...(memo !== undefined && { memo }),
+      memo: { ...memo, ...describeParent() },
       cancellationType: ChildWorkflowCancellationType.WAIT_CANCELLATION_COMPLETED,
       parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
     });
@@ -44,6 +46,20 @@ export async function runChildRecovery(
   } finally {
     context.partEnded(workflowId, result?.status);
   }
+}
+
+/** A child sees only its parent's run id, which differs from the recovery id after continue-as-new. */
+export function describeParent(): { readonly parentRecoveryId?: string } {
+  const { runId, firstExecutionRunId } = workflowInfo();
+  return runId === firstExecutionRunId ? {} : { parentRecoveryId: firstExecutionRunId };
+}
+
+/** Null if this is not a child recovery. */
+export function getParentIdentity(): RecoveryIdentity | null {
+  const { parent, memo: { parentRecoveryId } = {} } = workflowInfo();
+  if (parent === undefined) return null;
+  const recoveryId = typeof parentRecoveryId === 'string' ? parentRecoveryId : parent.runId;
+  return { workflowId: parent.workflowId, recoveryId };
 }
 
 /** Waits for the child's result and forwards pause and resume to it. */

@@ -8,12 +8,18 @@ import type { Step } from './scenario.ts';
 import type { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 
+/** Where a recovery may continue as new. Nothing is in flight at either point. */
+export type Boundary = 'between-steps' | 'before-repeating';
+
+/** Null if the run goes on. Callers then await nothing, because an extra promise could reorder the commands of existing histories. */
+export type Continuation = Promise<void> | null;
+
 export interface Execution {
   readonly journal: Journal;
   readonly gate: Gate;
   readonly undo: UndoStack;
-  /** Called between steps, when nothing is in flight. May continue as new. */
-  readonly betweenSteps: () => Promise<void>;
+  /** Called when nothing is in flight. May continue as new. */
+  readonly atBoundary: (boundary: Boundary) => Continuation;
   /** Called before each step, and with null after the last. Null if the run saves no checkpoints. */
   readonly checkpoints: { before(step: Step | null): Promise<void> } | null;
 }
@@ -25,13 +31,13 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
     const { state } = journal.step(step.id);
     if (state === 'done' || state === 'skipped') continue;
     await gate.pass();
-    await execution.betweenSteps();
+    await execution.atBoundary('between-steps');
     if (checkpoints !== null) await checkpoints.before(step);
     stopWhenCancelled();
     if (steps[index + 1]?.concurrent && patched('concurrent-steps')) {
       await runConcurrently(groupConcurrent(steps.slice(index))[0] ?? [], execution);
     } else {
-      endStep(step, await beginStep(step, execution), journal);
+      endStep(step, await beginStep(step, execution, () => execution.atBoundary('before-repeating')), journal);
     }
   }
   if (checkpoints !== null) await checkpoints.before(null);
@@ -44,11 +50,11 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
   }
 }
 
-function beginStep(step: Step, execution: Execution): Promise<string | null> {
+function beginStep(step: Step, execution: Execution, beforeRetry?: () => Continuation): Promise<string | null> {
   execution.undo.begin(step);
   execution.journal.begin(step.id);
   setActivitySummary(step.title);
-  return runUntilResolved(step.id, step.title, allowedFor(step), execution, step.run);
+  return runUntilResolved(step.id, step.title, allowedFor(step), execution, step.run, beforeRetry);
 }
 
 /** `detail` is null if an operator skipped the step. */
@@ -95,6 +101,7 @@ export async function runUntilResolved<T>(
   allowed: readonly Decision[],
   { gate, journal }: Pick<Execution, 'gate' | 'journal'>,
   run: () => Promise<T>,
+  beforeRetry?: () => Continuation,
 ): Promise<T | null> {
   for (;;) {
     try {
@@ -104,6 +111,8 @@ export async function runUntilResolved<T>(
       journal.note(`${title} failed: ${failureFacts(error).message}`);
       if ((await gate.park(id, title, error, allowed)) === 'skip') return null;
       await gate.pass();
+      const continuation = beforeRetry?.();
+      if (continuation) await continuation;
     }
   }
 }

@@ -34,6 +34,8 @@ export interface JournalState {
   left: string[];
   operatorRequest: OperatorRequest | null;
   result: RecoveryResult | null;
+  /** Whether an operator or the parent has paused the recovery. */
+  paused?: boolean;
   /** The latest run of each child recovery; absent before the first. */
   children?: ChildRun[];
   /** Keys of the restore points that were restored and verified. */

@@ -5,7 +5,7 @@ import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import type { Code } from '../../errors/codes.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
 import { buildScenarioPlan, haveSameSteps, identifyWork } from './build-plan.ts';
-import { runUntilResolved } from './execute.ts';
+import { type Continuation, runUntilResolved } from './execute.ts';
 import { failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
 import { type ActivityCall, logActivities } from './legacy/activity-log.ts';
@@ -14,12 +14,15 @@ import { verifyOutcome } from './outcome.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 
-/** How a recovery relates to its parent's plan. */
-export interface ParentApproval {
+export interface PlanningOptions {
   /** Whether it has a parent. A client cannot fake this. */
   readonly isPart: boolean;
   /** The parent's approval covers this recovery and its data loss, whatever its plan is. */
   readonly agreed: boolean;
+  /** The plan that was approved before continue-as-new. */
+  readonly approved: PlanHashes | null;
+  /** Called before an assessment that an operator's retry or a changed plan has caused. May continue as new. */
+  readonly beforeRepeating: (approved: PlanHashes | null) => Continuation;
 }
 
 /** Assesses, plans and asks for approval, until a fresh assessment gives the approved plan. */
@@ -27,17 +30,17 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
   scenario: Scenario<Input, Facts, Work, Memory>,
   admitted: Admitted<Input>,
   run: RecoveryRun,
-  { isPart, agreed }: ParentApproval,
+  { isPart, agreed, approved: approvedEarlier, beforeRepeating }: PlanningOptions,
 ): Promise<{ work: Work } | { result: RecoveryResult }> {
   const { settings } = admitted;
-  let approved: PlanHashes | null = null;
+  let approved = approvedEarlier;
   let approvedFacts: Facts | undefined;
   for (;;) {
     run.journal.enter('assessing');
     await run.gate.pass();
     const context = run.context(settings);
     const assess = () => logActivities(() => scenario.assess(admitted, context, approvedFacts));
-    const assessed = await attempt(run, 'assess', 'Assessment', assess);
+    const assessed = await attempt(run, 'assess', 'Assessment', assess, () => beforeRepeating(approved));
     if ('ended' in assessed) return { result: assessed.ended };
     const { result: facts, calls } = assessed.value;
     const verdict = scenario.decide(admitted, facts, Date.now());
@@ -58,8 +61,9 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     const hashes: PlanHashes = await resolveHashes(scenario, round, approved);
     if (approved !== null && isSamePlan(approved, hashes)) return { work };
     const plan = { ...planned.plan, hash: hashes.shown };
-    if (approved !== null)
+    if (approved !== null) {
       run.journal.note('The cluster changed after the plan was approved, so a new plan was created');
+    }
     run.journal.adopt(plan);
     run.journal.note(`Reason: ${verdict.reason}`);
     // Checked before a dry run ends, so that it shows how the real run would end.
@@ -73,6 +77,9 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     run.journal.enter('awaiting-approval');
     const refused = await run.askFor();
     if (refused !== null) return { result: run.ending(refused.code, refused.message) };
+    // The first approval is confirmed in this run, which has the approved facts.
+    const continuation = approved === null ? null : beforeRepeating(hashes);
+    if (continuation !== null) await continuation;
     approved = hashes;
     approvedFacts = hashes.isReplayed ? undefined : facts;
   }
@@ -97,7 +104,7 @@ interface Round<Input extends RecoveryInput, Facts, Work> {
   readonly plan: Plan;
 }
 
-interface PlanHashes {
+export interface PlanHashes {
   /** The hash that an approver reads and sends. It is that of release 0.1.0 if the plan was first shown by that release. */
   readonly shown: string;
   /** The hash of this release; null if the plan has other steps than the one that `shown` stands for. */
@@ -159,18 +166,26 @@ export async function attempt<T>(
   id: string,
   title: string,
   call: () => Promise<T>,
+  beforeRetry?: () => Continuation,
 ): Promise<{ value: T } | { ended: RecoveryResult }> {
   setActivitySummary(title);
   let ended: RecoveryResult | null = null;
-  const value = await runUntilResolved<T | null>(id, title, ['retry', 'abort'], run, async () => {
-    try {
-      return await call();
-    } catch (error) {
-      const { ends, code, message, next } = failureFacts(error);
-      if (isCancellation(error) || !ends) throw error;
-      ended = run.ending(code, message, next);
-      return null;
-    }
-  });
+  const value = await runUntilResolved<T | null>(
+    id,
+    title,
+    ['retry', 'abort'],
+    run,
+    async () => {
+      try {
+        return await call();
+      } catch (error) {
+        const { ends, code, message, next } = failureFacts(error);
+        if (isCancellation(error) || !ends) throw error;
+        ended = run.ending(code, message, next);
+        return null;
+      }
+    },
+    beforeRetry,
+  );
   return ended === null ? { value: value as T } : { ended };
 }

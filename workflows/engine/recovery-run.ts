@@ -15,6 +15,7 @@ import { createBucketOutage } from './bucket-outage.ts';
 import { buildReport } from './build-report.ts';
 import type { Checkpoints } from './checkpoints/checkpoints.ts';
 import { ChildQuestions } from './child-questions.ts';
+import { getParentIdentity } from './child-recovery.ts';
 import { etaSeconds, lateSeconds } from './eta.ts';
 import type { EndedByStep } from './failure.ts';
 import { noteAbandonedAttempts } from './interceptors/abandoned-attempts.ts';
@@ -71,9 +72,7 @@ export class RecoveryRun {
     this.leased = input.cluster;
     this.journal = new Journal(carried ?? newJournal(Date.now()), Date.now, () => this.#publish());
     this.gate = new Gate(this.journal);
-    const { parent } = workflowInfo();
-    const whole = parent === undefined ? null : { workflowId: parent.workflowId, recoveryId: parent.runId };
-    this.acting = new ActorAuthenticator(this.identity, this.journal, () => this.settings, whole);
+    this.acting = new ActorAuthenticator(this.identity, this.journal, () => this.settings, getParentIdentity());
     this.answers = new Answers(this.gate, this.#parts, this.journal, this.acting);
     this.announcements = new Announcements(this.journal, () => this.#announced());
     this.journal.state.takenMessages ??= [];

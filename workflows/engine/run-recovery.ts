@@ -9,7 +9,6 @@ import {
   CancellationScope,
   ContinueAsNew,
   condition,
-  continueAsNew,
   isCancellation,
   workflowInfo,
 } from '@temporalio/workflow';
@@ -17,12 +16,12 @@ import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts'
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { memoLimits } from '../../contracts/recovery/search-attributes.ts';
 import { reportFolder } from '../../contracts/recovery/stored-report.ts';
-import { checkFormat, formats } from '../../errors/formats.ts';
+import { checkFormat } from '../../errors/formats.ts';
 import { plural } from '../../lib/text.ts';
 import { isOutageAccepted, withSavedLocations } from './bucket-outage.ts';
-import type { ContinueAsNewState } from './carry.ts';
+import { type ContinueAsNewState, continueIfHistoryIsLong } from './carry.ts';
 import { Checkpoints, supersededFailure } from './checkpoints/checkpoints.ts';
-import { openingOf, resume, type TakenOver, takeOver } from './checkpoints/take-over.ts';
+import { openingOf, resume, takeOver } from './checkpoints/take-over.ts';
 import { executeSteps } from './execute.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
@@ -69,60 +68,59 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   run: RecoveryRun,
   carry: ContinueAsNewState | undefined,
 ): Promise<RecoveryResult> {
-  let admitted: Admitted<Input>;
+  const admission =
+    carry === undefined
+      ? await attempt(run, 'admit', 'Admission', () =>
+          admitRecovery({ slug: scenario.slug, input: input as unknown as Record<string, unknown> }),
+        )
+      : { value: carry.admitted };
+  if ('ended' in admission) return admission.ended;
+  const admitted = admission.value as Admitted<Input>;
+  run.admit(admitted, scenario.target(admitted.input), scenario.actsOn?.(admitted.input));
+  const executing = carry !== undefined && 'work' in carry ? carry : null;
+  const mayBeLost = carry === undefined && scenario.checkpointed && admitted.settings.checkpoints;
+  const taken = mayBeLost ? await takeOver(scenario, admitted, run) : null;
+  if (taken !== null && 'result' in taken) return taken.result;
   let work: Work;
   let memory: Memory;
-  let taken: TakenOver | null = null;
-  if (carry === undefined) {
-    const answer = await attempt(run, 'admit', 'Admission', () =>
-      admitRecovery({ slug: scenario.slug, input: input as unknown as Record<string, unknown> }),
-    );
-    if ('ended' in answer) return answer.ended;
-    admitted = answer.value as Admitted<Input>;
-    run.admit(admitted, scenario.target(admitted.input), scenario.actsOn?.(admitted.input));
-    const lost =
-      scenario.checkpointed && admitted.settings.checkpoints ? await takeOver(scenario, admitted, run) : null;
-    if (lost !== null && 'result' in lost) return lost.result;
-    taken = lost;
-    if (taken === null) {
-      // Only a workflow can start a child, so a client cannot use this to bypass approval.
-      const isPart = workflowInfo().parent !== undefined;
-      const agreed = await planAndApprove(scenario, admitted, run, {
-        isPart,
-        agreed: isPart && input.approval === 'automatic',
-      });
-      if ('result' in agreed) return agreed.result;
-      work = agreed.work;
-      memory = scenario.memory(work);
-    } else {
-      work = taken.basis.work as Work;
-      memory = taken.position.memory as Memory;
-      run.journal.state.effectsOf = taken.basis.effectsOf;
-      if (taken.basis.outcomeScope !== undefined) run.journal.state.outcomeScope = taken.basis.outcomeScope;
-    }
+  if (executing !== null) {
+    work = executing.work as Work;
+    memory = executing.memory as Memory;
+    run.scopes = executing.scopes;
+  } else if (taken !== null) {
+    work = taken.basis.work as Work;
+    memory = taken.position.memory as Memory;
+    run.journal.state.effectsOf = taken.basis.effectsOf;
+    if (taken.basis.outcomeScope !== undefined) run.journal.state.outcomeScope = taken.basis.outcomeScope;
   } else {
-    admitted = carry.admitted as Admitted<Input>;
-    run.admit(admitted, scenario.target(admitted.input), scenario.actsOn?.(admitted.input));
-    work = carry.work as Work;
-    memory = carry.memory as Memory;
-    run.scopes = carry.scopes;
+    // Only a workflow can start a child, so a client cannot use this to bypass approval.
+    const isPart = workflowInfo().parent !== undefined;
+    const agreed = await planAndApprove(scenario, admitted, run, {
+      isPart,
+      agreed: isPart && input.approval === 'automatic',
+      approved: carry !== undefined && 'approved' in carry ? carry.approved : null,
+      beforeRepeating: (approved) => continueIfHistoryIsLong(run, 'before-repeating', input, { admitted, approved }),
+    });
+    if ('result' in agreed) return agreed.result;
+    work = agreed.work;
+    memory = scenario.memory(work);
   }
 
   run.addition = () => scenario.report?.(work, memory, run.journal.state.startedAt) ?? {};
   const steps = scenario.steps(work, memory, run.context(admitted.settings));
   const undo = new UndoStack(
-    carry?.undo ?? taken?.position.undo ?? { registered: [], committed: null },
+    executing?.undo ?? taken?.position.undo ?? { registered: [], committed: null },
     steps,
     run.journal,
   );
-  if (carry === undefined) {
+  if (executing === null) {
     const refused = await acquireLease(scenario.scopes(work), run);
     if (refused !== null) return refused;
   }
   // A lost run's changes may be rolled back only after this run has acquired the scopes.
   run.undo = undo;
   if (run.journal.state.checkpoints !== undefined) {
-    const opening = carry === undefined ? openingOf(run, admitted.input, work, taken) : {};
+    const opening = executing === null ? openingOf(run, admitted.input, work, taken) : {};
     run.checkpoints = new Checkpoints(run, admitted.settings, { memory, undo: undo.record }, opening);
   }
   if (taken !== null) resume(taken, steps, undo, run);
@@ -134,21 +132,8 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     gate: run.gate,
     undo,
     checkpoints: run.checkpoints,
-    betweenSteps: async () => {
-      if (!workflowInfo().continueAsNewSuggested || run.checkpoints?.opened === false) return;
-      await condition(allHandlersFinished);
-      await run.announcements.handedOver();
-      const next: ContinueAsNewState = {
-        version: formats['recovery-state'].current,
-        journal: run.journal.state,
-        admitted,
-        work,
-        memory,
-        undo: undo.record,
-        scopes: run.scopes,
-      };
-      await continueAsNew<(input: Input, carry: ContinueAsNewState) => Promise<RecoveryResult>>(input, next);
-    },
+    atBoundary: (boundary) =>
+      continueIfHistoryIsLong(run, boundary, input, { admitted, work, memory, undo: undo.record, scopes: run.scopes }),
   });
 
   run.journal.enter('verifying');

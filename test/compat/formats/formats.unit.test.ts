@@ -167,10 +167,11 @@ describe('the state directory of `rekindle run`', () => {
 it.each([
   [
     'recovery-state',
-    () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 2 } as ContinueAsNewState),
+    () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 3 } as ContinueAsNewState),
+    3,
   ],
-  ['lease-state', () => clusterLease({ version: 2, cluster: 'prod', holdings: [] })],
-] as const)('a newer %s is refused by name before any activity runs', async (name, run) => {
+  ['lease-state', () => clusterLease({ version: 2, cluster: 'prod', holdings: [] }), 2],
+] as const)('a newer %s is refused by name before any activity runs', async (name, run, version) => {
   const activities = { answer: (activity: string) => Promise.reject(new Error(`${activity} was called`)) };
-  await expect(withActivities<unknown>(activities, run)).rejects.toThrow(`workflow test${refusalOf(name, 2)}`);
+  await expect(withActivities<unknown>(activities, run)).rejects.toThrow(`workflow test${refusalOf(name, version)}`);
 });

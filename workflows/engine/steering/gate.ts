@@ -19,7 +19,6 @@ import type { Journal } from '../journal.ts';
 export class Gate {
   readonly #journal: Journal;
   readonly #until: typeof condition;
-  #pausedBy: string | null = null;
   #approval: Approval | null = null;
   /** The plan that awaits approval. */
   #awaited: Extract<Question, { kind: 'approval' }> | null = null;
@@ -33,16 +32,16 @@ export class Gate {
   }
 
   get paused(): boolean {
-    return this.#pausedBy !== null;
+    return this.#journal.state.paused === true;
   }
 
   pause(actor: string): void {
-    this.#pausedBy = actor;
+    this.#journal.state.paused = true;
     this.#journal.note('Paused: the running step finishes, and the next one waits', actor);
   }
 
   resume(actor: string): void {
-    this.#pausedBy = null;
+    this.#journal.state.paused = false;
     this.#journal.note('Resumed', actor);
   }
 

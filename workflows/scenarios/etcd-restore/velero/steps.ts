@@ -7,6 +7,7 @@ import {
 } from '@temporalio/workflow';
 import type { ControlPlane } from '../../../../activities/etcd/cluster/contract.ts';
 import { detailOf, type RecoveryResult } from '../../../../contracts/recovery/result.ts';
+import { describeParent } from '../../../engine/child-recovery.ts';
 import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { findBackup, readVeleroSettings } from '../../../shared/velero/proxies.ts';
 import { type NamespaceRestoreInput, workflowId, workflowType } from '../../namespace-restore/contract.ts';
@@ -62,6 +63,7 @@ async function restoreWave(
   const restore = executeChild<(input: NamespaceRestoreInput) => Promise<RecoveryResult>>(workflowType, {
     workflowId: id,
     args: [input],
+    memo: describeParent(),
     cancellationType: ChildWorkflowCancellationType.WAIT_CANCELLATION_COMPLETED,
     parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,
   });
