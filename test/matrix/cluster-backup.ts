@@ -57,5 +57,6 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     createBackup: everyTime,
     waitBackup: everyTime,
     readBackupOutcome: everyTime,
+    waitSnapshotsSettled: everyTime,
   },
 };

@@ -62,6 +62,17 @@ export function waiting(limitSeconds: number): ActivityOptions {
   };
 }
 
+const maxPollSeconds = 600;
+
+/**
+ * The length of the next poll in a workflow's loop. Each poll adds events to the history, so the length doubles to stay near a twentieth of
+ * the time since `beganAt`: a wait of a day takes about 250 polls.
+ */
+export function getPollSeconds(firstSeconds: number, beganAt: number): number {
+  const doublings = Math.floor(Math.log2((Date.now() - beganAt) / 1000 / 20 / firstSeconds));
+  return Math.min(maxPollSeconds, firstSeconds * 2 ** Math.max(0, doublings));
+}
+
 /** Bulk writes, for which the API server gets 60 s instead of 15 s. */
 export function writingInBulk(limitSeconds: number): CallOptions {
   return { ...waiting(limitSeconds), inFlightMs: 65_000 };

@@ -22,6 +22,7 @@ import {
   summarizeSnapshots,
   surveyQueries,
   waitFetched,
+  waitSettled,
 } from './snapshot-search.ts';
 import { copyTags, recoveryResourceTags, recoveryTags, volumeCandidates, volumeQueries } from './tags.ts';
 
@@ -113,6 +114,9 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
       const shared = await region.snapshots({ owner: sharedBy, filters: {}, mostPages: maxSharedPages }, pace.signal());
       return { ...answer, shared: shared.toSorted(newestFirst).slice(0, maxSharedSnapshots) };
     },
+
+    /** Safe to retry: reads only, and the limit counts from the first attempt. Source: EC2 DescribeSnapshots. */
+    waitSnapshotsSettled: (input) => waitSettled(regions.region(input.region), input, pace),
 
     /** Safe to retry: reads only. Source: EC2 DescribeSnapshots, DescribeVolumes, all pages. */
     async surveySnapshots(input) {

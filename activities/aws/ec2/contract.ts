@@ -179,6 +179,12 @@ export interface SnapshotSurvey {
   readonly restored: readonly { readonly snapshotId: string; readonly recoveryId: string }[];
 }
 
+/** Snapshots that failed or do not exist are in neither list. */
+export interface SettledSnapshots {
+  readonly completed: readonly string[];
+  readonly pending: readonly string[];
+}
+
 /** `refused` needs an operator. Transient errors are thrown and retried. */
 export type Ec2DryRunResult =
   | { readonly outcome: 'accepted' }
@@ -215,6 +221,8 @@ export interface Ec2Activities {
   findSnapshots(input: SnapshotSearch): Promise<SnapshotSearchResult>;
   /** Lists the snapshots of many volumes, from any backup tool. */
   surveySnapshots(input: SnapshotSurveyInput): Promise<SnapshotSurvey>;
+  /** Waits until no snapshot is pending. Reaching the limit is a result, not an error. */
+  waitSnapshotsSettled(input: WaitSnapshotsInput): Promise<SettledSnapshots>;
   /** A dry run of CreateVolume, which checks the permission, zone, type and snapshot. */
   rehearseCreateVolume(input: CreateVolumeInput): Promise<Ec2DryRunResult>;
   /** Zones in which Fast Snapshot Restore is enabled for the snapshot. */
@@ -313,6 +321,7 @@ export const ec2Inputs = {
     namespaces: z.array(name).max(1_000),
     ...listingDepth,
   }),
+  waitSnapshotsSettled: z.strictObject({ region, snapshotIds: texts, limitSeconds: seconds }),
   findFastRestores: z.strictObject({ region, snapshotId: awsId }),
   rehearseSnapshotFetch: fetchSnapshot,
   startSnapshotFetch: fetchSnapshot,
@@ -334,6 +343,7 @@ export const ec2Inputs = {
 export type VolumeSearch = Input<typeof ec2Inputs.findVolumes>;
 export type SnapshotSearch = Input<typeof ec2Inputs.findSnapshots>;
 export type SnapshotSurveyInput = Input<typeof ec2Inputs.surveySnapshots>;
+export type WaitSnapshotsInput = Input<typeof ec2Inputs.waitSnapshotsSettled>;
 export type CreateVolumeInput = Input<typeof createVolume>;
 export type WaitVolumeInput = Input<typeof ec2Inputs.waitVolumeAvailable>;
 export type DeleteRecoveryVolumeInput = Input<typeof ec2Inputs.deleteRecoveryVolume>;

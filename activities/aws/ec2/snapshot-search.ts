@@ -3,16 +3,19 @@ import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { newestOfEach } from '../../../lib/newest-of-each.ts';
+import { plural } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type {
   FetchInput,
+  SettledSnapshots,
   SnapshotCandidate,
   SnapshotFacts,
   SnapshotMatch,
   SnapshotSearch,
   SnapshotSurveyInput,
   SurveyedSnapshot,
+  WaitSnapshotsInput,
 } from './contract.ts';
 import type { Ec2Region, Ec2Snapshot, SnapshotQuery } from './port.ts';
 import { claimTags, copyTags } from './tags.ts';
@@ -149,7 +152,7 @@ function toSurveyedSnapshot(snapshot: Ec2Snapshot): SurveyedSnapshot {
   };
 }
 
-/** A copy or an archive restore takes minutes to days. */
+/** A snapshot, a copy or an archive restore takes minutes to days. */
 const pauses = { firstMs: 500, longestMs: 30_000, perLook: 1 } as const;
 /** EC2 may not list a new copy at once. */
 const unlistedMs = 300_000;
@@ -185,6 +188,30 @@ export function waitFetched(
     return { missing: `${snapshotId}: ${tiering ?? `${state}, ${progressPercent ?? 0} % copied`}` };
   };
   return poll(pace, limitSeconds, 'not-yet', check, began, pauses);
+}
+
+/** Each poll asks only for the snapshots that are not completed yet. Throws if EC2 never answered. */
+export async function waitSettled(
+  region: Ec2Region,
+  { snapshotIds, limitSeconds }: WaitSnapshotsInput,
+  pace: ActivityRuntime,
+): Promise<SettledSnapshots> {
+  let last: SettledSnapshots | undefined;
+  const check = async () => {
+    const completed = new Set(last?.completed);
+    const queries = queriesById(snapshotIds.filter((id) => !completed.has(id)));
+    const found = (await Promise.all(queries.map((query) => region.snapshots(query, pace.signal())))).flat();
+    const listIds = (wanted: string) => found.filter(({ state }) => state === wanted).map((one) => one.snapshotId);
+    last = { completed: [...completed, ...listIds('completed')], pending: listIds('pending') };
+    if (last.pending.length === 0) return { done: last };
+    return { missing: `${last.pending.length} of ${plural(snapshotIds.length, 'snapshot')} still pending in EC2` };
+  };
+  try {
+    return await poll(pace, limitSeconds, 'not-yet', check, pace.began(), pauses);
+  } catch (error) {
+    if (last !== undefined && error instanceof RekindleError && error.code === 'not-yet') return last;
+    throw error;
+  }
 }
 
 export async function deleteCopies(

@@ -14,7 +14,7 @@ import { nameOf } from '../core/saved-objects.ts';
 import { storeList } from '../core/stored-list.ts';
 
 const pauseMs = 500;
-/** The minimum interval between progress results, to keep the workflow history small. */
+/** Progress ends a poll only after this time and a sixth of its limit, to keep the workflow history small. */
 const minProgressSeconds = 5;
 
 /** Polls until the Restore ends, makes progress or the timeout passes, and returns its state. */
@@ -25,12 +25,13 @@ export async function watchRestore(
 ): Promise<RestoreProgress> {
   const began = pace.now();
   const until = getWaitDeadline(pace, began, limitSeconds);
+  const minSeconds = Math.min(Math.max(minProgressSeconds, limitSeconds / 6), limitSeconds);
   for (;;) {
     const object = await tryReadRestore(cluster, { namespace, name }, pace);
     const waited = (pace.now() - began) / 1000;
     if (object !== null) {
       const progress = { ...restoreSummary(object), itemsRestored: object.status?.progress?.itemsRestored ?? 0 };
-      const further = seen !== progress.itemsRestored && waited >= Math.min(minProgressSeconds, limitSeconds);
+      const further = seen !== progress.itemsRestored && waited >= minSeconds;
       if (progress.standing === 'ended' || further || pace.now() >= until) return progress;
       pace.report(`Restore ${name}: ${progress.phase || 'not started'}, ${plural(progress.itemsRestored, 'item')}`);
     } else if (pace.now() >= until) {

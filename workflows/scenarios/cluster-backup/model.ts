@@ -117,6 +117,8 @@ export interface BackupStepState {
   outcome: BackupOutcome | null;
   /** The backup's EBS snapshots that are completed. */
   completedSnapshots: readonly string[];
+  /** Those that EC2 was still creating when the wait ended. */
+  pendingSnapshots?: readonly string[];
   /** PVCs (`namespace/name`) that are not in the backup because they were deleted after planning. */
   gone: readonly string[];
   /** Absent if no test was due. */

@@ -4,7 +4,7 @@ import type { OffsiteTarget } from '../../../activities/offsite/contract.ts';
 import type { Precondition, Verdict } from '../../../contracts/recovery/plan.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
-import { tryRead } from '../../engine/retries.ts';
+import { getPollSeconds, tryRead } from '../../engine/retries.ts';
 import { type Check, refuse, type ScenarioContext, type Step } from '../../engine/scenario.ts';
 import type { ClusterBackupInput } from './contract.ts';
 import type { BackupStepState, CopyPlanData, CopyResult, OffsiteFacts, OffsitePlan } from './model.ts';
@@ -23,7 +23,7 @@ import { check } from './safeguards.ts';
 const mostNamed = 20;
 /** After this many rounds the snapshots are large, and pauses keep the history short. */
 const roundsWithoutPause = 10;
-const pauseMs = 120_000;
+const firstPauseSeconds = 120;
 
 function describeDestination({ region, accountId }: Pick<OffsiteTarget, 'region' | 'accountId'>): string {
   return accountId === null ? region : `${region} of account ${accountId}`;
@@ -163,6 +163,7 @@ async function copyBackup(
   deadline: number,
   { recoveryId, report }: ScenarioContext,
 ) {
+  const beganAt = Date.now();
   for (let round = 1; ; round += 1) {
     const { total, pending, failed, failures } = await copyOffsiteSnapshots({ ...copy, recoveryId });
     if (pending === 0 && failed === 0) break;
@@ -173,7 +174,7 @@ async function copyBackup(
     const state = `${pending} of ${plural(total, 'snapshot')} still pending`;
     if (Date.now() >= deadline) return { because: state, next: 'Re-run with `copyOnly` to continue.' };
     report(`${copy.backup}: ${state}`);
-    if (round >= roundsWithoutPause) await sleep(pauseMs);
+    if (round >= roundsWithoutPause) await sleep(getPollSeconds(firstPauseSeconds, beganAt) * 1000);
   }
   await finishOffsiteCopy(copy);
   return null;

@@ -12,7 +12,7 @@ import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 export const limits = {
   /** A running Velero server responds within 2 s, unless it is busy with a large backup. */
   health: 15,
-  /** One polling round, after which the run reports the backup's progress. */
+  /** The first polls of a backup. */
   look: 15,
   /** Velero's own timeout for asynchronous plugin operations. */
   backup: 4 * 3_600,
@@ -35,10 +35,13 @@ export const { ensureVolumePolicy, ensureBackupSchedule, keepLastCopies, recordR
   proxyActivities<BackupActivities>(changing);
 export const { createBackup } = proxyActivities<VeleroActivities>(changing);
 /** Not retried by Temporal: the workflow polls again and reports progress in between. */
-export const { waitBackup } = proxyActivities<VeleroActivities>({
-  ...waiting(limits.look + margin),
-  retry: { maximumAttempts: 1 },
-});
+export const waitBackup: VeleroActivities['waitBackup'] = (input) =>
+  proxyActivities<VeleroActivities>({
+    ...waiting(input.limitSeconds + margin),
+    retry: { maximumAttempts: 1 },
+  }).waitBackup(input);
+/** The last poll of thousands of snapshots can take minutes under throttling. */
+export const { waitSnapshotsSettled } = proxyActivities<Ec2Activities>(waiting(limits.snapshots + 300));
 export const { readBucketProtection } = proxyActivities<S3Activities>(reading);
 export const { startKastenRun } = proxyActivities<KastenActivities>(changing);
 export const { watchKastenRun } = proxyActivities<KastenActivities>(waiting(limits.backup + margin));

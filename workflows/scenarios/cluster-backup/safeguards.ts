@@ -1,6 +1,7 @@
 /** Optional policy requirements: keeping the last good copy, a copy in another region, and Object Lock. */
 
-import { sleep } from '@temporalio/workflow';
+import { patched, sleep } from '@temporalio/workflow';
+import type { SettledSnapshots } from '../../../activities/aws/ec2/contract.ts';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
@@ -11,15 +12,14 @@ import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { listRestorePoints } from '../../shared/restore-points/list-restore-points.ts';
 import { explainUnsaved } from '../../shared/velero/coverage.ts';
 import type { BackupPlanData, BackupStepState } from './model.ts';
-import { findSnapshots, keepLastCopies, limits, readBucketProtection } from './proxies.ts';
+import { findSnapshots, keepLastCopies, limits, readBucketProtection, waitSnapshotsSettled } from './proxies.ts';
 
 const mostNamed = 20;
 
 /** The usable copies in the new backup, by `namespace/name` of the PVC. */
 export function savedClaims({ outcome, completedSnapshots }: BackupStepState): ReadonlyMap<string, SavedVolume> {
-  const usable = outcome?.volumes.filter(
-    (one) => explainUnsaved(one, outcome.backup.name, completedSnapshots) === null,
-  );
+  const completed = new Set(completedSnapshots);
+  const usable = outcome?.volumes.filter((one) => explainUnsaved(one, outcome.backup.name, completed) === null);
   return new Map(usable?.map((one) => [`${one.namespace}/${one.claim}`, one]));
 }
 
@@ -127,31 +127,23 @@ export function checkOffsiteCopies(
   };
 }
 
-const firstPauseMs = 5_000;
-const longestPauseMs = 60_000;
-
 /**
- * Waits until none of the backup's EBS snapshots is pending, or until the timeout, and returns the completed ones.
- * Velero's plugin does not wait for CreateSnapshot to finish, so a snapshot can stay `pending` for hours after the
- * backup.
+ * Waits until none of the backup's EBS snapshots is pending, or until the timeout. Velero's plugin does not wait for
+ * CreateSnapshot to finish, so a snapshot can stay `pending` for hours after the backup.
  */
-export async function waitForSnapshots(
-  region: string,
-  volumes: readonly SavedVolume[],
-  context: ScenarioContext,
-): Promise<string[]> {
-  const snapshotHandles = snapshotsOf(volumes);
-  if (snapshotHandles.length === 0) return [];
+export async function waitForSnapshots(region: string, volumes: readonly SavedVolume[]): Promise<SettledSnapshots> {
+  const snapshotIds = snapshotsOf(volumes);
+  if (snapshotIds.length === 0) return { completed: [], pending: [] };
   const deadline = Date.now() + limits.snapshots * 1000;
-  for (let pause = firstPauseMs; ; pause = Math.min(longestPauseMs, pause * 1.5)) {
-    const { candidates } = await findSnapshots({ region, snapshotHandles });
-    const pending = candidates.filter(({ state }) => state === 'pending');
-    if (pending.length === 0 || Date.now() >= deadline) {
-      return candidates.filter(({ state }) => state === 'completed').map(({ snapshotId }) => snapshotId);
-    }
-    context.report(`${pending.length} of ${plural(snapshotHandles.length, 'snapshot')} still pending in EC2`);
-    await sleep(pause);
+  // Earlier releases polled from the workflow. `patched` keeps its first answer, so each poll has its own ID.
+  for (let poll = 0; !patched(`snapshot-wait-in-activity-${poll}`); poll += 1) {
+    const { candidates } = await findSnapshots({ region, snapshotHandles: snapshotIds });
+    const listIds = (wanted: string) => candidates.filter(({ state }) => state === wanted).map((one) => one.snapshotId);
+    const found = { completed: listIds('completed'), pending: listIds('pending') };
+    if (found.pending.length === 0 || Date.now() >= deadline) return found;
+    await sleep('5 seconds');
   }
+  return waitSnapshotsSettled({ region, snapshotIds, limitSeconds: Math.max(0, (deadline - Date.now()) / 1000) });
 }
 
 /** The distinct EBS snapshot ids of the volumes, sorted. */

@@ -4,6 +4,7 @@ import type { BackupInventory, SavedVolume } from '../../../activities/velero/ba
 import { marks } from '../../../contracts/marks.ts';
 import { plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { BackupPlanData, BackupStepState, ClaimRoute } from './model.ts';
 import { offsiteSteps } from './offsite.ts';
@@ -76,7 +77,9 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
         const name = backupName(work, recoveryId, memory.attempt);
         const outcome = await readBackupOutcome({ ...place, name });
         memory.outcome = outcome;
-        memory.completedSnapshots = await waitForSnapshots(work.region, outcome.volumes, context);
+        const { completed, pending } = await waitForSnapshots(work.region, outcome.volumes);
+        memory.completedSnapshots = completed;
+        memory.pendingSnapshots = pending;
         // A PVC that is missing from the backup may have been deleted after planning.
         if (listPvcsNotInBackup(work.claims, outcome.volumes).length > 0) {
           memory.gone = listDeletedPvcs(
@@ -149,11 +152,12 @@ interface AwaitedBackup {
  */
 async function awaitBackup(backup: AwaitedBackup, context: ScenarioContext): Promise<BackupSummary> {
   const { cluster, veleroNamespace, name } = backup;
-  const deadline = Date.now() + limits.backup * 1000;
+  const beganAt = Date.now();
+  const deadline = beganAt + limits.backup * 1000;
   let last = '';
   for (;;) {
     try {
-      return await waitBackup({ cluster, veleroNamespace, name, limitSeconds: limits.look });
+      return await waitBackup({ cluster, veleroNamespace, name, limitSeconds: getPollSeconds(limits.look, beganAt) });
     } catch (error) {
       if (isCancellation(error)) throw error;
       const { code, message } = failureFacts(error);

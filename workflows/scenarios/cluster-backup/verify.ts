@@ -1,9 +1,11 @@
+import type { SettledSnapshots } from '../../../activities/aws/ec2/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
-import { plural } from '../../../lib/text.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import type { Check } from '../../engine/scenario.ts';
-import { explainUnsaved } from '../../shared/velero/coverage.ts';
+import { explainUnsaved, indexByPvc } from '../../shared/velero/coverage.ts';
 import type { BackupPlanData, BackupStepState } from './model.ts';
 import { offsiteChecks } from './offsite.ts';
+import { limits } from './proxies.ts';
 import { restoreTestChecks } from './restore-test.ts';
 import { requiredChecks } from './safeguards.ts';
 
@@ -15,9 +17,10 @@ const orphanedPvAdvice =
 
 export function verify(work: BackupPlanData, memory: BackupStepState): readonly Check[] {
   const namespaces = [...new Set(work.claims.map(({ namespace }) => namespace))].sort();
+  const snapshots = { completed: new Set(memory.completedSnapshots), pending: new Set(memory.pendingSnapshots) };
   return [
     checkBackupStatus(work, memory),
-    ...namespaces.map((namespace) => checkPvcProtection(namespace, work, memory)),
+    ...namespaces.map((namespace) => checkPvcProtection(namespace, work, memory, snapshots)),
     ...offsiteChecks(work, memory),
     ...requiredChecks(work, memory),
     ...restoreTestChecks(memory),
@@ -70,11 +73,19 @@ function describeMessages(sort: string, count: number, messages: readonly string
   return [`${plural(Math.max(count, messages.length), sort)}${shown === '' ? '' : `: ${shown}`}`];
 }
 
-const next =
+const pendingAdvice =
+  'EC2 is still creating the snapshot. The backup can restore the PVC once `aws ec2 describe-snapshots` reports it as completed.';
+
+const unprotectedAdvice =
   "Create a VolumeSnapshotClass for the driver, install Velero's node agent, or back up the data another way. Until then it is lost if the cluster fails.";
 
 /** Checks that every covered PVC of the namespace has a usable copy, and names those that do not. */
-function checkPvcProtection(namespace: string, { claims }: BackupPlanData, memory: BackupStepState): Check {
+function checkPvcProtection(
+  namespace: string,
+  { claims }: BackupPlanData,
+  { outcome, gone }: BackupStepState,
+  { completed, pending }: Record<keyof SettledSnapshots, ReadonlySet<string>>,
+): Check {
   const about = {
     claim: 'consistent',
     target: `PVCs in namespace ${namespace}`,
@@ -83,21 +94,29 @@ function checkPvcProtection(namespace: string, { claims }: BackupPlanData, memor
   return {
     ...about,
     run: async (): Promise<Evidence> => {
-      const { outcome, completedSnapshots, gone } = memory;
       if (outcome === null) return { ...about, outcome: 'unknown', detail: 'the content of the backup was not read' };
       const planned = claims.filter((claim) => claim.namespace === namespace);
       const own = planned.filter(({ name }) => !gone.includes(`${namespace}/${name}`));
+      const volumes = outcome.volumes.filter((volume) => volume.namespace === namespace);
+      const byPvc = indexByPvc(volumes);
       const unprotected = own.flatMap(({ name, why }) => {
-        const saved = outcome.volumes.find((volume) => volume.namespace === namespace && volume.claim === name);
-        const reason = explainUnsaved(saved, outcome.backup.name, completedSnapshots);
-        return reason === null ? [] : [`${name} (${why ?? reason})`];
+        const saved = byPvc.get(`${namespace}/${name}`);
+        const isPending = pending.has(saved?.handle ?? '');
+        const reason = isPending
+          ? `snapshot ${saved?.handle} is still pending after ${duration(limits.snapshots)}`
+          : explainUnsaved(saved, outcome.backup.name, completed);
+        return reason === null ? [] : [{ text: `${name} (${why ?? reason})`, isPending }];
       });
       if (unprotected.length > 0) {
-        const shown = unprotected.slice(0, mostNamed).join('; ');
+        const shown = unprotected
+          .slice(0, mostNamed)
+          .map(({ text }) => text)
+          .join('; ');
         const detail = `${unprotected.length} of ${plural(own.length, 'PVC')} unprotected: ${shown}`;
+        const next = unprotected.every(({ isPending }) => isPending) ? pendingAdvice : unprotectedAdvice;
         return { ...about, outcome: 'disproved', detail, next };
       }
-      const handles = outcome.volumes.filter((volume) => volume.namespace === namespace).map(({ handle }) => handle);
+      const handles = volumes.map(({ handle }) => handle);
       const saved =
         own.length === 0
           ? 'no PVC remains'

@@ -3,14 +3,14 @@ import { condition, isCancellation } from '@temporalio/workflow';
 import type { PauseInput, Reconciler } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeExternalManager, recordRevert } from '../../shared/volumes/paused-workloads.ts';
 import { endedHolders, findRevertedPauses, pauseReconcilers, resumeReconcilers } from '../../shared/volumes/proxies.ts';
 import { listWithRest } from './held-back.ts';
 import type { RestorePlanData, RestoreStepState } from './model.ts';
 
-/** Each check adds events to the history, so the interval grows with the duration of the step. */
-const checkInterval = { minMs: 3_000, maxMs: 30_000, perElapsed: 0.05 } as const;
+const firstCheckSeconds = 3;
 
 function describeAll(reconcilers: readonly Reconciler[]): string {
   const names = reconcilers.slice(0, 20).map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`);
@@ -85,9 +85,8 @@ async function runWatched(step: Step, input: PauseInput, memory: RestoreStepStat
     context.report(finding);
   };
   const watch = async () => {
-    const { minMs, maxMs, perElapsed } = checkInterval;
-    const began = Date.now();
-    const getInterval = () => Math.min(maxMs, Math.max(minMs, Math.round((Date.now() - began) * perElapsed)));
+    const beganAt = Date.now();
+    const getInterval = () => getPollSeconds(firstCheckSeconds, beganAt) * 1000;
     while (memory.reverted === undefined && !(await condition(() => hasEnded, getInterval()))) await check();
   };
   // If this fails, the check after the step still runs.

@@ -3,6 +3,7 @@ import type { RestoreProgress } from '../../../activities/restore/core/contract.
 import { failureDetails } from '../../../errors/advice.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { duration, plural } from '../../../lib/text.ts';
+import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createRestore, limits, watchRestore } from '../../shared/velero/proxies.ts';
 import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
@@ -67,14 +68,15 @@ async function waitForRestore(
 ): Promise<RestoreProgress> {
   let lastCount: number | null = null;
   let phase = '';
-  let progressAt = Date.now();
+  const beganAt = Date.now();
+  let progressAt = beganAt;
   for (;;) {
     const progress: RestoreProgress = await watchRestore({
       cluster,
       veleroNamespace,
       name,
       seen: lastCount,
-      limitSeconds: lastCount === null ? 2 : limits.watch,
+      limitSeconds: lastCount === null ? 2 : getPollSeconds(limits.watch, beganAt),
     });
     if (progress.standing === 'ended') return progress;
     const { itemsRestored } = progress;

@@ -116,6 +116,6 @@ function checkCopy(
   if (snapshots.kind === 'silence' && saved?.succeeded === true && handle.startsWith('snap-')) {
     return unknown(`its snapshot could not be looked up in EC2 (${snapshots.because})`, snapshots.next);
   }
-  const why = explainUnsaved(saved, name, completed.has(handle) ? [handle] : []);
+  const why = explainUnsaved(saved, name, completed);
   return why === null ? yes : no(why, inBackup);
 }

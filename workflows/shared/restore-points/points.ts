@@ -72,7 +72,7 @@ function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<stri
   const own = facts.standing.claims.find((one) => one.namespace === namespace && one.name === claim);
   const files = method === 'file-system' || moved;
   const because =
-    explainUnsaved(volume, backup, []) ??
+    explainUnsaved(volume, backup, new Set()) ??
     (files ? bucketObstacle(backup, facts) : source === undefined ? null : backupObstacle(source));
   return [
     {

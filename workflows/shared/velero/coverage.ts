@@ -5,6 +5,7 @@ import type {
   ScopeClaim,
 } from '../../../activities/velero/backup/contract.ts';
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
 
 /** The backup coverage of one namespace. */
@@ -52,6 +53,8 @@ export function findCoveringBackups({ namespaces, backups }: BackupInventory): R
 export function computeCoverage(sources: CoverageSources, now: number): NamespaceCoverage[] {
   const { standing } = sources;
   const covering = findCoveringBackups(standing);
+  const claimsOf = groupBy(standing.claims, ({ namespace }) => namespace);
+  const explainUnprotected = createProtectionCheck(sources);
   return standing.namespaces.map((namespace) => {
     const name = covering.get(namespace) ?? null;
     const backup = standing.backups.find((one) => one.name === name);
@@ -60,9 +63,9 @@ export function computeCoverage(sources: CoverageSources, now: number): Namespac
       (schedule) =>
         !schedule.paused && schedule.narrowedTo === null && includesNamespace(schedule.namespaces, namespace),
     );
-    const claims = standing.claims.filter((claim) => claim.namespace === namespace);
+    const claims = claimsOf.get(namespace) ?? [];
     const unprotected = claims.flatMap((claim) => {
-      const why = explainUnprotected(claim, name, sources);
+      const why = explainUnprotected(claim, name);
       return why === null ? [] : [{ claim: claim.name, why }];
     });
     return {
@@ -77,24 +80,32 @@ export function computeCoverage(sources: CoverageSources, now: number): Namespac
   });
 }
 
-function explainUnprotected(claim: ScopeClaim, backup: string | null, sources: CoverageSources): string | null {
-  if (backup === null) return 'no completed backup contains its namespace';
-  const volumes = sources.saved[backup];
-  if (volumes === undefined || volumes === null) return `the volume information of ${backup} could not be read`;
-  const saved = volumes.find(({ namespace, claim: name }) => namespace === claim.namespace && name === claim.name);
-  return explainUnsaved(saved, backup, sources.completedSnapshots);
+function createProtectionCheck(sources: CoverageSources): (claim: ScopeClaim, backup: string | null) => string | null {
+  const completed = new Set(sources.completedSnapshots);
+  const saved = new Map(Object.entries(sources.saved).map(([name, volumes]) => [name, volumes && indexByPvc(volumes)]));
+  return ({ namespace, name }, backup) => {
+    if (backup === null) return 'no completed backup contains its namespace';
+    const volumes = saved.get(backup);
+    if (!volumes) return `the volume information of ${backup} could not be read`;
+    return explainUnsaved(volumes.get(`${namespace}/${name}`), backup, completed);
+  };
+}
+
+/** By `namespace/name`. The first entry of a PVC wins. */
+export function indexByPvc(volumes: readonly SavedVolume[]): ReadonlyMap<string, SavedVolume> {
+  return new Map(volumes.toReversed().map((volume) => [`${volume.namespace}/${volume.claim}`, volume]));
 }
 
 /** Why a PVC has no usable copy in a backup, or null. An EBS snapshot counts only if EC2 reports it completed. Pure. */
 export function explainUnsaved(
   saved: SavedVolume | undefined,
   backup: string,
-  completedSnapshots: readonly string[],
+  completedSnapshots: ReadonlySet<string>,
 ): string | null {
   if (saved === undefined) return `${backup} does not contain its volume`;
   if (!saved.succeeded) return `no snapshot in ${backup}: ${saved.reason ?? 'no reason given'}`;
   const { handle } = saved;
-  if (handle?.startsWith('snap-') === true && !completedSnapshots.includes(handle)) {
+  if (handle?.startsWith('snap-') === true && !completedSnapshots.has(handle)) {
     return `${backup} refers to snapshot ${handle}, which is missing or incomplete in EC2`;
   }
   return null;

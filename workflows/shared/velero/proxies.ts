@@ -17,7 +17,7 @@ export const limits = {
   terminating: 60,
   /** EC2 detaches a volume in seconds. A volume on a dead node is force-detached after six minutes. */
   leavingVolumes: 480,
-  /** One poll of a Restore: short enough to show progress, long enough to keep the history to a few hundred events. */
+  /** The first polls of a Restore. */
   watch: 30,
   /** Velero waits up to 10 minutes for one item. After this long without progress, the step waits for an operator. */
   stall: 900,
@@ -45,7 +45,8 @@ export const { holdWebhooks, saveReplaced, removeReplaced, putResourceModifiers 
   proxyActivities<RestoreActivities>(changing);
 export const { releaseWebhooks, putBackReplaced, removeResourceModifiers } =
   proxyActivities<RestoreActivities>(undoing);
-export const { watchRestore } = proxyActivities<RestoreActivities>(waiting(limits.watch + margin));
+export const watchRestore: RestoreActivities['watchRestore'] = (input) =>
+  proxyActivities<RestoreActivities>(waiting(Math.max(limits.watch, input.limitSeconds) + margin)).watchRestore(input);
 export const { settleRestores } = proxyActivities<RestoreActivities>(waiting(limits.settle + margin));
 export const { reserveVolumes, applyObjects, linkOwners } = proxyActivities<RestoreActivities>(
   writingInBulk(limits.applying),

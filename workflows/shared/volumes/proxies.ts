@@ -29,7 +29,7 @@ export const limits = {
   database: 180,
   /** A restore from the archive tier takes up to 72 hours. */
   fetch: 73 * 3_600,
-  /** One poll of a restore into a scratch namespace, after which progress is reported. */
+  /** The first polls of a restore into a scratch namespace. */
   stagingLook: 60,
   /** Velero's own timeout for starting a data mover. */
   stagingStall: 1_800,
@@ -90,5 +90,6 @@ export const { findClaimCopies, readClaimShape, findMissingStagingRights } =
   proxyActivities<StagingActivities>(shortReadOptions);
 export const { findMirroredPools } = proxyActivities<BackupToolActivities>(shortReadOptions);
 export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivities>(changing);
-export const { watchStaging } = proxyActivities<StagingActivities>(waiting(5 * limits.stagingLook));
+export const watchStaging: StagingActivities['watchStaging'] = (input) =>
+  proxyActivities<StagingActivities>(waiting(input.limitSeconds + 4 * limits.stagingLook)).watchStaging(input);
 export const { removeStaging } = proxyActivities<StagingActivities>(undoing);

@@ -5,6 +5,7 @@ import type { StagingInput, StagingState, StagingTarget } from '../../../activit
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import { duration } from '../../../lib/text.ts';
 import { EndedByStep } from '../../engine/failure.ts';
+import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, StepUndo } from '../../engine/scenario.ts';
 import { limits, removeStaging, startStaging, watchStaging } from './proxies.ts';
 
@@ -23,9 +24,10 @@ export async function stageCopy(
   { report }: Pick<ScenarioContext, 'report'>,
 ): Promise<StagingState> {
   await startStaging(input);
-  let [shown, changedAt] = ['', Date.now()];
+  const beganAt = Date.now();
+  let [shown, changedAt] = ['', beganAt];
   for (;;) {
-    const state = await watchStaging({ ...input, limitSeconds: limits.stagingLook });
+    const state = await watchStaging({ ...input, limitSeconds: getPollSeconds(limits.stagingLook, beganAt) });
     if (state.outcome !== 'running') return state;
     if (state.detail !== shown) [shown, changedAt] = [state.detail, Date.now()];
     report(shown);

@@ -4,7 +4,7 @@ import { changing, reading, undoing, waiting } from '../../../engine/retries.ts'
 
 /** Timeouts, in seconds. */
 export const limits = {
-  /** One poll of an action. A restore of several hours adds a few thousand history events. */
+  /** The first polls of an action. */
   watch: 60,
   /** K10's percentage does not change while it fills a large volume. After an hour the step waits for an operator. */
   stall: 3_600,
@@ -14,5 +14,6 @@ export const limits = {
 
 export const { surveyKastenRestore, findKastenRestored } = proxyActivities<KastenRestoreActivities>(reading);
 export const { startKastenRestore } = proxyActivities<KastenRestoreActivities>(changing);
-export const { watchKastenRestore } = proxyActivities<KastenRestoreActivities>(waiting(5 * limits.watch));
+export const watchKastenRestore: KastenRestoreActivities['watchKastenRestore'] = (input) =>
+  proxyActivities<KastenRestoreActivities>(waiting(input.limitSeconds + 4 * limits.watch)).watchKastenRestore(input);
 export const { cancelKastenRestore } = proxyActivities<KastenRestoreActivities>(undoing);

@@ -1,5 +1,6 @@
 import type { ActionInput, ActionState, ChosenPoint, Presence } from '../../../../activities/kasten/contract.ts';
 import { duration, plural } from '../../../../lib/text.ts';
+import { getPollSeconds } from '../../../engine/retries.ts';
 import type { Check, ScenarioContext, Step, StepUndo } from '../../../engine/scenario.ts';
 import { buildListInput } from '../direct-steps.ts';
 import type { CheckResult } from '../evaluate-evidence.ts';
@@ -63,9 +64,11 @@ async function waitForAction(
   context: ScenarioContext,
 ): Promise<ActionState> {
   let shown = '';
-  let changedAt = Date.now();
+  const beganAt = Date.now();
+  let changedAt = beganAt;
   for (;;) {
-    const current = await watchKastenRestore({ ...action, limitSeconds: shown === '' ? 2 : limits.watch });
+    const limitSeconds = shown === '' ? 2 : getPollSeconds(limits.watch, beganAt);
+    const current = await watchKastenRestore({ ...action, limitSeconds });
     if (current.ended) return current;
     const line = describeAction(action.name, current);
     if (line !== shown) changedAt = Date.now();
