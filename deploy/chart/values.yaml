@@ -39,6 +39,12 @@ worker:
     requests: { cpu: 250m, memory: 512Mi }
     limits: { memory: 1Gi }
   env: {}
+  # Pins each recovery to the workers that started it (docs/upgrading.md#side-by-side). Off while deploymentName is empty.
+  versioning:
+    deploymentName: ""
+    buildId: "" # default: the image's digest or tag
+    # Builds that still have running recoveries, such as {buildId: 0.2.0, image: "rekindle:0.2.0", replicas: 1}.
+    previous: []
   # Scales on the Temporal task queue backlog, which your metrics adapter must expose as an external metric.
   autoscaling:
     enabled: false

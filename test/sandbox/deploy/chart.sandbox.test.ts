@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { maxHoldMs } from '../../../activities/etcd/agent/host/restore-hold.ts';
+import { readEnvironment } from '../../../config/environment/environment.ts';
 import { parseInventory } from '../../../config/load.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -20,6 +21,7 @@ const programs = { helm: '', kubectl: '' };
 
 const prod = { kind: 'eks', eks: { name: 'acme-prod' }, region: 'us-east-1', buckets: { artefacts: 'artefacts' } };
 const least = { inventory: { clusters: { prod } } };
+const versioning = { deploymentName: 'rekindle', previous: [{ buildId: '0.2.0', image: 'rekindle:0.2.0' }] };
 /** Everything that a value switches on. */
 const most = {
   ...least,
@@ -27,7 +29,7 @@ const most = {
   credentials: { secretProviderClass: 'rekindle', kubeconfig: 'kubeconfig', clientCa: 'clients-ca.crt' },
   serviceAccount: { annotations: { 'eks.amazonaws.com/role-arn': 'arn:aws:iam::123456789012:role/rekindle' } },
   rbac: { features, veleroNamespace: namespace },
-  worker: { clusters: ['prod', 'dr'], autoscaling: { enabled: true } },
+  worker: { clusters: ['prod', 'dr'], autoscaling: { enabled: true }, versioning },
   server: { enabled: true, tlsSecret: 'tls' },
   agent: { enabled: true, cluster: 'prod', env: { HTTPS_PROXY: 'http://proxy.example.com:3128' } },
   networkPolicy: { from: [{ namespaceSelector: { matchLabels: { team: 'platform' } } }] },
@@ -71,6 +73,35 @@ describe('the chart', () => {
 
   it('gives workers their clusters', () => {
     expect(render(most).printed).toContain('args: [worker, "--clusters=prod,dr"]');
+  });
+
+  const listDeployments = (values: object) =>
+    parseAllDocuments(render(values).printed)
+      .map((one) => one.toJS())
+      .filter((one) => one?.kind === 'Deployment' && one.metadata.name.includes('worker'));
+
+  it('keeps the name and selector of unversioned workers', () => {
+    const [worker, ...others] = listDeployments(least);
+    expect([worker.metadata.name, others]).toEqual(['rekindle-worker', []]);
+    expect(Object.keys(worker.spec.selector.matchLabels)).toHaveLength(3);
+    expect(JSON.stringify(worker)).not.toContain('TEMPORAL_');
+  });
+
+  it('does not restart the workers of a previous build, and scales only the current one', () => {
+    const worker = { replicas: 1, versioning: { deploymentName: 'rekindle' } };
+    const [before] = listDeployments({ ...least, image: { tag: '0.2.0' }, worker });
+    const upgraded = { ...least, image: { tag: '0.3.0_RC1' }, worker: { versioning, autoscaling: { enabled: true } } };
+    const [current, previous] = listDeployments(upgraded);
+    expect(previous).toEqual(before);
+    expect(current.metadata.name).toBe('rekindle-worker-0-3-0-rc1');
+    expect(current.spec.selector).not.toEqual(previous.spec.selector);
+    const [{ env, image }] = current.spec.template.spec.containers;
+    const variables = Object.fromEntries(env.map(({ name, value }: Record<string, string>) => [name, value]));
+    expect([image, readEnvironment(variables).deployment]).toEqual([
+      'rekindle:0.3.0_RC1',
+      { deploymentName: 'rekindle', buildId: '0.3.0_RC1' },
+    ]);
+    expect(render(upgraded).printed).toContain(`kind: Deployment, name: ${current.metadata.name} }`);
   });
 
   it('gives agents their environment, the parent of their directories, and time to finish a restore', () => {
@@ -143,6 +174,16 @@ describe('the chart', () => {
       'a token for a server that is not scraped',
       { ...least, monitoring: { server: { tokenSecret: 'viewer' } } },
       'monitoring.podMonitor',
+    ],
+    [
+      'a previous build that is also the current one',
+      { ...least, image: { tag: '0.2.0' }, worker: { versioning } },
+      'used twice',
+    ],
+    [
+      'previous builds without a deployment name',
+      { ...least, worker: { versioning: { previous: versioning.previous } } },
+      'deploymentName',
     ],
     ['agents without their cluster', { ...least, agent: { enabled: true } }, 'agent.cluster'],
   ])('refuses %s, and names the field', (_what, values, named) => {
