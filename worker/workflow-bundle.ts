@@ -16,12 +16,6 @@ const recoveryInterceptors = [
   'interceptors/live-page.ts',
 ].map((file) => join(repository, 'workflows', 'engine', file));
 
-/**
- * The SDK records a stack trace for every promise by constructing `globalThis.Error`, and records none where that yields no stack. The bundle
- * keeps the real class under its name, so errors have their stacks: docs/decisions/workflow-bundle.md.
- */
-const withoutPromiseStacks = 'const Error = globalThis.Error; globalThis.Error = function () {};';
-
 /** Bundles a module's exports as workflows. `madeOf` lists the absolute paths of the source files. */
 export async function bundleWorkflows(
   workflowsPath: string,
@@ -49,7 +43,6 @@ export async function bundleWorkflows(
         ...plugins,
         {
           apply(compiler) {
-            new compiler.webpack.BannerPlugin({ banner: withoutPromiseStacks, raw: true }).apply(compiler);
             compiler.hooks.done.tap('inputs', ({ compilation }) => {
               madeOf = [...compilation.fileDependencies].filter((path) => /\.c?[jt]s$/.test(path)); // the list also has directories
             });

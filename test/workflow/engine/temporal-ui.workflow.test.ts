@@ -9,15 +9,16 @@ const address = inject('temporalAddress');
 
 const pageOf = async (handle: LadderHandle) => (await handle.query(workflowMetadataQuery)).currentDetails;
 
-it('the page shows the step under way and then the result, and no stack is kept for a promise', async () => {
+it('the page shows the step under way and then the result, and the Call Stack tab shows where it waits', async () => {
   const [world, second] = [new LadderWorld(), barrier()];
   world.onClimb = (rung) => (rung === 'two' ? second.wait() : undefined);
   await withLadder(address, world, async (start) => {
     const handle = await start();
     await second.arrived;
     expect(await pageOf(handle)).toMatch(/done \| Climb one .*\n.*running \| Climb two/);
-    expect(await handle.query('__stack_trace')).toBe('');
+    const stack = await handle.query('__stack_trace');
     second.open();
+    expect(stack).toContain('at run (test/workflow/engine/ladder.ts:');
     await handle.result();
     expect(await pageOf(handle)).toContain('**Recovered.**');
   });
