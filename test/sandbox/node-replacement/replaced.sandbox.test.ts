@@ -158,7 +158,19 @@ describe('dead nodes', () => {
     for (const action of ['CreateOrUpdateTags', 'UpdateAutoScalingGroup', 'TerminateInstanceInAutoScalingGroup']) {
       rules.push(await access.front.loseReply({ ...target, action, remaining: 1 }));
     }
-    expect(await resultOf(await start(mending))).toMatchObject({ status: 'recovered' });
+    const handle = await start(mending);
+    const result = await resultOf(handle);
+    // On a busy machine, the group's replacement can be Ready before the throttled assessment ends.
+    const { startedAt, timeline } = await handle.query(progressQuery);
+    const assessedAt = timeline.find(({ what }) => /^(Plan|Nothing to do)/.test(what))?.at ?? startedAt;
+    const readyInTime = (await mending.nodes()).filter(({ status }) =>
+      status?.conditions?.some(
+        ({ type, status, lastTransitionTime = Number.NaN }) =>
+          type === 'Ready' && status === 'True' && new Date(lastTransitionTime).getTime() <= assessedAt,
+      ),
+    );
+    const isRepaired = readyInTime.length === mending.instances.length;
+    expect(isRepaired ? ['recovered', 'nothing-to-do'] : ['recovered']).toContain(result.status);
     // The group may have been the first to end the instance: then the reply to our own end of it was never lost.
     const unused = (await access.front.faults()).rules.map(({ id }) => id);
     expect(unused).not.toContain(rules[0]?.id);

@@ -72,6 +72,8 @@ export async function watchWithPrometheus({ folder, ports, jobs, webhook }: Watc
       `--config.file=${scraping}`,
       `--storage.tsdb.path=${join(folder, 'prometheus')}`,
       `--web.listen-address=127.0.0.1:${prometheus}`,
+      // An alert that fires before Alertmanager listens is otherwise sent again only after a minute.
+      '--rules.alert.resend-delay=1s',
     ]),
   ];
   return async () => {
