@@ -1,4 +1,4 @@
-import { CancellationScope, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, CancelledFailure, condition, patched, workflowInfo } from '@temporalio/workflow';
 import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
@@ -39,6 +39,14 @@ import { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 import { problemsOf } from './verify.ts';
 
+const cancelEndsQuestions = 'cancel-ends-questions';
+
+/** An activity that times out after a cancel fails with its timeout. That must not page an operator. */
+function stopAskingWhenCancelled(): void {
+  if (CancellationScope.current().consideredCancelled && patched(cancelEndsQuestions))
+    throw new CancelledFailure('cancelled before an operator was asked');
+}
+
 /** One running recovery: its journal, gate and cancellation scope, and the views of them that clients query. */
 export class RecoveryRun {
   readonly identity: RecoveryIdentity;
@@ -71,7 +79,7 @@ export class RecoveryRun {
     this.#input = input;
     this.leased = input.cluster;
     this.journal = new Journal(carried ?? newJournal(Date.now()), Date.now, () => this.#publish());
-    this.gate = new Gate(this.journal);
+    this.gate = new Gate(this.journal, condition, stopAskingWhenCancelled);
     this.acting = new ActorAuthenticator(this.identity, this.journal, () => this.settings, getParentIdentity());
     this.answers = new Answers(this.gate, this.#parts, this.journal, this.acting);
     this.announcements = new Announcements(this.journal, () => this.#announced());
@@ -163,6 +171,16 @@ export class RecoveryRun {
     if (entryOf(code).kind === 'refusal' && state.problems.length === 0) return this.ending(code, message, next);
     state.problems.push({ code, target, message, next }, ...problemsOf(evidence));
     return { status: 'partial', problems: [...state.problems] };
+  }
+
+  /** A wait that the cancel has interrupted is over, so clients must not report it during the rollback. */
+  beginRollback(): void {
+    const { state } = this.journal;
+    if (state.standstill !== null && patched(cancelEndsQuestions)) {
+      state.standstill = null;
+      state.operatorRequest = null;
+    }
+    this.journal.enter('undoing');
   }
 
   over(): boolean {

@@ -178,7 +178,7 @@ function getAncestors(): { readonly within?: readonly string[] } {
 
 /** Rolls back and closes a run that was cancelled, aborted or failed. */
 async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryResult> {
-  run.journal.enter('undoing');
+  run.beginRollback();
   const { checkpoints } = run;
   if (checkpoints !== null) await bestEffort(run, 'Save the checkpoint', () => checkpoints.undoing());
   const error = checkpoints?.superseded ? supersededFailure() : cause;

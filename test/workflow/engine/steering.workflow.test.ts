@@ -7,7 +7,7 @@ import {
   reportQuery,
   resumeUpdate,
 } from '../../../contracts/recovery/messages.ts';
-import { barrier, fail, LadderWorld, progressUntil, withLadder } from './ladder-run.ts';
+import { barrier, fail, type LadderHandle, LadderWorld, progressUntil, withLadder } from './ladder-run.ts';
 
 const address = inject('temporalAddress');
 
@@ -237,5 +237,42 @@ it('four-eyes approval of a child recovery applies to the requester of its paren
     await approve(parent, 'kim', '2');
     expect(await child.result()).toMatchObject({ status: 'recovered' });
     expect(await parent.result()).toMatchObject({ status: 'recovered' });
+  });
+});
+
+describe('after a cancel, the recovery waits for no operator', () => {
+  async function cancelAndWatch(world: LadderWorld, handle: LadderHandle, afterCancel = () => {}) {
+    const rollback = barrier();
+    world.onDescend = rollback.wait;
+    await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'jo' }] });
+    afterCancel();
+    await rollback.arrived;
+    const progress = await progressUntil(handle, () => true);
+    rollback.open();
+    expect(await handle.result()).toMatchObject({ status: 'cancelled', left: [] });
+    expect(progress).toMatchObject({ phase: 'undoing', standstill: null, operatorRequest: null });
+    return progress.timeline.map(({ what }) => what).join('\n');
+  }
+
+  it('if a step was waiting for one', async () => {
+    const world = new LadderWorld();
+    world.onClimb = () => Promise.reject(fail('forbidden', 'no'));
+    await withLadder(address, world, async (start) => {
+      const handle = await start();
+      await progressUntil(handle, ({ standstill }) => standstill === 'needs-operator');
+      await cancelAndWatch(world, handle);
+    });
+  });
+
+  it('if the running step then fails', async () => {
+    const [world, step] = [new LadderWorld(), barrier()];
+    world.onClimb = () => step.wait().then(() => Promise.reject(fail('forbidden', 'no')));
+    await withLadder(address, world, async (start) => {
+      const handle = await start();
+      await step.arrived;
+      const timeline = await cancelAndWatch(world, handle, step.open);
+      expect(timeline).toContain('Climb one failed: no');
+      expect(timeline).not.toContain('needs an operator');
+    });
   });
 });

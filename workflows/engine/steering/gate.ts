@@ -19,6 +19,7 @@ import type { Journal } from '../journal.ts';
 export class Gate {
   readonly #journal: Journal;
   readonly #until: typeof condition;
+  readonly #beforeAsking: () => void;
   #approval: Approval | null = null;
   /** The plan that awaits approval. */
   #awaited: Extract<Question, { kind: 'approval' }> | null = null;
@@ -26,9 +27,11 @@ export class Gate {
   /** Concurrent steps ask one question at a time. */
   #isAsking = false;
 
-  constructor(journal: Journal, until: typeof condition = condition) {
+  /** @param beforeAsking - throws if no question may be asked */
+  constructor(journal: Journal, until: typeof condition = condition, beforeAsking: () => void = () => {}) {
     this.#journal = journal;
     this.#until = until;
+    this.#beforeAsking = beforeAsking;
   }
 
   get paused(): boolean {
@@ -85,6 +88,7 @@ export class Gate {
   ): Promise<Approval | null> {
     if (plan === null) throw new Error('there is no plan to approve');
     while (this.#isAsking) await this.#until(() => !this.#isAsking);
+    this.#beforeAsking();
     this.#isAsking = true;
     this.#approval = null;
     this.#awaited = { kind: 'approval', since: this.#journal.now(), plan, fourEyes };
@@ -119,6 +123,7 @@ export class Gate {
   async park(stepId: string, title: string, error: unknown, allowed: readonly Decision[]): Promise<'retry' | 'skip'> {
     const { code, message, next } = failureFacts(error);
     while (this.#isAsking) await this.#until(() => !this.#isAsking);
+    this.#beforeAsking();
     this.#isAsking = true;
     this.#decision = null;
     this.#journal.note(`${title} needs an operator: ${code}: ${message}`);
