@@ -32,7 +32,8 @@ export function interceptors(): WorkflowInterceptors {
           const { limitSeconds = 0 } = input.args[0] as { limitSeconds?: number };
           try {
             const result = await next(input);
-            if ((result as { pending?: unknown[] } | undefined)?.pending?.length) offsetMs += limitSeconds * 1000;
+            const { value } = result as { value?: { pending?: unknown[] } };
+            if (value?.pending?.length) offsetMs += limitSeconds * 1000;
             return result;
           } catch (error) {
             offsetMs += limitSeconds * 1000;
