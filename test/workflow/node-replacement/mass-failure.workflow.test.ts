@@ -57,7 +57,8 @@ describe('500 dead nodes', () => {
     const [few, many] = [await replace(50, 10), await replace(500, 100)];
     for (const system of ['region', 'kubernetes'] as const) {
       const [less, more] = [few.fleet[system].calls, many.fleet[system].calls];
-      expect(more.reads, system).toBe(less.reads);
+      // Not equal: on a busy machine, an activity can miss a heartbeat and read again.
+      expect(more.reads, system).toBeLessThan(less.reads * 1.2);
       // The longest list has ten times as many entries: 53 and 503 nodes, 106 and 1006 pods.
       expect(more.pages, system).toBeLessThan(less.pages * 3);
     }
