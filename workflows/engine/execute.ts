@@ -11,7 +11,7 @@ import type { UndoStack } from './undo-stack.ts';
 /** Where a recovery may continue as new. Nothing is in flight at either point. */
 export type Boundary = 'between-steps' | 'before-repeating';
 
-/** Null if the run goes on. Callers then await nothing, because an extra promise could reorder the commands of existing histories. */
+/** Null if this run continues. Callers then await nothing, because an extra promise could reorder the commands of existing histories. */
 export type Continuation = Promise<void> | null;
 
 export interface Execution {

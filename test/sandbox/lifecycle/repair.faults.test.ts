@@ -78,7 +78,7 @@ describe('a sandbox of its own, beside the shared one', () => {
     expect((await own.sandbox.status()).find((part) => part.name === 'prod-control-plane')?.state).toBe('degraded');
     await own.sandbox.up();
     expect(runningContainer(host, 'etcd')?.pid).toBe(etcd?.pid);
-    expect((await own.sandbox.status()).every((part) => part.state === 'running')).toBe(true);
+    expect((await own.sandbox.status()).filter((part) => part.state !== 'running')).toEqual([]);
   });
 
   test.each(['temporal', 'aws-front', 'prod-kwok', 'prod-controllers'])(
@@ -119,7 +119,7 @@ describe('a sandbox of its own, beside the shared one', () => {
   test('reset forgets what was added', async () => {
     await own.sandbox.reset();
     expect(await configMaps(own.sandbox).read('survivor')).toBeUndefined();
-    expect((await own.sandbox.status()).every((part) => part.state === 'running')).toBe(true);
+    expect((await own.sandbox.status()).filter((part) => part.state !== 'running')).toEqual([]);
   });
 
   test('up after the SIGKILL of the emulator says that the cloud is lost and seeds the world again', async () => {
