@@ -130,8 +130,18 @@ function pointOf(
   const made = survey.restored.filter((one) => one.snapshotId === snapshotId).map(({ recoveryId }) => recoveryId);
   return [
     {
-      ...{ kind: 'ebs-snapshot', name: snapshotId, maker, namespaces: [], takenAt: startedAt, certain },
-      ...{ ...noLocation, region: place, account: ownerAccountId, sizeBytes: sizeGiB * gibibyte },
+      // No spreads: they are slow for tens of thousands of snapshots, and workflow code must yield within 5 s.
+      kind: 'ebs-snapshot',
+      name: snapshotId,
+      maker,
+      namespaces: [],
+      takenAt: startedAt,
+      certain,
+      region: place,
+      account: ownerAccountId,
+      bucket: null,
+      driver: null,
+      sizeBytes: sizeGiB * gibibyte,
       claim: known ?? (tagged === null ? null : pathOf(tagged)),
       domain: place === home ? 'region' : 'elsewhere',
       isCopy,
