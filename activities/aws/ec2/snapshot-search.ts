@@ -197,19 +197,23 @@ export async function waitSettled(
   pace: ActivityRuntime,
 ): Promise<SettledSnapshots> {
   let last: SettledSnapshots | undefined;
+  let isCurrent = false;
   const check = async () => {
+    isCurrent = false;
     const completed = new Set(last?.completed);
     const queries = queriesById(snapshotIds.filter((id) => !completed.has(id)));
     const found = (await Promise.all(queries.map((query) => region.snapshots(query, pace.signal())))).flat();
     const listIds = (wanted: string) => found.filter(({ state }) => state === wanted).map((one) => one.snapshotId);
     last = { completed: [...completed, ...listIds('completed')], pending: listIds('pending') };
+    isCurrent = true;
     if (last.pending.length === 0) return { done: last };
     return { missing: `${last.pending.length} of ${plural(snapshotIds.length, 'snapshot')} still pending in EC2` };
   };
   try {
     return await poll(pace, limitSeconds, 'not-yet', check, pace.began(), pauses);
   } catch (error) {
-    if (last !== undefined && error instanceof RekindleError && error.code === 'not-yet') return last;
+    // While EC2 is unreachable, an earlier answer says nothing about the snapshots.
+    if (isCurrent && last !== undefined && error instanceof RekindleError && error.code === 'not-yet') return last;
     throw error;
   }
 }

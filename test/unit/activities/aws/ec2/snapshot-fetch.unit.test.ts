@@ -66,9 +66,10 @@ it.each([
   expect(JSON.stringify(queries.mock.lastCall)).not.toContain(done.snapshotId);
 });
 
-it('the wait for snapshots fails if EC2 never answers', async () => {
+it.each(['never', 'only once'])('the wait for snapshots fails if EC2 answers %s', async (when) => {
   const ec2 = new FakeEc2Region();
-  vi.spyOn(ec2, 'snapshots').mockRejectedValue(new RekindleError('unavailable', 'EC2 is down'));
+  const query = vi.spyOn(ec2, 'snapshots').mockRejectedValue(new RekindleError('unavailable', 'EC2 is down'));
+  if (when === 'only once') query.mockResolvedValueOnce([ec2.addSnapshot({ state: 'pending' })]);
   const waited = waitSettled(ec2, { region: 'us-east-1', snapshotIds: ['snap-1'], limitSeconds: 60 }, new TestPace());
   await expect(waited).rejects.toThrow('EC2 is down');
 });
