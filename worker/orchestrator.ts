@@ -1,9 +1,8 @@
-import {
-  type ActivityInterceptorsFactory,
-  Worker,
-  type WorkerDeploymentOptions,
-  type WorkerOptions,
-  type WorkflowBundleOption,
+import type {
+  ActivityInterceptorsFactory,
+  WorkerDeploymentOptions,
+  WorkerOptions,
+  WorkflowBundleOption,
 } from '@temporalio/worker';
 import type { WorkerDeployment } from '../config/environment/environment.ts';
 import type { Inventory } from '../config/schema.ts';
@@ -20,6 +19,8 @@ import { authenticityInterceptor } from './interceptors/authenticity.ts';
 import { failureInterceptor } from './interceptors/failure.ts';
 import { heartbeatInterceptor, heartbeatTimeoutInterceptor } from './interceptors/heartbeat.ts';
 import type { Logger } from './logger.ts';
+import { createEventLister, defineMigratingWorker, migrateWaitingRuns } from './migration/migrating-worker.ts';
+import { withPlanners } from './planning/activities.ts';
 import { openTraces } from './traces/open.ts';
 import { builtWorkflows } from './workflow-bundle.ts';
 
@@ -28,7 +29,7 @@ export interface OrchestratorOptions {
   readonly logger: Logger;
   /** Creates the activities once Temporal is connected. See `wiring.ts`. */
   readonly activities: (settings: Settings, temporal: TemporalClient) => object;
-  /** Innermost interceptors, directly around the activity. */
+  /** Innermost interceptors, directly around each activity and each read of a planner. */
   readonly interceptors?: readonly ActivityInterceptorsFactory[];
   /** Default: the workflows of Rekindle. */
   readonly workflowBundle?: WorkflowBundleOption;
@@ -68,13 +69,14 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
   if (added.length > 0) logger.info({ added }, 'search attributes added to the namespace');
   if (settings.codecKeyFile === null) logger.warn('no codec keys: Temporal stores inputs and results unencrypted');
   const traces = await openTraces(settings.environment, 'rekindle-worker');
+  const innermost = [...traces.interceptors, ...(options.interceptors ?? [])];
   const ofEachQueue: Omit<WorkerOptions, 'taskQueue'> = {
     connection: native,
     namespace,
     dataConverter,
     ...(deployment !== null && { workerDeploymentOptions: toDeploymentOptions(deployment) }),
     workflowBundle: options.workflowBundle ?? { codePath: builtWorkflows },
-    activities: options.activities(settings, temporal),
+    activities: withPlanners(options.activities(settings, temporal), innermost),
     interceptors: {
       activity: [
         heartbeatInterceptor(heartbeat),
@@ -83,8 +85,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
         failureInterceptor,
         attemptFenceInterceptor,
         authenticityInterceptor(settings.codecKeyFile !== null),
-        ...traces.interceptors,
-        ...(options.interceptors ?? []),
+        ...innermost,
       ],
     },
     // How long a killed worker's sticky queue delays the next workflow task. On expiry, a live worker refetches the
@@ -98,6 +99,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     maxConcurrentWorkflowTaskExecutions: 40,
     maxCachedWorkflows: 600,
   };
+  const Worker = defineMigratingWorker(createEventLister(temporal.client));
   const workers = await Promise.all(taskQueues.map((taskQueue) => Worker.create({ ...ofEachQueue, taskQueue })));
   const running = () => workers.filter((worker) => worker.getState() === 'RUNNING');
   const shutdown = () => {
@@ -110,10 +112,11 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     run: async () => {
       // If one worker fails, all stop: a process that serves only some queues must be restarted.
       const runs = workers.map((worker) => worker.run().finally(shutdown));
+      const migration = migrateWaitingRuns(temporal.client, taskQueues, logger);
       try {
         await Promise.all(runs);
       } finally {
-        await Promise.allSettled(runs);
+        await Promise.allSettled([...runs, migration]);
         await traces.close();
         await temporal.close();
         await native.close();

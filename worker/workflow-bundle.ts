@@ -8,20 +8,20 @@ export const repository = fileURLToPath(new URL('..', import.meta.url));
 export const builtWorkflows = join(repository, 'dist', 'workflows.js');
 /** Workflow interceptors that every bundle includes. */
 const recoveryInterceptors = [
-  'legacy/activity-log.ts',
   'interceptors/summaries.ts',
   'interceptors/authenticity.ts',
   'interceptors/abandoned-attempts.ts',
   'interceptors/heartbeat-timeout.ts',
   'interceptors/live-page.ts',
 ].map((file) => join(repository, 'workflows', 'engine', file));
+const migrationInterceptor = join(repository, 'workflows', 'engine', 'migration', 'interceptor.ts');
 
 /** Bundles a module's exports as workflows. `madeOf` lists the absolute paths of the source files. */
 export async function bundleWorkflows(
   workflowsPath: string,
   extraInterceptors: readonly string[] = [],
 ): Promise<{ code: string; madeOf: readonly string[] }> {
-  const workflowInterceptorModules = [...recoveryInterceptors, ...extraInterceptors];
+  const workflowInterceptorModules = [...recoveryInterceptors, ...extraInterceptors, migrationInterceptor];
   let madeOf: readonly string[] = [];
   const { code } = await bundleWorkflowCode({
     workflowsPath,

@@ -2,6 +2,8 @@
  * Runs the code of a workflow without a worker, for what only reads: its activities are answered at once. There are no timers, signals or
  * replay here: `*.workflow.test.ts` has the real ones.
  */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { withPlannerRuntime } from '../../workflows/engine/reads.ts';
 
 export interface AnsweringActivities {
   answer(name: string, args: readonly unknown[], options: { readonly taskQueue?: string }): Promise<unknown>;
@@ -35,7 +37,8 @@ export async function withActivities<T>(activities: AnsweringActivities, run: ()
     },
   };
   try {
-    return await run();
+    const read = (name, args, options) => activities.answer(name, args, options);
+    return await withPlannerRuntime(AsyncLocalStorage, { read, sleep: async () => {} }, run);
   } finally {
     place.__TEMPORAL_ACTIVATOR__ = undefined;
   }

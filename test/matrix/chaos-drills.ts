@@ -29,6 +29,7 @@ export const matrix: ScenarioMatrix<
       { situation: 'zone', points: ['effect'] },
       { situation: 'etcd', points: ['effect'] },
     ],
+    previewRecovery: [{ situation: 'volume', points: ['effect'] }],
     deleteEvacuatedVolumes: [{ situation: 'zone-evacuation' }],
     resumeReplacement: [{ situation: 'node' }, { situation: 'cancelled-breaking', points: ['effect'] }],
   },

@@ -1,30 +1,56 @@
+import { approveUpdate, progressQuery } from '../../contracts/recovery/messages.ts';
+import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/cluster-recovery/contract.ts';
-import { recoveredProblems } from '../worlds/claim-problems.ts';
+import { recoveredProblems, undoneProblems } from '../worlds/claim-problems.ts';
 import { lightWorld, lose, workflowIdOf } from '../worlds/claim-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 /** A claim of a namespace has lost its volume; the whole finds it and has it recovered. */
-const volumeDeleted: Situation = {
+function situation({ cancelledIn, approveEach }: { cancelledIn?: string; approveEach?: true } = {}): Situation {
   // One of its own for each case: they run side by side.
-  workflowId: (name) => `${workflowId({ cluster: 'prod' })}/${name}`,
-  async prepare({ sandbox, access, temporal }, namespace) {
-    const world = await lightWorld(access, namespace);
-    await lose(sandbox, world);
-    return {
-      input: { cluster: 'prod', approval: 'automatic', layers: ['data'], namespaces: [namespace] },
-      async problems(result) {
-        if (result.status !== 'recovered') return [`the run ended ${JSON.stringify(result)}`];
-        // What was made carries the id of the part that made it.
-        const { raw } = await temporal.client.workflow.getHandle(workflowIdOf(world)).describe();
-        return recoveredProblems(access, world, raw.workflowExecutionInfo?.firstRunId ?? '');
-      },
-      remove: () => removeNamespace(access, namespace),
-    };
-  },
-};
+  const getId = (name: string) => `${workflowId({ cluster: 'prod' })}/${name}`;
+  return {
+    workflowId: getId,
+    cancelledIn,
+    async prepare({ sandbox, access, temporal }, namespace) {
+      const world = await lightWorld(access, namespace);
+      await lose(sandbox, world);
+      let isOver = false;
+      const handle = temporal.client.workflow.getHandle(getId(namespace));
+      const approveLayer = async () => {
+        if (isOver) return true;
+        const { standstill, plan } = await handle.query(progressQuery);
+        const approval = { actor: 'matrix', planHash: plan?.hash, decision: 'approve' } as const;
+        return standstill === 'awaiting-approval' && handle.executeUpdate(approveUpdate, { args: [approval] });
+      };
+      const approved =
+        approveEach && waitFor('the approval', approveLayer, { timeoutMs: 300_000, intervalMs: 500 }).catch(() => {});
+      return {
+        input: { cluster: 'prod', approval: 'automatic', layers: ['data'], namespaces: [namespace], approveEach },
+        async problems(result) {
+          if (result.status !== (cancelledIn ? 'cancelled' : 'recovered'))
+            return [`the run ended ${JSON.stringify(result)}`];
+          // The changed resources have the recovery id of the child.
+          const { raw } = await temporal.client.workflow.getHandle(workflowIdOf(world)).describe();
+          const findProblems = cancelledIn ? undoneProblems : recoveredProblems;
+          return findProblems(access, world, raw.workflowExecutionInfo?.firstRunId ?? '');
+        },
+        async remove() {
+          isOver = true;
+          await approved;
+          await removeNamespace(access, namespace);
+        },
+      };
+    },
+  };
+}
 
-const situations = { 'volume-deleted': volumeDeleted };
+const situations = {
+  'volume-deleted': situation(),
+  'each-layer': situation({ approveEach: true }),
+  cancelled: situation({ cancelledIn: 'holdWorkload' }),
+};
 
 export const matrix: ScenarioMatrix<keyof typeof situations> = {
   slug: 'cluster-recovery',
@@ -33,6 +59,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   steeredIn: { situation: 'volume-deleted', activity: 'acquireScopes' },
   entries: {
     findImpairedZones: [{ situation: 'volume-deleted' }],
+    planRecovery: [{ situation: 'volume-deleted' }],
+    previewLayer: [{ situation: 'each-layer' }],
     findLosses: [{ situation: 'volume-deleted' }],
     checkOutcome: [{ situation: 'volume-deleted' }],
   },

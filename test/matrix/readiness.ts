@@ -21,5 +21,8 @@ export const matrix: ScenarioMatrix<'readiness'> = {
       }),
     },
   },
-  entries: { listRetentionRules: [{ situation: 'readiness', points: ['before', 'after'] }] },
+  entries: {
+    previewBackups: [{ situation: 'readiness' }],
+    listRetentionRules: [{ situation: 'readiness', points: ['before', 'after'] }],
+  },
 };

@@ -227,6 +227,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     findLostRun: everyTime,
     saveCheckpoint: everyTime,
     sendNotification: [{ situation: 'asked' }],
+    planRecovery: everyTime,
     readClaimFacts: everyTime,
     readDefinitions: withoutClaim,
     listClusterSnapshots: everyTime,

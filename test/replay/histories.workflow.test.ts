@@ -1,4 +1,3 @@
-import { DeterminismViolationError } from '@temporalio/workflow';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { slugs } from '../../contracts/catalogue.ts';
 import { replay } from './replay.ts';
@@ -21,13 +20,4 @@ describe('the workflows of today go on with', () => {
 it.each(slugs)('%s has a recording of each end', (slug) => {
   const ends = ['recovered', 'refused', 'cancelled', 'parked', 'continued'];
   expect(ends.filter((end) => !names.some((name) => name.startsWith(slug) && name.includes(`-${end}`)))).toEqual([]);
-});
-
-it('a workflow that would call another activity than the recorded one is found', async () => {
-  const run = recordedRun('volume-rebind-recovered');
-  const scheduled = (run.history.events ?? []).filter((event) => event.activityTaskScheduledEventAttributes);
-  const changed = scheduled[2]?.activityTaskScheduledEventAttributes;
-  if (!changed?.activityType) throw new Error('the recording holds no activity');
-  changed.activityType.name = 'anotherActivity';
-  expect(await replay([run])).toEqual([expect.any(DeterminismViolationError)]);
 });

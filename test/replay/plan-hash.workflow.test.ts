@@ -2,8 +2,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
-import { bundleWithProbe, editResults, type ProbedRun, replayProbed, rewordBundle } from './probed-replay.ts';
+import { bundleWithProbe, editInputs, editResults, replayProbed, rewordBundle } from './probed-replay.ts';
 import { getReleaseRun, listRecordedSlugs, readReleaseRuns } from './release-histories.ts';
+import type { Run } from './replay.ts';
 
 /** A pattern in the JSON of the activity results, and its replacement. */
 type Edit = readonly [RegExp, string];
@@ -105,15 +106,16 @@ const recorded = readReleaseRuns('8235c086');
 const slugs = listRecordedSlugs(recorded);
 const listPairs = (slug: Slug) => Object.entries(cosmeticChanges[slug] ?? {});
 
-function getDryRun(slug: Slug, edit?: Edit): ProbedRun {
+function getDryRun(slug: Slug, edit?: Edit): Run {
   const run = getReleaseRun(recorded, `${slug}-dry-run`);
-  return { ...(edit === undefined ? run : editResults(run, (json) => json.replace(...edit))), upgradeAt: 'start' };
+  const apply = (json: string) => json.replace(...edit);
+  return edit === undefined ? run : editInputs(editResults(run, apply), apply);
 }
 
 const plans = new Map<string, Plan | undefined>();
 const getPlan = (name: string) => plans.get(name) ?? expect.unreachable(`${name} gave no plan`);
 
-async function planAll(code: string, cases: readonly (readonly [string, ProbedRun])[]): Promise<void> {
+async function planAll(code: string, cases: readonly (readonly [string, Run])[]): Promise<void> {
   const results = await replayProbed(
     code,
     cases.map(([, run]) => run),

@@ -10,12 +10,10 @@ import { repository } from '../../worker/workflow-bundle.ts';
 import { workflowIndex } from '../../worker/workflow-index.ts';
 import { bundledWorkflows } from '../worlds/bundled-workflows.ts';
 import { type Run, replay } from './replay.ts';
-import type { ProbeEvent, ProbeOptions } from './upgrade-probe.ts';
+import type { ProbeEvent } from './upgrade-probe.ts';
 import { payload } from './written-history.ts';
 
 const { History } = proto.temporal.api.history.v1;
-
-export interface ProbedRun extends Run, Pick<ProbeOptions, 'upgradeAt'> {}
 
 export interface ProbeResult {
   readonly error: Error | undefined;
@@ -39,7 +37,7 @@ export async function bundleWithProbe(): Promise<string> {
   return (await bundledWorkflows(pathToFileURL(index), [probe])).code;
 }
 
-/** Upper-cases every string with a space in the workflows and the error registry. The frozen planner is not TypeScript, and keeps its text. */
+/** Upper-cases every string with a space in the workflows and the error registry. */
 export function rewordBundle(code: string): string {
   const { program } = parseSync('workflows.js', code);
   const modules: { start: number; end: number }[] = [];
@@ -69,12 +67,12 @@ function isSentence(text: string): boolean {
   return text.includes(' ') && !text.includes('ObjectStore ');
 }
 
-export async function replayProbed(code: string, runs: readonly ProbedRun[]): Promise<ProbeResult[]> {
+export async function replayProbed(code: string, runs: readonly Run[]): Promise<ProbeResult[]> {
   const events = runs.map((): ProbeEvent[] => []);
   const marked = runs.map((run, index) => {
     const copy = copyRun(run);
     const started = copy.history.events?.[0]?.workflowExecutionStartedEventAttributes ?? {};
-    started.memo = { fields: { probe: payload({ index, upgradeAt: run.upgradeAt } satisfies ProbeOptions) } };
+    started.memo = { fields: { ...started.memo?.fields, probe: payload(index) } };
     return copy;
   });
   const record = (_info: unknown, index: number, event: ProbeEvent) => void events[index]?.push(event);
@@ -96,11 +94,11 @@ function copyRun<Copied extends Run>(run: Copied): Copied {
   return { ...run, history: History.decode(History.encode(run.history).finish()) };
 }
 
-/** A copy of the run in which the JSON of the activity results after event `from` was edited. Throws if the edit changes nothing. */
-export function editResults<Edited extends Run>(run: Edited, edit: (json: string) => string, from = 0): Edited {
+/** A copy of the run in which the JSON of the activity results was edited. Throws if the edit changes nothing. */
+export function editResults<Edited extends Run>(run: Edited, edit: (json: string) => string): Edited {
   const copy = copyRun(run);
   let changes = 0;
-  for (const event of copy.history.events?.slice(from) ?? []) {
+  for (const event of copy.history.events ?? []) {
     const [result] = event.activityTaskCompletedEventAttributes?.result?.payloads ?? [];
     if (!result?.data) continue;
     const before = Buffer.from(result.data).toString('utf8');
@@ -109,5 +107,15 @@ export function editResults<Edited extends Run>(run: Edited, edit: (json: string
     result.data = Buffer.from(after);
   }
   if (changes === 0) throw new Error(`the edit changes no activity result of ${run.workflowId}: ${edit}`);
+  return copy;
+}
+
+/** A copy of the run in which the JSON of each activity argument was edited. */
+export function editInputs<Edited extends Run>(run: Edited, edit: (json: string) => string): Edited {
+  const copy = copyRun(run);
+  for (const event of copy.history.events ?? []) {
+    for (const argument of event.activityTaskScheduledEventAttributes?.input?.payloads ?? [])
+      argument.data = Buffer.from(edit(Buffer.from(argument.data ?? []).toString('utf8')));
+  }
   return copy;
 }

@@ -1,6 +1,7 @@
 import type proto from '@temporalio/proto';
-import { type ReplayWorkerOptions, Worker } from '@temporalio/worker';
+import type { ReplayWorkerOptions } from '@temporalio/worker';
 import { failureConverterPath } from '../../temporal/data-converter.ts';
+import { defineMigratingWorker } from '../../worker/migration/migrating-worker.ts';
 import { builtWorkflows } from '../../worker/workflow-bundle.ts';
 
 export type RecordedHistory = proto.temporal.api.history.v1.IHistory;
@@ -31,6 +32,7 @@ async function replayAll(runs: readonly Run[], overrides: ReplayWorkerOptions): 
     ...overrides,
   };
   const errors: (Error | undefined)[] = [];
+  const Worker = defineMigratingWorker(async () => runs[errors.length]?.history.events ?? []);
   for await (const { error } of Worker.runReplayHistories(options, [...runs])) errors.push(error);
   if (errors.length !== runs.length) throw new Error(`${errors.length} of ${runs.length} runs were replayed`);
   return errors;

@@ -2,7 +2,7 @@
  * Lets a recovery finish while the artefact bucket is unreachable (docs/temporal-loss.md). An operator must agree once
  * for each run.
  */
-import { type ActivityOptions, ApplicationFailure, isCancellation, patched, workflowInfo } from '@temporalio/workflow';
+import { type ActivityOptions, ApplicationFailure, isCancellation, workflowInfo } from '@temporalio/workflow';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { failureDetails, isBucketFailure } from '../../errors/advice.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
@@ -63,7 +63,7 @@ export async function saveToBucket<T>(
       return await save(outage.isAccepted());
     } catch (error) {
       const failure = failureFacts(error);
-      if (isCancellation(error) || !isBucketFailure(failure.code) || !patched('bucket-outage')) throw error;
+      if (isCancellation(error) || !isBucketFailure(failure.code)) throw error;
       if (await outage.accept(failure, alternative)) return null;
     }
   }

@@ -1,16 +1,16 @@
-import { allHandlersFinished, condition, continueAsNew, patched, workflowInfo } from '@temporalio/workflow';
+import { allHandlersFinished, condition, continueAsNew, workflowInfo } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import { formats } from '../../errors/formats.ts';
-import type { Boundary, Continuation } from './execute.ts';
+import type { Continuation } from './execute.ts';
 import type { JournalState } from './journal.ts';
-import type { PlanHashes } from './plan-and-approve.ts';
+import { findMigration } from './migration/migration.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import type { UndoRecord } from './undo-stack.ts';
 
 /** Before an assessment. */
 interface PlanningState {
-  /** The plan that an operator has approved, and that the assessment must confirm. */
-  readonly approved: PlanHashes | null;
+  /** The hash of the plan that an operator has approved, and that the assessment must confirm. */
+  readonly approved: string | null;
 }
 
 /** Before a step, or before it is retried. Steps and checks are rebuilt from this. */
@@ -32,12 +32,12 @@ export type ContinueAsNewState = (PlanningState | ExecutionState) & {
 /** Continues the recovery in a new run if Temporal says that the history is long. */
 export function continueIfHistoryIsLong(
   run: RecoveryRun,
-  boundary: Boundary,
   input: RecoveryInput,
   state: (PlanningState | ExecutionState) & Pick<ContinueAsNewState, 'admitted'>,
 ): Continuation {
   if (!workflowInfo().continueAsNewSuggested || run.checkpoints?.opened === false) return null;
-  if (boundary === 'before-repeating' && !patched('continues-before-repeating')) return null;
+  // A recorded run that went on here has calls that the next run would not know.
+  if (findMigration() !== null) return null;
   return continueRun(run, input, { version: formats['recovery-state'].current, journal: run.journal.state, ...state });
 }
 

@@ -1,5 +1,5 @@
 /** Runs the calls of one workflow concurrently. `lib/concurrency.ts` is for activities, because it imports Node.js modules. */
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 
 /** Starts the items in order, `concurrency` at a time. After a failure it starts no more, and throws once the running ones have ended. */
 export async function runLimited<T>(
@@ -17,9 +17,8 @@ export async function runLimited<T>(
   if (errors.length > 0) throw errors.find(isCancellation) ?? errors[0];
 }
 
-/** Starts a read now, and returns a function that gives its result. A run that predates the patch starts the read on that call. */
+/** Starts a read now, and returns a function that gives its result. */
 export function prefetch<T>(read: () => Promise<T>): () => Promise<T> {
-  if (!patched('prefetch-reads')) return read;
   const result = read();
   // An unhandled rejection would fail the workflow if an earlier read throws first.
   result.catch(() => {});

@@ -8,9 +8,6 @@ import type { Step } from './scenario.ts';
 import type { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 
-/** Where a recovery may continue as new. Nothing is in flight at either point. */
-export type Boundary = 'between-steps' | 'before-repeating';
-
 /** Null if this run continues. Callers then await nothing, because an extra promise could reorder the commands of existing histories. */
 export type Continuation = Promise<void> | null;
 
@@ -19,7 +16,7 @@ export interface Execution {
   readonly gate: Gate;
   readonly undo: UndoStack;
   /** Called when nothing is in flight. May continue as new. */
-  readonly atBoundary: (boundary: Boundary) => Continuation;
+  readonly atBoundary: () => Continuation;
   /** Called before each step, and with null after the last. Null if the run saves no checkpoints. */
   readonly checkpoints: { before(step: Step | null): Promise<void> } | null;
 }
@@ -31,13 +28,13 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
     const { state } = journal.step(step.id);
     if (state === 'done' || state === 'skipped') continue;
     await gate.pass();
-    await execution.atBoundary('between-steps');
+    await execution.atBoundary();
     if (checkpoints !== null) await checkpoints.before(step);
     stopWhenCancelled();
     if (steps[index + 1]?.concurrent && patched('concurrent-steps')) {
       await runConcurrently(groupConcurrent(steps.slice(index))[0] ?? [], execution);
     } else {
-      endStep(step, await beginStep(step, execution, () => execution.atBoundary('before-repeating')), journal);
+      endStep(step, await beginStep(step, execution, execution.atBoundary), journal);
     }
   }
   if (checkpoints !== null) await checkpoints.before(null);
@@ -84,9 +81,9 @@ async function runConcurrently(steps: readonly Step[], execution: Execution): Pr
 
 /**
  * After a cancel that arrived while the last step was finishing, no further step may begin, above all no point of no
- * return.
+ * return. An activity that times out after a cancel must not page an operator either.
  */
-function stopWhenCancelled(): void {
+export function stopWhenCancelled(): void {
   if (CancellationScope.current().consideredCancelled) throw new CancelledFailure('cancelled between two steps');
 }
 

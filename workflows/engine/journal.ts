@@ -179,6 +179,11 @@ export class Journal {
   }
 
   adopt(plan: Plan): void {
+    this.setPlan(plan);
+    this.notePlan(plan.hash, plan.summary);
+  }
+
+  setPlan(plan: Plan): void {
     this.state.plan = plan;
     this.state.steps = plan.steps.map(({ id, title, target }) => ({
       id,
@@ -189,7 +194,6 @@ export class Journal {
       endedAt: null,
       detail: '',
     }));
-    this.notePlan(plan.hash, plan.summary);
   }
 
   beginChild(workflowId: string, ofStep?: string): void {

@@ -1,4 +1,4 @@
-import { patched, upsertMemo, upsertSearchAttributes } from '@temporalio/workflow';
+import { upsertMemo, upsertSearchAttributes } from '@temporalio/workflow';
 import { type ListedMemo, longestKeyword, recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 
 export interface Listed {
@@ -24,7 +24,7 @@ export class Listing {
     if (state === this.#written) return;
     this.#written = state;
     const fits = target.length <= longestKeyword;
-    if (!fits && target !== this.#target && patched('long-target-in-memo')) upsertMemo({ target } satisfies ListedMemo);
+    if (!fits && target !== this.#target) upsertMemo({ target } satisfies ListedMemo);
     this.#target = target;
     upsertSearchAttributes([
       { key: recoveryAttributes.scenario, value: scenario },
@@ -40,6 +40,6 @@ export class Listing {
 
 /** Records the keys of the restore points that the recovery verified. */
 export function listRestoredFrom(points: readonly string[]): void {
-  if (points.length === 0 || !patched('restored-from-in-memo')) return;
+  if (points.length === 0) return;
   upsertMemo({ restoredFrom: points } satisfies ListedMemo);
 }

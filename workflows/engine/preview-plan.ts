@@ -5,6 +5,7 @@ import { listConsequences, type PlanConsequences } from '../../contracts/recover
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { buildScenarioPlan } from './build-plan.ts';
 import { failureFacts } from './failure.ts';
+import { callPlanner } from './planner.ts';
 import { admitRecovery } from './retries.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 
@@ -16,13 +17,24 @@ export type PlanPreview =
 
 /**
  * Assesses and plans a scenario inside another workflow, without changing anything. A plan that is only allowed with
- * approval, such as one for many dead nodes, says so in `approvalBecause`. `look` receives the assessed facts.
+ * approval, such as one for many dead nodes, says so in `approvalBecause`.
  */
-export async function previewPlan<Input extends RecoveryInput, Facts, Work, Memory>(
+export function previewPlan<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
   input: Input,
   context: ScenarioContext,
-  look: (facts: Facts) => void = () => {},
+): Promise<PlanPreview> {
+  const preview = () => previewWithFacts(scenario, input, context, () => {});
+  if (!scenario.plansInActivity) return preview();
+  return callPlanner('previewRecovery', preview, { slug: scenario.slug, input }, context);
+}
+
+/** Like `previewPlan`, and `look` receives the facts. Call it inside a planner, unless the scenario plans in the workflow. */
+export async function previewWithFacts<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  input: Input,
+  context: ScenarioContext,
+  look: (facts: Facts) => void,
 ): Promise<PlanPreview> {
   try {
     const request = { slug: scenario.slug, input: input as unknown as Record<string, unknown> };

@@ -1,4 +1,4 @@
-import { CancellationScope, CancelledFailure, condition, patched, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
 import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
@@ -17,6 +17,7 @@ import type { Checkpoints } from './checkpoints/checkpoints.ts';
 import { ChildQuestions } from './child-questions.ts';
 import { getParentIdentity } from './child-recovery.ts';
 import { etaSeconds, lateSeconds } from './eta.ts';
+import { stopWhenCancelled } from './execute.ts';
 import type { EndedByStep } from './failure.ts';
 import { noteAbandonedAttempts } from './interceptors/abandoned-attempts.ts';
 import { showInTemporalUi } from './interceptors/live-page.ts';
@@ -38,14 +39,6 @@ import { ActorAuthenticator, proofOf } from './steering/authenticate-actor.ts';
 import { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 import { problemsOf } from './verify.ts';
-
-const cancelEndsQuestions = 'cancel-ends-questions';
-
-/** An activity that times out after a cancel fails with its timeout. That must not page an operator. */
-function stopAskingWhenCancelled(): void {
-  if (CancellationScope.current().consideredCancelled && patched(cancelEndsQuestions))
-    throw new CancelledFailure('cancelled before an operator was asked');
-}
 
 /** One running recovery: its journal, gate and cancellation scope, and the views of them that clients query. */
 export class RecoveryRun {
@@ -79,7 +72,7 @@ export class RecoveryRun {
     this.#input = input;
     this.leased = input.cluster;
     this.journal = new Journal(carried ?? newJournal(Date.now()), Date.now, () => this.#publish());
-    this.gate = new Gate(this.journal, condition, stopAskingWhenCancelled);
+    this.gate = new Gate(this.journal, condition, stopWhenCancelled);
     this.acting = new ActorAuthenticator(this.identity, this.journal, () => this.settings, getParentIdentity());
     this.answers = new Answers(this.gate, this.#parts, this.journal, this.acting);
     this.announcements = new Announcements(this.journal, () => this.#announced());
@@ -176,10 +169,8 @@ export class RecoveryRun {
   /** A wait that the cancel has interrupted is over, so clients must not report it during the rollback. */
   beginRollback(): void {
     const { state } = this.journal;
-    if (state.standstill !== null && patched(cancelEndsQuestions)) {
-      state.standstill = null;
-      state.operatorRequest = null;
-    }
+    state.standstill = null;
+    state.operatorRequest = null;
     this.journal.enter('undoing');
   }
 

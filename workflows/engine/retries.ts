@@ -7,6 +7,7 @@ import type { S3Activities } from '../../activities/storage/reports/contract.ts'
 import { minHeartbeatTimeoutMs } from '../../contracts/heartbeat.ts';
 import { withBucketRetries } from './bucket-outage.ts';
 import { failureFacts } from './failure.ts';
+import { proxyReads } from './reads.ts';
 
 export interface CallOptions extends ActivityOptions {
   /** How long after an attempt's timeout one of its changes may still take effect. Read by `interceptors/abandoned-attempts.ts`. */
@@ -97,7 +98,7 @@ export async function tryRead<Answer>(ask: () => Promise<Answer>): Promise<ReadR
 }
 
 /** The activities that the engine itself calls. */
-export const { admitRecovery } = proxyActivities<InventoryActivities>(reading);
+export const { admitRecovery } = proxyReads<InventoryActivities>(reading);
 export const { acquireScopes } = proxyActivities<CoordinationActivities>(changing);
 export const { releaseScopes } = proxyActivities<CoordinationActivities>(undoing);
 /** A failure makes approval mandatory, so the retries must outlast a throttling burst. */
@@ -116,3 +117,9 @@ export function closingActivities(isOutageKnown: boolean) {
  * so five attempts remain after those.
  */
 export const surveying: ActivityOptions = { ...waiting(600), retry: { ...reading.retry, maximumAttempts: 15 } };
+
+/**
+ * A planner retries and limits each of its reads itself, so only the loss of a worker repeats it. Its time grows with the number of
+ * volumes and backups.
+ */
+export const planning: CallOptions = { ...waiting(4 * 3_600), inFlightMs: 0, retry: { ...surveying.retry } };

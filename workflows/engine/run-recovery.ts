@@ -26,6 +26,8 @@ import { executeSteps } from './execute.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
 import { listRestoredFrom } from './listing.ts';
+import { findMigration } from './migration/migration.ts';
+import { resumePlanning } from './migration/resume-planning.ts';
 import { verifyOutcome } from './outcome.ts';
 import { attempt, planAndApprove } from './plan-and-approve.ts';
 import { RecoveryRun } from './recovery-run.ts';
@@ -53,6 +55,11 @@ export async function runRecovery<Input extends RecoveryInput, Facts, Work, Memo
   checkFormat('recovery-state', `workflow ${workflowInfo().workflowId}`, carry);
   const run = new RecoveryRun(scenario.slug, input, carry?.journal ?? null);
   registerHandlers(run);
+  const migration = findMigration();
+  if (migration !== null) {
+    const migrated = CancellationScope.nonCancellable(() => migration.waitUntilLive());
+    void migrated.then(() => run.hear('Migrated from an earlier release'));
+  }
   try {
     const result = await run.scope.run(() => lifecycle(scenario, input, run, carry));
     return run.forStarter(await CancellationScope.nonCancellable(() => close(run, result)));
@@ -93,14 +100,8 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     run.journal.state.effectsOf = taken.basis.effectsOf;
     if (taken.basis.outcomeScope !== undefined) run.journal.state.outcomeScope = taken.basis.outcomeScope;
   } else {
-    // Only a workflow can start a child, so a client cannot use this to bypass approval.
-    const isPart = workflowInfo().parent !== undefined;
-    const agreed = await planAndApprove(scenario, admitted, run, {
-      isPart,
-      agreed: isPart && input.approval === 'automatic',
-      approved: carry !== undefined && 'approved' in carry ? carry.approved : null,
-      beforeRepeating: (approved) => continueIfHistoryIsLong(run, 'before-repeating', input, { admitted, approved }),
-    });
+    const approved = carry !== undefined && 'approved' in carry ? carry.approved : null;
+    const agreed = await agreeOnPlan(scenario, { input, admitted, approved }, run);
     if ('result' in agreed) return agreed.result;
     work = agreed.work;
     memory = scenario.memory(work);
@@ -132,8 +133,8 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     gate: run.gate,
     undo,
     checkpoints: run.checkpoints,
-    atBoundary: (boundary) =>
-      continueIfHistoryIsLong(run, boundary, input, { admitted, work, memory, undo: undo.record, scopes: run.scopes }),
+    atBoundary: () =>
+      continueIfHistoryIsLong(run, input, { admitted, work, memory, undo: undo.record, scopes: run.scopes }),
   });
 
   run.journal.enter('verifying');
@@ -153,6 +154,25 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   if (restoredFrom.length > 0) run.journal.state.restoredFrom = restoredFrom;
   listRestoredFrom(restoredFrom);
   return { status: 'recovered', summary: plan?.summary ?? '' };
+}
+
+async function agreeOnPlan<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  { input, admitted, approved }: { input: Input; admitted: Admitted<Input>; approved: string | null },
+  run: RecoveryRun,
+): Promise<{ work: Work } | { result: RecoveryResult }> {
+  const migration = findMigration();
+  const resumed = migration === null ? { approved } : await resumePlanning(scenario, admitted, run, migration);
+  if (!('approved' in resumed)) return resumed;
+  // Only a workflow can start a child, so a client cannot use this to bypass approval.
+  const isPart = workflowInfo().parent !== undefined;
+  return planAndApprove(scenario, admitted, run, {
+    isPart,
+    agreed: isPart && input.approval === 'automatic',
+    approved: resumed.approved,
+    wasAsked: migration?.recording.milestones.some(({ kind }) => kind === 'asked') ?? false,
+    beforeRepeating: (hash) => continueIfHistoryIsLong(run, input, { admitted, approved: hash }),
+  });
 }
 
 async function acquireLease(scopes: readonly string[], run: RecoveryRun): Promise<RecoveryResult | null> {

@@ -102,12 +102,18 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
    * half done.
    */
   readonly checkpointed?: true;
+  /** `assess` and `decide` run in the `planRecovery` activity. List the scenario in `worker/planning/activities.ts` too. */
+  readonly plansInActivity?: true;
+  /** The facts are recorded with the plan, and `assess` receives them after the approval. */
+  readonly reusesFacts?: true;
   /** The display name of the target: `PVC production/data-db-0`. */
   target(input: Input): string;
   /** The cluster that is changed and leased. Default: the input's `cluster`. */
   actsOn?(input: Input): string;
   /** `approved` are the facts of the plan that has just been approved, if this assessment confirms that plan. */
-  assess(admitted: Admitted<Input>, context: ScenarioContext, approved?: Facts): Promise<Facts>;
+  assess(admitted: Admitted<Input>, context: ScenarioContext, approved?: Facts, fromHosts?: Facts): Promise<Facts>;
+  /** The part of the assessment that needs host agents. It runs in the workflow, because only a workflow can call them. */
+  assessHosts?(admitted: Admitted<Input>, context: ScenarioContext): Promise<Facts>;
   decide(admitted: Admitted<Input>, facts: Facts, now: number): Verdict<Work>;
   /**
    * What the plan hash covers besides the steps: the work without its display text and estimates, plus every fact about risk or data loss that

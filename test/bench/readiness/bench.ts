@@ -24,7 +24,7 @@ export async function benchReadiness(sizes: readonly number[], now: Date): Promi
     ...renderHeading('readiness'),
     'Calls per readiness check, against in-memory fakes. A real cluster needs one list call per 500 objects.',
     '',
-    '| Critical namespaces | Activities | List calls |',
+    '| Critical namespaces | Reads | List calls |',
     '|---|---|---|',
     ...rows,
   ].join('\n');

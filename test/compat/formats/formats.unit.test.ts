@@ -22,6 +22,7 @@ const testedSeparately: Record<Exclude<FormatName, keyof typeof readers>, string
   'run-state': 'below',
   'recovery-state': 'below, and test/replay',
   'lease-state': 'below, and temporal.workflow.test.ts',
+  plan: 'test/replay/planners.workflow.test.ts',
   schedule: 'temporal.workflow.test.ts',
 };
 
@@ -29,6 +30,7 @@ const notInRelease = 'the release does not have this format';
 const withoutFixture: Partial<Record<FormatName, Partial<Record<ReleaseName | 'all', string>>>> = {
   'run-state': { all: 'the release stores only Temporal’s own SQLite database and a version number there' },
   'recovery-state': { all: 'it is part of the workflow histories in test/replay' },
+  plan: { all: 'it is part of the workflow histories in test/replay' },
   'deferred-start': { cbbc735e: notInRelease, '8235c086': notInRelease },
   'held-back': { cbbc735e: notInRelease, '8235c086': notInRelease },
   'offsite-manifest': { cbbc735e: notInRelease, '8235c086': notInRelease },

@@ -74,13 +74,13 @@ export async function onceRecorded(info: Info, connect: () => Promise<Client>): 
   while (!(await completionRecorded(client, info))) await new Promise((resolve) => setTimeout(resolve, lookMs));
 }
 
-/** Whether Temporal has recorded the completion of the activity. */
+/** Whether Temporal has recorded the completion of the activity, or of the planner that made this read. */
 export async function completionRecorded(client: Client, info: Info): Promise<boolean> {
   const { events } = await client.workflow
     .getHandle(info.workflowExecution?.workflowId ?? '', info.workflowExecution?.runId)
     .fetchHistory();
   const scheduled = events?.find(
-    ({ activityTaskScheduledEventAttributes: found }) => found?.activityId === info.activityId,
+    ({ activityTaskScheduledEventAttributes: found }) => found?.activityId === info.activityId.split('/')[0],
   );
   return (
     events?.some(

@@ -102,7 +102,7 @@ export function readRepositoryFile(path: string): string {
 /** Every TypeScript and JavaScript module of the repository. Parsing all takes seconds, so only those that have changed are parsed. */
 export function repositorySources(): SourceFile[] {
   const modules = repositoryPaths()
-    .filter((path) => /\.(ts|js|cjs|mjs)$/.test(path) && !path.endsWith('.generated.js'))
+    .filter((path) => /\.(ts|js|cjs|mjs)$/.test(path))
     .map((path) => ({ path, text: readRepositoryFile(path) }));
   const file = join(repositoryRoot, 'node_modules', '.cache', 'rekindle-sources');
   // This module, and the version of the parser.

@@ -16,6 +16,8 @@ import type {
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
+import { withPlanners } from '../../../worker/planning/activities.ts';
 import { health } from '../../unit/workflows/scenarios/cluster-backup/facts.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { checkOutcome } from '../../worlds/passing-outcome.ts';
@@ -65,7 +67,8 @@ async function restored(answers: Answers, workflowType = 'namespaceRestore'): Pr
     connection: native,
     taskQueue,
     workflowBundle: bundle,
-    activities: {
+    interceptors: { activity: [authenticityInterceptor(false)] },
+    activities: withPlanners({
       checkOutcome,
       admitRecovery: async (asked: { input: object }) =>
         admitRecovery({ input: { rungs: ['any'], ...asked.input } as never }),
@@ -88,7 +91,7 @@ async function restored(answers: Answers, workflowType = 'namespaceRestore'): Pr
         figures: {},
       }),
       ...answers.activities,
-    },
+    }),
   });
   try {
     const input = { cluster: 'prod', backup: 'latest', namespaces: ['production'], approval: 'automatic' };

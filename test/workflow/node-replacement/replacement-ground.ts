@@ -10,8 +10,10 @@ import { createAutoscalingActivities } from '../../../activities/kubernetes/node
 import { createNodeActivities } from '../../../activities/kubernetes/nodes/activities.ts';
 import type { SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
+import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
+import { withPlanners } from '../../../worker/planning/activities.ts';
 import type { NodeReplacementInput } from '../../../workflows/scenarios/node-replacement/contract.ts';
 import type { nodeReplacement } from '../../../workflows/scenarios/node-replacement/workflow.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
@@ -51,33 +53,38 @@ export async function openReplacementGround(
   const native = await NativeConnection.connect({ address });
   const connection = await Connection.connect({ address });
   const client = new Client({ connection });
+  const innermost = interceptor === undefined ? [] : [interceptor];
   const worker = await Worker.create({
     connection: native,
     taskQueue,
     workflowBundle: await bundledWorkflows(
       new URL('../../../workflows/scenarios/node-replacement/workflow.ts', import.meta.url),
     ),
-    activities: {
-      ...createNodeActivities({ clusters, regions }),
-      ...createKarpenterActivities({ clusters, regions }),
-      ...createAutoscalingActivities({
-        clusters,
-        regions,
-        groupsOf: (name) => fleetOf(name).listInventoryGroups(),
-        listNodeGroups: async (name) => fleetOf(name).nodeGroups,
-      }),
-      saveDefinitions: async ({ cluster, objects }: SaveDefinitionsInput) => {
-        fleetOf(cluster).kubernetes.calls.effects.push(`save ${objects.map(({ kind }) => kind).join(', ')}`);
-        return { uri: 's3://artefacts/definitions.yaml', objects: objects.length };
+    activities: withPlanners(
+      {
+        ...createNodeActivities({ clusters, regions }),
+        ...createKarpenterActivities({ clusters, regions }),
+        ...createAutoscalingActivities({
+          clusters,
+          regions,
+          groupsOf: (name) => fleetOf(name).listInventoryGroups(),
+          listNodeGroups: async (name) => fleetOf(name).nodeGroups,
+        }),
+        saveDefinitions: async ({ cluster, objects }: SaveDefinitionsInput) => {
+          fleetOf(cluster).kubernetes.calls.effects.push(`save ${objects.map(({ kind }) => kind).join(', ')}`);
+          return { uri: 's3://artefacts/definitions.yaml', objects: objects.length };
+        },
+        ...createQuotaActivities({ regions: quotas }),
+        ...lifecycleActivities(),
       },
-      ...createQuotaActivities({ regions: quotas }),
-      ...lifecycleActivities(),
-    },
+      innermost,
+    ),
     interceptors: {
       activity: [
         heartbeatInterceptor(resolveHeartbeat(localHeartbeat)),
         failureInterceptor,
-        ...(interceptor === undefined ? [] : [interceptor]),
+        authenticityInterceptor(false),
+        ...innermost,
       ],
     },
     maxHeartbeatThrottleInterval: '100 milliseconds',

@@ -9,8 +9,10 @@ import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.t
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { activityInputs } from '../../../worker/activity-inputs.ts';
+import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
+import { withPlanners } from '../../../worker/planning/activities.ts';
 import { incidentOf } from '../../../workflows/services/readiness-alerts/findings.ts';
 import { LookedAt } from '../../unit/workflows/services/readiness/looked-at.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
@@ -62,8 +64,14 @@ beforeAll(async () => {
     connection: native,
     taskQueue,
     workflowBundle: await bundledWorkflows(new URL('./watch-workflows.ts', import.meta.url)),
-    interceptors: { activity: [heartbeatInterceptor(resolveHeartbeat(localHeartbeat)), failureInterceptor] },
-    activities: {
+    interceptors: {
+      activity: [
+        heartbeatInterceptor(resolveHeartbeat(localHeartbeat)),
+        failureInterceptor,
+        authenticityInterceptor(false),
+      ],
+    },
+    activities: withPlanners({
       ...Object.fromEntries(names.map((name) => [name, answer(name)])),
       sendNotification: ladder.activities().sendNotification,
       async readBackupStanding(input: object) {
@@ -83,7 +91,7 @@ beforeAll(async () => {
         drills: [{ status: 'recovered', startedAt: lastDrill.toISOString() }],
         skipped: [],
       }),
-    },
+    }),
   });
   const running = worker.run();
   stop = async () => {

@@ -10,7 +10,9 @@ import type { S3Activities } from '../../../activities/storage/reports/contract.
 import { parseInventory } from '../../../config/load.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
+import { withPlanners } from '../../../worker/planning/activities.ts';
 import { workflowType } from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { inputSchema } from '../../../workflows/scenarios/volume-rebind/input-schema.ts';
 import {
@@ -63,8 +65,8 @@ async function run(answers: Answers, input: object): Promise<Report> {
     connection: native,
     taskQueue,
     workflowBundle: bundle,
-    interceptors: { activity: [failureInterceptor] },
-    activities: {
+    interceptors: { activity: [failureInterceptor, authenticityInterceptor(false)] },
+    activities: withPlanners({
       checkOutcome,
       admitRecovery,
       findLostRun: async () => null,
@@ -75,7 +77,7 @@ async function run(answers: Answers, input: object): Promise<Report> {
       listBinnedSnapshots: async () => ({ snapshots: [] }),
       ...usual,
       ...answers,
-    },
+    }),
   });
   try {
     return await worker.runUntil(async () => {

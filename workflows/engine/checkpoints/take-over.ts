@@ -1,4 +1,4 @@
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { FoundCheckpoint, LostRun } from '../../../activities/storage/checkpoints/contract.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../../contracts/recovery/input.ts';
 import { groupConcurrent, type Plan, sumSeconds } from '../../../contracts/recovery/plan.ts';
@@ -93,7 +93,7 @@ async function findCheckpoint(run: RecoveryRun, settings: RunSettings): Promise<
     run.journal.note(
       `${title} failed with ${code}: ${message}. A lost run may exist, and this run saves no checkpoints`,
     );
-    if (patched('unknown-lost-run-asks')) run.journal.state.lostRunUnknown = true;
+    run.journal.state.lostRunUnknown = true;
     return null;
   }
 }

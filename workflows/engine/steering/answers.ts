@@ -5,7 +5,7 @@
  * applied.
  * 2. A rejected answer is noted in the timeline and the question is asked again.
  */
-import { CancellationScope, getExternalWorkflowHandle, patched, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, getExternalWorkflowHandle, workflowInfo } from '@temporalio/workflow';
 import type { Approval, OperatorDecision, SingleUse } from '../../../contracts/recovery/messages.ts';
 import { answerSignal, type PartAnswer, type Question, questionSignal } from '../../../contracts/recovery/questions.ts';
 import type { ChildAnswer, ChildQuestions } from '../child-questions.ts';
@@ -119,7 +119,7 @@ export class Answers {
    */
   #forwardQuestion(question: Question | null): void {
     const { parent, workflowId: from } = workflowInfo();
-    if (parent === undefined || !patched('questions-are-passed-on')) return;
+    if (parent === undefined) return;
     const send = () => getExternalWorkflowHandle(parent.workflowId).signal(questionSignal, { from, question });
     CancellationScope.nonCancellable(send).catch(() => {});
   }

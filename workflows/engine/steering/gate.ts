@@ -55,6 +55,11 @@ export class Gate {
     return request === null ? null : { kind: 'decision', since: request.since, request };
   }
 
+  /** The plan hash in the last answer, if that was an approval. */
+  get approvedHash(): string | null {
+    return this.#approval?.decision === 'approve' ? this.#approval.planHash : null;
+  }
+
   /** Waits while the recovery is paused. */
   async pass(): Promise<void> {
     if (!this.paused) return;

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { BackupPolicyFacts } from '../../../activities/admission/contract.ts';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
@@ -50,8 +49,6 @@ export async function assess(
     completedSnapshots,
     ...(offsite.length > 0 && { offsite }),
   };
-  // Runs of earlier releases did not query other backup tools.
-  if (!patched('cluster-backup-copies')) return facts;
   const { claims, namespaces } = standing;
   return { ...facts, copies: await listVolumeCopies({ place, velero: true, settings, claims, saved, namespaces }) };
 }

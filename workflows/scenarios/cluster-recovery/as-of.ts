@@ -1,7 +1,7 @@
 /** With `asOf`, the same losses are recovered, from restore points at or before that time. */
 import { entryOf } from '../../../errors/codes.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
-import { previewPlan } from '../../engine/preview-plan.ts';
+import { previewWithFacts } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { listEtcdSnapshots } from '../../shared/etcd/proxies.ts';
 import { describeAsOf, parseAsOf, refuseAsOf, selectAsOf } from '../../shared/restore-points/as-of.ts';
@@ -43,7 +43,7 @@ async function previewEtcdAsOf(
   context: ScenarioContext,
 ): Promise<ChildPreview> {
   const assessed: RestoreFacts[] = [];
-  const current = await previewPlan(etcdRestore, part.input, context, (facts) => assessed.push(facts));
+  const current = await previewWithFacts(etcdRestore, part.input, context, (facts) => assessed.push(facts));
   const [facts] = assessed;
   if (facts === undefined || facts.etcd === null || !needsSnapshot(part.input, facts))
     return { part, foreseen: current };

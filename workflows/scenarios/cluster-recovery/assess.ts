@@ -1,7 +1,7 @@
-import { patched, proxyActivities } from '@temporalio/workflow';
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ImpairedZones, LossActivities, Losses } from '../../../activities/kubernetes/lost-volumes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
@@ -11,31 +11,49 @@ import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
 import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
 import { layerNames } from './model.ts';
 
-const { findImpairedZones, findLosses } = proxyActivities<LossActivities>(reading);
+const { findImpairedZones, findLosses } = proxyReads<LossActivities>(reading);
 
 /** The maximum number of concurrent plan previews. */
 const maxConcurrentPreviews = 10;
 
+/** Previews the control-plane layer, which needs the host agents. */
+export async function assessHosts(
+  { input }: Admitted<ClusterRecoveryInput>,
+  context: ScenarioContext,
+): Promise<ClusterFacts> {
+  const layer = 'control-plane';
+  if (input.layers?.includes(layer) === false) return { layers: [] };
+  return { layers: [{ layer, kind: 'seen', parts: await assessLayer({ layer, scope: input }, context) }] };
+}
+
+/** Previews one layer. It is a planner for every layer but the control plane. */
+export async function assessLayer(
+  { layer, scope }: { readonly layer: Layer; readonly scope: AssessmentScope },
+  context: ScenarioContext,
+): Promise<readonly ChildPreview[]> {
+  return previewLayer(layer, await createLayerContext(scope, context), context);
+}
+
 /**
- * Previews each layer's scenario, bottom layer first. If the control plane must be restored, the state of the upper
+ * Previews each other layer's scenario, bottom layer first. If the control plane must be restored, the state of the upper
  * layers is unknown, so they are planned afterwards.
  */
 export async function assess(
   { input }: Admitted<ClusterRecoveryInput>,
   context: ScenarioContext,
   approved?: ClusterFacts,
+  fromHosts?: ClusterFacts,
 ): Promise<ClusterFacts> {
-  const seen: LayerAssessment[] = [];
+  const seen: LayerAssessment[] = [...(fromHosts?.layers ?? [])];
   const ground = await createLayerContext(input, context);
-  let reachable = true;
-  for (const layer of layers.filter((one) => input.layers?.includes(one) ?? true)) {
+  const reachable = listParts(seen).every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
+  for (const layer of layers.filter((one) => one !== 'control-plane' && (input.layers?.includes(one) ?? true))) {
     if (!reachable) {
       seen.push({ layer, kind: 'later' });
       continue;
     }
     const parts = await previewLayer(layer, ground, context, findReusable(layer, seen, approved));
     seen.push({ layer, kind: 'seen', parts });
-    reachable = layer !== 'control-plane' || parts.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
   }
   const criticalNamespaces = listCritical(ground.controlPlane, input.namespaces);
   const isEvacuating = seen.some(
@@ -53,7 +71,6 @@ function findReusable(
   below: readonly LayerAssessment[],
   approved?: ClusterFacts,
 ): readonly ChildPreview[] {
-  const listParts = (all: readonly LayerAssessment[]) => all.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
   if (layer !== 'data' || approved === undefined) return [];
   const lower = listParts([...below, ...approved.layers.slice(0, below.length)]);
   const parts = listParts(approved.layers.filter((one) => one.layer === layer));
@@ -61,7 +78,11 @@ function findReusable(
     parts.length > maxConcurrentPreviews &&
     parts.every(({ foreseen }) => foreseen.kind === 'planned') &&
     lower.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
-  return isReusable && patched('reuses-approved-volume-plans') ? parts : [];
+  return isReusable ? parts : [];
+}
+
+function listParts(all: readonly LayerAssessment[]): readonly ChildPreview[] {
+  return all.flatMap((one) => (one.kind === 'seen' ? one.parts : []));
 }
 
 /** The cluster and namespaces to assess. */
@@ -85,9 +106,7 @@ export async function createLayerContext(
   const search = { cluster, region, namespaces: listCritical(controlPlane, namespaces) };
   let impaired: Promise<ImpairedZones> | undefined;
   const impairedZones = () => {
-    impaired ??= patched('cluster-recovery-detects-impaired-zones')
-      ? findImpairedZones({ cluster, region })
-      : Promise.resolve({ zones: [], notReadyElsewhere: 0 });
+    impaired ??= findImpairedZones({ cluster, region });
     return impaired;
   };
   let found: Promise<Losses> | undefined;

@@ -1,5 +1,5 @@
 /** Starts the child recoveries of a layer, each as soon as its dependencies allow, and records their results. */
-import { condition, isCancellation, patched } from '@temporalio/workflow';
+import { condition, isCancellation } from '@temporalio/workflow';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf } from '../../../contracts/recovery/result.ts';
@@ -47,11 +47,7 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
       )}`,
     );
   const ordered = parts.toSorted((one, other) => one.part.rank - other.part.rank);
-  if (
-    parts.length > 1 &&
-    parts.every(({ part }) => part.slug === 'volume-rebind') &&
-    patched('volumes-start-together')
-  ) {
+  if (parts.length > 1 && parts.every(({ part }) => part.slug === 'volume-rebind')) {
     report(ordered);
     return runLimited(ordered, maxConcurrentVolumes, (planned) => runChild(layer, planned, run));
   }

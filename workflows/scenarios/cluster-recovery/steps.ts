@@ -2,10 +2,9 @@ import { ApplicationFailure, CancellationScope, CancelledFailure, condition } fr
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
-import { type ActivityCall, logActivities } from '../../engine/legacy/activity-log.ts';
-import { findLegacyLayerHash, isReplayingLegacyPlan } from '../../engine/legacy/legacy-plans.ts';
+import { callPlanner } from '../../engine/planner.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { type AssessmentScope, createLayerContext, previewLayer } from './assess.ts';
+import { type AssessmentScope, assessLayer } from './assess.ts';
 import { type ChildSpec, startOf, subjectOf } from './children.ts';
 import type { Layer } from './contract.ts';
 import { anyChildNeedsApproval, leftParts, plannedParts } from './decide.ts';
@@ -123,16 +122,19 @@ async function planAndRun(
   // Per-layer approval covers the layer's current state. Approval of the whole plan does not cover a layer that was
   // not planned yet.
   const look = parts === null || work.approval === 'each';
-  const assessLayer = async () =>
-    previewLayer(layer, await createLayerContext(getAssessmentScope(work), context), context);
-  const { result, calls } = look ? await logActivities(assessLayer) : { result: null, calls: [] };
+  const request = { layer, scope: getAssessmentScope(work) };
+  const preview = () =>
+    layer === 'control-plane'
+      ? assessLayer(request, context)
+      : callPlanner('previewLayer', assessLayer, request, context);
+  const result = look ? await preview() : null;
   const seen = result?.filter(({ part }) => only?.includes(startOf(part).workflowId) ?? true) ?? null;
   const open = seen === null ? (parts ?? []) : plannedParts(seen);
   for (const { part, workflowId, code, next } of seen === null ? left : leftParts(seen)) {
     memory.ended[workflowId] = { ...notRun(layer, part), detail: `cannot be recovered: ${code}`, next };
   }
   const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || anyChildNeedsApproval(seen));
-  const plan = asks ? await keepLegacyHash(planOfLayer(layer, seen), { layer, work, calls }, context) : null;
+  const plan = asks ? planOfLayer(layer, seen) : null;
   const refused = plan === null ? null : await context.approvalOf(plan);
   if (refused === null) await runChildren(layer, open, { ...run, agreed: asks || work.approval === 'whole' });
   for (const { part } of refused === null ? [] : open) {
@@ -140,22 +142,6 @@ async function planAndRun(
     const next = 'Re-run the recovery when you are ready to approve it.';
     memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), detail, next };
   }
-}
-
-/** A layer that release 0.1.0 asked about keeps the hash that its approver was given. */
-async function keepLegacyHash(
-  plan: Plan,
-  {
-    layer,
-    work,
-    calls,
-  }: { readonly layer: Layer; readonly work: ClusterPlanData; readonly calls: readonly ActivityCall[] },
-  context: ScenarioContext,
-): Promise<Plan> {
-  const hash = isReplayingLegacyPlan()
-    ? await findLegacyLayerHash(layer, getAssessmentScope(work), context, calls)
-    : null;
-  return hash === null ? plan : { ...plan, hash };
 }
 
 function notRun(layer: Layer, part: ChildSpec) {

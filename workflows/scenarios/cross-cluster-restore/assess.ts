@@ -1,4 +1,4 @@
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
 import type { FoundStoredBackup, StoredSurvey } from '../../../activities/restore/cross-cluster/contract.ts';
 import { usesOffsiteCopies } from '../../../contracts/backup-source.ts';
@@ -49,9 +49,7 @@ export async function assess(
   if (input.promote === true) {
     const mapped = namespaces?.map((name) => ownValue(input.namespaceMapping, name) ?? name) ?? null;
     const neutralised = await listNeutralised({ cluster, namespaces: mapped });
-    const pending = patched('promotion-lists-held-back')
-      ? await listHeldBack({ ...place, fromCluster: input.fromCluster, namespaces: mapped })
-      : [];
+    const pending = await listHeldBack({ ...place, fromCluster: input.fromCluster, namespaces: mapped });
     const health = { kind: 'ill', code: 'velero-down', message: 'not asked' } as const;
     return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised, pending };
   }
@@ -122,7 +120,7 @@ export async function assess(
   const snapshots = await Promise.all(
     survey.movedVolumes.map(({ snapshotId }) => findSnapshots({ region: settings.region, snapshotId })),
   );
-  const drills = patched('cross-cluster-restore-rehearsed') ? await findDrills(input, source) : null;
+  const drills = await findDrills(input, source);
   const claims = await assessClaimData(cluster, settings.region, survey);
   const sharing = await assessSharing({ cluster, fromCluster: input.fromCluster }, survey);
   const facts = {

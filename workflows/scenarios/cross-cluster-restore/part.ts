@@ -20,6 +20,7 @@ export { locationSteps } from './steps.ts';
 
 export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanData, CrossStepState> = {
   slug: 'cross-cluster-restore',
+  plansInActivity: true,
   checkpointed: true,
   target: (input) =>
     input.promote === true

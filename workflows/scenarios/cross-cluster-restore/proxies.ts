@@ -4,6 +4,7 @@ import type { SnapshotSharingActivities } from '../../../activities/aws/snapshot
 import type { DrillActivities } from '../../../activities/drills/contract.ts';
 import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { changing, reading, surveying, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
@@ -18,15 +19,15 @@ export const limits = {
 
 const margin = 30;
 
-export const { findEarlierDrills } = proxyActivities<DrillActivities>(waiting(limits.rehearsed));
-export const { readBackupStore } = proxyActivities<InventoryActivities>(reading);
+export const { findEarlierDrills } = proxyReads<DrillActivities>(waiting(limits.rehearsed));
+export const { readBackupStore } = proxyReads<InventoryActivities>(reading);
 export const { findStoredBackup, readTarget, listNeutralised, listHeldBack } =
-  proxyActivities<BackupStoreActivities>(reading);
-export const { listOffsiteCopies, readOffsiteCopy } = proxyActivities<OffsiteActivities>(surveying);
-export const { surveyStoredBackup } = proxyActivities<BackupStoreActivities>(surveying);
+  proxyReads<BackupStoreActivities>(reading);
+export const { listOffsiteCopies, readOffsiteCopy } = proxyReads<OffsiteActivities>(surveying);
+export const { surveyStoredBackup } = proxyReads<BackupStoreActivities>(surveying);
 export const { ensureReadOnlyLocation, ensureNamespace, ensureIngressClass, recordHeldBack, promoteNeutralised } =
   proxyActivities<BackupStoreActivities>(changing);
-export const { readSnapshotSharing } = proxyActivities<SnapshotSharingActivities>(surveying);
+export const { readSnapshotSharing } = proxyReads<SnapshotSharingActivities>(surveying);
 export const { shareSnapshots, unshareSnapshots } = proxyActivities<SnapshotSharingActivities>(waiting(limits.sharing));
 export const { removeReadOnlyLocation } = proxyActivities<BackupStoreActivities>(undoing);
 export const { waitBackupSynced } = proxyActivities<BackupStoreActivities>(waiting(limits.sync + margin));

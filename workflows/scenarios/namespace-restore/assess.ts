@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
@@ -46,8 +45,7 @@ export async function assess(
   const verdictOn = ({ backup: chosen }: FoundBackup) =>
     evaluateVeleroHealth(health, { cluster, location: chosen?.storageLocation || null, access: 'read' });
   const { engine = defaultEngine } = input;
-  const isWithoutVelero =
-    engine !== 'velero' && verdictOn(noBackup).kind === 'ill' && patched('restore-without-velero');
+  const isWithoutVelero = engine !== 'velero' && verdictOn(noBackup).kind === 'ill';
   const surveyBackup = async (found: FoundBackup): Promise<RestoreSurvey | null> => {
     if ((verdictOn(found).kind === 'ill' && !isWithoutVelero) || !isUsable(found)) return null;
     const { name } = found.backup;

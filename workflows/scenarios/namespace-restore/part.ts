@@ -25,6 +25,7 @@ export { checks } from './verify.ts';
 export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestorePlanData | KastenPlanData, RestoreStepState> =
   {
     slug: 'namespace-restore',
+    plansInActivity: true,
     checkpointed: true,
     target: (input) => restoreTarget(input, input.backup ?? 'latest'),
     assess: assessTools,

@@ -1,6 +1,6 @@
-import { patched, sleep } from '@temporalio/workflow';
 import type { NodesView, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { sleepBetweenReads } from '../../engine/reads.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
   type ClassifiedNode,
@@ -17,13 +17,10 @@ import { findDeadKarpenterNodes } from './karpenter-plan.ts';
 import type { NodeFacts } from './model.ts';
 import { readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
 import { describeMissingNodes } from './skipped-nodes.ts';
-import { smallestWave } from './waves.ts';
 
 /** Kubernetes marks a silent node NotReady after 50 s. Twice that lets Kubernetes and EC2 agree. */
 const maxPolls = 10;
 const pauseMs = 10_000;
-const fenceOnlyPatch = 'fence-unreplaced-nodes';
-const nodeKindsPatch = 'karpenter-and-groupless-clusters';
 /** Keeps the pod names in one activity result well below Temporal's payload limit. */
 const nodesPerRead = 100;
 
@@ -38,11 +35,10 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
     if (awaited === null || poll === maxPolls) {
       const complete = await addWorkloads(admitted.input, facts, classified);
       if (!launches) return complete;
-      const scalesWaves = classified.length > 2 * smallestWave && patched('waves-sized-by-cluster');
-      return { ...complete, ...(scalesWaves && { scalesWaves }), quota: await readQuota(admitted, facts) };
+      return { ...complete, quota: await readQuota(admitted, facts) };
     }
     context.report(awaited);
-    await sleep(pauseMs);
+    await sleepBetweenReads(pauseMs);
   }
 }
 
@@ -56,7 +52,7 @@ function findReasonToWait(
 ): string | null {
   if (kind === 'observer') return null;
   const settling = findSettlingNodes(classified).filter(
-    (one) => one.group !== null || isKarpenterNode(one) || (isFenceOnly(one, input) && patched(fenceOnlyPatch)),
+    (one) => one.group !== null || isKarpenterNode(one) || isFenceOnly(one, input),
   );
   if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${describeNodes(settling)}`;
   const missing =
@@ -79,11 +75,6 @@ async function observe({ input, settings }: Admitted<NodeReplacementInput>): Pro
       ...cluster.ready.flatMap(([instanceId]) => instanceId ?? []),
     ],
   });
-  const isAffected = cloud.groups.length === 0 || cluster.nodes.some(({ computeType }) => computeType !== undefined);
-  if (isAffected && !patched(nodeKindsPatch)) {
-    const nodes = cluster.nodes.map(({ computeType: _type, nodeClaim: _claim, ...node }) => node);
-    return { cluster: { ...cluster, nodes }, cloud, quota: null, requiresGroups: true };
-  }
   return { cluster: input.autoScalingGroups === undefined ? cluster : omitNodeClaims(cluster), cloud, quota: null };
 }
 
@@ -100,7 +91,7 @@ async function addWorkloads(
   const { cluster } = input;
   const workloads: NodeWorkloads[] = [];
   const nodes = findFenceCandidates(classified, input).map(({ node }) => node);
-  if (nodes.length > 0 && patched(fenceOnlyPatch)) workloads.push(...(await readNodeWorkloads({ cluster, nodes })));
+  if (nodes.length > 0) workloads.push(...(await readNodeWorkloads({ cluster, nodes })));
   const ofKarpenter = findDeadKarpenterNodes(classified, input).map(({ node }) => node);
   for (let from = 0; from < ofKarpenter.length; from += nodesPerRead) {
     workloads.push(...(await readNodeWorkloads({ cluster, nodes: ofKarpenter.slice(from, from + nodesPerRead) })));

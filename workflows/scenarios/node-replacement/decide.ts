@@ -76,10 +76,6 @@ function planReplacement(
   if (cloud.unknown.length > 0 && (input.autoScalingGroups !== undefined || lacksGroups)) {
     return refuse('group-unknown', unknown);
   }
-  if (lacksGroups && facts.requiresGroups) {
-    const message = `no Auto Scaling group is named for cluster ${input.cluster}`;
-    return refuse('group-unknown', [message, ...describeSkippedNodes(classified, new Set(), 'cluster')].join('; '));
-  }
   const held = cloud.groups.find(({ heldBy }) => heldBy !== null);
   if (held !== undefined) return refuse('scope-held', `group ${held.name} is locked by recovery ${held.heldBy}`);
   const extent = classifyExtent(classified);

@@ -17,10 +17,6 @@ export interface NodeFacts {
   readonly cloud: GroupsView;
   /** Workloads on the dead nodes that no Auto Scaling group replaces; absent when there is no such node. */
   readonly workloads?: readonly NodeWorkloads[];
-  /** Only when replaying a run of a release that refused a cluster without Auto Scaling groups. */
-  readonly requiresGroups?: true;
-  /** Absent in a small cluster, and when replaying a run whose default wave size was fixed. */
-  readonly scalesWaves?: true;
   /** Null where nothing would be launched. */
   readonly quota: VcpuQuota | null;
 }

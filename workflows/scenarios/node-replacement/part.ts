@@ -9,6 +9,7 @@ import { checks, getOutcomeScope } from './verify.ts';
 
 export const scenario: Scenario<NodeReplacementInput, NodeFacts, ReplacementPlanData, ReplacementStepState> = {
   slug: 'node-replacement',
+  plansInActivity: true,
   checkpointed: true,
   target: ({ autoScalingGroups, cluster }) => autoScalingGroups?.join(', ') ?? `nodes of ${cluster}`,
   assess,

@@ -5,6 +5,7 @@ import type { AutoscalingActivities } from '../../../activities/kubernetes/node-
 import type { NodeActivities } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
@@ -26,9 +27,9 @@ const margin = 30;
 /** The longest timeout that the input allows, plus the wait that follows it. */
 const longest = 7_200 + limits.empty;
 
-export const { readNodes, readNodeWorkloads } = proxyActivities<NodeActivities>(reading);
-export const { readGroups } = proxyActivities<AutoscalingActivities>(reading);
-export const { readVcpuQuota } = proxyActivities<QuotaActivities>(reading);
+export const { readNodes, readNodeWorkloads } = proxyReads<NodeActivities>(reading);
+export const { readGroups } = proxyReads<AutoscalingActivities>(reading);
+export const { readVcpuQuota } = proxyReads<QuotaActivities>(reading);
 export const { holdGroups, raiseCapacity } = proxyActivities<AutoscalingActivities>(changing);
 export const { fenceNodes } = proxyActivities<NodeActivities>(changing);
 export const { waitReplacements } = proxyActivities<AutoscalingActivities>(waiting(longest + margin));
@@ -39,7 +40,7 @@ export const { waitPodsStarted } = proxyActivities<NodeActivities>(waiting(limit
 export const { waitPodsRescheduled } = proxyActivities<NodeActivities>(waiting(limits.rescheduled + margin));
 export const { releaseGroups } = proxyActivities<AutoscalingActivities>(undoing);
 export const { unfenceNodes, uncordonNodes } = proxyActivities<NodeActivities>(undoing);
-export const { readNodeClaims, findRemainingNodeClaims } = proxyActivities<KarpenterActivities>(reading);
+export const { readNodeClaims, findRemainingNodeClaims } = proxyReads<KarpenterActivities>(reading);
 export const { pauseDisruption, deleteNodeClaims } = proxyActivities<KarpenterActivities>(changing);
 export const { waitNodeClaimsRemoved } = proxyActivities<KarpenterActivities>(
   waiting(limits.nodeClaimsRemoved + margin),

@@ -21,8 +21,7 @@ const largestWave = 100;
  * The default number of dead nodes per wave: half of the cluster, but no more than the vCPU quota can launch at once. Rounded down to
  * tens, so that an autoscaler seldom changes a plan that waits for approval. Pure.
  */
-export function getDefaultWaveSize({ cluster, quota, scalesWaves }: NodeFacts): number {
-  if (!scalesWaves) return smallestWave;
+export function getDefaultWaveSize({ cluster, quota }: NodeFacts): number {
   const launchable =
     quota === null || 'unread' in quota
       ? largestWave

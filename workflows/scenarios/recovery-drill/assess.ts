@@ -1,4 +1,4 @@
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
 import type { NamesInDrill } from '../../../activities/drills/contract.ts';
 import { usesOffsiteCopies } from '../../../contracts/backup-source.ts';
@@ -151,7 +151,7 @@ async function planRestore(
   const verdict = crossClusterRestore.decide(admitted, facts, Date.now());
   // An all-namespaces backup may predate these namespaces, which only its content reveals.
   const holdsNothing = verdict.kind !== 'proceed' && verdict.code === 'nothing-selected';
-  if (!holdsNothing || drawn === null || drawn === 'latest' || !patched('random-draws-again')) {
+  if (!holdsNothing || drawn === null || drawn === 'latest') {
     return { restore: verdict, restoreFacts: facts };
   }
   context.report(`${drawn} contains no objects of ${namespaces.join(', ')}: choosing another backup`);

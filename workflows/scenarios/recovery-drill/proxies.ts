@@ -3,6 +3,7 @@ import type { InventoryActivities } from '../../../activities/admission/contract
 import type { DrillActivities } from '../../../activities/drills/contract.ts';
 import type { AutoscalingActivities } from '../../../activities/kubernetes/node-groups/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts in seconds. */
@@ -23,12 +24,12 @@ export const limits = {
 
 const margin = 30;
 
-export const { readVeleroSettings, readBackupStore } = proxyActivities<InventoryActivities>(reading);
-export const { findStoredBackup } = proxyActivities<BackupStoreActivities>(reading);
-export const { surveyDrillGround, findEarlierDrills, findDrillRemains } = proxyActivities<DrillActivities>(reading);
+export const { readVeleroSettings, readBackupStore } = proxyReads<InventoryActivities>(reading);
+export const { findStoredBackup } = proxyReads<BackupStoreActivities>(reading);
+export const { surveyDrillGround, findEarlierDrills, findDrillRemains } = proxyReads<DrillActivities>(reading);
 export const { isolateNamespaces } = proxyActivities<DrillActivities>(changing);
 export const { probeProduction } = proxyActivities<DrillActivities>(waiting(limits.probe + margin));
-export const { readGroups } = proxyActivities<AutoscalingActivities>(reading);
+export const { readGroups } = proxyReads<AutoscalingActivities>(reading);
 export const { resumeReplacement } = proxyActivities<DrillActivities>(undoing);
 export const { breakDrillCluster } = proxyActivities<DrillActivities>(waiting(limits.breaking + margin));
 export const { checkDrillData } = proxyActivities<DrillActivities>(waiting(limits.data + margin));

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
 import type { ReadDefinitionsResult } from '../../../activities/storage/reports/contract.ts';
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
@@ -38,8 +37,6 @@ export async function assess(admitted: Admitted<VolumeRebindInput>, context: Sce
   const { work } = verdict;
   const getDryRun = prefetch(() => dryRunChanges(dryRunInput(work, context)));
   const tried = await dryRunSource(work, facts, context);
-  // Runs that started before this patch skip the dry run.
-  if (!patched('volume-rebind-dry-run')) return { ...facts, ...tried };
   const dryRun = await getDryRun();
   const refusal = dryRun.refused.find(({ change }) => /^(patch|delete) Pod /.test(change));
   if (refusal === undefined) return { ...facts, ...tried, dryRun };

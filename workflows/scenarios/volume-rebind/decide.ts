@@ -60,8 +60,6 @@ function decideRestore(
     const message = `PVC ${namespace}/${pvc} names PV ${observed.volume?.name}, which belongs to PVC ${owner}`;
     return refuse('claim-names-foreign-volume', message);
   }
-  // A run that replays facts read by release 0.1.0 must decide as that release did.
-  if (observed.siblings === undefined) return decideBySource(admitted, facts, now);
   const abandoned = listAbandonedAt(findLineage(admitted, facts).abandoned, admitted.input.asOf);
   const chosen = decideWithLineage(admitted, facts, now, (narrowed) => {
     const best = withBinnedSnapshots(admitted, narrowed, decideBySource(admitted, narrowed, now), { abandoned, now });

@@ -15,6 +15,7 @@ export { quiesce } from './quiesce.ts';
 
 export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, RebindStepState> = {
   slug: 'volume-rebind',
+  plansInActivity: true,
   checkpointed: true,
   target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
   assess,

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
@@ -110,7 +109,7 @@ export function thenWaitDetached(
   if (oldVolume !== null || source.kind !== 'ebs-volume' || !source.undelete) return step;
   const run = async (): Promise<string> => {
     const detail = await step.run();
-    if (patched('undelete-waits-for-detach')) await ensureQuiet(work, memory, context, volumeObject?.name);
+    await ensureQuiet(work, memory, context, volumeObject?.name);
     return detail;
   };
   return { ...step, run };
@@ -129,7 +128,7 @@ export function whileStopped(
       return await step.run();
     } catch (error) {
       const isInUse = ['workload-not-quiet', 'not-yet'].includes(failureFacts(error).code);
-      if (isInUse && patched('volume-rebind-stops-again')) memory.isStopUnsure = true;
+      if (isInUse) memory.isStopUnsure = true;
       throw error;
     }
   };

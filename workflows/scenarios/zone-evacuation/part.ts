@@ -9,6 +9,7 @@ import { checks, getOutcomeScope, listRestorePoints, reportDataLoss } from './ve
 
 export const scenario: Scenario<ZoneEvacuationInput, ZoneFacts, ZonePlanData, ZoneStepState> = {
   slug: 'zone-evacuation',
+  plansInActivity: true,
   checkpointed: true,
   target: ({ zone }) => `zone ${zone}`,
   assess,

@@ -2,6 +2,7 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { ZonalShiftActivities } from '../../../activities/aws/zonal-shift/contract.ts';
 import type { AutoscalingActivities } from '../../../activities/kubernetes/node-groups/contract.ts';
 import type { ZoneActivities } from '../../../activities/kubernetes/zones/contract.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { changing, reading, shortReadOptions, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
@@ -25,8 +26,8 @@ export const {
   surveyZone,
   readZoneVolumes,
   waitZoneEvacuated: checkZoneEvacuated,
-} = proxyActivities<ZoneActivities>(reading);
-export const { readZoneGroups } = proxyActivities<ZoneActivities>(shortReadOptions);
+} = proxyReads<ZoneActivities>(reading);
+export const { readZoneGroups } = proxyReads<ZoneActivities>(shortReadOptions);
 export const { fenceZone } = proxyActivities<ZoneActivities>(changing);
 export const { unfenceZone } = proxyActivities<ZoneActivities>(undoing);
 export const { stopZonePods } = proxyActivities<ZoneActivities>(waiting(limits.stop + margin));
@@ -38,7 +39,7 @@ export function proxySnapshots(limitSeconds: number): Pick<ZoneActivities, 'snap
   return proxyActivities<ZoneActivities>(waiting(limitSeconds + margin));
 }
 
-export const { readZoneStatus } = proxyActivities<ZonalShiftActivities>(reading);
+export const { readZoneStatus } = proxyReads<ZonalShiftActivities>(reading);
 /** The evacuation continues without the shift, so it must not wait long for ARC. */
 export const { startZonalShift } = proxyActivities<ZonalShiftActivities>(waiting(90));
 export const { cancelZonalShift } = proxyActivities<ZonalShiftActivities>(undoing);

@@ -1,9 +1,9 @@
-import { proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
 import type { BackedBy, BackupActivities } from '../../../activities/velero/backup/contract.ts';
-import { previewPlan } from '../../engine/preview-plan.ts';
+import { previewPlan, previewWithFacts } from '../../engine/preview-plan.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { shortReadOptions, tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import type { RestoreFacts } from '../../scenarios/etcd-restore/part.ts';
@@ -68,7 +68,7 @@ function storageOf(backedBy: BackedBy): string {
 export async function previewEtcdRestore(cluster: string, context: ScenarioContext): Promise<EtcdPreview> {
   let facts: RestoreFacts | null = null;
   const plan = await tryRead(() =>
-    previewPlan(etcdRestore, { cluster, force: true, dryRun: true }, context, (seen) => {
+    previewWithFacts(etcdRestore, { cluster, force: true, dryRun: true }, context, (seen) => {
       facts = seen;
     }),
   );
@@ -101,8 +101,8 @@ function isProof(value: unknown): value is Proof {
   return (kind === 'namespace' || kind === 'claim') && typeof name === 'string' && typeof at === 'string';
 }
 
-export const { admitRecovery, readVeleroSettings } = proxyActivities<InventoryActivities>(shortReadOptions);
-export const { readControlPlane } = proxyActivities<EtcdActivities>(shortReadOptions);
+export const { admitRecovery, readVeleroSettings } = proxyReads<InventoryActivities>(shortReadOptions);
+export const { readControlPlane } = proxyReads<EtcdActivities>(shortReadOptions);
 export const { readBackupStanding, readRestoreTests, readSavedVolumes } =
-  proxyActivities<BackupActivities>(shortReadOptions);
-export const { findSnapshots } = proxyActivities<Ec2Activities>(shortReadOptions);
+  proxyReads<BackupActivities>(shortReadOptions);
+export const { findSnapshots } = proxyReads<Ec2Activities>(shortReadOptions);

@@ -55,7 +55,6 @@ export interface KastenPreview {
 }
 
 export interface BackupPreviews {
-  /** `kasten` and `tests` are absent in runs of earlier releases. */
   readonly kasten?: readonly KastenPreview[];
   readonly tests?: ReadResult<readonly StoredRestoreTest[]>;
   readonly standing: BackupInventory;

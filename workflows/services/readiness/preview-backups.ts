@@ -1,8 +1,7 @@
-import { patched } from '@temporalio/workflow';
 import type { VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
-import { previewPlan } from '../../engine/preview-plan.ts';
+import { previewWithFacts } from '../../engine/preview-plan.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/part.ts';
@@ -28,10 +27,9 @@ const snapshotsAtOnce = 400;
  */
 const standIn = 'rekindle-readiness';
 
-/** `critical` must be in priority order. */
+/** A planner. `critical` must be in priority order. */
 export async function previewBackups(
-  cluster: string,
-  critical: readonly string[],
+  { cluster, critical }: { readonly cluster: string; readonly critical: readonly string[] },
   context: ScenarioContext,
 ): Promise<BackupPreviews> {
   const { veleroNamespace } = await readVeleroSettings({ cluster });
@@ -51,10 +49,7 @@ export async function previewBackups(
   }
   const volumes = backups.flatMap((backup) => (backup.volumes.kind === 'answer' ? backup.volumes.answer : []));
   const { settings } = context;
-  // Runs of earlier releases did not query other backup tools.
-  const others = patched('readiness-copies')
-    ? await readOtherTools(place, { standing, backups, critical }, context)
-    : { snapshots: [] };
+  const others = await readOtherTools(place, { standing, backups, critical }, context);
   return {
     ...{ standing, backups, ...others },
     completedSnapshots: await tryRead(() => listCompletedSnapshots(settings.region, volumes)),
@@ -78,7 +73,6 @@ async function readOtherTools(
   const { claims } = standing;
   const copies = await listVolumeCopies({ place, velero: true, settings, claims, saved, namespaces: critical });
   const snapshots = snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
-  if (!patched('readiness-all-tools')) return { snapshots };
   const kasten = await previewKastenRestores(copies, { standing, backups }, critical, context);
   // The test results are stored in Velero's namespace.
   if (standing.backups.length === 0) return { snapshots, kasten };
@@ -125,7 +119,7 @@ async function planRestore(
     engine: 'velero' as const,
   };
   const plan = await tryRead(() =>
-    previewPlan(restoreOfStandIn, input, context, ({ velero }) => {
+    previewWithFacts(restoreOfStandIn, input, context, ({ velero }) => {
       const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = velero?.survey ?? {};
       surveys.push({ empty, findings, errors });
     }),
@@ -180,7 +174,7 @@ async function previewKastenRestores(
     let chosen = { point: newest.name, takenAt: newest.takenAt, claims: 0 };
     const plan = await tryRead(async () => {
       if (seen.length >= mostPlans) throw new Error(`only ${mostPlans} namespaces are planned with K10`);
-      return previewPlan(namespaceRestore, input, context, ({ kasten: survey }) => {
+      return previewWithFacts(namespaceRestore, input, context, ({ kasten: survey }) => {
         if (survey?.kind !== 'planned') return;
         for (const { name, takenAt } of survey.points)
           chosen = { point: name, takenAt, claims: survey.expected.claims };

@@ -1,5 +1,5 @@
-import { patched } from '@temporalio/workflow';
 import type { RunbookStatus } from '../../../contracts/runbook.ts';
+import { callPlanner } from '../../engine/planner.ts';
 import { ownIdentity, runReadOnlyWorkflow } from '../../engine/read-only-workflow.ts';
 import { tryRead } from '../../engine/retries.ts';
 import { readOnlyContext, type ScenarioContext } from '../../engine/scenario.ts';
@@ -24,9 +24,7 @@ export function clusterReadiness(input: ReadinessInput): Promise<ClusterReadines
     const { cluster } = input;
     const facts = await collectFacts(input, report);
     const scored = evaluateReadiness(cluster, facts, Date.now());
-    if (!patched('readiness-of-runbook')) return scored;
     const runbook = await getRunbookStatus(cluster);
-    if (!patched('readiness-of-disasters')) return { ...scored, runbook };
     report('retention rules, zones and off-site copies');
     const disasters = await readDisasterFacts(cluster, facts.controlPlane.region, facts.backups);
     return { ...scored, runbook, ...evaluateDisasters(cluster, { ...facts, ...disasters }, Date.now()) };
@@ -50,7 +48,7 @@ async function collectFacts(
   const critical = byPriority(controlPlane.criticalNamespaces);
   const [etcd, backups] = await Promise.all([
     controlPlane.kind === 'eks' ? null : previewEtcdRestore(cluster, context),
-    tryRead(() => previewBackups(cluster, critical, context)),
+    tryRead(() => callPlanner('previewBackups', previewBackups, { cluster, critical }, context)),
   ]);
   return {
     controlPlane,

@@ -1,5 +1,6 @@
 import { type ActivityOptions, proxyActivities } from '@temporalio/workflow';
 import type { EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { changing, reading, waiting } from '../../engine/retries.ts';
 
 /** Timeouts in seconds. */
@@ -53,7 +54,7 @@ export const hostWaitOptions = (seconds: number): ActivityOptions => waiting(sec
 export { changing };
 
 export const { readControlPlane, listEtcdSnapshots, readCloudRewind, readHostMachines, proveFenced, checkClusterApi } =
-  proxyActivities<EtcdActivities>(reading);
+  proxyReads<EtcdActivities>(reading);
 export const { makeRestoreToken, pruneEtcdSnapshots, deleteKubeletProbes } = proxyActivities<EtcdActivities>(changing);
 export const { probeKubelets } = proxyActivities<EtcdActivities>(hostWaitOptions(limits.kubelets));
 export const fencing = proxyActivities<EtcdActivities>(hostWaitOptions(limits.fence));

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { FindBackupInput, FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { failureFacts } from '../../engine/failure.ts';
 
@@ -55,7 +54,7 @@ export async function findNewestReadable(
       return { ...surveyed, unreadable: Object.keys(unreadable) };
     } catch (error) {
       const { code, message } = failureFacts(error);
-      if (backup !== 'latest' || code !== 'backup-unreadable' || !patched('latest-readable')) throw error;
+      if (backup !== 'latest' || code !== 'backup-unreadable') throw error;
       unreadable[last] = message;
       refusals.push(error);
     }

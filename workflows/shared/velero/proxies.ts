@@ -2,10 +2,11 @@
  * Workflow code shared by the scenarios that use Velero. It covers health checks, backup selection, coverage and the
  * restore activities.
  */
-import { proxyActivities, sleep } from '@temporalio/workflow';
+import { proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { RestoreActivities, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
+import { proxyReads, sleepBetweenReads } from '../../engine/reads.ts';
 import { changing, reading, surveying, undoing, waiting, writingInBulk } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 
@@ -36,10 +37,10 @@ export const limits = {
 
 const margin = 30;
 
-export const { readVeleroSettings } = proxyActivities<InventoryActivities>(reading);
-export const { readVeleroHealth } = proxyActivities<VeleroActivities>(waiting(limits.health + margin));
-export const { findBackup } = proxyActivities<RestoreActivities>(reading);
-export const { surveyRestore, judgeRestored } = proxyActivities<RestoreActivities>(surveying);
+export const { readVeleroSettings } = proxyReads<InventoryActivities>(reading);
+export const { readVeleroHealth } = proxyReads<VeleroActivities>(waiting(limits.health + margin));
+export const { findBackup } = proxyReads<RestoreActivities>(reading);
+export const { surveyRestore, judgeRestored } = proxyReads<RestoreActivities>(surveying);
 export const { createRestore } = proxyActivities<VeleroActivities>(changing);
 export const { holdWebhooks, saveReplaced, removeReplaced, putResourceModifiers } =
   proxyActivities<RestoreActivities>(changing);
@@ -74,7 +75,7 @@ export async function surveyUntilSettled<Survey extends object & Settling>(
     if (leaving.length === 0) return survey;
     context.report(`waiting for the deletion of ${leaving.join(', ')}`);
     pause = waited < limits.terminating ? firstPauseSeconds : longestPauseSeconds;
-    await sleep(pause * 1000);
+    await sleepBetweenReads(pause * 1000);
   }
 }
 

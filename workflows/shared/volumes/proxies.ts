@@ -12,6 +12,7 @@ import type { ClaimActivities } from '../../../activities/kubernetes/volumes/con
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import type { StagingActivities } from '../../../activities/volume-staging/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
+import { proxyReads } from '../../engine/reads.ts';
 import { changing, reading, shortReadOptions, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
@@ -43,14 +44,14 @@ const margin = 30;
 const wait = (seconds: number) => waiting(seconds + margin);
 
 export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges, findRevertedPauses } =
-  proxyActivities<ClaimActivities>(reading);
+  proxyReads<ClaimActivities>(reading);
 export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } =
-  proxyActivities<Ec2Activities>(reading);
+  proxyReads<Ec2Activities>(reading);
 /** For optional reads. */
-export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyActivities<Ec2Activities>(shortReadOptions);
-export const { listBinnedVolumes, listBinnedSnapshots } = proxyActivities<RecycleBinActivities>(shortReadOptions);
-export const { readDefinitions } = proxyActivities<S3Activities>(withBucketRetries(reading));
-export const { listClusterSnapshots } = proxyActivities<SnapshotActivities>(reading);
+export const { findSnapshots: findMoreSnapshots, findFastRestores } = proxyReads<Ec2Activities>(shortReadOptions);
+export const { listBinnedVolumes, listBinnedSnapshots } = proxyReads<RecycleBinActivities>(shortReadOptions);
+export const { readDefinitions } = proxyReads<S3Activities>(withBucketRetries(reading));
+export const { listClusterSnapshots } = proxyReads<SnapshotActivities>(reading);
 
 export function saveDefinitions(input: SaveDefinitionsInput, isOutageKnown: boolean) {
   return proxyActivities<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
@@ -87,8 +88,8 @@ export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyActivities<Ec
 export const { removeImportedSnapshot } = proxyActivities<SnapshotActivities>(undoing);
 
 export const { findClaimCopies, readClaimShape, findMissingStagingRights } =
-  proxyActivities<StagingActivities>(shortReadOptions);
-export const { findMirroredPools } = proxyActivities<BackupToolActivities>(shortReadOptions);
+  proxyReads<StagingActivities>(shortReadOptions);
+export const { findMirroredPools } = proxyReads<BackupToolActivities>(shortReadOptions);
 export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivities>(changing);
 export const watchStaging: StagingActivities['watchStaging'] = (input) =>
   proxyActivities<StagingActivities>(waiting(input.limitSeconds + 4 * limits.stagingLook)).watchStaging(input);

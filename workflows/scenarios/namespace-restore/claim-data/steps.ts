@@ -3,7 +3,6 @@
  * one that no PVC can have used.
  */
 
-import { patched } from '@temporalio/workflow';
 import { plural } from '../../../../lib/text.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
@@ -155,8 +154,7 @@ function waitUnusedStep(
       try {
         await wait();
       } catch (error) {
-        if (failureFacts(error).code === 'hold-reverted' && patched('restore-stops-again'))
-          memory.isStopReverted = true;
+        if (failureFacts(error).code === 'hold-reverted') memory.isStopReverted = true;
         throw error;
       }
       return `${plural(replacements.length, 'PVC')} unused`;

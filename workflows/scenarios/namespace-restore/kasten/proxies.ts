@@ -1,5 +1,6 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { KastenRestoreActivities } from '../../../../activities/kasten/contract.ts';
+import { proxyReads } from '../../../engine/reads.ts';
 import { changing, reading, undoing, waiting } from '../../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
@@ -12,7 +13,7 @@ export const limits = {
   cancel: 60,
 } as const;
 
-export const { surveyKastenRestore, findKastenRestored } = proxyActivities<KastenRestoreActivities>(reading);
+export const { surveyKastenRestore, findKastenRestored } = proxyReads<KastenRestoreActivities>(reading);
 export const { startKastenRestore } = proxyActivities<KastenRestoreActivities>(changing);
 export const watchKastenRestore: KastenRestoreActivities['watchKastenRestore'] = (input) =>
   proxyActivities<KastenRestoreActivities>(waiting(input.limitSeconds + 4 * limits.watch)).watchKastenRestore(input);

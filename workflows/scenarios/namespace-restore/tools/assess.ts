@@ -1,4 +1,4 @@
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { failureFacts } from '../../../engine/failure.ts';
@@ -21,17 +21,17 @@ export async function assessTools(
   if (findKastenOnlyOptions(input) !== null) return fitsKasten ? { kasten: await assessKasten(admitted, context) } : {};
   const latest = (input.backup ?? 'latest') === 'latest';
   // K10 is queried even if an option excludes it, so that the plan can name its newer restore points.
-  const mayAsk = () => input.tool === undefined && input.namespaces !== undefined && patched('restore-by-kasten');
+  const mayAsk = input.tool === undefined && input.namespaces !== undefined;
   let velero: RestoreFacts;
   try {
     velero = await assess(admitted, context);
   } catch (error) {
-    if (isCancellation(error) || !fitsKasten || !mayAsk()) throw error;
+    if (isCancellation(error) || !fitsKasten || !mayAsk) throw error;
     const kasten = await assessKasten(admitted, context);
     if (kasten.kind !== 'planned') throw error;
     return { kasten, veleroFailure: failureFacts(error).message };
   }
-  if ((!latest && velero.found.backup !== null) || !mayAsk()) return { velero };
+  if ((!latest && velero.found.backup !== null) || !mayAsk) return { velero };
   return { velero, kasten: await assessKasten(admitted, context) };
 }
 

@@ -3,13 +3,14 @@ import { proxyActivities, sleep } from '@temporalio/workflow';
 import type { DrillActivities } from '../../../../activities/drills/contract.ts';
 import type { ZoneActivities } from '../../../../activities/kubernetes/zones/contract.ts';
 import { EndedByStep } from '../../../engine/failure.ts';
+import { proxyReads } from '../../../engine/reads.ts';
 import { reading, undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
 import type { DrillPlanData, DrillStepState, EvacuatedZone } from '../model.ts';
 import { limits } from '../proxies.ts';
 import { explainUnsuitableZone } from './victim.ts';
 
-const { surveyZone } = proxyActivities<ZoneActivities>(reading);
+const { surveyZone } = proxyReads<ZoneActivities>(reading);
 const { deleteEvacuatedVolumes } = proxyActivities<DrillActivities>({ ...undoing, startToCloseTimeout: '5 minutes' });
 
 const pauseSeconds = 5;

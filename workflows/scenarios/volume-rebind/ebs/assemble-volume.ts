@@ -61,7 +61,7 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
   const requestBytes = claim?.requestBytes ?? quantityBytes(spec.resources?.requests?.storage);
   const pattern = (volume?.definition as unknown as PersistentVolume | undefined) ?? savedVolume(saved);
   const className = getAttributesClassName(definition) ?? getAttributesClassName(pattern);
-  // Release 0.1.0 did not read the classes, and a run that it planned continues without them.
+  // Reads that release 0.1.0 recorded have neither siblings nor classes, which must not count as a missing class.
   const classes = attributesClasses ?? { parameters: {} };
   const attributes = observed.siblings && findVolumeAttributes(definition, pattern, classes);
   const made =

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { findVolumes, readVolumeUsers } from '../../../shared/volumes/proxies.ts';
@@ -15,8 +14,6 @@ export async function findRelatedVolumes(
   { input, settings }: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
 ): Promise<Pick<RebindFacts, 'volumes' | 'volumeUsers'>> {
-  // Runs that started before this patch skip the search.
-  if (!patched('volume-rebind-every-volume')) return {};
   const { cluster, namespace, pvc, volumeId } = input;
   const own = facts.ec2Volume;
   const volumes = await findVolumes({

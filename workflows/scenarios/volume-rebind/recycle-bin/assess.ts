@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type { Unread } from '../../../../activities/aws/recycle-bin/contract.ts';
 import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import { volumeId as volumeIdRule } from '../../../../contracts/names.ts';
@@ -26,8 +25,7 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
     ...facts.clusterSnapshots.snapshots.map(({ content }) => content.volumeHandle),
   ]).filter((id) => !existing.some((one) => one.volumeId === id));
   const needsSnapshot = volumeId === undefined && (!isAlive || force || asOf !== undefined);
-  // Runs that started before this patch skip the Recycle Bin.
-  if ((deletedIds.length === 0 && !needsSnapshot) || !patched('volume-rebind-recycle-bin')) return facts;
+  if (deletedIds.length === 0 && !needsSnapshot) return facts;
 
   const unread = [...(facts.unread ?? [])];
   const list = async <Found extends object>(kind: string, ask: () => Promise<Found | Unread>, none: Found) => {

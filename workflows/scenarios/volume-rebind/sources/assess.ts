@@ -1,4 +1,4 @@
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { failureFacts } from '../../../engine/failure.ts';
@@ -33,7 +33,7 @@ export async function withOtherSources(
   facts: RebindFacts,
   find: () => ReturnType<typeof findCopies>,
 ): Promise<RebindFacts> {
-  if (!facts.cluster.namespaceFound || !patched('volume-rebind-sources')) return facts;
+  if (!facts.cluster.namespaceFound) return facts;
   const unread = [...(facts.unread ?? [])];
   const tools = await readOptional('copies in backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
   if (findRbdPool(facts.cluster) === null) return { ...facts, tools, unread };

@@ -9,7 +9,7 @@ describe('the default wave', () => {
       ...one,
       node: { ...one.node, pods: 30 },
     }));
-    const facts = { ...factsOf([...sketches, ...livingNodes(total - dead)]), scalesWaves: true, quota };
+    const facts = { ...factsOf([...sketches, ...livingNodes(total - dead)]), quota };
     return decide(admittedOf(input), facts).work.waves.map(({ nodes }) => nodes.length);
   }
 

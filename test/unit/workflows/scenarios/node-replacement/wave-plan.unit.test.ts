@@ -80,10 +80,10 @@ describe('the nodes of the plan', () => {
     expect(proceed(factsOf([ill, ...livingNodes(5)]), { drainNodes: ['node-i-2'] }).work.waves).toHaveLength(1);
   });
 
-  it('come in waves of ten nodes and 300 pods where the input says nothing', () => {
+  it('come in waves of ten nodes and 300 pods by default in a cluster of fewer than 40 nodes', () => {
     const sizes = (facts: NodeFacts) => proceed(facts).work.waves.map(({ nodes }) => nodes.length);
     const many = Array.from({ length: 11 }, (_, index) => deadNode(`i-x${String(index).padStart(2, '0')}`));
-    expect(sizes(factsOf([...many, ...livingNodes(40)]))).toEqual([10, 1]);
+    expect(sizes(factsOf([...many, ...livingNodes(28)]))).toEqual([10, 1]);
     const heavy = ['i-1', 'i-2', 'i-3'].map((id) => ({ ...deadNode(id), node: { ...silentNode, pods: 150 } }));
     expect(sizes(factsOf([...heavy, ...livingNodes(20)]))).toEqual([2, 1]);
   });

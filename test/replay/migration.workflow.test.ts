@@ -1,0 +1,106 @@
+/** Migrates the recorded runs of earlier releases. `test/workflow/migration/` cuts them at every workflow task. */
+import { beforeAll, describe, expect, it } from 'vitest';
+import { hashJson } from '../../lib/canonical-json.ts';
+import { bundleWithProbe, editInputs, editResults, findReport, replayProbed, rewordBundle } from './probed-replay.ts';
+import { getReleaseRun, listScheduledActivities, readReleaseRuns } from './release-histories.ts';
+import { listSent, listUpgradePoints } from './upgrade-points.ts';
+
+const [first, second] = [readReleaseRuns('8235c086'), readReleaseRuns('00a51bd0')];
+const listApproved = (runs) => runs.filter(({ name }) => /-(approved|each-layer)/.test(name));
+const getRecordedReport = (run) => findReport(listScheduledActivities(run));
+/** As without codec keys, the history then has no plan. */
+const withoutCheckpoint = (run) => editInputs(run, (json) => json.replace('"basis":"{', '"other":"{'));
+const anotherSnapshot = (json) => json.replaceAll('snap-0', 'snap-1');
+const rebind = getReleaseRun(second, 'volume-rebind-approved');
+const cutBefore = (run, name) => listUpgradePoints(run).find(({ sent }) => sent.includes(name));
+
+let code: string;
+const replayOne = async (run, bundle = code) => (await replayProbed(bundle, [run]))[0];
+beforeAll(async () => {
+  code = await bundleWithProbe();
+}, 300_000);
+
+describe.each([
+  ['with', (run) => run],
+  ['without', withoutCheckpoint],
+])('%s a checkpoint,', (_name, prepare) => {
+  it('a run of 0.2.0 arrives at the report that 0.2.0 wrote, with its plan and timeline', async () => {
+    const runs = listApproved(second);
+    const results = await replayProbed(code, runs.map(prepare));
+    expect(runs.length).toBeGreaterThan(12);
+    expect(results.map(({ report }) => report)).toEqual(runs.map(getRecordedReport));
+  }, 120_000);
+
+  it('a run of 0.1.0 keeps its result, checks, requester and actors, however the workflows are worded', async () => {
+    const summarize = ({ slug, result, evidence, requestedBy, recoveryId, timeline }) => ({
+      ...{ slug, requestedBy, recoveryId, status: result.status },
+      checks: evidence.map(({ claim, outcome }) => `${claim}: ${outcome}`),
+      answers: timeline.filter(({ actor }) => actor !== null).map(({ at, actor }) => [at, actor]),
+    });
+    const runs = listApproved(first);
+    const results = await replayProbed(rewordBundle(code), runs.map(prepare));
+    expect(runs.length).toBeGreaterThan(11);
+    expect(results.map(({ report }) => summarize(report))).toEqual(runs.map(getRecordedReport).map(summarize));
+  }, 120_000);
+});
+
+it('an approved run that has changed nothing plans again', async () => {
+  expect(listSent(await replayOne(cutBefore(rebind, 'acquireScopes')))).toEqual(['planRecovery']);
+});
+
+it('a half-done run sends only its next change', async () => {
+  const result = await replayOne(cutBefore(rebind, 'swapPersistentVolume'));
+  expect(listSent(result)).toEqual(['swapPersistentVolume']);
+});
+
+describe('if the current planner would choose another snapshot,', () => {
+  it('a half-done run executes the plan in its checkpoint', async () => {
+    const result = await replayOne(cutBefore(editResults(rebind, anotherSnapshot), 'swapPersistentVolume'));
+    expect(listSent(result)).toEqual(['swapPersistentVolume']);
+    const created = result.events.find(({ activityType }) => activityType === 'createVolumeFromSnapshot');
+    expect(created.input.snapshotId).toMatch(/^snap-0/);
+  });
+
+  it.each([first, second].map((runs) => getReleaseRun(runs, 'volume-rebind-approved')))(
+    'a half-done run of $release without a checkpoint is left to that release',
+    async (run) => {
+      const changed = withoutCheckpoint(editResults(run, anotherSnapshot));
+      const result = await replayOne(cutBefore(changed, 'swapPersistentVolume'));
+      expect(result.error).toBeDefined();
+      expect(listSent(result)).toEqual([]);
+    },
+  );
+});
+
+it.each([
+  ['the lease request of another run', (json) => json.replace('"first":"', '"first":"another-')],
+  ['a lease request that was altered', (json) => json.replace('"scopes":[', '"scopes":["nodes",')],
+])('%s does not stand for an approval', async (_title, forge) => {
+  const point = cutBefore(rebind, 'saveCheckpoint');
+  expect(listSent(await replayOne(point))).toEqual(['saveCheckpoint']);
+  expect(listSent(await replayOne(editInputs(point, forge)))).toEqual([]);
+});
+
+it('a run with a change that no step accounts for sends nothing', async () => {
+  const point = cutBefore(rebind, 'swapPersistentVolume');
+  const result = await replayOne(editInputs(point, (json) => json.replace(/("workload":\{[^}]*"name":")/, '$1other-')));
+  expect(result.error).toBeDefined();
+  expect(listSent(result)).toEqual([]);
+});
+
+const checkpointed = [...first, ...second].filter(
+  (run) => run.name.endsWith('-approved') && listScheduledActivities(run).some(({ input }) => input?.basis),
+);
+
+it('a checkpoint of an earlier release is offered for takeover under the same hash', async () => {
+  const checkpointId = '0123456789ab';
+  const dryRuns = checkpointed.map((run) => {
+    const { input } = listScheduledActivities(run).find((one) => one.input?.basis);
+    const lost = JSON.stringify({ ...input, kind: 'lost', checkpointId, savedAt: '2026-01-01T00:00:00Z' });
+    const dryRun = getReleaseRun(first.includes(run) ? first : second, run.name.replace('approved', 'dry-run'));
+    return editResults(dryRun, (json) => json.replace(/"value":null(?=}$|,"rekindle)/, () => `"value":${lost}`));
+  });
+  const hashes = (await replayProbed(code, dryRuns)).map(({ plan }) => plan?.hash);
+  expect(checkpointed.length).toBeGreaterThanOrEqual(11);
+  expect(hashes).toEqual(checkpointed.map(({ plan }) => hashJson({ plan: plan.hash, checkpoint: checkpointId })));
+}, 120_000);

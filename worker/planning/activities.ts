@@ -1,0 +1,125 @@
+/** The planners as activities (`workflows/engine/planner.ts`). Safe to retry: a planner only reads. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { ApplicationFailure, TimeoutFailure } from '@temporalio/common';
+import type { ActivityInterceptorsFactory } from '@temporalio/worker';
+import { z } from 'zod';
+import { type InputSchemas, withCheckedInputs } from '../../activities/runtime/checked-inputs.ts';
+import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { failureDetails } from '../../errors/advice.ts';
+import { formats } from '../../errors/formats.ts';
+import { createPlan, type PlanRequest } from '../../workflows/engine/create-plan.ts';
+import { failureFacts } from '../../workflows/engine/failure.ts';
+import type { PlannerInput, PlannerName, PlannerResult } from '../../workflows/engine/planner.ts';
+import { previewPlan } from '../../workflows/engine/preview-plan.ts';
+import { withPlannerRuntime } from '../../workflows/engine/reads.ts';
+import { readOnlyContext, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
+import { assessLayer } from '../../workflows/scenarios/cluster-recovery/assess.ts';
+import { layers } from '../../workflows/scenarios/cluster-recovery/contract.ts';
+import { scenario as clusterRecovery } from '../../workflows/scenarios/cluster-recovery/part.ts';
+import { scenario as crossClusterRestore } from '../../workflows/scenarios/cross-cluster-restore/part.ts';
+import { scenario as namespaceRestore } from '../../workflows/scenarios/namespace-restore/part.ts';
+import { scenario as nodeReplacement } from '../../workflows/scenarios/node-replacement/part.ts';
+import { scenario as recoveryDrill } from '../../workflows/scenarios/recovery-drill/part.ts';
+import { scenario as volumeRebind } from '../../workflows/scenarios/volume-rebind/part.ts';
+import { scenario as zoneEvacuation } from '../../workflows/scenarios/zone-evacuation/part.ts';
+import { previewBackups } from '../../workflows/services/readiness/preview-backups.ts';
+import type { Activities } from '../activity-inputs.ts';
+import { DirectReads } from './direct-reads.ts';
+
+type AnyScenario = Scenario<RecoveryInput, unknown, unknown, unknown>;
+
+const scenarios: readonly AnyScenario[] = [
+  clusterRecovery,
+  crossClusterRestore,
+  namespaceRestore,
+  nodeReplacement,
+  recoveryDrill,
+  volumeRebind,
+  zoneEvacuation,
+];
+
+/** The schema has checked the slug. */
+const getScenario = (wanted: string): AnyScenario => scenarios.find((one) => one.slug === wanted) as AnyScenario;
+
+interface Planner {
+  /** Covers what selects the code to run. Each read validates its own input. */
+  readonly request: z.ZodType;
+  plan(request: never, context: ScenarioContext): Promise<unknown>;
+}
+
+const slug = z.enum(scenarios.map((one) => one.slug));
+const name = z.string().min(1).max(1_000);
+const input = z.looseObject({ cluster: name });
+const settings = z.looseObject({ region: name, targets: z.looseObject({}) });
+const context = z.strictObject({
+  ...{ workflowId: name, recoveryId: name, settings },
+  ...{ requestedBy: z.string().nullable(), isPart: z.boolean() },
+});
+
+const planners: Readonly<Record<PlannerName, Planner>> = {
+  planRecovery: {
+    request: z.looseObject({ slug, admitted: z.looseObject({ input, settings }), lostRunUnknown: z.boolean() }),
+    plan: (request: PlanRequest<RecoveryInput, unknown>, own) => createPlan(getScenario(request.slug), request, own),
+  },
+  previewRecovery: {
+    request: z.strictObject({ slug, input }),
+    plan: (request: { slug: string; input: RecoveryInput }, own) =>
+      previewPlan(getScenario(request.slug), request.input, own),
+  },
+  previewLayer: {
+    request: z.strictObject({ layer: z.enum(layers).exclude(['control-plane']), scope: input }),
+    plan: assessLayer,
+  },
+  previewBackups: { request: z.strictObject({ cluster: name, critical: z.array(name) }), plan: previewBackups },
+};
+
+export const plannerInputs: Readonly<Record<string, z.ZodType>> = Object.fromEntries(
+  Object.entries(planners).map(([type, { request }]) => [type, z.strictObject({ request, context })]),
+);
+
+/** A planner that waits reports a line for each poll. */
+const maxNotes = 100;
+
+/** Adds the planners to the activities that they call. `interceptors` also wrap each of those calls. */
+export function withPlanners(
+  activities: object,
+  interceptors: readonly ActivityInterceptorsFactory[] = [],
+): Activities {
+  const own: Record<string, Activities[string]> = {};
+  for (const [type, planner] of Object.entries(planners)) {
+    own[type] = (given: PlannerInput<never>) =>
+      runPlanner(planner, given, new DirectReads(activities as Activities, interceptors));
+  }
+  return { ...activities, ...withCheckedInputs(own, plannerInputs as InputSchemas<typeof own>) };
+}
+
+async function runPlanner(
+  { plan }: Planner,
+  given: PlannerInput<never>,
+  reads: DirectReads,
+): Promise<PlannerResult<unknown>> {
+  const notes = new Set<string>();
+  let recorded: PlannerResult<unknown>['recorded'];
+  const own: ScenarioContext = {
+    ...readOnlyContext,
+    ...given.context,
+    report(detail) {
+      reads.report(detail);
+      if (notes.size < maxNotes) notes.add(detail);
+    },
+    record(drill, target) {
+      recorded = { drill, target };
+    },
+  };
+  try {
+    const value = await withPlannerRuntime(AsyncLocalStorage, reads, () => plan(given.request, own));
+    return { version: formats.plan.current, value, notes: [...notes], ...(recorded && { recorded }) };
+  } catch (error) {
+    if (!(error instanceof TimeoutFailure || (error instanceof ApplicationFailure && !error.nonRetryable))) throw error;
+    // The read has used up its own retries, so Temporal must not repeat the planner.
+    const { code: type, message, next } = failureFacts(error);
+    throw ApplicationFailure.create({ type, message, nonRetryable: true, details: failureDetails({}, next) });
+  } finally {
+    reads.close();
+  }
+}

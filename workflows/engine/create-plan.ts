@@ -1,0 +1,80 @@
+import { isCancellation } from '@temporalio/workflow';
+import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
+import type { Slug } from '../../contracts/catalogue.ts';
+import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
+import type { PlanDraft } from '../../contracts/recovery/plan.ts';
+import type { Code } from '../../errors/codes.ts';
+import { buildScenarioPlan, type Planned } from './build-plan.ts';
+import { failureFacts } from './failure.ts';
+import { callPlanner } from './planner.ts';
+import type { Scenario, ScenarioContext } from './scenario.ts';
+
+export interface PlanRequest<Input extends RecoveryInput, Facts> {
+  readonly slug: Slug;
+  readonly admitted: Admitted<Input>;
+  /** The checkpoints could not be read. */
+  readonly lostRunUnknown: boolean;
+  readonly approved?: Facts | undefined;
+  readonly fromHosts?: Facts | undefined;
+}
+
+/** Everything that the workflow needs from one assessment. JSON only. */
+export type PlanOutcome<Facts, Work> = { readonly outcomeScope?: OutcomeScope | null | undefined } & (
+  | { readonly kind: 'refuse'; readonly code: Code; readonly message: string; readonly next?: string }
+  | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
+  | (Planned & {
+      readonly kind: 'proceed';
+      readonly reason: string;
+      readonly work: Work;
+      /** The scenario's own reason for an approval, which a parent's approval does not cover. */
+      readonly approvalBecause?: string | undefined;
+      /** Only for a scenario that reuses them. */
+      readonly facts?: Facts;
+    })
+);
+
+/** Plans in the `planRecovery` activity, or else in the workflow. */
+export async function requestPlan<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  request: PlanRequest<Input, Facts>,
+  context: ScenarioContext,
+): Promise<PlanOutcome<Facts, Work>> {
+  if (!scenario.plansInActivity) return createPlan(scenario, request, context);
+  const fromHosts = await scenario.assessHosts?.(request.admitted, context);
+  return callPlanner('planRecovery', (own) => createPlan(scenario, own, context), { ...request, fromHosts }, context);
+}
+
+/** Assesses, decides, and hashes the plan. Changes nothing. */
+export async function createPlan<Input extends RecoveryInput, Facts, Work, Memory>(
+  scenario: Scenario<Input, Facts, Work, Memory>,
+  { admitted, lostRunUnknown, approved, fromHosts }: PlanRequest<Input, Facts>,
+  context: ScenarioContext,
+): Promise<PlanOutcome<Facts, Work>> {
+  let facts: Facts;
+  try {
+    facts = await scenario.assess(admitted, context, approved, fromHosts);
+  } catch (error) {
+    const { ends, code, message, next } = failureFacts(error);
+    if (isCancellation(error) || !ends) throw error;
+    return { kind: 'refuse', code, message, next };
+  }
+  const verdict = scenario.decide(admitted, facts, Date.now());
+  if (verdict.kind === 'refuse') return verdict;
+  const outcomeScope = scenario.outcomeScope?.(admitted.input, facts, verdict.kind === 'proceed' ? verdict.work : null);
+  if (verdict.kind === 'nothing-to-do') return { ...verdict, outcomeScope };
+  const { kind, work, reason } = verdict;
+  const draft = lostRunUnknown ? requireApprovalForUnknownRun(verdict.draft) : verdict.draft;
+  return {
+    ...buildScenarioPlan(scenario, { work, draft, reason }, { ...admitted, facts }, context),
+    ...{ kind, work, reason, outcomeScope, approvalBecause: draft.approvalBecause },
+    ...(scenario.reusesFacts && { facts }),
+  };
+}
+
+/** A new plan could misread the half-finished changes of a lost run, and only an operator can rule that out. */
+function requireApprovalForUnknownRun(draft: PlanDraft): PlanDraft {
+  const doubt =
+    "the checkpoints in the artefact bucket could not be read: confirm that no earlier run for this target was lost with Temporal's store. While the bucket is unreachable, definitions are saved in the workflow history instead";
+  const approvalBecause = draft.approvalBecause === undefined ? doubt : `${draft.approvalBecause}; ${doubt}`;
+  return { ...draft, approvalBecause };
+}

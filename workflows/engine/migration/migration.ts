@@ -1,0 +1,127 @@
+/**
+ * Continues a run of an earlier release without that release's code (docs/decisions/migrate-open-runs.md). The current workflow runs
+ * from its start, and each of its calls is answered by the recorded call for the same resources. Invariants:
+ * 1. Nothing is sent before the end of the recording, so no recorded effect repeats.
+ * 2. A recorded call that is still running, such as a child recovery, is awaited and can be cancelled.
+ * 3. An open run continues only if the workflow has accounted for every recorded change.
+ */
+import { condition } from '@temporalio/workflow';
+import {
+  type Call,
+  isSameCall,
+  type Milestone,
+  type RecordedCall,
+  type Recording,
+} from '../../../contracts/migration.ts';
+import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
+import { groupBy } from '../../../lib/objects.ts';
+
+/** Activities that leave nothing to finish or to roll back. */
+const harmless = /^(read|find|list|survey|rehearse|dryRun|admit)[A-Z]|^saveCheckpoint$/;
+
+export class Migration {
+  readonly recording: Recording;
+  /** The ID of the event that started the current workflow task. */
+  #task = 0;
+  #due: readonly RecordedCall[] = [];
+  readonly #byName: ReadonlyMap<string, readonly RecordedCall[]>;
+  /** The task in which each call was last taken. */
+  readonly #taken = new Map<RecordedCall, number>();
+
+  constructor(recording: Recording) {
+    this.recording = recording;
+    this.#byName = groupBy(recording.calls, ({ name }) => name);
+  }
+
+  get task(): number {
+    return this.#task;
+  }
+
+  /** Whether the recording has ended, so that calls are sent to Temporal. */
+  get isLive(): boolean {
+    return this.#task > (this.recording.tasks.at(-1)?.task ?? 0);
+  }
+
+  /** Whether the earlier release had begun to execute its plan at this point. */
+  get isExecuting(): boolean {
+    return this.#task >= this.#getExecutionStart();
+  }
+
+  advance(task: number): void {
+    if (task === this.#task) return;
+    this.#due = this.recording.calls.filter((call) => call.task > this.#task && call.task <= task);
+    this.#task = task;
+  }
+
+  waitUntilLive(): Promise<void> {
+    return condition(() => this.isLive);
+  }
+
+  hasCalled(name: string): boolean {
+    return this.#byName.has(name);
+  }
+
+  findNextMilestone(): Milestone | undefined {
+    return this.recording.milestones.find(({ task }) => task > this.#task);
+  }
+
+  /** Takes the call if the earlier release made it in this workflow task. */
+  takeDue(call: Call): RecordedCall | undefined {
+    return this.#take(call, this.#due);
+  }
+
+  /** A planner's reads may come in any order between two milestones. */
+  takeRead(call: Call, fromTask: number, untilTask: number): RecordedCall | undefined {
+    const calls = (this.#byName.get(call.name) ?? []).filter(({ task }) => task >= fromTask && task < untilTask);
+    return this.#take(call, calls);
+  }
+
+  /** If the earlier release went on without repeating an idempotent activity, its last result still stands. */
+  takeAgain(call: Call, hasSucceeded: (recorded: RecordedCall) => boolean): RecordedCall | undefined {
+    if (call.kind !== 'activity' || !this.#due.some((one) => one.kind === 'activity' && !this.#taken.has(one)))
+      return undefined;
+    const last = this.#byName.get(call.name)?.findLast((one) => isSameCall(call, one));
+    if (last === undefined || (this.#taken.get(last) ?? Infinity) >= this.#task || !hasSucceeded(last))
+      return undefined;
+    this.#taken.set(last, this.#task);
+    return last;
+  }
+
+  /** A recorded change that the current workflow would neither finish nor roll back. */
+  findUnknownChange(): RecordedCall | undefined {
+    const start = this.#getExecutionStart();
+    const isChange = ({ kind, name, task }: RecordedCall): boolean => {
+      if (kind === 'child') return name !== notificationsWorkflowType;
+      return kind === 'activity' && (name === 'saveReport' || (task >= start && !harmless.test(name)));
+    };
+    return this.recording.calls.find((call) => !this.#taken.has(call) && isChange(call));
+  }
+
+  #getExecutionStart(): number {
+    return this.recording.milestones.find(({ kind }) => kind === 'executed')?.task ?? Infinity;
+  }
+
+  #take(call: Call, among: readonly RecordedCall[]): RecordedCall | undefined {
+    const candidates = among.filter((one) => !this.#taken.has(one) && isSameCall(call, one));
+    const found = candidates.find(({ digest }) => digest === call.digest) ?? candidates[0];
+    if (found !== undefined) this.#taken.set(found, this.#task);
+    return found;
+  }
+}
+
+/** Modules are shared by all runs on a worker; the global object belongs to one run. */
+function getRunState(): { rekindleMigration?: Migration } {
+  return globalThis as { rekindleMigration?: Migration };
+}
+
+export function beginMigration(recording: Recording): Migration {
+  const migration = new Migration(recording);
+  getRunState().rekindleMigration = migration;
+  return migration;
+}
+
+/** Null unless the workflow is within the recording of an earlier release. */
+export function findMigration(): Migration | null {
+  const { rekindleMigration: migration } = getRunState();
+  return migration === undefined || migration.isLive ? null : migration;
+}

@@ -1,0 +1,45 @@
+import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
+import type { Scenario } from '../../engine/scenario.ts';
+import { assess, assessHosts } from './assess.ts';
+import type { ClusterRecoveryInput, Layer } from './contract.ts';
+import { decide, identifyPlan } from './decide.ts';
+import { type ClusterFacts, type ClusterPlanData, type ClusterStepState, hasEvacuation } from './model.ts';
+import { reportOf } from './report.ts';
+import { steps } from './steps.ts';
+import { checks } from './verify.ts';
+
+/**
+ * Children act within these scopes, so no other recovery can start between two layers. A recovery of named namespaces
+ * leases only those.
+ */
+function scopesOf({ layers, namespaces }: ClusterPlanData): readonly string[] {
+  const ofAll = layers.some(({ layer }) => layer === 'control-plane' || layer === 'nodes');
+  return ofAll || layers.some(hasEvacuation) || namespaces === null
+    ? ['']
+    : namespaces.map((name) => `namespaces/${name}`);
+}
+
+/** Layers that the operator left out are left out of the outcome check too. */
+function getOutcomeScope({ layers, namespaces }: ClusterRecoveryInput, facts: ClusterFacts): OutcomeScope {
+  const includes = (layer: Layer) => layers?.includes(layer) ?? true;
+  const scope = { namespaces: namespaces ?? null };
+  if (includes('applications')) return { ...scope, criticalNamespaces: facts.criticalNamespaces ?? [] };
+  return includes('data') ? scope : { ...scope, infrastructureOnly: true };
+}
+
+export const scenario: Scenario<ClusterRecoveryInput, ClusterFacts, ClusterPlanData, ClusterStepState> = {
+  slug: 'cluster-recovery',
+  plansInActivity: true,
+  reusesFacts: true,
+  target: ({ cluster }) => `cluster ${cluster}`,
+  assessHosts,
+  assess,
+  decide,
+  identify: identifyPlan,
+  scopes: scopesOf,
+  memory: () => ({ ended: {}, through: [], times: {}, timeline: [] }),
+  steps,
+  verify: checks,
+  outcomeScope: getOutcomeScope,
+  report: reportOf,
+};
