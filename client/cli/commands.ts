@@ -19,6 +19,7 @@ export const commands = {
   'host-files': 'List and extract files saved from control-plane hosts',
   readiness: 'Check whether clusters can be recovered now',
   doctor: 'Check the configuration, connections and permissions',
+  migrate: 'Migrate the open runs of earlier releases',
   init: 'Generate an inventory from EKS or a kubeconfig',
   config: 'Validate the inventory',
   worker: 'Run a recovery worker',
@@ -66,6 +67,7 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
     'rekindle host-files extract s3://acme-rekindle/hosts/prod/cp-1/RECOVERY_ID.json --to cp-1',
   ],
   readiness: ['rekindle readiness -c prod', 'rekindle readiness --page readiness.html'],
+  migrate: ['rekindle migrate --dry-run', 'rekindle migrate -o json'],
   init: [
     'rekindle init --eks Shop_Prod --region eu-central-1 --bucket rekindle-artefacts',
     'rekindle init --context prod staging --bucket rekindle-artefacts',

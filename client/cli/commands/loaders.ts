@@ -22,6 +22,7 @@ export const commandLoaders: Readonly<Record<CommandName, () => Promise<Command>
   'host-files': async () => (await import('./host-files.ts')).hostFilesCommand(),
   readiness: async () => (await import('./readiness.ts')).readinessCommand(),
   doctor: async () => (await import('./doctor.ts')).doctorCommand(),
+  migrate: async () => (await import('./migrate.ts')).migrateCommand(),
   init: async () => (await import('./init.ts')).initCommand(),
   config: async () => (await import('./config.ts')).configCommand(),
   worker: async () => (await import('./worker.ts')).workerCommand(),

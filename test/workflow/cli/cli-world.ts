@@ -23,6 +23,7 @@ interface WorkerChoices {
   readonly workflows?: string;
   /** These replace or add to the activities of the ladder. */
   readonly activities?: object;
+  readonly create?: typeof Worker.create;
   readonly interceptors?: readonly ActivityInterceptorsFactory[];
 }
 
@@ -97,11 +98,16 @@ export class CliWorld {
   /** `taskQueue`: default is that of the inventory, which everything else uses. */
   async startWorker(
     taskQueue: string = this.taskQueue,
-    { workflows = 'workflows.ts', activities, interceptors = [] }: WorkerChoices = {},
+    {
+      workflows = 'workflows.ts',
+      activities,
+      interceptors = [],
+      create = (options) => Worker.create(options),
+    }: WorkerChoices = {},
   ): Promise<void> {
     const bundle = bundles.get(workflows) ?? bundledWorkflows(new URL(workflows, import.meta.url));
     bundles.set(workflows, bundle);
-    const worker = await Worker.create({
+    const worker = await create({
       connection: this.#native,
       taskQueue,
       workflowBundle: await bundle,
