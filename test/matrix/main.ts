@@ -1,5 +1,6 @@
 /** `npm run matrix`: kills the worker before, at the effect of and after every activity, freezes it before each change, and checks that each run still recovers. */
 
+import pMap from 'p-map';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import bringUpToDate from '../built.ts';
@@ -13,6 +14,7 @@ import { describeStoreLoss, runStoreLoss, storeLosses, storeLost } from './store
 import { runStorms } from './storms/run-storms.ts';
 import { describeStorm, type Storm, stormHosts } from './storms/storm.ts';
 import { chosenStorms } from './storms/storms.ts';
+import { describeUpgrade, listUpgrades, runUpgrade, upgraded } from './upgrades.ts';
 import { crashPoints, freezePoints } from './worker/crash-order.ts';
 
 const usage = `npm run matrix [-- options]
@@ -21,6 +23,7 @@ const usage = `npm run matrix [-- options]
   --activity A,B   only the activities of those names
   --point P        only ${crashPoints.join(', ')}, writing; or ${storeLost}: Temporal's store is thrown away after each step;
                    or ${steered}: refused, cancelled, retried by a person, continued as new;
+                   or ${upgraded}: the worker of an earlier release is killed, and this release continues;
                    or ${freezePoints.join(', ')}: SIGSTOP before the first change, takeover, SIGCONT
   --situation S    only that situation of the scenario
   --storm TEXT     only the storms whose title has that text, and no case; none: only cases
@@ -50,7 +53,7 @@ const { values } = readOptions(
 
 type Placed = Pick<MatrixCase, 'matrix' | 'situation'>;
 
-/** A case with a Temporal server of its own. */
+/** A case with a Temporal server or namespace of its own. */
 interface Single extends Placed {
   readonly title: string;
   run(sandbox: Sandbox): Promise<CaseOutcome>;
@@ -71,6 +74,13 @@ async function main(): Promise<number> {
         ...one,
         title: describeStoreLoss(one),
         run: (sandbox) => runStoreLoss(sandbox, one, patienceMs),
+      }),
+    ),
+    ...listUpgrades(unsampled, values).map(
+      (one): Single => ({
+        ...one,
+        title: describeUpgrade(one),
+        run: (sandbox) => runUpgrade(sandbox, one, patienceMs),
       }),
     ),
     ...steerings(unsampled, values).map(
@@ -136,11 +146,12 @@ async function onGround(
     await sandbox.up({ extras, ...(hosts !== undefined && { hosts }) });
     if (cases.length > 0) console.log(`${cases.length} cases, ${lanes} at a time`);
     const outcomes = cases.length === 0 ? [] : await runMatrix(sandbox, cases, lanes, done, patienceMs);
-    for (const single of singles) {
+    const runSingle = async (single: Single) => {
       const outcome = await single.run(sandbox);
       outcomes.push(outcome);
       done(outcome);
-    }
+    };
+    await pMap(singles, runSingle, { concurrency: lanes });
     // The last, because they rewind the whole cluster.
     if (hosts === stormHosts) outcomes.push(...(await runStorms(sandbox, storms)));
     return outcomes;

@@ -11,6 +11,7 @@ import { installComponents } from '../../sandbox/demo/install-components.ts';
 import type { PartName } from '../../sandbox/parts/catalogue.ts';
 import { ensurePart } from '../../sandbox/parts/ensure-part.ts';
 import bringUpToDate from '../built.ts';
+import { earlierReleases, ensureRelease } from '../matrix/worker/earlier-release.ts';
 import { readOptions } from '../read-options.ts';
 import durations from './durations.json' with { type: 'json' };
 import { type FileResult, getReporterArguments, readResults, summarize, toFailure } from './results.ts';
@@ -57,6 +58,8 @@ async function prepare(batches: readonly Batch[]): Promise<void> {
   if (files.length > 0) await installComponents(console.log);
   for (const [pattern, ...names] of sourceBuilds)
     if (files.some((file) => pattern.test(file))) for (const name of names) await ensurePart(name, console.log);
+  if (files.some((file) => file.includes('/upgraded.')))
+    for (const commit of earlierReleases) await ensureRelease(commit);
   bringUpToDate();
 }
 

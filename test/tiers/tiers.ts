@@ -33,6 +33,7 @@ export const tierPrefixes = {
     'test/sandbox/etcd-backup/backup.',
     'test/sandbox/faults/cluster-recovery.',
     'test/sandbox/faults/zone-evacuation.',
+    'test/sandbox/matrix/upgraded.',
     'test/sandbox/namespace-restore/earlier-data.',
     'test/sandbox/namespace-restore/restored.',
     'test/sandbox/node-replacement/pods.',

@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { repositoryRoot } from '../../../sandbox/environment.ts';
 import { launcher } from '../../../sandbox/processes/launcher.ts';
 import type { StormOrder } from '../storms/storm-interceptor.ts';
 import type { CrashOrder } from './crash-order.ts';
@@ -21,16 +22,18 @@ export interface WorkerProcess {
   kill(): Promise<void>;
 }
 
-/** A worker in a process of its own, or the agent of `agentFile`. `env` is the environment of a sandbox. */
+/** A worker in a process of its own, or the agent of `agentFile`. `env` is the environment of a sandbox, and `checkout` may be that of an earlier release. */
 export async function startWorkerProcess(
   env: Readonly<Record<string, string>>,
   logFile: string,
   order?: CrashOrder | StormOrder,
   agentFile?: string,
+  checkout = repositoryRoot,
 ): Promise<WorkerProcess> {
   mkdirSync(dirname(logFile), { recursive: true });
   const log = openSync(logFile, 'a');
-  const args = [launcher, program, JSON.stringify(order ?? null), ...(agentFile === undefined ? [] : [agentFile])];
+  const programs = [launcher, program].map((path) => join(checkout, relative(repositoryRoot, path)));
+  const args = [...programs, JSON.stringify(order ?? null), ...(agentFile === undefined ? [] : [agentFile])];
   const child = spawn(process.execPath, args, {
     stdio: ['pipe', log, log],
     env: { ...process.env, REKINDLE_LOG_LEVEL: 'warn', ...env },
