@@ -54,7 +54,7 @@ export interface Recording<Command = unknown> {
   readonly patches: readonly string[];
   /** Whether an authenticated payload shows that the run was allowed to execute. Milestones are not authenticated. */
   readonly isExecutionProven: boolean;
-  /** The JSON of the plan in the run's first checkpoint. Null without codec keys. */
+  /** The JSON of the plan in the run's first checkpoint. Null if the run has saved none. */
   readonly basis: string | null;
   readonly isClosed: boolean;
 }

@@ -8,6 +8,7 @@ import { failureDetails, isBucketFailure } from '../../errors/advice.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { type FailureFacts, failureFacts } from './failure.ts';
 import type { Journal, JournalState } from './journal.ts';
+import { findMigration } from './migration/migration.ts';
 import type { Gate } from './steering/gate.ts';
 
 export interface BucketOutage {
@@ -64,6 +65,8 @@ export async function saveToBucket<T>(
     } catch (error) {
       const failure = failureFacts(error);
       if (isCancellation(error) || !isBucketFailure(failure.code)) throw error;
+      // That release always waited for an operator here, and its history has the answer.
+      if (findMigration()?.isRelease010) throw error;
       if (await outage.accept(failure, alternative)) return null;
     }
   }

@@ -58,7 +58,10 @@ export async function runRecovery<Input extends RecoveryInput, Facts, Work, Memo
   const migration = findMigration();
   if (migration !== null) {
     const migrated = CancellationScope.nonCancellable(() => migration.waitUntilLive());
-    void migrated.then(() => run.hear('Migrated from an earlier release'));
+    void migrated.then(() => {
+      run.hear('Migrated from an earlier release');
+      run.answers.forwardPlanAgain();
+    });
   }
   try {
     const result = await run.scope.run(() => lifecycle(scenario, input, run, carry));

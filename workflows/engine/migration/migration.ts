@@ -47,6 +47,16 @@ export class Migration {
     return this.#task >= this.#getExecutionStart();
   }
 
+  get isRelease010(): boolean {
+    return !this.recording.patches.some((id) => id === 'plan-hash-covers-data' || id.startsWith('history-version-'));
+  }
+
+  /** Whether the earlier release did more than wait from this workflow task on. */
+  get wentOn(): boolean {
+    const { calls, milestones } = this.recording;
+    return [...calls, ...milestones].some(({ kind, task }) => kind !== 'timer' && task >= this.#task);
+  }
+
   advance(task: number): void {
     if (task === this.#task) return;
     this.#due = this.recording.calls.filter((call) => call.task > this.#task && call.task <= task);

@@ -35,8 +35,10 @@ export async function replayPlanner<Value>(migration: Migration, plan: () => Pro
       isIncomplete = true;
       throw new Error(`the earlier release did not call ${name}`);
     },
-    // The next recorded read has its own time. After a pause, the earlier results are outdated.
-    sleep: async () => results.clear(),
+    // The next recorded read has its own time. If the earlier release stopped polling sooner, its last results stand.
+    async sleep() {
+      if (!migration.wentOn) results.clear();
+    },
   };
   try {
     const value = await withPlannerRuntime(AsyncLocalStorage, runtime, plan);

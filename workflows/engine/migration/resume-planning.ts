@@ -1,6 +1,5 @@
 /** Follows the recorded assessments and approvals of an earlier release, instead of deciding them again. */
 import { CancellationScope, condition } from '@temporalio/workflow';
-import type { Recording } from '../../../contracts/migration.ts';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
@@ -12,7 +11,7 @@ import type { Scenario } from '../scenario.ts';
 import type { Migration } from './migration.ts';
 import { replayPlanner } from './replay-planner.ts';
 
-/** `approved`: the run has changed nothing and plans again. It is the hash of the last approval, if there was one. */
+/** `approved`: the run has not begun to execute, and plans again. It is the hash of the last approval, if there was one. */
 export type Resumed<Work> = { work: Work } | { result: RecoveryResult } | { approved: string | null };
 
 export async function resumePlanning<Input extends RecoveryInput, Facts, Work, Memory>(
@@ -77,7 +76,7 @@ function resumeExecution<Input extends RecoveryInput, Facts, Work, Memory>(
   admitted: Admitted<Input>,
   outcome: PlanOutcome<Facts, Work> | null,
   run: RecoveryRun,
-  { recording }: Migration,
+  { recording, isRelease010 }: Migration,
 ): { work: Work } | null {
   const { state } = run.journal;
   const planned = outcome?.kind === 'proceed' ? outcome : null;
@@ -87,8 +86,9 @@ function resumeExecution<Input extends RecoveryInput, Facts, Work, Memory>(
   const work = source.work as Work;
   const leavesProof = scenario.scopes(work).length > 0 || state.checkpoints === 'kept';
   if (leavesProof && !recording.isExecutionProven) return null;
+  // The hashes of 0.1.0 covered display text. There, the recorded dry runs and surveys confirm the snapshot or backup.
   const isApproved = (run.gate.approvedHash ?? source.plan.hash) === source.plan.hash;
-  if (basis === null && !isApproved && !isRelease010(recording)) return null;
+  if (basis === null && !isApproved && !isRelease010) return null;
   if (source.outcomeScope) state.outcomeScope = source.outcomeScope;
   const approved = state.plan?.hash === source.plan.hash ? state.plan : source.plan;
   const plan = { ...approved, hash: basis?.plan.hash ?? run.gate.approvedHash ?? approved.hash };
@@ -129,17 +129,12 @@ async function askWhileCurrent(
   }
 }
 
-/** Its plan hashes covered display text, so they cannot be compared with current ones. */
-function isRelease010({ patches }: Recording): boolean {
-  return !patches.some((id) => id === 'plan-hash-covers-data' || id.startsWith('history-version-'));
-}
-
 /** Release 0.1.0 replaced nodes in waves of a fixed size. */
 function withEarlierDefaults<Input extends RecoveryInput>(
   slug: string,
   admitted: Admitted<Input>,
-  { recording }: Migration,
+  { isRelease010 }: Migration,
 ): Admitted<Input> {
-  if (slug !== 'node-replacement' || !isRelease010(recording)) return admitted;
+  if (slug !== 'node-replacement' || !isRelease010) return admitted;
   return { ...admitted, input: { maxParallel: 10, maxPodsPerWave: 300, ...admitted.input } };
 }

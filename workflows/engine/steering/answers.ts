@@ -10,6 +10,7 @@ import type { Approval, OperatorDecision, SingleUse } from '../../../contracts/r
 import { answerSignal, type PartAnswer, type Question, questionSignal } from '../../../contracts/recovery/questions.ts';
 import type { ChildAnswer, ChildQuestions } from '../child-questions.ts';
 import type { Journal } from '../journal.ts';
+import { findMigration } from '../migration/migration.ts';
 import type { ActorAuthenticator } from './authenticate-actor.ts';
 import type { Gate } from './gate.ts';
 
@@ -85,7 +86,7 @@ export class Answers {
         throw new Error('it answers a different question');
       }
       if ('planHash' in answer) {
-        this.checkApproval(answer);
+        this.#checkForwardedApproval(answer);
         await this.approve(answer);
       } else {
         this.checkDecision(answer);
@@ -95,6 +96,23 @@ export class Answers {
       this.#journal.note(`An answer was rejected: ${error instanceof Error ? error.message : 'it is malformed'}`);
       this.#forwardQuestion(this.question);
     }
+  }
+
+  /** A recorded answer has the hash that the earlier release computed, so only `since` identifies its question. */
+  #checkForwardedApproval(answer: Extract<PartAnswer, Approval>): void {
+    const { question } = this.#gate;
+    if (findMigration() === null || answer.since === undefined || question?.kind !== 'approval') {
+      this.checkApproval(answer);
+      return;
+    }
+    this.#gate.checkApproval({ ...answer, planHash: question.plan.hash });
+    this.#acting.demandProof(answer);
+  }
+
+  /** After a migration, the parent may show a hash that the plan no longer has. */
+  forwardPlanAgain(): void {
+    const { question } = this;
+    if (question?.kind === 'approval') this.#forwardQuestion(question);
   }
 
   /** Called after every change of the journal. */
