@@ -56,8 +56,8 @@ const since010: Points = {
     'cancelled-directly': ['applyObjects'],
   },
   'cross-cluster-restore': {
-    lost: [approval, 'ensureReadOnlyLocation'],
-    moved: ['swapPersistentVolume'],
+    lost: [approval, 'applyObjects'],
+    moved: ['ensureReadOnlyLocation', 'swapPersistentVolume'],
     'moved-cancelled': ['swapPersistentVolume'],
   },
 };
@@ -86,8 +86,13 @@ export function listUpgrades(matrices: readonly ScenarioMatrix[], filter: CaseFi
         }),
       )
       // Without codec keys a run has no checkpoint, so each point is tested that way with one of the releases.
+      // Recreating an object needs the keys, to save its previous definition.
       .flatMap((point, row) =>
-        releases.map((release, column) => ({ ...point, release, hasKeys: (row + column) % releases.length === 1 })),
+        releases.map((release, column) => ({
+          ...point,
+          release,
+          hasKeys: point.situation === 'immutable' || (row + column) % releases.length === 1,
+        })),
       );
   return [...list(since010, earlierReleases), ...list(since020, earlierReleases.slice(1))].filter(
     ({ matrix, situation, activity }) =>
