@@ -57,7 +57,10 @@ export class Migration {
     return [...calls, ...milestones].some(({ kind, task }) => kind !== 'timer' && task >= this.#task);
   }
 
-  advance(task: number): void {
+  advance(historyLength: number): void {
+    // A query replays a history without a new task. If the last task had no command, the length includes its completion.
+    const last = this.recording.tasks.at(-1)?.task;
+    const task = historyLength - 1 === last ? last : historyLength;
     if (task === this.#task) return;
     this.#due = this.recording.calls.filter((call) => call.task > this.#task && call.task <= task);
     this.#task = task;
