@@ -16,8 +16,8 @@ export interface LadderInput extends RecoveryInput {
   readonly suspend?: string;
   readonly noReturnAt?: string;
   readonly name?: string;
-  /** A fault of the scenario's own code. */
-  readonly brokenSteps?: true;
+  /** Where the scenario's own code throws. */
+  readonly bugIn?: 'planning' | 'result';
   /** The rung whose step runs a child recovery that needs approval. */
   readonly childAt?: string;
 }
@@ -72,10 +72,13 @@ const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[]
       : { kind: 'nothing-to-do', code: 'volume-not-lost', message: 'the ladder stands' },
   scopes: (work) => [`ladders/${work.input.cluster}`],
   memory: ({ input }) => {
-    if (input.brokenSteps) throw new Error('the ladder has no rungs');
+    if (input.bugIn === 'planning') throw new Error('the ladder has no rungs');
     return { climbed: [] };
   },
-  restoredFrom: (_work, { climbed }) => climbed,
+  restoredFrom: ({ input }, { climbed }) => {
+    if (input.bugIn === 'result') throw new Error('the ladder has no top');
+    return climbed;
+  },
   steps: ({ input }, memory, context) =>
     input.rungs.map(
       (rung): Step => ({

@@ -2,6 +2,7 @@
 import { workflowMetadataQuery } from '@temporalio/workflow';
 import { expect, inject, it } from 'vitest';
 import { toListedRecovery } from '../../../client/recoveries/listed-recovery.ts';
+import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { longestKeyword, recoveryAttributes } from '../../../contracts/recovery/search-attributes.ts';
 import { barrier, fail, type LadderHandle, LadderWorld, withLadder } from './ladder-run.ts';
 
@@ -26,9 +27,19 @@ it('the page shows the step under way and then the result, and the Call Stack ta
 
 it('an error of workflow code still names the place where it was thrown', async () => {
   const failure = await withLadder(address, new LadderWorld(), async (start) =>
-    (await start({ brokenSteps: true })).result().catch((error: Error) => error.cause),
+    (await start({ bugIn: 'result' })).result().catch((error: Error) => error.cause),
   );
   expect(failure).toMatchObject({ cause: { stack: expect.stringMatching(/at .*ladder\.ts:\d+/) } });
+});
+
+it('an error in planning code waits for an operator, as it does in a planner activity', async () => {
+  await withLadder(address, new LadderWorld(), async (start) => {
+    const handle = await start({ bugIn: 'planning' });
+    const getRequest = async () => (await handle.query(progressQuery)).operatorRequest;
+    await expect.poll(getRequest).toMatchObject({ stepId: 'assess', code: 'internal' });
+    await handle.cancel();
+    expect((await handle.result()).status).toBe('cancelled');
+  });
 });
 
 it('a target that no search attribute could hold is listed whole', async () => {
