@@ -1,12 +1,12 @@
 import { z } from 'zod';
+import { toIsoTime } from './restore-points/as-of.ts';
 
 const example = '2026-03-14T09:30:00Z';
 const zoned = z.iso.datetime({ offset: true });
 const local = z.iso.datetime({ local: true });
 
-/** RFC 3339 also allows a lower-case `t` and `z`, and a space instead of the `T`. */
 function findProblem(value: string): string | null {
-  const time = value.toUpperCase().replace(' ', 'T');
+  const time = toIsoTime(value);
   if (zoned.safeParse(time).success) return null;
   if (!local.safeParse(time).success) return `an RFC 3339 time with a time zone, such as ${example}`;
   const full = time.length === 16 ? `${time}:00` : time;

@@ -3,7 +3,7 @@
  * planning.
  */
 
-import { fieldsOf, stringsOf } from '../lib/objects.ts';
+import { fieldsOf, objectsOf, stringsOf } from '../lib/objects.ts';
 
 /** As in Velero, an empty `included` or `*` means every namespace. */
 export interface NamespaceChoice {
@@ -19,6 +19,8 @@ export interface BackupScope {
   readonly withoutKinds: readonly string[];
   /** Labels that an object must have; null if there is no selector. */
   readonly labels: string | null;
+  /** Patterns of the namespaces whose objects a resource policy filters. */
+  readonly filteredNamespaces?: readonly string[];
   /** False if the backup has no PVC data. */
   readonly volumes: boolean;
 }
@@ -38,12 +40,45 @@ const recreatedKinds: ReadonlySet<string> = new Set([
   ...['volumesnapshotcontents', 'backuprepositories', 'resticrepositories', 'nodemetrics', 'podmetrics'],
 ]);
 
+/** The content of Velero's resource policies that could be read, by the name of their ConfigMap. */
+export type ResourcePolicies = ReadonlyMap<string, Readonly<Record<string, unknown>>>;
+
+/** Starts the name of the resource policy that cluster-backup writes. It filters no object. */
+export const volumePolicyPrefix = 'rekindle-volumes-';
+
+/** Null if the backup has no resource policy that might filter objects, or if that could be read. */
+export function describeUnreadPolicy(
+  spec: Readonly<Record<string, unknown>>,
+  policies?: ResourcePolicies,
+): string | null {
+  const { name } = fieldsOf(spec.resourcePolicy);
+  if (typeof name !== 'string' || name.startsWith(volumePolicyPrefix) || policies?.has(name)) return null;
+  return `only what its resource policy ${name} selects, which could not be read`;
+}
+
 /** From the `spec` of a Backup or the `template` of a Schedule. */
-export function backupScope(spec: Readonly<Record<string, unknown>>): BackupScope {
-  const named = [...stringsOf(spec.includedResources), ...stringsOf(spec.includedNamespaceScopedResources)];
-  const left = [...stringsOf(spec.excludedResources), ...stringsOf(spec.excludedNamespaceScopedResources)];
-  const withoutVolumes = [...left, ...stringsOf(spec.excludedClusterScopedResources)].some((kind) =>
-    ['*', 'persistentvolumes'].includes(kind === '*' ? kind : plural(kind)),
+export function backupScope(spec: Readonly<Record<string, unknown>>, policies?: ResourcePolicies): BackupScope {
+  const policy = policies?.get(String(fieldsOf(spec.resourcePolicy).name)) ?? {};
+  // Velero adds the policy's kinds to those of the spec, which win a conflict.
+  const list = (field: string, opposite: string) => [
+    ...stringsOf(spec[field]),
+    ...stringsOf(fieldsOf(policy.includeExcludePolicy)[field]).filter(
+      (kind) => !stringsOf(spec[opposite]).some((one) => one === '*' || sameKind(one, kind)),
+    ),
+  ];
+  const named = [
+    ...stringsOf(spec.includedResources),
+    ...list('includedNamespaceScopedResources', 'excludedNamespaceScopedResources'),
+  ];
+  const left = [
+    ...stringsOf(spec.excludedResources),
+    ...list('excludedNamespaceScopedResources', 'includedNamespaceScopedResources'),
+  ];
+  const filteredNamespaces = objectsOf(policy.namespacedFilterPolicies).flatMap(({ namespaces }) =>
+    stringsOf(namespaces),
+  );
+  const withoutVolumes = [...left, ...list('excludedClusterScopedResources', 'includedClusterScopedResources')].some(
+    (kind) => ['*', 'persistentvolumes'].includes(kind === '*' ? kind : plural(kind)),
   );
   const files = spec.defaultVolumesToFsBackup === true || spec.defaultVolumesToRestic === true;
   return {
@@ -51,6 +86,7 @@ export function backupScope(spec: Readonly<Record<string, unknown>>): BackupScop
     kinds: named.length === 0 || named.includes('*') ? null : named,
     withoutKinds: left.filter((kind) => !recreatedKinds.has(plural(kind))),
     labels: wantedLabels(spec),
+    ...(filteredNamespaces.length > 0 && { filteredNamespaces }),
     volumes: spec.includeClusterResources !== false && !withoutVolumes && (spec.snapshotVolumes !== false || files),
   };
 }
@@ -87,9 +123,12 @@ export function describeMissingNamespaces({ namespaces }: BackupScope, wanted: W
 /** Describes what the backup lacks within a namespace; null if it has complete namespaces. */
 export function describeMissingContent(
   scope: BackupScope,
-  { resources }: Pick<WantedScope, 'resources'>,
+  { resources, namespaces = null }: Pick<WantedScope, 'resources'> & Partial<WantedScope>,
 ): string | null {
-  const { kinds, withoutKinds, labels } = scope;
+  const { kinds, withoutKinds, labels, filteredNamespaces = [] } = scope;
+  const filtered = filteredNamespaces.filter(
+    (pattern) => namespaces?.some((name) => matchesPattern(pattern, name)) ?? true,
+  );
   const has = (list: readonly string[], kind: string) => list.some((one) => sameKind(one, kind));
   const narrowed = kinds !== null && (resources === null || resources.some((kind) => !has(kinds, kind)));
   const left = resources === null ? withoutKinds : resources.filter((kind) => has(withoutKinds, kind));
@@ -97,6 +136,7 @@ export function describeMissingContent(
     ...(narrowed ? [`only the kinds ${kinds.join(', ')}`] : []),
     ...(left.length === 0 ? [] : [`without the kinds ${left.join(', ')}`]),
     ...(labels === null ? [] : [`only objects with the label ${labels}`]),
+    ...(filtered.length === 0 ? [] : [`only the objects that its resource policy selects in ${filtered.join(', ')}`]),
   ];
   return lacking.join(', ') || null;
 }
@@ -156,3 +196,6 @@ function partsOf(pattern: string): readonly string[] {
 function matchesCharacter(part: string, character: string): boolean {
   return part === '?' || part === character || (part.length > 1 && part.slice(1, -1).includes(character));
 }
+
+/** A survey reports at most this many errors of a backup. */
+export const maxBackupErrors = 20;

@@ -5,7 +5,7 @@ export type EngineChoice = 'auto' | 'direct' | 'velero';
 
 /** The operator's choices about the data of PVCs. */
 export interface ClaimDataOptions {
-  /** `backup`: never bind a retained PV again. Default `newest`. */
+  /** `backup`: never use a retained PV or a newer snapshot. Default `newest`. */
   readonly volumeSource?: 'newest' | 'backup';
   /** Existing PVCs, as `namespace/name` in the cluster, that get the saved data instead of their volume. */
   readonly replaceVolumes?: readonly string[];

@@ -74,6 +74,8 @@ function resolveBackupPolicy(name: string, { velero, policies }: Cluster): Backu
   const facts = {
     ...rest,
     ...(copies.length > 0 && { hasCopies: true as const }),
+    // Every kind with an API group. That leaves out PVs, because Velero would snapshot each one, and adds those of the PVCs itself.
+    ...(namespaces !== null && !namespaces.includes('*') && { clusterResources: ['*.*'] }),
     name,
     veleroNamespace: velero.namespace,
     schedule,

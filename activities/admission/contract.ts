@@ -36,6 +36,8 @@ export interface BackupPolicyFacts {
   readonly keepLastGood?: boolean;
   readonly restoreTest?: boolean;
   readonly require?: readonly ('other-region' | 'object-lock')[];
+  /** The cluster-scoped kinds to save besides those that the namespaces use. Absent: all, including every PV. */
+  readonly clusterResources?: readonly string[];
   /** Set if the policy has off-site destinations. */
   readonly hasCopies?: true;
   /** K10 policies to run instead of a Velero backup: first the cluster's own, then that of the importing cluster. */

@@ -1,3 +1,4 @@
+import { maxBackupErrors } from '../../contracts/backup-scope.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createYielder } from '../../lib/concurrency.ts';
 import { parseSelector } from '../kubernetes/api/label-selector.ts';
@@ -13,6 +14,7 @@ import { LiveKinds } from './core/live-kinds.ts';
 import { indexSavedObjects, isCustomResource, type SavedObject, summarize } from './core/saved-objects.ts';
 import { storeList } from './core/stored-list.ts';
 import { listCreateOnlyResources } from './plan/against-live.ts';
+import { listRelevantErrors } from './plan/backup-errors.ts';
 import { findClaimProblems } from './plan/claim-findings.ts';
 import { checkNodePorts } from './plan/created-object.ts';
 import { findMissingCrds } from './plan/definitions.ts';
@@ -58,7 +60,7 @@ export async function surveySaved(...args: Parameters<typeof planSaved>): Promis
 export async function planSaved(
   deps: RestoreDependencies,
   input: SurveyInput,
-  { backup, content, objects: saved, damaged, results, infos }: SavedBackup,
+  { backup, content, objects: saved, damaged, results, infos, listed = [] }: SavedBackup,
   location: string | null = null,
   given: Pick<GivenOptions, 'modifiers' | 'storageClasses'> = { modifiers: input.modifiers, storageClasses: {} },
 ): Promise<{ readonly survey: RestoreSurvey; readonly claims: ClaimPlan }> {
@@ -144,7 +146,8 @@ export async function planSaved(
     ...findSeparatedClaims(files),
     ...(await findDataMoverProblems(live, uploaded, input.veleroNamespace, location)),
   ];
-  const { errors } = parseResults(results, `BackupResults of ${input.backup}`);
+  const { errors: allErrors } = parseResults(results, `BackupResults of ${input.backup}`);
+  const errors = listRelevantErrors(allErrors, { listed, saved, selected, namespaces: input.namespaces });
   const heldBack = summarizeHeldBack(objects, findDependents(chosen, allowed, holdsBack));
   const expectations = await listExpectations(objects, saved);
   const missingPods = changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations) : undefined;
@@ -176,7 +179,7 @@ export async function planSaved(
     backupErrors: [
       ...damaged.map((file) => `${file} in the backup is damaged`),
       ...errors.map(({ namespace, text }) => (namespace === null ? text : `${namespace}: ${text}`)),
-    ].slice(0, maxErrors),
+    ].slice(0, maxBackupErrors),
     ...summarize(objects),
     list,
     namespaces: states,

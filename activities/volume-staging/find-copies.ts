@@ -144,7 +144,9 @@ async function checkUpload(
   const [why] = [
     // A partially failed backup is usable, because this volume completed.
     ...(['Completed', 'PartiallyFailed'].includes(phase) ? [] : [`its Backup is ${phase}`]),
-    ...(['kopia', 'velero'].includes(uploader) ? [] : [`it was written by ${uploader}, and only kopia is supported`]),
+    ...(['kopia', 'velero', 'velero-fs'].includes(uploader)
+      ? []
+      : [`it was written by ${uploader}, and only kopia is supported`]),
     ...(store?.status?.phase === 'Available' ? [] : [`its storage location ${location} is not Available`]),
     ...(await findDataMoverProblems(port, [{ from, uploader: 'kopia' }], namespace, location)),
   ];

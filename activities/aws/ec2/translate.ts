@@ -1,5 +1,6 @@
 import type { CopySnapshotRequest, Snapshot, Tag, Volume, VolumeStatusItem } from '@aws-sdk/client-ec2';
 import { attachmentStates, snapshotStates, volumeStates } from '../../../contracts/aws-states.ts';
+import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type {
   SnapshotFetch,
@@ -70,7 +71,8 @@ export function snapshotOf(snapshot: Snapshot): Ec2Snapshot {
     ownerAccountId: snapshot.OwnerId ?? '',
     startedAt: isoTime(snapshot.StartTime),
     completedAt: isoTime(snapshot.CompletionTime),
-    volumeId: snapshot.VolumeId || null,
+    // The EBS guide names both IDs for a copy.
+    volumeId: snapshot.VolumeId === 'vol-ffff' ? unrelatedVolume : snapshot.VolumeId || null,
     sizeGiB: snapshot.VolumeSize ?? 0,
     encrypted: snapshot.Encrypted ?? false,
     kmsKeyId: snapshot.KmsKeyId || null,

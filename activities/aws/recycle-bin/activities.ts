@@ -2,7 +2,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { Ec2Regions } from '../ec2/port.ts';
-import type { RecycleBinActivities, Unread } from './contract.ts';
+import type { BinnedVolume, RecycleBinActivities, Unread } from './contract.ts';
 import type { RecycleBins } from './port.ts';
 
 export interface RecycleBinDependencies {
@@ -58,11 +58,12 @@ export function createRecycleBinActivities({
 
   return {
     /** Safe to retry: reads only. */
-    listBinnedVolumes: ({ region, volumeIds }) =>
+    listBinnedVolumes: ({ region, volumeIds, replacedBy }) =>
       readOptional(async () => {
         const wanted = new Set(volumeIds);
-        const listed = wanted.size === 0 ? [] : await bins.region(region).listVolumes(pace.signal());
-        return { volumes: listed.filter((volume) => wanted.has(volume.volumeId) && isRetained(volume)) };
+        const listed = wanted.size === 0 && !replacedBy ? [] : await bins.region(region).listVolumes(pace.signal());
+        const isWanted = (volume: BinnedVolume) => wanted.has(volume.volumeId) || mayBeReplaced(volume, replacedBy);
+        return { volumes: listed.filter((volume) => isWanted(volume) && isRetained(volume)) };
       }),
 
     /** Safe to retry: reads only. */
@@ -128,4 +129,18 @@ async function readOptional<Result>(read: () => Promise<Result>): Promise<Result
     if (!(error instanceof RekindleError) || (error.retryable && error.code !== 'forbidden')) throw error;
     return { unread: error.message.slice(0, maxErrorLength) };
   }
+}
+
+/** From an uninstall to the reinstall, and from there until the driver has deleted the old volume. */
+const reinstallMs = { before: 24 * 3_600_000, after: 600_000 } as const;
+
+/** The Recycle Bin lists no tags, so only size and time link a volume to the PVC that took its place. */
+function mayBeReplaced(
+  { createdAt, deletedAt, sizeGiB }: BinnedVolume,
+  pvc: { readonly createdAt: string; readonly sizeGiB: number } | undefined,
+): boolean {
+  if (pvc === undefined || sizeGiB !== pvc.sizeGiB) return false;
+  const [created, deleted] = [Date.parse(pvc.createdAt), Date.parse(deletedAt)];
+  const isOlder = Date.parse(createdAt ?? deletedAt) < created;
+  return isOlder && deleted > created - reinstallMs.before && deleted < created + reinstallMs.after;
 }

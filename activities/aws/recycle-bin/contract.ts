@@ -76,7 +76,12 @@ export interface RecycleBinActivities {
 const ids = z.array(awsId).max(10_000);
 
 export const recycleBinInputs = {
-  listBinnedVolumes: z.strictObject({ region, volumeIds: ids }),
+  listBinnedVolumes: z.strictObject({
+    region,
+    volumeIds: ids,
+    /** Also finds the volumes of this size that were deleted around the creation of a PVC. */
+    replacedBy: z.exactOptional(z.strictObject({ createdAt: z.iso.datetime(), sizeGiB: z.number() })),
+  }),
   /** Finds the snapshots of `volumeIds`, and also `snapshotIds`. */
   listBinnedSnapshots: z.strictObject({ region, volumeIds: ids, snapshotIds: z.exactOptional(ids) }),
   listRetentionRules: z.strictObject({ region }),

@@ -113,7 +113,7 @@ function diagnoseUnscheduled(pod: Pod, { cluster, pvcs }: PodContext, inspect: s
   const move = formatStartCommand('volume-rebind', cluster, { namespace, pvc, zone: 'ZONE', force: true });
   return {
     cause: `${cause} (no usable node is in the zone of its volume)`,
-    next: `Add a node in the volume's Availability Zone, or restore its latest snapshot in another zone with \`${move}\`.`,
+    next: `Add a node in the volume's Availability Zone, or move the volume to another zone with \`${move}\`.`,
     progress: 'retrying',
     since,
   };

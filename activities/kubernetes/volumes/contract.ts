@@ -81,6 +81,8 @@ export interface VolumeState {
   readonly uid: string;
   readonly phase: string;
   readonly terminating: boolean;
+  /** ISO 8601. Absent in reads that earlier releases recorded. */
+  readonly createdAt?: string | null;
   readonly source: VolumeSource;
   readonly reclaimPolicy: string;
   readonly zone: string | null;

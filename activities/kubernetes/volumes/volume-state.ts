@@ -34,6 +34,7 @@ export function volumeState(volume: PersistentVolume): VolumeState {
     uid: metadata.uid ?? '',
     phase: status?.phase ?? 'Unknown',
     terminating: metadata.deletionTimestamp !== undefined,
+    createdAt: metadata.creationTimestamp ?? null,
     source: sourceOf(volume),
     reclaimPolicy: spec.persistentVolumeReclaimPolicy ?? 'Retain',
     zone: zoneOfVolume(volume),

@@ -81,6 +81,8 @@ export interface ZoneSurvey {
 
 export type ZoneSnapshot = Pick<SnapshotFacts, 'snapshotId' | 'sizeGiB' | 'encrypted' | 'kmsKeyId'> & {
   readonly startedAt: string;
+  /** The Velero backup that took it. */
+  readonly backup?: string;
 };
 
 export interface ZoneVolume {
@@ -89,6 +91,8 @@ export interface ZoneVolume {
   readonly shape: VolumeShape | null;
   /** The newest snapshot from which a volume can be created now. */
   readonly snapshot: ZoneSnapshot | null;
+  /** The next older ones, newest first. Absent in reads that release 0.2.0 recorded. */
+  readonly older?: readonly ZoneSnapshot[];
   /** Of the volume, or else of that snapshot. */
   readonly tags: Readonly<Record<string, string>>;
 }
@@ -151,7 +155,7 @@ export const zoneInputs = {
   surveyZone: z.strictObject(ofZone),
   readZoneVolumes: z.strictObject({
     region,
-    /** `sourceSnapshotId`: the snapshot that a recovery created the volume from. */
+    /** `sourceSnapshotId`: the source according to the PV's lineage, for a volume that EC2 omits. */
     volumes: z.array(z.strictObject({ volumeId: awsId, sourceSnapshotId: awsId.nullable() })),
   }),
   readZoneGroups: z.strictObject({ ...ofZone, region }),

@@ -1,7 +1,9 @@
 import { dataTime } from '../../../contracts/backup-tools.ts';
 import { clusterTags } from '../../../contracts/cluster-tags.ts';
+import { fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import type { Ec2Region, Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks, newestFirst, queriesById } from '../../aws/ec2/snapshot-search.ts';
@@ -15,8 +17,10 @@ import type {
   ZoneVolume,
 } from './contract.ts';
 
-/** A volume may have hundreds of snapshots, and only the newest is kept in memory. */
+/** A volume may have hundreds of snapshots, and only the newest are kept in memory. */
 const volumesPerSearch = 50;
+/** Enough to pair hourly snapshots with the daily ones of another PVC. */
+const snapshotsPerVolume = 50;
 /** Below EC2's burst limit for CreateSnapshot. */
 const concurrency = 10;
 /** A volume whose snapshot EC2 refuses this often is unreachable, and waiting for the deadline would not help. */
@@ -31,28 +35,35 @@ export async function readZoneVolumes(
 ): Promise<readonly ZoneVolume[]> {
   const ids = volumes.map(({ volumeId }) => volumeId);
   const described = new Map((await describeVolumes(region, ids, signal)).map((volume) => [volume.volumeId, volume]));
-  const newest = new Map<string | null, Ec2Snapshot>();
+  const own = new Map<string | null, readonly Ec2Snapshot[]>();
   for (let from = 0; from < ids.length; from += volumesPerSearch) {
     const filters = { 'volume-id': ids.slice(from, from + volumesPerSearch) };
-    const found = (await region.snapshots({ owner: 'self', filters }, signal)).filter(isRestorable);
-    for (const snapshot of found.sort(newestFirst).reverse()) newest.set(snapshot.volumeId, snapshot);
+    const found = (await region.snapshots({ owner: 'self', filters }, signal)).filter(isRestorable).sort(newestFirst);
+    for (const [volumeId, all] of groupBy(found, (one) => one.volumeId))
+      own.set(volumeId, all.slice(0, snapshotsPerVolume));
   }
-  // A restored volume that has no snapshot of its own yet can be restored from its source again.
-  const sourceIds = volumes.flatMap(({ volumeId, sourceSnapshotId }) =>
-    newest.has(volumeId) ? [] : (sourceSnapshotId ?? []),
+  // A restored volume can be restored from its source again.
+  const sourceOf = new Map(
+    volumes.map(({ volumeId, sourceSnapshotId }) => [
+      volumeId,
+      (described.get(volumeId) ?? { sourceSnapshotId }).sourceSnapshotId,
+    ]),
   );
+  const sourceIds = [...sourceOf.values()].filter((id) => id !== null);
   const sources = await Promise.all(
     queriesById(sourceIds).map((query) => region.snapshots({ ...query, owner: 'self' }, signal)),
   );
-  const byId = new Map(sources.flat().map((snapshot) => [snapshot.snapshotId, snapshot]));
-  return volumes.map(({ volumeId, sourceSnapshotId }) => {
-    const [volume, snapshot] = [described.get(volumeId), newest.get(volumeId) ?? byId.get(sourceSnapshotId ?? '')];
-    return {
-      volumeId,
-      shape: volume?.shape ?? null,
-      snapshot: snapshot !== undefined && isRestorable(snapshot) ? toZoneSnapshot(snapshot) : null,
-      tags: volume?.tags ?? snapshot?.tags ?? {},
-    };
+  const byId = new Map(
+    sources
+      .flat()
+      .filter(isRestorable)
+      .map((snapshot) => [snapshot.snapshotId, snapshot]),
+  );
+  return volumes.map(({ volumeId }) => {
+    const volume = described.get(volumeId);
+    const snapshots = [own.get(volumeId) ?? [], byId.get(sourceOf.get(volumeId) ?? '') ?? []].flat();
+    const [snapshot = null, ...older] = snapshots.map(toZoneSnapshot);
+    return { volumeId, shape: volume?.shape ?? null, snapshot, older, tags: volume?.tags ?? snapshots[0]?.tags ?? {} };
   });
 }
 
@@ -73,8 +84,10 @@ function isRestorable(snapshot: Ec2Snapshot): boolean {
   return snapshot.state === 'completed' && snapshot.storageTier !== 'archive' && dataTime(snapshot) !== null;
 }
 
-function toZoneSnapshot({ snapshotId, startedAt, sizeGiB, encrypted, kmsKeyId }: Ec2Snapshot): ZoneSnapshot {
-  return { snapshotId, startedAt: startedAt ?? '', sizeGiB, encrypted, kmsKeyId };
+function toZoneSnapshot(snapshot: Ec2Snapshot): ZoneSnapshot {
+  const { snapshotId, sizeGiB, encrypted, kmsKeyId } = snapshot;
+  const { time: startedAt, backup } = fromEbsSnapshot(snapshot);
+  return { snapshotId, startedAt, sizeGiB, encrypted, kmsKeyId, ...(backup !== null && { backup }) };
 }
 
 /** Starts a snapshot of each volume, and returns those that complete in time. A failure is part of the result. */

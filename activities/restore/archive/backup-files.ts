@@ -11,6 +11,7 @@ import type { OpenedFile } from './read-tarball.ts';
 export type BackupFileKind =
   | 'BackupContents'
   | 'BackupResults'
+  | 'BackupResourceList'
   | 'BackupVolumeInfos'
   | 'BackupVolumeSnapshots'
   | 'PodVolumeBackups';

@@ -1,10 +1,11 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { assertApprovedContent } from '../../velero/api/approved-content.ts';
-import type { BackupStore, VeleroTarget } from '../../velero/api/contract.ts';
+import type { BackedUpItem, BackupStore, VeleroTarget } from '../../velero/api/contract.ts';
 import { explainMissingVelero, readGzipText } from '../../velero/api/download.ts';
 import type { BackupObject, StorageLocationObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
+import { parseBackupList } from '../../velero/api/results.ts';
 import { describeStore, getStoredBackup, readStoredBackup } from '../../velero/api/stored-backups.ts';
 import { deriveVolumeInfos } from '../../velero/api/volume-infos.ts';
 import type { BackupFileKind, BackupFiles } from './backup-files.ts';
@@ -23,6 +24,8 @@ export interface SavedBackup extends TarballContents {
   /** Velero's results and volume-info files. `infos` is null if there is no volume information. */
   readonly results: string;
   readonly infos: string | null;
+  /** The items that Velero tried to save. Read only for a PartiallyFailed backup. */
+  readonly listed?: readonly BackedUpItem[];
 }
 
 /** The backup last opened for each cached tarball. */
@@ -58,7 +61,9 @@ export async function openFound(
   ]);
   if (results === null) throw buildMissingFileError(files, name, 'BackupResults');
   const infos = written ?? (await deriveVolumeInfos(read.objects, name, (kind) => textOf(files, name, kind)));
-  const saved = { ...read, backup, results, infos };
+  const list = backup.status?.phase === 'PartiallyFailed' ? await textOf(files, name, 'BackupResourceList') : null;
+  const listed = list === null ? [] : parseBackupList(list, `BackupResourceList of ${name}`);
+  const saved = { ...read, backup, results, infos, listed };
   opened.set(read, saved);
   return saved;
 }

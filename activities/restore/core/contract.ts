@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
@@ -243,6 +244,8 @@ export interface SnapshotVolume {
   readonly attributes?: VolumeAttributes;
   /** The target cluster's name in tags; default: its inventory name. */
   readonly awsClusterName?: string;
+  /** The record for a volume that gets a reserved PV. */
+  readonly lineage?: Lineage;
   readonly fromZone: string;
   /** The zone of the new volume. */
   readonly zone: string;
@@ -276,7 +279,7 @@ export interface RestoreSurvey {
   readonly content?: string;
   /** With `asOf`: the latest moment whose writes the selected PVCs' saved data can contain; null if unknown. */
   readonly dataAt?: string | null;
-  /** Errors of the backup itself, at most 20. */
+  /** Errors of the backup that concern the selection, at most 20. */
   readonly backupErrors: readonly string[];
   readonly counts: Readonly<Record<PlannedAction, number>>;
   /** Up to ten objects per action, each with its reason or differing fields. */
@@ -517,6 +520,10 @@ export const selection = {
   replaceVolumes: z.exactOptional(texts),
   /** Every selected PVC gets the backup's data, and the result has `dataAt`. */
   asOf: z.exactOptional(z.iso.datetime()),
+  /** The operator named no backup, so a newer snapshot may replace its data. */
+  isLatest: z.exactOptional(z.literal(true)),
+  /** The snapshots are off-site copies. */
+  isOffsite: z.exactOptional(z.boolean()),
   /** Source zone to target zone. */
   zones: z.exactOptional(labels),
   lists: z.object(store),
@@ -547,6 +554,8 @@ export const wanted = {
   unreadable: z.exactOptional(labels),
   /** Backups that have no objects in a requested namespace. `latest` skips them. */
   empty: z.exactOptional(texts),
+  /** Backups with errors in the selection. `latest` skips them. Without this field it skips every PartiallyFailed one. */
+  flawed: z.exactOptional(texts),
   /** `latest` skips the backups that started after this time. */
   asOf: z.exactOptional(z.iso.datetime()),
   /** Backups that started by `asOf` and saved their volumes later, with that time. */

@@ -71,6 +71,8 @@ export interface ClaimDataSurvey<NewVolume> {
   readonly replacements: readonly ClaimReplacement[];
   /** Volumes and PVs that this recovery creates for reserved PVCs, under their names in the cluster. */
   readonly newVolumes: readonly NewVolume[];
+  /** The PVCs whose data is a snapshot from outside the backup, and the time of the oldest; absent if there are none. */
+  readonly otherSnapshots?: { readonly count: number; readonly oldestAt: string };
   /** Each of the next three lists is absent if it would be empty. */
   readonly binnedVolumes?: readonly BinnedClaimVolume[];
   /** The backup's snapshots that must be restored from the Recycle Bin first. */

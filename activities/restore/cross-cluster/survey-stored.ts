@@ -79,6 +79,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, given: Surve
       zones: input.neutralising.zones,
       reserveAll,
       isOtherAccount: input.listSnapshots ?? false,
+      isOffsite: offsite !== undefined,
     },
     opened,
     null,

@@ -57,7 +57,8 @@ export async function findClaimProblems(
       volumeName?: string;
     };
     const volume = volumeObjects.get(spec.volumeName ?? '');
-    const data = dataOf(volume, volumes.get(spec.volumeName ?? '') ?? 'none');
+    const method = promised?.source === 'snapshot' ? 'native-snapshot' : volumes.get(spec.volumeName ?? '');
+    const data = dataOf(volume, method ?? 'none');
     const about = { claim, ...(source !== namespace && { from: `${source}/${name}` }) };
     if (data === null)
       findings.push({

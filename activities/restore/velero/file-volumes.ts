@@ -75,7 +75,7 @@ export function movedVolumes(
   return planned.flatMap(({ resource, action, from, name, data }) =>
     resource === 'persistentvolumeclaims' &&
     action === 'create' &&
-    data?.source !== 'retained' &&
+    data?.volumeName === undefined &&
     moved.has(`${from}/${name}`)
       ? { from: from ?? '', uploader: 'kopia' }
       : [],

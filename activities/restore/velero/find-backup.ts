@@ -3,10 +3,13 @@ import {
   backupScope,
   describeMissingContent,
   describeMissingNamespaces,
+  describeUnreadPolicy,
+  type ResourcePolicies,
 } from '../../../contracts/backup-scope.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { BackupObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
+import { readResourcePolicies } from '../../velero/api/resource-policies.ts';
 import { listStoredBackups } from '../../velero/api/stored-backups.ts';
 import { backupSummary } from '../../velero/api/translate.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
@@ -16,8 +19,8 @@ const maxOthers = 10;
 
 type BackupQuery = Pick<
   FindBackupInput,
-  'backup' | 'namespaces' | 'resources' | 'empty' | 'unreadable' | 'asOf' | 'tooNew'
->;
+  'backup' | 'namespaces' | 'resources' | 'empty' | 'flawed' | 'unreadable' | 'asOf' | 'tooNew'
+> & { readonly policies?: ResourcePolicies };
 
 /**
  * Finds the named backup, or the newest completed one that covers the selection. If Velero is unavailable, reads the
@@ -31,7 +34,15 @@ export async function findBackup(
     const store = stores(cluster);
     return chooseBackup(store === null ? [] : await listStoredBackups(regions, store, pace.signal()), wanted);
   }
-  return chooseBackup(await clusters.cluster(cluster).list(veleroKinds.backup, { namespace }, pace.signal()), wanted);
+  const port = clusters.cluster(cluster);
+  const backups = await port.list<BackupObject>(veleroKinds.backup, { namespace }, pace.signal());
+  const policies = await readResourcePolicies(
+    port,
+    namespace,
+    backups.map(({ spec }) => spec),
+    pace.signal(),
+  );
+  return chooseBackup(backups, { ...wanted, policies });
 }
 
 interface Candidate {
@@ -54,10 +65,21 @@ export function chooseBackup(backups: readonly BackupObject[], wanted: BackupQue
     const named = all.find(({ metadata }) => metadata.name === wanted.backup);
     if (named === undefined)
       return { backup: null, others: all.slice(0, maxOthers).map(({ metadata }) => metadata.name) };
-    return { backup: backupSummary(named), others: [], lacks: describeMissingScope(backupScope(named.spec), wanted) };
+    return {
+      backup: backupSummary(named),
+      others: [],
+      lacks:
+        describeMissingScope(backupScope(named.spec, wanted.policies), wanted) ??
+        describeUnreadPolicy(named.spec, wanted.policies),
+    };
   }
   const candidates = all.map((object) => candidateOf(object, wanted));
-  return wanted.asOf === undefined ? chooseLatest(candidates) : chooseAsOf(candidates, wanted.asOf, wanted.tooNew);
+  const found =
+    wanted.asOf === undefined ? chooseLatest(candidates) : chooseAsOf(candidates, wanted.asOf, wanted.tooNew);
+  const chosen = all.find(({ metadata }) => metadata.name === found.backup?.name);
+  return chosen === undefined
+    ? found
+    : { ...found, lacks: found.lacks ?? describeUnreadPolicy(chosen.spec, wanted.policies) };
 }
 
 /** Chooses among the backups that started in time, and names the usable ones on either side. */
@@ -104,13 +126,16 @@ function chooseLatest(candidates: readonly Candidate[]): FoundBackup {
 }
 
 function candidateOf(object: BackupObject, wanted: BackupQuery): Candidate {
-  const scope = backupScope(object.spec);
+  const scope = backupScope(object.spec, wanted.policies);
   const phase = object.status?.phase ?? 'New';
   const empty = wanted.empty?.includes(object.metadata.name) ? 'it has no objects in a requested namespace' : null;
   // If no namespaces are named, a missing one makes the backup partial, not unusable.
   const absent = wanted.namespaces === null ? null : describeMissingNamespaces(scope, wantedScope(wanted));
+  const isJudged = phase === 'PartiallyFailed' && wanted.flawed?.includes(object.metadata.name) === false;
   const unfit =
-    phase === 'Completed' ? (ownValue(wanted.unreadable ?? {}, object.metadata.name) ?? empty ?? absent) : phase;
+    phase === 'Completed' || isJudged
+      ? (ownValue(wanted.unreadable ?? {}, object.metadata.name) ?? empty ?? absent)
+      : phase;
   return { object, unfit, lacks: describeMissingScope(scope, wanted), volumes: scope.volumes || !wantsClaims(wanted) };
 }
 

@@ -1,9 +1,19 @@
 /** Decides which data one PVC gets. */
+
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import type { ClaimData, MismatchedClaim } from '../core/volume-data-contract.ts';
-import { descendsFrom, getHandle, isFilledByRestore, isRetained, type SavedClaim } from './lineage.ts';
+import type { SnapshotChoice } from './choose-snapshots.ts';
+import {
+  compareWithPoint,
+  descendsFrom,
+  getHandle,
+  isFilledByRestore,
+  isRetained,
+  type SavedClaim,
+} from './lineage.ts';
 import { findLoss, findRetainedVolume, type LiveStorage, type RetainedSearch, reservedAnnotation } from './retained.ts';
 import { type BinSearch, findBinnedVolume, type StorageWithBin } from './undelete.ts';
 
@@ -22,6 +32,10 @@ export interface WantedClaim {
   readonly mayReplace: boolean;
   /** `asOf`: it must get the backup's data, and nothing newer. */
   readonly isPointInTime: boolean;
+  /** The operator named the backup. */
+  readonly isNamed: boolean;
+  /** Which snapshot it gets if it gets one. `saved.snapshotId` is that snapshot's. Absent until they are compared. */
+  readonly history?: SnapshotChoice;
 }
 
 export interface DataChoice {
@@ -32,6 +46,8 @@ export interface DataChoice {
   /** The saved volume, which is restored from the Recycle Bin. */
   readonly binned?: BinnedVolume;
   readonly isLeaving?: true;
+  /** The volumes of retained PVs whose newer data is passed over. */
+  readonly unusedVolumes?: readonly string[];
   readonly obstacle?: string;
   readonly doubts?: readonly string[];
   readonly warnings?: readonly string[];
@@ -44,11 +60,15 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
   const { claim, saved, current, isInPlace, wantsBackup } = wanted;
   const bound = current?.status?.phase === 'Bound' ? live.volumes.get(current.spec.volumeName ?? '') : undefined;
   if (wanted.isPointInTime) return choosePointInTime(wanted, bound, live);
-  if (current !== null && bound !== undefined && (await holdsSavedData(current, bound, saved, live)))
-    return keepOrRollBack(wanted, bound, live);
-  const search = isInPlace ? await findRetainedVolume(claim, saved, live) : noRetained;
+  const standing =
+    current === null || bound === undefined ? null : await judgeBoundVolume(wanted, current, bound, live);
+  if (bound !== undefined && standing !== null && standing !== 'other')
+    return keepOrRollBack(wanted, bound, live, standing);
+  const abandoned = wanted.history?.abandoned ?? [];
+  const search = isInPlace ? await findRetainedVolume(claim, saved, live, abandoned) : noRetained;
   const retained = wantsBackup ? null : search.volume;
-  const inBin: BinSearch = isInPlace && !wantsBackup && retained === null ? await findBinnedVolume(saved, live) : {};
+  const inBin: BinSearch =
+    isInPlace && !wantsBackup && retained === null ? await findBinnedVolume(saved, live, abandoned) : {};
   const choice = inBin.volume
     ? chooseBinned(wanted, inBin.volume, bound, live)
     : current === null || (bound === undefined && canBind(current, saved, retained, live))
@@ -65,6 +85,7 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
     ...choice,
     warnings,
     doubts: [...(choice.data.source === 'retained' ? search.doubts : []), ...(inBin.doubts ?? [])],
+    ...(wantsBackup && search.volume !== null && { unusedVolumes: [getHandle(search.volume)] }),
     ...(inBin.isLeaving && { isLeaving: true }),
     ...(inBin.obstacle !== undefined && { obstacle: inBin.obstacle }),
     ...(skipped !== null &&
@@ -129,32 +150,49 @@ function chooseBinned(
   };
 }
 
-async function holdsSavedData(
+/**
+ * In its own namespace, a PVC keeps a related volume even if that was restored from older data, because it has the
+ * application's writes since. Anywhere else, or for a named backup, the volume must have the backup's data.
+ */
+async function judgeBoundVolume(
+  { saved, history, isInPlace, isNamed }: WantedClaim,
   claim: PersistentVolumeClaim,
   volume: PersistentVolume,
-  saved: SavedClaim,
   { ebs }: LiveStorage,
-): Promise<boolean> {
-  return (await descendsFrom(volume, saved, ebs)) || isFilledByRestore(claim, volume, saved, ebs);
+): Promise<'holds' | 'older' | 'other'> {
+  const point = history?.point ?? null;
+  const found = point === null ? 'holds' : await compareWithPoint(claim, volume, point, ebs);
+  const isRelated = async () =>
+    (await descendsFrom(volume, saved, ebs)) || isFilledByRestore(claim, volume, saved, ebs);
+  if (found === 'holds')
+    return (point !== null && getEbsVolumeId(volume) !== null) || (await isRelated()) ? 'holds' : 'other';
+  if (!isInPlace || (found === 'older' && isNamed) || !(await isRelated())) return 'other';
+  return found === 'older' ? 'older' : 'holds';
 }
 
 /** A rollback needs both options, so that repeating a command never discards what was written after its first run. */
-async function keepOrRollBack(wanted: WantedClaim, volume: PersistentVolume, live: LiveStorage): Promise<DataChoice> {
+async function keepOrRollBack(
+  wanted: WantedClaim,
+  volume: PersistentVolume,
+  live: LiveStorage,
+  standing: 'holds' | 'older',
+): Promise<DataChoice> {
   const { saved, current, wantsBackup, mayReplace } = wanted;
   const handle = getHandle(volume);
   const kept: DataChoice = {
     data: { source: 'existing', handle },
     description: `keeps its volume ${handle}, which is the saved volume or was restored from it`,
   };
-  if (!wantsBackup && !mayReplace) return kept;
+  const advice = 'to roll it back to the backup, set `volumeSource: backup` and name it in `replaceVolumes`';
+  const older = `${handle} was restored from data that is older than the backup; ${advice}`;
+  if (!wantsBackup && !mayReplace) return standing === 'holds' ? kept : { ...kept, warnings: [older] };
   if (!wantsBackup || !mayReplace) {
-    const advice = 'to roll it back to the backup, set `volumeSource: backup` and name it in `replaceVolumes`';
     return { ...kept, warnings: [`\`${mayReplace ? 'replaceVolumes' : 'volumeSource'}\` has no effect; ${advice}`] };
   }
   if (saved.snapshotId === undefined) return { ...kept, obstacle: describeNoSnapshot(saved) };
   if ((await live.ebs.getSourceSnapshot(volume)) === saved.snapshotId) {
-    const advice = 'to roll it back again, use volume-rebind with `snapshotId` and `force`';
-    return { ...kept, warnings: [`it is not replaced: ${handle} was created from ${saved.snapshotId}; ${advice}`] };
+    const again = 'to roll it back again, use volume-rebind with `snapshotId` and `force`';
+    return { ...kept, warnings: [`it is not replaced: ${handle} was created from ${saved.snapshotId}; ${again}`] };
   }
   return replace(await reserveSnapshot(wanted, saved.snapshotId, live), current, volume);
 }
@@ -241,7 +279,7 @@ async function chooseForMismatch(
   const state =
     bound === undefined
       ? `is ${current.status?.phase ?? 'Pending'} and will not bind to the saved data`
-      : `is bound to ${getHandle(bound)}, which is not the saved volume ${savedHandle} and was not restored from it`;
+      : `is bound to ${getHandle(bound)}, which is not the saved volume ${savedHandle} and was not restored from this backup`;
   const location = retained === null ? snapshotId && `snapshot ${snapshotId}` : `retained PV ${retained.metadata.name}`;
   return {
     data: { source: 'other' },

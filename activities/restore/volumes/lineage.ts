@@ -1,11 +1,16 @@
 /** Whether a live volume holds the data that a backup saved. A PVC's name does not show it: GitOps recreates the name with an empty volume. */
+
+import { timeOf } from '../../../contracts/restore-points/lineage.ts';
+import { type RestorePoint, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { toEbsCandidate } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import type { Ec2Region, Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
+import type { Ec2Region, Ec2Snapshot, Ec2Volume, VolumeQuery } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
 import { workflowAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
+import { labelValue } from '../core/saved-objects.ts';
 
 /** Velero sets it on a PV that it restores under another name, and so do we. */
 export const originalNameAnnotation = 'velero.io/original-pv-name';
@@ -21,6 +26,14 @@ export interface SavedClaim {
   readonly volume: PersistentVolume | undefined;
   readonly method: BackupMethod;
   readonly snapshotId: string | undefined;
+}
+
+interface VolumeSource {
+  readonly id: string;
+  /** Undefined if it was deleted. */
+  readonly snapshot: Ec2Snapshot | undefined;
+  /** Of the volume that was created from it. */
+  readonly volumeTags: Readonly<Record<string, string>>;
 }
 
 export function getHandle(volume: PersistentVolume): string {
@@ -59,23 +72,33 @@ export class EbsVolumes {
     return new Map(pages.flatMap((page) => page ?? []).map((snapshot) => [snapshot.snapshotId, snapshot]));
   }
 
-  /** Ids of the snapshots and volumes that the volume was restored from, and the names of their PVs. */
-  async listAncestors(volume: PersistentVolume): Promise<readonly string[]> {
-    const ancestors: string[] = [];
-    let current = await this.get(volume);
-    for (let generation = 0; generation < maxGenerations; generation += 1) {
-      if (current === null || typeof current === 'string' || !current.sourceSnapshotId) break;
-      const query = { owner: 'anyone', filters: { 'snapshot-id': [current.sourceSnapshotId] } } as const;
-      const [snapshot] = (await this.#call((ec2) => ec2.snapshots(query, this.#signal))) ?? [];
-      const tagged = [current.tags, snapshot?.tags ?? {}].flatMap((tags) =>
-        pvNameTags.flatMap((tag) => tags[tag] ?? []),
+  /** Undefined if EC2 does not answer. */
+  findVolumes(filters: VolumeQuery): Promise<readonly Ec2Volume[] | undefined> {
+    return this.#call((ec2) => ec2.volumesLike(filters, this.#signal));
+  }
+
+  /** The account's snapshots of these volumes, and those that match the filters. Undefined if EC2 does not answer. */
+  findSnapshots(volumeIds: readonly string[], filters: VolumeQuery): Promise<readonly Ec2Snapshot[] | undefined> {
+    const queries = [...chunks([...new Set(volumeIds)]).map((ids) => ({ 'volume-id': ids })), filters];
+    return this.#call(async (ec2) => {
+      const pages = await Promise.all(
+        queries.map((one) => ec2.snapshots({ owner: 'self', filters: one }, this.#signal)),
       );
-      ancestors.push(current.sourceSnapshotId, ...tagged.filter(isGeneratedName));
-      if (!snapshot?.volumeId) break;
-      ancestors.push(snapshot.volumeId);
-      current = await this.#getById(snapshot.volumeId);
+      return [...new Map(pages.flat().map((snapshot) => [snapshot.snapshotId, snapshot])).values()];
+    });
+  }
+
+  /** The snapshot that the volume was created from, then the one that its volume was created from, and so on. */
+  async listSources(volume: PersistentVolume): Promise<readonly VolumeSource[]> {
+    const sources: VolumeSource[] = [];
+    let current = await this.get(volume);
+    while (sources.length < maxGenerations && typeof current === 'object' && current?.sourceSnapshotId) {
+      const id: string = current.sourceSnapshotId;
+      const snapshot: Ec2Snapshot | undefined = (await this.listSnapshots([id])).get(id);
+      sources.push({ id, snapshot, volumeTags: current.tags });
+      current = snapshot?.volumeId ? await this.#getById(snapshot.volumeId) : null;
     }
-    return ancestors;
+    return sources;
   }
 
   #getById(volumeId: string) {
@@ -107,7 +130,35 @@ export async function descendsFrom(volume: PersistentVolume, saved: SavedClaim, 
   const names = [volume.metadata.name, volume.metadata.annotations?.[originalNameAnnotation]];
   if (isGeneratedName(savedName) && names.includes(savedName)) return true;
   const known = [savedName, saved.snapshotId, saved.volume && getHandle(saved.volume)];
-  return (await ebs.listAncestors(volume)).some((ancestor) => known.includes(ancestor));
+  const ancestors = (await ebs.listSources(volume)).flatMap(({ id, snapshot, volumeTags }) => {
+    const tagged = [volumeTags, snapshot?.tags ?? {}].flatMap((tags) => pvNameTags.flatMap((tag) => tags[tag] ?? []));
+    return [id, snapshot?.volumeId ?? [], tagged.filter(isGeneratedName)].flat();
+  });
+  return ancestors.some((ancestor) => known.includes(ancestor));
+}
+
+/**
+ * Whether a volume that is related to the saved one has the writes up to `point`. One that was restored from an earlier
+ * backup is related too, but `older`.
+ */
+export async function compareWithPoint(
+  { metadata }: PersistentVolumeClaim,
+  volume: PersistentVolume,
+  point: RestorePoint,
+  ebs: EbsVolumes,
+): Promise<'holds' | 'older' | 'unknown'> {
+  if (getHandle(volume) === point.volume) return 'holds';
+  const recorded = readLineage([volume]).lineage?.restoredFrom;
+  const sources = await ebs.listSources(volume);
+  if (sources.some(({ id }) => id === point.id)) return 'holds';
+  const points = [sources.flatMap(({ snapshot }) => (snapshot ? toEbsCandidate(snapshot) : [])), recorded ?? []].flat();
+  if (point.backup !== null && points.some(({ backup }) => backup === point.backup)) return 'holds';
+  const branch = points.find(
+    (one) => one.volume !== null && one.volume === point.volume && !('isUndated' in one && one.isUndated),
+  );
+  if (branch !== undefined) return timeOf(branch) >= timeOf(point) ? 'holds' : 'older';
+  // A replaced PVC keeps its labels, but its PV has a record.
+  return !recorded && metadata.labels?.[backupLabel] === labelValue(point.backup ?? '') ? 'holds' : 'unknown';
 }
 
 /** A static PV with the policy Delete is wiped and offered again under the same handle. An EBS volume id is never reused. */

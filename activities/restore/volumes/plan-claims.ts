@@ -2,6 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
+import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
@@ -19,10 +21,12 @@ import type { BinnedClaimVolume, ClaimReplacement } from '../core/volume-data-co
 import { updatePlannedObject } from '../plan/plan-objects.ts';
 import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
 import { chooseData, type DataChoice, reserveSnapshot, type WantedClaim } from './choose-data.ts';
+import { chooseSnapshots, type PvcInBackup } from './choose-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, getHandle, originalNameAnnotation, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
 import { BinContents, describeUnread, type StorageWithBin } from './undelete.ts';
+import { readVolumeHistories } from './volume-history.ts';
 import {
   findRestoredAttributes,
   findTaggedName,
@@ -57,7 +61,7 @@ export interface ClaimSources {
   readonly storageClasses: Readonly<Record<string, string>>;
 }
 
-interface PlannedClaim extends WantedClaim, DataChoice {
+interface PlannedClaim extends WantedClaim, RecordedChoice {
   readonly savedVolumeName: string;
   /** What a volume from its snapshot needs. */
   readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName'>;
@@ -99,11 +103,12 @@ export class ClaimPlan {
     const pointInTime = input.asOf === undefined ? {} : await surveyPointInTime(deps, input, backup, wanted);
     if (wanted.length === 0) return new ClaimPlan(new Map(), new Map(), input, backup, pointInTime);
     const live = await readStorage(deps, input, backup);
-    const sources = await includeCsiSnapshots(backup, wanted, live);
+    const compared = await compareSnapshots(deps, input, backup, wanted, live);
+    const sources = await describeSnapshots(backup, compared, live);
     const limited = pLimit(claimsAtOnce);
     const planned = await Promise.all(
-      wanted.map(async (one) => {
-        const choice = await limited(() => chooseData(one, live));
+      compared.map(async (one) => {
+        const choice = await limited(async () => withHistory(one, await chooseData(one, live), live, deps.pace.now()));
         const { metadata, spec } = one.saved.claim;
         const entry = choice && { ...one, ...choice, savedVolumeName: spec.volumeName ?? '' };
         return entry === null ? [] : [[`${metadata.namespace}/${metadata.name}`, entry] as const];
@@ -190,6 +195,11 @@ export class ClaimPlan {
         : []),
       ...(reserved.length === 0 ? [] : await listMissingPermissions(cluster, createsPv)),
     ];
+    const otherTimes = all
+      .flatMap(({ history, data }) =>
+        history?.isOther && /^(snapshot|other)$/.test(data.source) ? (history.point?.time ?? []) : [],
+      )
+      .sort();
     const bindings = JSON.stringify(reserved.map(({ claim, data }) => [claim, data]));
     return {
       sources: describeSources(all),
@@ -201,6 +211,7 @@ export class ClaimPlan {
       retainedCount: reserved.filter(({ data }) => data.source === 'retained').length,
       replacements: reserved.flatMap((one) => this.#planReplacement(one) ?? []),
       newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxNew),
+      ...(otherTimes.length > 0 && { otherSnapshots: { count: otherTimes.length, oldestAt: otherTimes[0] ?? '' } }),
       ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxUndeleted) }),
       ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
       ...(leaving.length > 0 && { leaving }),
@@ -239,7 +250,7 @@ export class ClaimPlan {
     });
   }
 
-  #planVolume({ claim, saved, data, savedVolumeName, settings }: PlannedClaim): SnapshotVolume | undefined {
+  #planVolume({ claim, saved, data, savedVolumeName, settings, lineage }: PlannedClaim): SnapshotVolume | undefined {
     const { snapshots, storageClasses } = this.#sources;
     const [namespace = ''] = claim.split('/');
     const objects = [
@@ -253,6 +264,7 @@ export class ClaimPlan {
     return {
       ...found,
       ...settings,
+      ...(lineage && { lineage }),
       zone: ownValue(this.#input.zones, found.zone) ?? found.zone,
       volume: { ...found.volume, metadata: { ...metadata, name: data.volumeName ?? '', annotations } },
       claim: { ...found.claim, metadata: { namespace, name: found.claim.metadata.name } },
@@ -311,19 +323,99 @@ async function surveyPointInTime(
   return { dataAt, doubts: doubts.slice(0, maxListed) };
 }
 
-/** Velero does not record the type of a CSI snapshot's volume, so its replacement gets the type of the live volume. */
-async function includeCsiSnapshots(
+/** Lets each PVC take the best of the backup's data and its other snapshots. */
+async function compareSnapshots(
+  deps: RestoreDependencies,
+  input: SurveyInput,
+  { saved: objects, infos, savedAt, isOwnBackup }: ClaimSources,
+  wanted: readonly WantedClaim[],
+  live: LiveStorage,
+): Promise<readonly WantedClaim[]> {
+  const { cluster, asOf, backup } = input;
+  const savedClaims = wanted.map((one) => one.saved);
+  const targetNames = [deps.awsClusterName?.(cluster) ?? [], cluster].flat();
+  // The snapshots of another account or region are out of reach.
+  const histories =
+    input.isOtherAccount || input.isOffsite
+      ? []
+      : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf });
+  const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
+  const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
+  const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
+  const pvcs = savedClaims.map(({ claim, volume, method }, index): PvcInBackup => {
+    const history = histories[index] ?? { candidates: [], abandoned: [] };
+    const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? '')) ?? backup;
+    const time = history.candidates.find((one) => one.id === id)?.time ?? savedAt ?? epoch;
+    const why = method === 'file-system' ? "Velero would write the backup's files over it" : obstacle;
+    return {
+      ...history,
+      path: `${claim.metadata.namespace}/${claim.metadata.name}`,
+      saved: method === 'none' ? null : { id, volume: volume ? getHandle(volume) : null, time, backup },
+      obstacle:
+        why === undefined ? null : `${why}. To use it, run volume-rebind with \`snapshotId\` and \`force\` afterwards`,
+    };
+  });
+  const prefersNewest = input.isLatest === true && input.volumeSource !== 'backup';
+  const choices = chooseSnapshots(pvcs, objects, { prefersNewest, asOf });
+  return wanted.map((one, index) => {
+    const history = choices.get(pvcs[index]?.path ?? '');
+    if (history === undefined) return one;
+    if (!history.isOther) return { ...one, history };
+    return { ...one, history, saved: { ...one.saved, method: 'native-snapshot', snapshotId: history.point?.id } };
+  });
+}
+
+interface RecordedChoice extends DataChoice {
+  /** Written on a volume that Rekindle creates for the PVC. */
+  readonly lineage?: Lineage;
+  /** No engine could create the volume, or record the data that it gives up. */
+  readonly needsRecord?: boolean;
+}
+
+/** Adds what the comparison of snapshots found, if the PVC gets its data from a snapshot or the backup. */
+function withHistory(
+  { history, current, isInPlace }: WantedClaim,
+  choice: DataChoice | null,
+  { volumes: pvs }: LiveStorage,
+  now: number,
+): RecordedChoice | null {
+  if (choice === null || history === undefined || !/^(snapshot|copy|empty)$/.test(choice.data.source)) return choice;
+  const { point, reason, warnings, doubts } = history;
+  const noted = {
+    ...choice,
+    ...(reason !== null && { description: choice.description.replace(point?.id ?? '', (id) => `${id} (${reason})`) }),
+    warnings: [...(choice.warnings ?? []), ...warnings],
+    doubts: [...(choice.doubts ?? []), ...doubts],
+  };
+  if (point === null || choice.data.source !== 'snapshot') return noted;
+  const bound = pvs.get(current?.spec.volumeName ?? '');
+  const replaced = bound === undefined ? [] : [getHandle(bound)];
+  // A copy or a standby starts a history of its own, and the original's volume goes on.
+  const earlier = isInPlace ? history.abandoned : (readLineage([bound]).lineage?.abandoned ?? []);
+  const givenUp = isInPlace ? [...history.newerVolumes, ...replaced, ...(choice.unusedVolumes ?? [])] : replaced;
+  const lineage = recordRestore(earlier, point, givenUp, new Date(now).toISOString());
+  return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && lineage.abandoned.length > 0) };
+}
+
+/**
+ * Adds the snapshots that Velero's AWS plugin did not take for this backup. Nothing records the type of their volume, so
+ * the new one gets that of the saved snapshot or the live volume.
+ */
+async function describeSnapshots(
   sources: ClaimSources,
   wanted: readonly WantedClaim[],
   live: LiveStorage,
 ): Promise<ClaimSources> {
   const snapshots = new Map(sources.snapshots);
   for (const { saved, current } of wanted) {
-    if (saved.method !== 'csi-snapshot' || saved.snapshotId === undefined) continue;
+    const { snapshotId, claim } = saved;
+    const name = claim.spec.volumeName ?? '';
+    if (snapshotId === undefined || snapshotId === snapshots.get(name)?.snapshotId) continue;
     const volume = live.volumes.get(current?.spec.volumeName ?? '');
     const found = volume && (await live.ebs.get(volume));
-    const { type = 'gp3', iops = null } = typeof found === 'object' ? (found?.shape ?? {}) : {};
-    snapshots.set(saved.claim.spec.volumeName ?? '', { snapshotId: saved.snapshotId, type, iops, zone: null });
+    const { type = 'gp3', iops = null } =
+      snapshots.get(name) ?? (typeof found === 'object' ? (found?.shape ?? {}) : {});
+    snapshots.set(name, { snapshotId, type, iops, zone: snapshots.get(name)?.zone ?? null });
   }
   return { ...sources, snapshots };
 }
@@ -403,19 +495,19 @@ async function planVolumeSettings(
     const settings = { ...(attributes && { attributes }), ...(awsClusterName && { awsClusterName }) };
     return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
-  const hasDefects = assessed.some(({ defects }) => defects.length > 0);
-  const obstacle = hasDefects ? await findReservationObstacle(port, input, savedClaims) : undefined;
+  const reservesAll = assessed.some(({ one, defects }) => defects.length > 0 || one.needsRecord);
+  const obstacle = reservesAll ? await findReservationObstacle(port, input, savedClaims) : undefined;
   const completed = new Map<PlannedClaim, PlannedClaim>();
   for (const { one, snapshot, settings, defects } of assessed) {
     const { attributes } = settings;
     const isReserved =
-      (input.reserveAll || (hasDefects && obstacle === undefined)) && one.data.volumeName === undefined;
+      (input.reserveAll || (reservesAll && obstacle === undefined)) && one.data.volumeName === undefined;
     const { data, description } = isReserved ? await reserveSnapshot(one, snapshot.snapshotId, storage) : one;
     const defect = `Velero would create its volume with ${defects.join(', ')}`;
     const remedy = obstacle === undefined ? 'so Rekindle creates it' : `and Rekindle cannot create it: ${obstacle}`;
     completed.set(one, {
       ...one,
-      description,
+      description: one.history?.isOther ? one.description : description,
       settings,
       data: { ...data, ...(attributes !== undefined && { attributes }) },
       warnings: [
@@ -507,6 +599,7 @@ async function listWantedClaims(input: SurveyInput, sources: ClaimSources): Prom
       wantsBackup: input.volumeSource === 'backup',
       mayReplace: input.replaceVolumes?.includes(path) ?? isPointInTime,
       isPointInTime,
+      isNamed: input.isLatest === undefined,
     });
   }
   return wanted;

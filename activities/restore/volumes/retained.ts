@@ -1,4 +1,5 @@
 /** Finds the PV that outlived a PVC and still holds its data. */
+import { type AbandonedData, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
@@ -29,7 +30,12 @@ export interface RetainedSearch {
   readonly rejected: readonly string[];
 }
 
-export async function findRetainedVolume(claim: string, saved: SavedClaim, live: LiveStorage): Promise<RetainedSearch> {
+export async function findRetainedVolume(
+  claim: string,
+  saved: SavedClaim,
+  live: LiveStorage,
+  abandoned: readonly AbandonedData[] = [],
+): Promise<RetainedSearch> {
   const named = live.volumes.get(saved.claim.spec.volumeName ?? '');
   const unclaimed = named !== undefined && named.spec.claimRef === undefined ? [named] : [];
   const candidates = [...(live.volumesByClaim.get(claim) ?? []), ...unclaimed]
@@ -38,7 +44,8 @@ export async function findRetainedVolume(claim: string, saved: SavedClaim, live:
   const usable: PersistentVolume[] = [];
   const rejected: string[] = [];
   for (const volume of candidates) {
-    const reason = await findObstacle(volume, saved, live);
+    const isGivenUp = abandoned.some((entry) => entry.volume === getHandle(volume));
+    const reason = isGivenUp ? 'an earlier recovery abandoned its data' : await findObstacle(volume, saved, live);
     if (reason === null) usable.push(volume);
     else rejected.push(`retained PV ${volume.metadata.name} is not used: ${reason}`);
   }
@@ -83,7 +90,9 @@ function hasOutlivedClaim(volume: PersistentVolume, saved: SavedClaim): boolean 
 }
 
 async function findObstacle(volume: PersistentVolume, saved: SavedClaim, live: LiveStorage): Promise<string | null> {
-  if (!(await descendsFrom(volume, saved, live.ebs))) return 'it was released by another PVC of the same name';
+  const isRestored = Boolean(readLineage([volume]).lineage?.restoredFrom);
+  if (!isRestored && !(await descendsFrom(volume, saved, live.ebs)))
+    return 'it was released by another PVC of the same name';
   const isStale = Date.parse(getReleaseTime(volume)) < Date.parse(live.savedAt ?? '');
   if (isStale && !isSameVolume(volume, saved)) return 'it was released before the backup was taken';
   const loss = await findLoss(volume, live);

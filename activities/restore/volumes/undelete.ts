@@ -1,4 +1,5 @@
 /** Finds the saved volumes and snapshots of a backup in the EBS Recycle Bin. */
+import type { AbandonedData } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
@@ -72,10 +73,15 @@ export interface BinSearch {
 }
 
 /** Searches by ID, because the Recycle Bin lists no tags. */
-export async function findBinnedVolume(saved: SavedClaim, live: StorageWithBin): Promise<BinSearch> {
+export async function findBinnedVolume(
+  saved: SavedClaim,
+  live: StorageWithBin,
+  abandoned: readonly AbandonedData[],
+): Promise<BinSearch> {
   const { bin, ebs, volumesByHandle } = live;
   const volumeId = saved.volume && getEbsVolumeId(saved.volume);
   if (bin === undefined || saved.volume === undefined || !volumeId) return {};
+  if (abandoned.some(({ volume }) => volume === volumeId)) return {};
   const users = volumesByHandle.get(volumeId) ?? [];
   if (users.some(({ status }) => status?.phase === 'Bound')) return {};
   const deleter = users.find((one) => !isRetained(one));

@@ -1,9 +1,11 @@
+import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { listClaimsAndVolumes, sourceOf } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupObject } from '../api/objects.ts';
 import { veleroKinds } from '../api/objects.ts';
+import { readResourcePolicies } from '../api/resource-policies.ts';
 import { backupSummary } from '../api/translate.ts';
 import type { BackedBy, BackupInventory, KeepCopiesInput, SavedVolume, ScopeClaim } from './contract.ts';
 import type { ScheduleObject } from './objects.ts';
@@ -38,13 +40,15 @@ export async function readBackupInventory(
     ofVelero<BackupObject>(veleroKinds.backup),
   ]);
   const byName = new Map(volumes.map((volume) => [volume.metadata.name, volume]));
+  const specs = [...backups.map(({ spec }) => spec), ...schedules.map(({ spec }) => spec.template ?? {})];
+  const policies = await readResourcePolicies(cluster, veleroNamespace ?? '', specs, signal);
   const mounted = new Set(pods.flatMap(mountedClaims));
   return {
     namespaces: namespaces.map(({ metadata: { name } }) => name).sort(),
     claims: claims.map((claim) => scopeClaim(claim, byName, mounted)).sort(byPath),
-    schedules: schedules.map((schedule) => summarizeSchedule(schedule, backups, now)),
+    schedules: schedules.map((schedule) => summarizeSchedule(schedule, backups, now, policies)),
     backups: backups
-      .map(toListedBackup)
+      .map((backup) => toListedBackup(backup, policies))
       .sort((one, other) => (other.startedAt ?? '').localeCompare(one.startedAt ?? ''))
       .slice(0, keep),
   };
@@ -63,9 +67,11 @@ function scopeClaim(
 ): ScopeClaim {
   const { name, namespace = '' } = metadata;
   const volume = volumes.get(spec.volumeName ?? '');
+  const { lineage } = readLineage([volume, { metadata }]);
   return {
     namespace,
     name,
+    ...(lineage && { lineage: { restoredFrom: lineage.restoredFrom, abandoned: lineage.abandoned } }),
     phase: status?.phase ?? 'Pending',
     createdAt: metadata.creationTimestamp ?? null,
     component: metadata.labels?.[componentLabel] ?? null,

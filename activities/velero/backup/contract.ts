@@ -2,8 +2,10 @@
  * Manages Velero Schedules and volume policies, and reports what the backups cover. It also extends the expiry of a
  * PVC's last good backup and records restore tests.
  */
+
 import { z } from 'zod';
 import type { NamespaceChoice } from '../../../contracts/backup-scope.ts';
+import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import { identity, listingDepth, name, objectName, text, texts, veleroPlace } from '../../runtime/input-fields.ts';
@@ -39,6 +41,8 @@ export interface ScopeClaim {
   readonly component: string | null;
   /** Null while the PVC is unbound. */
   readonly volume: { readonly name: string; readonly backedBy: BackedBy } | null;
+  /** Absent if no recovery has replaced its volume. */
+  readonly lineage?: Pick<Lineage, 'restoredFrom' | 'abandoned'>;
   /** Whether a running pod mounts it, which file-system backup requires. */
   readonly mounted: boolean;
 }
@@ -52,7 +56,7 @@ export interface ScheduleFacts {
   readonly namespaces: NamespaceChoice;
   /** The kind or label filter of its backups, or null. */
   readonly narrowedTo: string | null;
-  /** The start time of its newest completed backup, or null. */
+  /** The start time of its newest Completed or PartiallyFailed backup, or null. */
   readonly lastCompletedAt: string | null;
   /** When the missing backup was due. Null if the schedule is on time, paused or invalid. */
   readonly overdueSince: string | null;

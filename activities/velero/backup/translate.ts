@@ -1,5 +1,10 @@
 import { parseCron } from '../../../config/schema/cron.ts';
-import { backupScope, describeMissingContent } from '../../../contracts/backup-scope.ts';
+import {
+  type BackupScope,
+  backupScope,
+  describeMissingContent,
+  type ResourcePolicies,
+} from '../../../contracts/backup-scope.ts';
 import { marks } from '../../../contracts/marks.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { BackupObject } from '../api/objects.ts';
@@ -11,13 +16,20 @@ import type { ScheduleObject, ServerDeployment, SnapshotClassObject } from './ob
 const scheduleLabel = 'velero.io/schedule-name';
 export const policyLabel = marks.backupPolicy;
 
-export function toListedBackup(object: BackupObject): ListedBackup {
+export function toListedBackup(object: BackupObject, policies?: ResourcePolicies): ListedBackup {
   const { name, phase, storageLocation, startedAt, completedAt, expiresAt, errors, warnings } = backupSummary(object);
-  const scope = backupScope(object.spec);
   return {
     ...{ name, phase, storageLocation, startedAt, completedAt, expiresAt, errors, warnings },
-    namespaces: scope.namespaces,
-    narrowedTo: describeMissingContent(scope, { resources: null }),
+    ...describeCoverage(backupScope(object.spec, policies)),
+  };
+}
+
+/** A namespace whose objects are filtered is not covered. */
+function describeCoverage(scope: BackupScope): Pick<ListedBackup, 'namespaces' | 'narrowedTo'> {
+  const { namespaces, filteredNamespaces = [] } = scope;
+  return {
+    namespaces: { ...namespaces, excluded: [...namespaces.excluded, ...filteredNamespaces] },
+    narrowedTo: describeMissingContent(scope, { resources: null, namespaces: [] }),
   };
 }
 
@@ -26,6 +38,7 @@ export function summarizeSchedule(
   { metadata, spec, status }: ScheduleObject,
   backups: readonly BackupObject[],
   now: number,
+  policies?: ResourcePolicies,
 ): ScheduleFacts {
   const policy = metadata.labels?.[policyLabel];
   const own = backups
@@ -34,21 +47,19 @@ export function summarizeSchedule(
       return ofSchedule || (policy !== undefined && labels?.[policyLabel] === policy);
     })
     .map(backupSummary)
-    .filter(({ phase }) => phase === 'Completed')
+    .filter(({ phase }) => phase === 'Completed' || phase === 'PartiallyFailed')
     .flatMap(({ startedAt }) => (startedAt === null ? [] : [startedAt]))
     .sort();
   const last = own.at(-1) ?? null;
   const from = Date.parse(last ?? metadata.creationTimestamp ?? '');
   const paused = spec.paused ?? false;
-  const scope = backupScope(spec.template ?? {});
   const due = paused || Number.isNaN(from) ? null : overdueSince(spec.schedule, from, now);
   return {
     name: metadata.name,
     cron: spec.schedule,
     paused,
     phase: status?.phase ?? 'New',
-    namespaces: scope.namespaces,
-    narrowedTo: describeMissingContent(scope, { resources: null }),
+    ...describeCoverage(backupScope(spec.template ?? {}, policies)),
     lastCompletedAt: last,
     overdueSince: due === null ? null : new Date(due).toISOString(),
   };

@@ -102,6 +102,8 @@ const areas: Rule = (files) =>
       (path) => area(path) === from,
       (imported, path) => {
         if (byHand.test(path) && inventoryReaders.includes(imported.target)) return false;
+        // A stored format that workflows and activities both read checks its version itself.
+        if (from === 'contracts' && imported.target === 'errors/formats.ts') return false;
         const to = area(imported.target);
         if (!isFile(imported) || to === from || (to === 'lib' && from !== 'errors')) return false;
         const allowed = allowedAreas[from][to];

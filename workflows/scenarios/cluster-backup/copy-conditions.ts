@@ -1,5 +1,6 @@
 import type { BackupPolicyFacts } from '../../../activities/admission/contract.ts';
 import type { VeleroInstallation } from '../../../activities/velero/backup/contract.ts';
+import { volumePolicyPrefix } from '../../../contracts/backup-scope.ts';
 import { ebsDriver } from '../../../contracts/ebs-driver.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -73,7 +74,7 @@ const componentLabel = 'app.kubernetes.io/component';
 /** Volume types without snapshots, as Velero's volume policies name them. */
 const withoutSnapshots = ['local', 'hostPath', 'nfs', 'cephfs', 'glusterfs'] as const;
 export function volumePolicyName(policy: string): string {
-  return `rekindle-volumes-${policy}`;
+  return `${volumePolicyPrefix}${policy}`;
 }
 
 export function scheduleName(policy: string): string {
@@ -82,7 +83,7 @@ export function scheduleName(policy: string): string {
 
 /** The spec of the policy's Backup, which is also the template of its Schedule. */
 export function backupSpec(
-  { name, namespaces, excludedComponents, ttlHours, moveSnapshotData }: BackupPolicyFacts,
+  { name, namespaces, excludedComponents, ttlHours, moveSnapshotData, clusterResources }: BackupPolicyFacts,
   location: string,
   { volumeLocations }: Pick<VeleroInstallation, 'volumeLocations'>,
 ): Record<string, unknown> {
@@ -93,8 +94,9 @@ export function backupSpec(
     storageLocation: location,
     ...(volumeLocations.length === 0 ? {} : { volumeSnapshotLocations: onePerProvider(volumeLocations) }),
     includedNamespaces: namespaces === null ? ['*'] : [...namespaces],
-    includedResources: ['*'],
-    includeClusterResources: true,
+    ...(clusterResources === undefined
+      ? { includedResources: ['*'], includeClusterResources: true }
+      : { includedClusterScopedResources: [...clusterResources] }),
     ...(excludedComponents.length === 0 ? {} : { labelSelector: selector }),
     snapshotVolumes: true,
     ...(moveSnapshotData && { snapshotMoveData: true }),

@@ -1,10 +1,11 @@
 /** With `asOf`, the same losses are recovered, from restore points at or before that time. */
+
+import { describeAsOf, parseAsOf, refuseAsOf, selectAsOf } from '../../../contracts/restore-points/as-of.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import { previewWithFacts } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { listEtcdSnapshots } from '../../shared/etcd/proxies.ts';
-import { describeAsOf, parseAsOf, refuseAsOf, selectAsOf } from '../../shared/restore-points/as-of.ts';
 import { scenario as etcdRestore, needsSnapshot, type RestoreFacts } from '../etcd-restore/part.ts';
 import { type ChildSpec, previewChild } from './children.ts';
 import type { ChildPreview } from './model.ts';

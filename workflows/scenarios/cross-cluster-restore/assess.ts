@@ -6,8 +6,7 @@ import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { findNewestAsOf } from '../../shared/velero/as-of.ts';
-import { findNewestContaining, isUsable } from '../../shared/velero/find-backup.ts';
+import { isUsable, surveyBestBackup } from '../../shared/velero/find-backup.ts';
 import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import {
   readVeleroHealth,
@@ -93,21 +92,14 @@ export async function assess(
       });
     return surveyUntilSettled(runSurvey, context);
   };
-  const { found, survey } = await findNewestAsOf(input.asOf, (limit) =>
-    findNewestContaining(
-      backup,
-      (empty) =>
-        findStoredBackup({
-          store,
-          backup,
-          namespaces,
-          resources,
-          empty,
-          ...limit,
-          ...(offsite && restrictToCopies(offsite)),
-        }),
-      surveyBackup,
-    ),
+  const { found, survey, ...skippedBackups } = await surveyBestBackup(
+    input,
+    (skipped) => {
+      const copies = offsite && restrictToCopies(offsite);
+      const unreadable = { ...skipped.unreadable, ...copies?.unreadable };
+      return findStoredBackup({ store, backup, namespaces, resources, ...skipped, ...copies, unreadable });
+    },
+    surveyBackup,
   );
   if (survey === null || found.backup === null) {
     return { ...known, found, target: null, survey: null };
@@ -115,7 +107,15 @@ export async function assess(
   const target = await readTarget({ ...place, backup: found.backup.name });
   if (offsite !== undefined) {
     const { newVolumeSnapshots = [], ...claims } = await assessClaimData(cluster, settings.region, survey);
-    return { ...known, ...claims, found, target, survey, newVolumeSnapshots: omitCopyTags(newVolumeSnapshots) };
+    return {
+      ...known,
+      ...claims,
+      ...skippedBackups,
+      found,
+      target,
+      survey,
+      newVolumeSnapshots: omitCopyTags(newVolumeSnapshots),
+    };
   }
   const snapshots = await Promise.all(
     survey.movedVolumes.map(({ snapshotId }) => findSnapshots({ region: settings.region, snapshotId })),
@@ -124,7 +124,7 @@ export async function assess(
   const claims = await assessClaimData(cluster, settings.region, survey);
   const sharing = await assessSharing({ cluster, fromCluster: input.fromCluster }, survey);
   const facts = {
-    ...{ ...claims, velero, health, source, found, target, survey, snapshots, neutralised: null },
+    ...{ ...claims, ...skippedBackups, velero, health, source, found, target, survey, snapshots, neutralised: null },
     ...(sharing !== undefined && {
       sharing,
       snapshots: includeShared(survey.movedVolumes, snapshots, sharing),

@@ -60,10 +60,6 @@ export const inputSchema = z
     path: ['backup'],
     message: '`latest` or the name of a backup, unless `asOf` is set',
   })
-  .refine(({ backup = 'latest', asOf }) => backup === 'latest' || asOf === undefined, {
-    path: ['backup'],
-    message: '`latest` or no value, because `asOf` selects the backup',
-  })
   .refine(({ volumeSource, asOf }) => volumeSource !== 'newest' || asOf === undefined, {
     path: ['volumeSource'],
     message: '`backup` or no value, because `asOf` never uses newer data',

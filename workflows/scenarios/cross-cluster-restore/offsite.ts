@@ -4,11 +4,11 @@ import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.
 import type { OffsiteCopy, OffsiteCopySummary, OffsiteListing } from '../../../activities/offsite/contract.ts';
 import type { SurveyStoredInput } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { PlanDraft } from '../../../contracts/recovery/plan.ts';
+import { isAtOrBefore } from '../../../contracts/restore-points/as-of.ts';
 import { formatStartCommand } from '../../../contracts/runbook.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
-import { isAtOrBefore } from '../../shared/restore-points/as-of.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import type { CrossFacts, OffsiteFacts } from './model.ts';
 import { listOffsiteCopies, readOffsiteCopy } from './proxies.ts';

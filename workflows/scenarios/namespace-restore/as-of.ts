@@ -1,9 +1,9 @@
 /** What `asOf` adds to the verdict on a Velero backup. Pure. */
 import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import { isAtOrBefore, refuseAsOf, selectAsOf, warnOfFutureAsOf } from '../../../contracts/restore-points/as-of.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
-import { isAtOrBefore, refuseAsOf, selectAsOf, warnOfFutureAsOf } from '../../shared/restore-points/as-of.ts';
-import { describeChosen, listNeighbours } from '../../shared/velero/as-of.ts';
+import { describeChosen, isSelectedByAsOf, listNeighbours } from '../../shared/velero/as-of.ts';
 import type { RestoringInput } from './assess.ts';
 import type { RestoreFacts } from './model.ts';
 
@@ -22,7 +22,7 @@ export function findAsOfRefusal(input: RestoringInput, { found, survey, otherPoi
     const skipped = found.others.length === 0 ? '' : `; skipped: ${found.others.join('; ')}`;
     return { ...refusal, message: `${refusal.message}${skipped}` };
   }
-  if (survey === null || isAtOrBefore(survey.dataAt ?? null, asOf)) return null;
+  if (survey === null || isSelectedByAsOf(survey, asOf)) return null;
   const time = survey.dataAt ? `has data from ${formatTime(survey.dataAt)}` : 'does not record the time of its data';
   return refuse(
     'backup-not-usable',
@@ -38,7 +38,11 @@ export function describeAsOfChoice(
   now: number,
 ): { readonly warnings: readonly string[]; readonly approvalReasons: readonly string[] } {
   if (asOf === undefined) return { warnings: [], approvalReasons: [] };
-  const chosen = { label: `Velero backup ${backup.name}`, dataAt };
+  const isInTime = isAtOrBefore(dataAt, asOf);
+  const chosen = { label: `Velero backup ${backup.name}`, dataAt: isInTime ? dataAt : backup.startedAt };
+  const newer = isInTime
+    ? 'its volume data is older, but its objects may be newer'
+    : `its data is from up to ${formatTime(dataAt ?? 'an unknown time')}`;
   return {
     warnings: [
       describeChosen(chosen, [...listNeighbours(found), ...otherPoints], asOf),
@@ -46,6 +50,6 @@ export function describeAsOfChoice(
     ],
     approvalReasons: isAtOrBefore(backup.completedAt, asOf)
       ? []
-      : [`backup ${backup.name} was still running at asOf: its volume data is older, but its objects may be newer`],
+      : [`backup ${backup.name} was still running at asOf: ${newer}`],
   };
 }

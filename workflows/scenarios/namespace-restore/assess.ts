@@ -2,8 +2,7 @@ import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/cor
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { findNewestAsOf } from '../../shared/velero/as-of.ts';
-import { findNewestReadable, isUsable } from '../../shared/velero/find-backup.ts';
+import { isUsable, surveyBestBackup } from '../../shared/velero/find-backup.ts';
 import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
 import {
   findBackup,
@@ -69,16 +68,14 @@ export async function assess(
       });
     return surveyUntilSettled(runSurvey, context);
   };
-  const { found, survey, ...broken } = await findNewestAsOf(input.asOf, (limit) =>
-    findNewestReadable(
-      backup,
-      (passed) =>
-        findBackup({
-          ...{ cluster, veleroNamespace, backup, namespaces, resources, ...passed, ...limit },
-          ...(isWithoutVelero && { fromBucket: true }),
-        }),
-      surveyBackup,
-    ),
+  const { found, survey, ...broken } = await surveyBestBackup(
+    input,
+    (skipped) =>
+      findBackup({
+        ...{ cluster, veleroNamespace, backup, namespaces, resources, ...skipped },
+        ...(isWithoutVelero && { fromBucket: true }),
+      }),
+    surveyBackup,
   );
   const permissions = survey?.files?.length
     ? { missingRights: await findMissingStagingRights({ cluster, kind: 'files' }) }

@@ -13,7 +13,7 @@ import {
   type Restart,
   refuseMismatch,
 } from './claim-data/plan.ts';
-import { draftPlan, extendDraft, planVolumes } from './draft.ts';
+import { describeSkippedBackups, draftPlan, extendDraft, getDataTime, planVolumes } from './draft.ts';
 import { adviseAllowing, describeHeldBack } from './held-back.ts';
 import { listIgnoredOptions } from './ignored-options.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
@@ -43,8 +43,13 @@ export function decide(
     const next = 'Nothing was changed. Follow the advice for each PVC, then re-run the restore.';
     return refuse('precondition-unmet', claimPlan.obstacles.join('; '), next);
   }
-  const mismatchedClaims = listMismatchProblems(restart, survey.claimData, () => survey.backup.name);
+  const { otherSnapshots } = survey.claimData ?? {};
+  // A named backup would restore its own snapshots.
+  const mismatchedClaims = listMismatchProblems(restart, survey.claimData, () =>
+    otherSnapshots ? 'latest' : survey.backup.name,
+  );
   const choice = describeAsOfChoice(input, facts, survey, now);
+  const skipped = describeSkippedBackups(facts);
   const { counts, heldBack, createOnlyResources } = survey;
   const held =
     heldBack === undefined ? '' : `. ${describeHeldBack(heldBack)}. ${adviseAllowing(input.cluster, heldBack)}`;
@@ -71,12 +76,26 @@ export function decide(
       const message = `no object in backup ${survey.backup.name} is missing, but the application is not running: ${missing.join('; ')}`;
       return { ...refuse('nothing-restorable', message), next };
     }
+    // A newer backup may have objects that this one lacks.
+    if (facts.unreadable !== undefined) {
+      const next = 'Nothing was changed. Fix the listed problem, or choose a source with `tool` or a backup name.';
+      return refuse(
+        'backup-not-usable',
+        [`nothing in backup ${survey.backup.name} is missing`, ...skipped].join('; '),
+        next,
+      );
+    }
     const differing =
       counts.keep === 0
         ? ''
         : `; ${plural(counts.keep, 'object differs', 'objects differ')} from it: ${listSamples(survey)}`;
     const message = `${plural(counts.same, 'object matches', 'objects match')} backup ${survey.backup.name}${differing}${held}`;
-    const notes = [...choice.warnings, ...(survey.claimData?.warnings ?? []), ...listIgnoredOptions(input, survey)];
+    const notes = [
+      ...choice.warnings,
+      ...skipped,
+      ...(survey.claimData?.warnings ?? []),
+      ...listIgnoredOptions(input, survey),
+    ];
     return { kind: 'nothing-to-do', code: 'nothing-to-restore', message: [message, ...notes].join('. ') };
   }
   const wholeBackup = input.namespaces === undefined;
@@ -131,7 +150,7 @@ export function decide(
     ...(survey.claimData?.binnedSnapshots && { binnedSnapshots: survey.claimData.binnedSnapshots }),
     ...(claimPlan.work !== undefined && { claimData: claimPlan.work }),
     ...(mismatchedClaims.length > 0 && { mismatchedClaims }),
-    dataFrom: claimPlan.isAllRetained ? 'now' : (survey.backup.startedAt ?? 'unknown'),
+    dataFrom: claimPlan.isAllRetained ? 'now' : (getDataTime(survey) ?? 'unknown'),
     expected: survey.expected,
     emptyClaims: survey.claims.filter(({ code }) => code === 'no-data').map(({ claim }) => claim),
     backupErrors: survey.backupErrors,
@@ -142,9 +161,10 @@ export function decide(
     work,
     draft: extendDraft(
       draftPlan(work, survey, facts, now),
-      [...claimPlan.approvalReasons, ...choice.approvalReasons],
+      [...claimPlan.approvalReasons, ...choice.approvalReasons, ...skipped],
       [
         ...choice.warnings,
+        ...skipped,
         ...mismatchedClaims.map(describeMismatch),
         ...claimPlan.warnings,
         ...listGitOpsWarnings(survey),

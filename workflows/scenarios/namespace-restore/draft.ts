@@ -44,14 +44,19 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
   const { found } = facts;
   const { backup, counts } = survey;
   const takenAt = backup.startedAt;
+  const { otherSnapshots } = survey.claimData ?? {};
+  const since = Math.min(Date.parse(takenAt ?? ''), Date.parse(otherSnapshots?.oldestAt ?? takenAt ?? ''));
+  const others =
+    otherSnapshots &&
+    ` to objects; ${plural(otherSnapshots.count, 'PVC')} with a snapshot from outside the backup, the oldest from ${formatTime(otherSnapshots.oldestAt)}`;
   return {
     summary: `Restore backup ${backup.name} into ${work.cluster}: create ${plural(counts.create, 'object')}, overwrite ${counts.update}, delete and recreate ${counts.recreate}${summarizeClaimData(work.claimData)}`,
     recoveryPoint: {
-      seconds: takenAt === null ? null : Math.max(0, Math.round((now - Date.parse(takenAt)) / 1000)),
+      seconds: takenAt === null ? null : Math.max(0, Math.round((now - since) / 1000)),
       basis:
         takenAt === null
           ? 'the backup has no start time'
-          : `backup ${backup.name} was taken at ${formatTime(takenAt)} and contains no later changes${work.dataFrom === 'now' ? ' to objects; the PVCs get their own volumes back and lose no data' : ''}`,
+          : `backup ${backup.name} was taken at ${formatTime(takenAt)} and contains no later changes${work.dataFrom === 'now' ? ' to objects; the PVCs get their own volumes back and lose no data' : (others ?? '')}`,
     },
     preconditions: [
       ...listClaimPreconditions(survey),
@@ -70,7 +75,9 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
         : []),
       ...(backup.phase === 'Completed' && survey.backupErrors.length === 0
         ? []
-        : [`The backup itself is ${backup.phase}: ${survey.backupErrors.slice(0, 5).join('; ')}`]),
+        : [
+            `The backup itself is ${backup.phase}: ${survey.backupErrors.slice(0, 5).join('; ') || 'none of its errors concerns the selection'}`,
+          ]),
       ...(found.lacks ? [`Backup ${backup.name} does not cover the whole selection: ${found.lacks}`] : []),
       ...survey.silences.map((silence) => `Skipped: ${silence}`),
       ...survey.nodePorts.taken.map((taken) => `Node port differs from the backup: ${taken}`),
@@ -84,6 +91,24 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
     ],
     ...findApprovalReason(work, found),
   };
+}
+
+/** The time of the oldest data that a PVC gets. Pure. */
+export function getDataTime({ backup: { startedAt }, claimData, claimsWithData }: RestoreSurvey): string | null {
+  const { count = 0, oldestAt = null } = claimData?.otherSnapshots ?? {};
+  if (oldestAt === null) return startedAt;
+  return count >= claimsWithData || Date.parse(oldestAt) < Date.parse(startedAt ?? '') ? oldestAt : startedAt;
+}
+
+/** The newer backups that might be repaired, or be good enough. Passing over one needs approval. Pure. */
+export function describeSkippedBackups({ unreadable = [], flawed = [] }: RestoreFacts): readonly string[] {
+  return [
+    ...unreadable.map((name) => `Velero backup ${name} cannot be read`),
+    ...flawed.map(
+      (name) =>
+        `Velero backup ${name} is newer, but has errors in the selection; to restore it regardless, name it as \`backup\``,
+    ),
+  ];
 }
 
 /** Adds warnings, and reasons why an operator must approve. Pure. */

@@ -48,6 +48,5 @@ export const inputSchema = fields.superRefine(({ backup, asOf, volumeSource }, c
     if (backup === undefined) expect('backup', '`latest` or the name of a backup, unless `asOf` is set');
     return;
   }
-  if ((backup ?? 'latest') !== 'latest') expect('backup', '`latest` or no value, because `asOf` selects the backup');
   if (volumeSource === 'newest') expect('volumeSource', '`backup` or no value, because `asOf` never uses newer data');
 });

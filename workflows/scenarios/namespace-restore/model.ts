@@ -12,8 +12,8 @@ import type {
   UnreachableWebhook,
 } from '../../../activities/restore/core/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
+import type { TimedPoint } from '../../../contracts/restore-points/as-of.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
-import type { TimedPoint } from '../../shared/restore-points/as-of.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
 import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
@@ -34,6 +34,8 @@ export interface RestoreFacts extends ClaimDataFacts {
   readonly found: FoundBackup;
   /** Newer backups that `latest` skipped because they cannot be read; absent: none. */
   readonly unreadable?: readonly string[];
+  /** Newer backups that `latest` skipped because of errors in the selection; absent: none. */
+  readonly flawed?: readonly string[];
   /** Null when there is nothing to survey: no server, no backup, no usable location. */
   readonly survey: RestoreSurvey | null;
   /** With `asOf`: the other tool's restore points around that time. */

@@ -39,6 +39,13 @@ export function identifyVeleroRestore(
   return {
     ...identity,
     ...identifyMismatches(work),
+    // A record has the time of planning.
+    ...(work.claimData && {
+      claimData: {
+        ...work.claimData,
+        newVolumes: work.claimData.newVolumes.map(({ lineage: _lineage, ...one }) => one),
+      },
+    }),
     ...(survey?.claimData?.doubts.length && { volumeDoubts: survey.claimData.doubts.length }),
     ...(survey?.gitOps && { unpausedGitOps: [survey.gitOps.unpaused.length, survey.gitOps.externalManagers] }),
     list: identifyObjects(work, survey),

@@ -141,6 +141,8 @@ async function planRestore(
   const wanted: CrossClusterRestoreInput = {
     ...{ cluster: toCluster, fromCluster, toCluster, namespaces },
     backup: drawn ?? input.backup ?? 'latest',
+    // A drill tests the backup, not the snapshots that other tools have taken since.
+    volumeSource: 'backup',
     ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
     ...(input.backupSource !== undefined && { backupSource: input.backupSource }),
     modifiers: isolationModifiers,

@@ -1,9 +1,7 @@
 /** The `asOf` option: restores the PVC's data as it was at a point in time. Pure. */
+
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
-import type { Code } from '../../../errors/codes.ts';
-import { formatTime } from '../../../lib/text.ts';
-import { refuse } from '../../engine/scenario.ts';
 import {
   describeAsOf,
   parseAsOf,
@@ -11,11 +9,15 @@ import {
   selectAsOf,
   type TimedPoint,
   warnOfFutureAsOf,
-} from '../../shared/restore-points/as-of.ts';
+} from '../../../contracts/restore-points/as-of.ts';
+import { isAbandoned, listAbandonedAt } from '../../../contracts/restore-points/lineage.ts';
+import type { Code } from '../../../errors/codes.ts';
+import { formatTime } from '../../../lib/text.ts';
+import { refuse } from '../../engine/scenario.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { listOtherVolumes } from './ebs/other-volumes.ts';
 import { classifyLoss } from './ebs/source-choice.ts';
-import { findLineage, isAbandoned, listAbandonedAt } from './lineage/abandoned.ts';
+import { findLineage } from './lineage/abandoned.ts';
 import { listIds, listOwnEbsSnapshots, listPoints, listUndatedIds } from './lineage/restore-points.ts';
 import type { RebindFacts, RebindPlanData } from './model.ts';
 import { formatCommand } from './options.ts';

@@ -3,6 +3,7 @@ import type { ReadDefinitionsResult } from '../../../activities/storage/reports/
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { volumeId as volumeIdRule } from '../../../contracts/names.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
 import { prefetch } from '../../engine/concurrency.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
@@ -18,7 +19,7 @@ import type { VolumeRebindInput } from './contract.ts';
 import { decide } from './decide.ts';
 import { findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
-import { findLineage } from './lineage/abandoned.ts';
+import { findLineage, readLiveLineage } from './lineage/abandoned.ts';
 import { toSiblingRequest } from './lineage/siblings.ts';
 import type { RebindFacts } from './model.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
@@ -159,14 +160,13 @@ async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindF
     volumeIdBasis: volumeId === null ? null : (known?.basis ?? 'snapshot'),
   };
   const related = { ...facts, ...(await findRelatedVolumes(admitted, facts)) };
-  const complete = input.asOf === undefined ? related : await withEarlierSnapshots(admitted, related, unread);
-  return withRecycleBin(admitted, complete);
+  return withRecycleBin(admitted, await withEarlierSnapshots(admitted, related, unread));
 }
 
 /** As many as the lineage tags of a volume record. */
 const maxEarlierVolumes = 10;
 
-/** Adds the snapshots of volumes that earlier rollbacks replaced. Without tags, only the volume id links them to the PVC. */
+/** Adds the snapshots of volumes that earlier recoveries replaced. Without tags, only the volume id links them to the PVC. */
 async function withEarlierSnapshots(
   admitted: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
@@ -175,8 +175,14 @@ async function withEarlierSnapshots(
   const { ec2Snapshots, ec2Volume } = facts;
   if (ec2Snapshots === null) return facts;
   const { region } = admitted.settings;
-  const earlier = findLineage(admitted, facts)
-    .abandoned.map(({ volume }) => volume)
+  const { lineage } = readLiveLineage(facts);
+  // A restored volume that has no snapshot yet can be restored from its source again.
+  const hasOwn = ec2Snapshots.candidates.some(
+    ({ volumeId, state }) => volumeId === ec2Volume?.volumeId && state === 'completed',
+  );
+  if (admitted.input.asOf === undefined && (hasOwn || lineage?.volume === undefined)) return facts;
+  const { abandoned } = findLineage(admitted, facts);
+  const earlier = [...new Set(listAncestors({ restoredFrom: lineage?.restoredFrom ?? null, abandoned }))]
     .filter((id) => volumeIdRule.accepts(id) && id !== ec2Volume?.volumeId)
     .slice(-maxEarlierVolumes);
   const candidates = new Map(ec2Snapshots.candidates.map((one) => [one.snapshotId, one]));

@@ -2,6 +2,7 @@ import type { PersistentVolume } from '../../../activities/kubernetes/api/object
 import { quiesceFailed } from '../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { listAbandonedAt, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { decideAsOf } from './as-of.ts';
 import { getClaimLifecycle } from './claim-plan.ts';
@@ -9,9 +10,10 @@ import type { VolumeRebindInput } from './contract.ts';
 import { decideCsi } from './csi/decide.ts';
 import { findDisruptions } from './disruption.ts';
 import { decideEbs } from './ebs/decide.ts';
+import { describeFreshSnapshot, freshSnapshotId, movesIntactVolume } from './ebs/move-zone.ts';
 import { listOtherVolumes, suggestOtherVolumes } from './ebs/other-volumes.ts';
 import { classifyLoss } from './ebs/source-choice.ts';
-import { findLineage, listAbandonedAt } from './lineage/abandoned.ts';
+import { findLineage } from './lineage/abandoned.ts';
 import { decideWithLineage } from './lineage/decide.ts';
 import type { DataSource, RebindFacts, RebindPlanData } from './model.ts';
 import { checkOptions } from './options.ts';
@@ -61,10 +63,12 @@ function decideRestore(
     return refuse('claim-names-foreign-volume', message);
   }
   const abandoned = listAbandonedAt(findLineage(admitted, facts).abandoned, admitted.input.asOf);
-  const chosen = decideWithLineage(admitted, facts, now, (narrowed) => {
-    const best = withBinnedSnapshots(admitted, narrowed, decideBySource(admitted, narrowed, now), { abandoned, now });
-    return warnOfUnusedBinnedVolumes(best, admitted.input, narrowed);
-  });
+  const chosen =
+    planZoneMove(admitted, facts, now) ??
+    decideWithLineage(admitted, facts, now, (narrowed) => {
+      const best = withBinnedSnapshots(admitted, narrowed, decideBySource(admitted, narrowed, now), { abandoned, now });
+      return warnOfUnusedBinnedVolumes(best, admitted.input, narrowed);
+    });
   const verdict = checkOptions(chosen, admitted.input, facts);
   if (verdict.kind !== 'proceed') return verdict;
   const disruptions = findDisruptions(verdict.work.workloads, observed.consumers, force);
@@ -72,6 +76,40 @@ function decideRestore(
     warnings: disruptions.map(({ message }) => message),
     doubts: disruptions.filter(({ needsApproval }) => needsApproval).map(({ message }) => message),
   });
+}
+
+/** Null unless an intact volume changes its zone. */
+function planZoneMove(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  now: number,
+): Verdict<RebindPlanData> | null {
+  const { input } = admitted;
+  const snapshot = input.force && movesIntactVolume(input, facts) ? describeFreshSnapshot(admitted, facts, now) : null;
+  if (snapshot === null) return null;
+  const { search, fresh } = snapshot;
+  const verdict = decideBySnapshot(admitted, { ...facts, ec2Snapshots: search, copies: [] }, now);
+  if (verdict.kind !== 'proceed' || verdict.work.volumeObject === null || verdict.work.source.kind !== 'ebs-snapshot')
+    return verdict;
+  const { work, draft } = verdict;
+  const point = { id: freshSnapshotId, volume: fresh.volumeId, time: work.dataFrom, backup: null };
+  const lineage = recordRestore(findLineage(admitted, facts).abandoned, point, [fresh.volumeId], point.time);
+  const { siblings = [] } = facts.cluster;
+  return {
+    ...verdict,
+    reason: `${fresh.volumeId} is intact, and is to move to ${input.zone}`,
+    work: { ...verdict.work, source: { ...verdict.work.source, fresh }, dataFrom: 'now', lineage },
+    draft: {
+      ...draft,
+      summary: draft.summary.replace(freshSnapshotId, `a fresh snapshot of ${fresh.volumeId}`),
+      recoveryPoint: { seconds: 0, basis: 'the snapshot is taken after the pods have stopped' },
+      warnings: [
+        ...draft.warnings.filter((line) => !line.startsWith('force is set')),
+        `the pods stay stopped until the snapshot completes, which can take hours for a large volume; ${fresh.volumeId} is kept`,
+        ...siblings.map((name) => `PVC ${name} of the same pod must move too before the pod can start`),
+      ],
+    },
+  };
 }
 
 function decideBySource(

@@ -1,8 +1,8 @@
 import type { DryRunInput } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { claimToCreate } from '../../shared/volumes/claim-object.ts';
 import { volumeObject, zoneOfTemplate } from '../../shared/volumes/volume-object.ts';
-import { withLineage } from './lineage/record.ts';
 import type { EbsPlanData, HeldWorkloadPlan, RebindPlanData } from './model.ts';
 import { identityOf } from './model.ts';
 

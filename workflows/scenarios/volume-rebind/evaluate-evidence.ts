@@ -3,8 +3,8 @@ import type { ClaimBinding, WorkloadReadiness } from '../../../activities/kubern
 import { isStillLost } from '../../../contracts/ebs-driver.ts';
 import { checkAttributes, takesThroughput, type VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { parseLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { describeHealth } from './ebs/impaired.ts';
-import { parseLineage } from './lineage/record.ts';
 import type { DataSource, EbsPlanData, RebindPlanData, RebindStepState } from './model.ts';
 import { formatCommand } from './options.ts';
 

@@ -19,9 +19,9 @@ import type { PodHold, Reconciler, WorkloadRef } from '../../../activities/kuber
 import type { ClaimCopies, Staging, StagingState } from '../../../activities/volume-staging/contract.ts';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import type { AbandonedData, Lineage, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
-import type { AbandonedData, Lineage, RestorePoint } from './lineage/record.ts';
 
 /** The input of `decide`. */
 export interface RebindFacts {
@@ -88,6 +88,13 @@ export interface SnapshotUndelete {
   readonly fallbackAt: string | null;
 }
 
+/** A snapshot that the recovery takes of the PVC's intact volume. */
+export interface FreshSnapshot {
+  readonly volumeId: string;
+  /** The cluster's name in tags. */
+  readonly clusterName: string;
+}
+
 export type DataSource =
   | {
       readonly kind: 'ebs-snapshot';
@@ -95,6 +102,7 @@ export type DataSource =
       /** Absent where the snapshot can be used as it is. */
       readonly fetch?: SnapshotFetch;
       readonly undelete?: SnapshotUndelete;
+      readonly fresh?: FreshSnapshot;
     }
   /** The volume exists, and only its PVC or PV was deleted. With `undelete`, it is in the Recycle Bin. */
   | { readonly kind: 'ebs-volume'; readonly volumeId: string; readonly undelete?: true }
@@ -134,7 +142,7 @@ interface CommonPlanData {
   readonly dataFrom: string | 'now' | 'unknown';
   /** The type and performance that the PVC requests for a new EBS volume; absent if it requests none. */
   readonly attributes?: VolumeAttributes;
-  /** Written on the new PV or PVC; absent if there is nothing to record. */
+  /** Written on the new PV or PVC. Plans of release 0.2.0 may lack it. */
   readonly lineage?: Lineage;
   /** Other PVCs of the pod that still need a recovery, each with its lost volume and the snapshot that matches this one. */
   readonly lostSiblings?: readonly {
@@ -196,7 +204,7 @@ export interface RebindStepState extends RevertStepState {
   isStopUnsure?: true;
   /** The unarchived snapshot, or its copy. */
   fetchedId?: string;
-  /** The snapshot from the Recycle Bin that replaces the planned one. */
+  /** The snapshot that replaces the planned one: a fresh one, or one from the Recycle Bin. Checkpoints store this name. */
   undeleted?: { readonly point: RestorePoint; readonly sizeGiB: number };
   /** The final state of a backup tool's restore. */
   staged?: StagingState;

@@ -1,7 +1,9 @@
 /** An option that the operator gave is applied, refused, or named in the plan. Pure. */
+
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatStartCommand } from '../../../contracts/runbook.ts';
 import type { VolumeRebindInput } from './contract.ts';
+import { movesIntactVolume } from './ebs/move-zone.ts';
 import type { RebindFacts, RebindPlanData } from './model.ts';
 import { amendPlan } from './sources/offer.ts';
 
@@ -61,7 +63,9 @@ function refuseIgnored(
   const stranded = isStranded ? `; no node in its zone ${zone} can run the pod` : '';
   const effect = ignored.includes('volumeId')
     ? `To bind the PVC to ${input.volumeId} instead`
-    : 'To replace the volume with a restored one, and lose everything written since that snapshot or backup';
+    : movesIntactVolume(input, facts)
+      ? 'To stop the pods and move the volume with a fresh snapshot'
+      : 'To replace the volume with a restored one, and lose everything written since that snapshot or backup';
   return {
     kind: 'refuse',
     code: 'option-needs-force',

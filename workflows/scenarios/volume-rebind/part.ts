@@ -10,7 +10,6 @@ import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
-export { type Lineage, readLineage, toLineageTags, withLineage } from './lineage/record.ts';
 export { quiesce } from './quiesce.ts';
 
 export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, RebindStepState> = {
@@ -36,7 +35,7 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, 
   outcomeScope: ({ namespace, pvc }) => ({ namespaces: [namespace], pvc }),
   restoredFrom: (work, memory) => restoredFrom(withChosenSnapshot(work, memory)),
   report: (work, memory, startedAt) => {
-    if (memory.undeleted === undefined) return {};
+    if (memory.undeleted === undefined || work.dataFrom === 'now') return {};
     const { dataFrom } = withChosenSnapshot(work, memory);
     const takenAt = dataFrom === 'unknown' ? null : dataFrom;
     return { recoveryPoint: computeRecoveryPoint(memory.undeleted.point.id, takenAt, startedAt) };

@@ -1,3 +1,4 @@
+import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
@@ -9,16 +10,16 @@ import {
   waitClaimBound,
 } from '../../shared/volumes/proxies.ts';
 import { importSnapshot, replaceClaim } from './csi/steps.ts';
+import { takeFreshSnapshot, unlessRestarted } from './ebs/move-zone.ts';
 import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
 import { retainInput } from './effects.ts';
-import { withLineage } from './lineage/record.ts';
 import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
 import { undeleteSnapshots, undeleteVolume } from './recycle-bin/steps.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { holdSteps, startWorkloads, thenWaitDetached, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
 
 /**
- * The workload is untouched until the new volume exists. Nothing is deleted until its definition is saved and the PV
+ * The workload is untouched until the new volume exists, unless that needs a fresh snapshot. Nothing is deleted until its definition is saved and the PV
  * is set to Retain. Starting the workload is the point of no return, because the new volume then holds writes that
  * exist nowhere else.
  */
@@ -53,6 +54,14 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
   // After the PV is set to Retain, so that the driver does not delete the volume again.
   const fetch = [...undeleteVolume(work), ...fetchSnapshot(work, memory, context)];
   const create = source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : [];
+  const swap = thenWaitDetached(guard(swapVolumeObject(work, memory, context)), work, memory, context);
+  if (source.kind === 'ebs-snapshot' && source.fresh !== undefined) {
+    const snapshot = guard(takeFreshSnapshot(work, memory, context, source.fresh));
+    const exchange = [...claimSteps(work, memory, context).map(guard), swap].map((step) =>
+      unlessRestarted(step, work, memory),
+    );
+    return [...before, ...stop, snapshot, ...create, ...exchange, bound, ...start, ...ready];
+  }
   const prepare = [...before, ...fetch, ...create];
   return [
     ...undeleteSnapshots(work, memory),
@@ -60,7 +69,7 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
     ...prepare.map((step, index): Step => (index > 0 && fetch.length === 0 ? { ...step, concurrent: true } : step)),
     ...stop,
     ...claimSteps(work, memory, context).map(guard),
-    thenWaitDetached(guard(swapVolumeObject(work, memory, context)), work, memory, context),
+    swap,
     bound,
     ...start,
     ...ready,

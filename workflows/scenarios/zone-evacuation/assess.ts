@@ -1,6 +1,6 @@
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { tryRead } from '../../engine/retries.ts';
-import { readLineage } from '../volume-rebind/part.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import type { ZoneFacts } from './model.ts';
 import { readZoneGroups, readZoneStatus, readZoneVolumes, surveyZone } from './proxies.ts';

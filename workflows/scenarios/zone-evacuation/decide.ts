@@ -1,6 +1,7 @@
-import type { ZonePvc } from '../../../activities/kubernetes/zones/contract.ts';
+import type { ZonePvc, ZoneVolume } from '../../../activities/kubernetes/zones/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { describePassedOver, selectRestorePoints, toleratedSkewMs } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
@@ -12,6 +13,7 @@ import {
   keyOf,
   type LeftPvc,
   type PlannedMove,
+  toRestorePoint,
   type ZoneFacts,
   type ZonePlanData,
 } from './model.ts';
@@ -46,13 +48,15 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
   const snapshotTimeoutSeconds = input.snapshotTimeoutSeconds ?? defaults.snapshotTimeoutSeconds;
   const capacity = planCapacity(facts, zone);
   const outage = describeOutage(zone, facts);
+  const { moves, left, doubts } = planMoves(input, facts, snapshotTimeoutSeconds > 0);
   const work: EvacuationPlanData = {
     ...{ kind: 'evacuate', cluster, zone, region: settings.region, clusterName: settings.awsClusterName ?? cluster },
     plannedAt: new Date(now).toISOString(),
     shiftMinutes: startsShift ? (input.zonalShiftHours ?? defaults.zonalShiftHours) * 60 : null,
     additions: capacity.additions,
     looksHealthy: outage === null,
-    ...planMoves(input, facts, snapshotTimeoutSeconds > 0),
+    moves,
+    left,
     storageClasses: survey.storageClasses,
     owners: survey.owners,
     snapshotTimeoutSeconds,
@@ -64,7 +68,12 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     ...capacity.warnings,
   ];
   const reason = outage ?? `the evacuation of ${zone} was requested, although it looks healthy`;
-  const verdict = { kind: 'proceed', reason, work, draft: draftEvacuation(work, facts, warnings, now) } as const;
+  const verdict = {
+    kind: 'proceed',
+    reason,
+    work,
+    draft: draftEvacuation(work, facts, { warnings, doubts }, now),
+  } as const;
   return warnOfIneffectiveOptions(verdict, input, { zonalShiftHours: !startsShift && 'no zonal shift is started' });
 }
 
@@ -78,10 +87,11 @@ function planMoves(
   input: ZoneEvacuationInput,
   { survey, volumes }: ZoneFacts,
   takesSnapshots: boolean,
-): Pick<EvacuationPlanData, 'moves' | 'left'> {
+): Pick<EvacuationPlanData, 'moves' | 'left'> & { readonly doubts: readonly string[] } {
   const byId = new Map(volumes.map((volume) => [volume.volumeId, volume]));
   const moves: PlannedMove[] = [];
   const left: LeftPvc[] = [];
+  const doubts: string[] = [];
   for (const set of groupBy(survey.pvcs, (pvc) => pvc.set).values()) {
     const isChosen = input.selfReplicating === 'move' || set.some((pvc) => input.movePvcs?.includes(keyOf(pvc)));
     const explainLeft = (pvc: ZonePvc): Omit<LeftPvc, 'pvc'> | undefined => {
@@ -104,22 +114,37 @@ function planMoves(
       };
     };
     const obstacle = set.map(explainLeft).find((one) => one !== undefined);
-    for (const { namespace, name, set: key, volume } of set) {
-      if (obstacle !== undefined) left.push({ pvc: keyOf({ namespace, name }), ...obstacle });
-      else if (volume !== undefined)
-        moves.push({
-          namespace,
-          name,
-          set: key,
-          ...volume,
-          shape: null,
-          snapshot: null,
-          tags: {},
-          ...byId.get(volume.volumeId),
-        });
+    if (obstacle !== undefined) {
+      left.push(...set.map((pvc) => ({ pvc: keyOf(pvc), ...obstacle })));
+      continue;
     }
+    const planned = planSet(set, byId);
+    moves.push(...planned.moves);
+    doubts.push(...planned.doubts);
   }
-  return { moves, left };
+  return { moves, left, doubts };
+}
+
+/** Chooses the snapshots that the PVCs of one pod get if no fresh ones complete. */
+function planSet(
+  set: readonly ZonePvc[],
+  volumes: ReadonlyMap<string, ZoneVolume>,
+): { readonly moves: readonly PlannedMove[]; readonly doubts: readonly string[] } {
+  const pvcs = set.flatMap(({ namespace, name, set: key, volume }) => {
+    if (volume === undefined) return [];
+    const { shape = null, snapshot = null, older = [], tags = {} } = volumes.get(volume.volumeId) ?? {};
+    const candidates = [snapshot ?? [], older]
+      .flat()
+      .map((one) => ({ ...toRestorePoint(volume.volumeId, one), snapshot: one }));
+    return { move: { namespace, name, set: key, ...volume, shape, tags }, candidates };
+  });
+  const { choices, skewMs } = selectRestorePoints(pvcs);
+  const moves = pvcs.map(({ move }, index) => ({ ...move, snapshot: choices[index]?.chosen?.snapshot ?? null }));
+  const passedOver = moves.flatMap((move, index) =>
+    describePassedOver(choices[index]?.passedOver ?? []).doubts.map((doubt) => `PVC ${keyOf(move)}: ${doubt}`),
+  );
+  const skewed = `the existing snapshots of one pod were taken at different times, and may be inconsistent: PVC ${formatNames(moves.map(keyOf))}`;
+  return { moves, doubts: [...passedOver, ...((skewMs ?? Infinity) > toleratedSkewMs ? [skewed] : [])] };
 }
 
 /**

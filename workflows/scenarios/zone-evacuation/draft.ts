@@ -3,8 +3,8 @@ import { groupBy } from '../../../lib/objects.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
 import { type EvacuationPlanData, formatNames, keyOf, type PlannedMove, type ZoneFacts } from './model.ts';
 
-/** Snapshots that are further apart than this were not taken as one set. */
-const sameSetMs = 5_000;
+/** Of the reasons for an approval that concern snapshots. */
+const maxDoubts = 10;
 
 /** The evidence that the zone is impaired; null if there is none. Pure. */
 export function describeOutage(zone: string, { survey, status, volumes }: ZoneFacts): string | null {
@@ -25,12 +25,17 @@ export function describeOutage(zone: string, { survey, status, volumes }: ZoneFa
 export function draftEvacuation(
   work: EvacuationPlanData,
   facts: ZoneFacts,
-  warnings: readonly string[],
+  { warnings, doubts }: { readonly warnings: readonly string[]; readonly doubts: readonly string[] },
   now: number,
 ): PlanDraft {
   const { zone, moves, left } = work;
   const { nodes, podCount, protectedPods } = facts.survey;
   const targets = [...new Set(moves.map(({ targetZone }) => targetZone))].sort().join(', ');
+  const reasons = [
+    ...(work.looksHealthy ? [`nothing shows that ${zone} is impaired, and its pods will be deleted`] : []),
+    ...doubts.slice(0, maxDoubts),
+    ...(doubts.length > maxDoubts ? [`and ${doubts.length - maxDoubts} more`] : []),
+  ];
   return {
     summary:
       `Evacuate ${zone}: fence ${plural(nodes.length, 'node')} with ${plural(podCount, 'pod')}` +
@@ -44,6 +49,7 @@ export function draftEvacuation(
           `not moved, so the result will be partial: PVC ${formatNames(all.map(({ pvc }) => pvc))}: ${cause}`,
       ),
       ...listVolumeWarnings(work, facts),
+      ...doubts.slice(0, maxDoubts),
       ...(protectedPods.length === 0 ? [] : [`these pods are not force-deleted: ${formatNames(protectedPods, 5)}`]),
       ...warnings,
       ...listShiftWarnings(zone, facts),
@@ -52,9 +58,7 @@ export function draftEvacuation(
         : []),
       `${zone} stays fenced until you re-run with "end": true${moves.length === 0 ? '' : '; the old EBS volumes are kept'}`,
     ],
-    ...(work.looksHealthy && {
-      approvalBecause: `nothing shows that ${zone} is impaired, and its pods will be deleted`,
-    }),
+    ...(reasons.length > 0 && { approvalBecause: reasons.join('; ') }),
   };
 }
 
@@ -88,10 +92,6 @@ function estimateDataLoss({ moves, left, snapshotTimeoutSeconds }: EvacuationPla
 function listVolumeWarnings({ moves }: EvacuationPlanData, { survey }: ZoneFacts): readonly string[] {
   const moved = new Set(moves.map(keyOf));
   const surveyed = survey.pvcs.filter((pvc) => moved.has(keyOf(pvc)));
-  const skewed = [...groupBy(moves, ({ set }) => set).values()].filter((set) => {
-    const times = set.flatMap(({ snapshot }) => (snapshot === null ? [] : Date.parse(snapshot.startedAt)));
-    return Math.max(...times) - Math.min(...times) > sameSetMs;
-  });
   const warn = (pvcs: readonly { readonly namespace: string; readonly name: string }[], text: string) =>
     pvcs.length === 0 ? [] : [`${text}: PVC ${formatNames(pvcs.map(keyOf))}`];
   return [
@@ -107,7 +107,6 @@ function listVolumeWarnings({ moves }: EvacuationPlanData, { survey }: ZoneFacts
       surveyed.filter(({ selfReplicating, replicas }) => selfReplicating === null && replicas > 1),
       'these StatefulSet replicas are taken not to replicate their data; use `skipPvcs` if they do',
     ),
-    ...warn(skewed.flat(), 'the existing snapshots of one pod were taken at different times, and may be inconsistent'),
     ...warn(
       moves.filter(({ shape }) => shape === null),
       'EC2 does not describe the old volume, so type and performance come from the StorageClass and the PVC',

@@ -7,6 +7,7 @@ import type {
   ZoneSurvey,
   ZoneVolume,
 } from '../../../activities/kubernetes/zones/contract.ts';
+import type { RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { formatList } from '../../../lib/text.ts';
 
 export interface ZoneFacts {
@@ -20,7 +21,7 @@ export interface ZoneFacts {
 }
 
 /** A PVC to move. `snapshot` is used if no fresh one completes. */
-export interface PlannedMove extends MovableVolume, ZoneVolume {
+export interface PlannedMove extends MovableVolume, Omit<ZoneVolume, 'older'> {
   readonly namespace: string;
   readonly name: string;
   readonly set: string;
@@ -96,6 +97,10 @@ export interface ZoneStepState {
 /** `namespace/name` */
 export function keyOf({ namespace, name }: { readonly namespace: string; readonly name: string }): string {
   return `${namespace}/${name}`;
+}
+
+export function toRestorePoint(volume: string, { snapshotId, startedAt, backup }: ZoneSnapshot): RestorePoint {
+  return { id: snapshotId, volume, time: startedAt, backup: backup ?? null };
 }
 
 export function stateOf(memory: ZoneStepState, move: PlannedMove): MoveState {

@@ -34,11 +34,6 @@ export const { stopZonePods } = proxyActivities<ZoneActivities>(waiting(limits.s
 export const { moveZoneVolumes } = proxyActivities<ZoneActivities>(waiting(limits.move));
 export const { waitZoneEvacuated } = proxyActivities<ZoneActivities>(waiting(longest + margin));
 
-/** Gives up soon after the deadline, even if EC2 does not respond. */
-export function proxySnapshots(limitSeconds: number): Pick<ZoneActivities, 'snapshotZoneVolumes'> {
-  return proxyActivities<ZoneActivities>(waiting(limitSeconds + margin));
-}
-
 export const { readZoneStatus } = proxyReads<ZonalShiftActivities>(reading);
 /** The evacuation continues without the shift, so it must not wait long for ARC. */
 export const { startZonalShift } = proxyActivities<ZonalShiftActivities>(waiting(90));

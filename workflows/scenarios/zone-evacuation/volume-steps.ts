@@ -9,6 +9,13 @@ import type {
 import { clustersOf, clusterTags } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, autoModeDriver } from '../../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
+import { recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import {
+  type Lineage,
+  readLineage,
+  toLineageTags,
+  withLineage,
+} from '../../../contracts/restore-points/lineage-record.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
@@ -17,19 +24,16 @@ import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { classTags, parameterOf } from '../../shared/volumes/class-parameters.ts';
 import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
-import { deleteRecoveryVolume, saveDefinitions } from '../../shared/volumes/proxies.ts';
+import { deleteRecoveryVolume, proxySnapshots, saveDefinitions } from '../../shared/volumes/proxies.ts';
 import { planVolumeObject, volumeObject } from '../../shared/volumes/volume-object.ts';
 import { planVolumeShape } from '../../shared/volumes/volume-shape.ts';
-import { type Lineage, readLineage, toLineageTags, withLineage } from '../volume-rebind/part.ts';
-import { type EvacuationPlanData, type PlannedMove, stateOf, type ZoneStepState } from './model.ts';
-import { moveZoneVolumes, proxySnapshots } from './proxies.ts';
+import { type EvacuationPlanData, type PlannedMove, stateOf, toRestorePoint, type ZoneStepState } from './model.ts';
+import { moveZoneVolumes } from './proxies.ts';
 
 /** Volumes in creation at one time, well below EC2's burst limit for CreateVolume. */
 const concurrency = 20;
 /** PVs per activity. Each activity lists the cluster's pods and PVs. */
 const batchSize = 100;
-/** Bounds the lineage annotation. */
-const maxAbandoned = 50;
 
 export function createVolumeSteps(
   work: EvacuationPlanData,
@@ -222,15 +226,8 @@ export function planVolume(
 /** Marks the old volume's later writes as abandoned, so that no later recovery prefers them to the new volume's. */
 function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Restore): Lineage {
   const earlier = readLineage([move.pv]).lineage?.abandoned ?? [];
-  const { volumeId: volume } = move;
-  const { snapshotId: id, startedAt: time } = snapshot;
-  const until = time > plannedAt ? time : plannedAt;
-  return {
-    recordedAt: until,
-    restoredFrom: { id, volume, time, backup: null },
-    abandoned: [...earlier.filter((one) => one.volume !== volume), { volume, after: time, until }].slice(-maxAbandoned),
-    pending: [],
-  };
+  const point = toRestorePoint(move.volumeId, snapshot);
+  return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }
 
 function createSaveStep({ cluster, region, zone, moves }: EvacuationPlanData, context: ScenarioContext): Step {

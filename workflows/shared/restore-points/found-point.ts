@@ -5,7 +5,7 @@ import type { CsiSnapshotSummaries } from '../../../activities/kubernetes/csi-sn
 import type { OffsiteSurvey } from '../../../activities/offsite/contract.ts';
 import type { StorageLocationSummary } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
-import { formatTime } from '../../../lib/text.ts';
+import { explainEarlierPvc, isAbandoned, listAncestors } from '../../../contracts/restore-points/lineage.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import type { RestorePoint, RestoreProof } from './contract.ts';
@@ -16,6 +16,8 @@ export interface FoundPoint extends Omit<RestorePoint, 'ageSeconds'> {
   readonly certain: boolean;
   /** Whether it was matched by the PVC's current volume. Default: false. */
   readonly ofVolume?: boolean;
+  /** The volume that it was taken of. Default: unknown. */
+  readonly volume?: string | null;
   /** Whether `takenAt` is the time of a copy, whose data is older. Default: false. */
   readonly isCopy?: boolean;
   /** The keys under which recoveries record using it (`contracts/restore-point-key.ts`). Default: none. */
@@ -29,16 +31,18 @@ export function pathOf({ namespace, name }: { readonly namespace: string; readon
   return `${namespace}/${name}`;
 }
 
-/** PVC names are reused. A copy that predates the PVC belongs to an earlier PVC, unless it is of the current volume. */
-export function flagCopiesOlderThanPvc(claims: readonly ScopeClaim[]): (point: FoundPoint) => FoundPoint {
-  const created = new Map(claims.map((claim) => [pathOf(claim), claim.createdAt ?? null]));
+/** Applies the rules by which a recovery ignores a copy: a rollback abandoned it, or it is of an earlier PVC of that name. */
+export function flagOtherLineage(claims: readonly ScopeClaim[]): (point: FoundPoint) => FoundPoint {
+  const byPath = new Map(claims.map((claim) => [pathOf(claim), claim]));
   return (point) => {
-    const { claim, takenAt, ofVolume = false, because } = point;
-    const createdAt = created.get(claim ?? '') ?? null;
-    if (ofVolume || createdAt === null || takenAt === null || Date.parse(takenAt) >= Date.parse(createdAt))
-      return point;
-    const why = `it belongs to an earlier PVC with this name: the current PVC was created at ${formatTime(createdAt)}`;
-    return { ...point, certain: false, because: because === null ? why : `${because}. ${why}` };
+    const { name: id, claim, takenAt: time, ofVolume = false, volume = null, because } = point;
+    const { createdAt = null, lineage } = byPath.get(claim ?? '') ?? {};
+    if (ofVolume || time === null) return point;
+    const identity = { claimCreatedAt: createdAt, pvName: null, volumeId: null, ancestors: listAncestors(lineage) };
+    const why = isAbandoned({ id, volume, time, backup: null }, lineage?.abandoned ?? [])
+      ? 'an earlier recovery abandoned its data, so it is restored only by name'
+      : explainEarlierPvc({ id: 'it', time, volume }, identity);
+    return why === null ? point : { ...point, certain: false, because: because === null ? why : `${because}. ${why}` };
   };
 }
 

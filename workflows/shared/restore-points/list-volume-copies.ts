@@ -112,9 +112,10 @@ async function surveyEbs(
   };
 }
 
-/** The EBS volume ids of the PVCs. */
+/** The EBS volume ids of the PVCs, and of the volumes that they were restored from. */
 function volumeIdsOf(claims: readonly ScopeClaim[]): string[] {
-  return [...new Set(claims.flatMap((claim) => volumeIdOf(claim) ?? []))];
+  const ids = claims.flatMap((claim) => [volumeIdOf(claim), claim.lineage?.restoredFrom?.volume]);
+  return [...new Set(ids.flatMap((id) => parseVolumeHandle(id ?? '')?.volumeId ?? []))];
 }
 
 /** Null if the PVC is unbound or not on EBS. */

@@ -5,7 +5,7 @@ import { groupBy } from '../../../lib/objects.ts';
 import { backupObstacle, explainUnsaved } from '../velero/coverage.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { driverOf, type FoundPoint, flagCopiesOlderThanPvc, lastOf, newestFirst, noLocation } from './found-point.ts';
+import { driverOf, type FoundPoint, flagOtherLineage, lastOf, newestFirst, noLocation } from './found-point.ts';
 import { kastenPoints } from './kasten-points.ts';
 import { offsitePoints } from './offsite-points.ts';
 import { snapshotPoints } from './snapshot-points.ts';
@@ -14,7 +14,7 @@ import { snapshotPoints } from './snapshot-points.ts';
 export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
   const { standing, files, saved } = facts;
   const copies = files.kind === 'answer' ? files.answer.copies : [];
-  const inLife = flagCopiesOlderThanPvc(standing.claims);
+  const inLife = flagOtherLineage(standing.claims);
   const points = [
     ...standing.backups.map((backup) => backupPoint(backup, facts, proofs)),
     ...copies.map((copy) => inLife(fileCopyPoint(copy, facts))),
@@ -33,6 +33,10 @@ function backupPoint(backup: ListedBackup, facts: PointFacts, proofs: readonly R
   const { name, startedAt, namespaces, storageLocation } = backup;
   const { included, excluded } = namespaces;
   const because = bucketObstacle(name, facts);
+  const partial =
+    backup.phase === 'PartiallyFailed'
+      ? 'it is PartiallyFailed: a dry run shows whether its errors concern a namespace'
+      : null;
   // A restore from before the backup's start used an earlier backup of the same name.
   const isOf = ({ backup: restored, at }: RestoreProof) =>
     restored === name && startedAt !== null && Date.parse(at) > Date.parse(startedAt);
@@ -41,7 +45,7 @@ function backupPoint(backup: ListedBackup, facts: PointFacts, proofs: readonly R
     ...{ kind: 'velero-backup', name, maker: null, claim: null, takenAt: startedAt, sizeBytes: null },
     namespaces: [...(included.length === 0 ? ['*'] : included), ...excluded.map((one) => `not ${one}`)],
     ...placeOf(storageLocation, facts),
-    ...{ usable: because === null, because, certain: true },
+    ...{ usable: because === null, because: because ?? partial, certain: true },
     provedAt: lastOf(proved),
     keys: [veleroKey(name)],
   };

@@ -4,10 +4,11 @@ import type { ScopeClaim } from '../../../activities/velero/backup/contract.ts';
 import { inferClusterName } from '../../../contracts/cluster-tags.ts';
 import { isEbsSnapshot } from '../../../contracts/ebs-driver.ts';
 import { snapshotKey } from '../../../contracts/restore-point-key.ts';
+import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
 import { copyAdvice, snapshotObstacle } from '../volumes/snapshot-volume.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { driverOf, type FoundPoint, flagCopiesOlderThanPvc, lastOf, noLocation, pathOf } from './found-point.ts';
+import { driverOf, type FoundPoint, flagOtherLineage, lastOf, noLocation, pathOf } from './found-point.ts';
 import { volumeIdOf } from './list-volume-copies.ts';
 
 /** Lists each volume snapshot once. For a VolumeSnapshot backed by EBS, EC2's state is used. */
@@ -19,7 +20,7 @@ export function snapshotPoints(facts: PointFacts, proofs: readonly RestoreProof[
   // A snapshot that EC2 has is either in its listing or older than the listed ones of its volume.
   const isLeft = ({ handle }: CsiSnapshotSummary) => !isEbsSnapshot(handle) || survey === null || missing.has(handle);
   const points = [...ebsPoints(facts, objects, proofs), ...objects.filter(isLeft).map((one) => heldPoint(one, facts))];
-  return points.map(flagCopiesOlderThanPvc(facts.standing.claims));
+  return points.map(flagOtherLineage(facts.standing.claims));
 }
 
 function heldPoint(held: CsiSnapshotSummary, { standing, region, ebs }: PointFacts): FoundPoint {
@@ -33,7 +34,14 @@ function heldPoint(held: CsiSnapshotSummary, { standing, region, ebs }: PointFac
     ...(isEbsSnapshot(handle)
       ? { domain: 'region', region }
       : { domain: 'storage', driver: driver ?? driverOf(behind) }),
-    ...{ usable: because === null, because, certain: true, ofVolume: behind !== undefined, provedAt: null },
+    ...{
+      usable: because === null,
+      because,
+      certain: true,
+      ofVolume: behind !== undefined,
+      volume: volumeHandle,
+      provedAt: null,
+    },
     keys: handle === null ? [] : [snapshotKey(handle)],
   };
 }
@@ -64,6 +72,8 @@ interface Owners {
    * bucket.
    */
   readonly backedUp: ReadonlyMap<string, string>;
+  /** The PVC of each volume that a recovery has replaced. */
+  readonly ancestors: ReadonlyMap<string, string>;
   /** This cluster's names in tags. */
   readonly names: ReadonlySet<string>;
 }
@@ -98,7 +108,10 @@ function ownersOf(
   for (const { handle, claim } of objects) if (handle !== null && claim !== null) claims.set(handle, pathOf(claim));
   const volumes = Object.values(saved).flatMap((one) => one ?? []);
   const backedUp = new Map(volumes.map(({ namespace, claim, handle }) => [handle ?? '', `${namespace}/${claim}`]));
-  return { claims, backedUp, names: new Set([...ownNames, ...inferClusterName(ofVolumes, otherClusters)]) };
+  const ancestors = new Map(
+    standing.claims.flatMap((claim) => listAncestors(claim.lineage).map((id) => [id, pathOf(claim)] as const)),
+  );
+  return { claims, backedUp, ancestors, names: new Set([...ownNames, ...inferClusterName(ofVolumes, otherClusters)]) };
 }
 
 interface SnapshotContext {
@@ -118,7 +131,7 @@ function pointOf(
   const { snapshotId, volumeId, claim: tagged, clusters, startedAt, sizeGiB, maker, ownerAccountId, isCopy } = snapshot;
   const byRecord = owners.claims.get(volumeId ?? '') ?? owners.claims.get(snapshotId) ?? null;
   if (byRecord === null && clusters.length > 0 && !clusters.some((name) => owners.names.has(name))) return [];
-  const known = byRecord ?? owners.backedUp.get(snapshotId) ?? null;
+  const known = byRecord ?? owners.ancestors.get(volumeId ?? '') ?? owners.backedUp.get(snapshotId) ?? null;
   const certain = known !== null || clusters.length > 0;
   const obstacle = snapshotObstacle(snapshot, survey.vantage);
   const notes = [
@@ -146,6 +159,7 @@ function pointOf(
       domain: place === home ? 'region' : 'elsewhere',
       isCopy,
       keys: [snapshotKey(snapshotId)],
+      volume: volumeId,
       ofVolume: owners.claims.has(volumeId ?? ''),
       usable: obstacle === null,
       because: notes.length === 0 ? null : notes.join('. '),

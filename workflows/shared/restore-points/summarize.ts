@@ -39,10 +39,12 @@ export function summarizeRestorePoints(
     ...{ version: 1, cluster, namespace, claim, madeAt: new Date(now).toISOString() },
     velero: describeVelero(health),
     tools: facts.tools.kind === 'answer' ? withLatePolicies(facts.tools.answer.tools, facts) : [],
-    points: points.slice(0, mostPoints).map(({ certain: _judged, ofVolume: _known, isCopy: _copied, ...point }) => ({
-      ...point,
-      ageSeconds: ageOf(point, now),
-    })),
+    points: points
+      .slice(0, mostPoints)
+      .map(({ certain: _judged, ofVolume: _known, isCopy: _copied, volume: _volume, ...point }) => ({
+        ...point,
+        ageSeconds: ageOf(point, now),
+      })),
     pointsOmitted: Math.max(0, points.length - mostPoints) + omittedBefore(facts),
     claims: known.length,
     exposed: exposed.slice(0, mostExposed),

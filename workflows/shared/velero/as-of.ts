@@ -1,33 +1,22 @@
 /** Selects the Velero backup for `asOf` by the time of its data, and describes the choice. */
-import type { FindBackupInput, FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
-import { describeAsOf, isAtOrBefore, parseAsOf, selectAsOf, type TimedPoint } from '../restore-points/as-of.ts';
-import type { SurveyedBackup } from './find-backup.ts';
-
-/** Maximum number of backups that were running at the time to search, because each is read in full. */
-const maxRunningBackups = 5;
-
-/** The form of `asOf` that activities accept. */
-export function normalizeAsOf(asOf: string): string {
-  return new Date(parseAsOf(asOf)).toISOString();
-}
+import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import {
+  describeAsOf,
+  isAtOrBefore,
+  parseAsOf,
+  selectAsOf,
+  type TimedPoint,
+} from '../../../contracts/restore-points/as-of.ts';
 
 /**
- * Runs `search` once without `asOf`. With it, repeats the search while the survey shows that a backup which started
- * in time saved its volumes too late. `search` passes `limit` on to `findBackup` or `findStoredBackup`.
+ * Whether the backup's data is from `asOf` or earlier. A backup is listed under the second in which it started, so that
+ * second selects it too, although it saved its volumes later. Pure.
  */
-export async function findNewestAsOf<Surveyed extends SurveyedBackup<FoundBackup, RestoreSurvey>>(
-  asOf: string | undefined,
-  search: (limit: Pick<FindBackupInput, 'asOf' | 'tooNew'>) => Promise<Surveyed>,
-): Promise<Surveyed> {
-  if (asOf === undefined) return search({});
-  let tooNew: Record<string, string> = {};
-  for (;;) {
-    const surveyed = await search({ asOf: normalizeAsOf(asOf), tooNew });
-    const { dataAt, backup } = surveyed.survey ?? {};
-    if (!dataAt || backup === undefined || isAtOrBefore(dataAt, asOf)) return surveyed;
-    if (Object.keys(tooNew).length === maxRunningBackups) return surveyed;
-    tooNew = { ...tooNew, [backup.name]: dataAt };
-  }
+export function isSelectedByAsOf(
+  { backup, dataAt = null }: Pick<RestoreSurvey, 'backup' | 'dataAt'>,
+  asOf: string,
+): boolean {
+  return isAtOrBefore(dataAt, asOf) || Date.parse(backup.startedAt ?? '') === parseAsOf(asOf);
 }
 
 /** The backups on either side of the one that was found. Pure. */

@@ -33,7 +33,8 @@ export interface CoverageSources {
 
 /** Why a backup covers no namespace, or null. Pure. */
 export function backupObstacle({ phase, narrowedTo }: Pick<ListedBackup, 'phase' | 'narrowedTo'>): string | null {
-  if (phase !== 'Completed') return `its Velero phase is ${phase || 'New'}`;
+  // The errors of a PartiallyFailed backup are judged for each namespace and PVC.
+  if (phase !== 'Completed' && phase !== 'PartiallyFailed') return `its Velero phase is ${phase || 'New'}`;
   return narrowedTo === null ? null : `it covers only part of each namespace: ${narrowedTo}`;
 }
 

@@ -1,5 +1,7 @@
 import type { FindBackupInput, FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import { normalizeAsOf } from '../../../contracts/restore-points/as-of.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { isSelectedByAsOf } from './as-of.ts';
 
 /** Maximum number of backups to search, because each is read in full. */
 const maxBackupsSearched = 5;
@@ -7,68 +9,73 @@ const maxBackupsSearched = 5;
 export interface SurveyedBackup<Found, Survey> {
   readonly found: Found;
   readonly survey: Survey | null;
+  /** The newer backups that `latest` skipped because they cannot be read, or have errors in the selection. */
+  readonly unreadable?: readonly string[];
+  readonly flawed?: readonly string[];
 }
+
+/** The backups that a survey has ruled out. */
+export type Skipped = Required<Pick<FindBackupInput, 'empty' | 'flawed' | 'unreadable' | 'tooNew'>>;
 
 /**
- * Finds the newest backup that actually contains the namespaces. A namespace that was deleted before a backup is
- * missing from it, even if the backup includes it by name. Falls back to the newest backup. A named backup is used as
- * is.
+ * Surveys the named backup, or else the newest one that is readable and whole for the selection. Only its content shows
+ * that: a namespace that was deleted is missing from a backup that names it, and a PartiallyFailed backup may have
+ * failed elsewhere. If no backup is whole, the newest that has the selection is used.
  */
-export async function findNewestContaining<Found extends FoundBackup, Survey extends RestoreSurvey>(
-  backup: string,
-  find: (empty: readonly string[]) => Promise<Found>,
+export async function surveyBestBackup<Found extends FoundBackup, Survey extends RestoreSurvey>(
+  { backup = 'latest', asOf }: { readonly backup?: string | undefined; readonly asOf?: string | undefined },
+  find: (skipped: Skipped & Pick<FindBackupInput, 'asOf'>) => Promise<Found>,
   surveyBackup: (found: Found) => Promise<Survey | null>,
 ): Promise<SurveyedBackup<Found, Survey>> {
-  const first = await findAndSurvey(find, surveyBackup, []);
-  let last = first;
-  const empty: string[] = [];
-  while (backup === 'latest' && last.survey !== null && last.survey.emptyNamespaces.length > 0) {
-    empty.push(last.survey.backup.name);
-    if (empty.length === maxBackupsSearched) return first;
-    last = await findAndSurvey(find, surveyBackup, empty);
-  }
-  return last.survey === null && empty.length > 0
-    ? { ...first, found: { ...first.found, others: last.found.others } }
-    : last;
-}
-
-/** Also skips unreadable backups for `latest`. If no older one is readable, throws the error of the newest. */
-export async function findNewestReadable(
-  backup: string,
-  find: (passed: Pick<FindBackupInput, 'empty' | 'unreadable'>) => Promise<FoundBackup>,
-  surveyBackup: (found: FoundBackup) => Promise<RestoreSurvey | null>,
-): Promise<SurveyedBackup<FoundBackup, RestoreSurvey> & { readonly unreadable?: readonly string[] }> {
-  const unreadable: Record<string, string> = {};
-  const refusals: unknown[] = [];
-  let last = '';
-  const next = async (empty: readonly string[]) => {
-    const found = await find({ empty, ...(refusals.length > 0 && { unreadable }) });
-    last = found.backup?.name ?? '';
-    return found;
+  const skipped = {
+    empty: [] as string[],
+    flawed: [] as string[],
+    unreadable: {} as Record<string, string>,
+    tooNew: {} as Record<string, string>,
   };
-  while (refusals.length < maxBackupsSearched) {
+  const fallbacks = new Map<keyof Skipped, SurveyedBackup<Found, Survey>>();
+  let firstError: unknown;
+  let found: Found;
+  do {
+    found = await find({
+      ...(JSON.parse(JSON.stringify(skipped)) as Skipped),
+      ...(asOf !== undefined && { asOf: normalizeAsOf(asOf) }),
+    });
+    const name = found.backup?.name ?? '';
+    let survey: Survey | null;
     try {
-      const surveyed = await findNewestContaining(backup, next, surveyBackup);
-      if (refusals.length === 0) return surveyed;
-      if (surveyed.survey === null) break;
-      return { ...surveyed, unreadable: Object.keys(unreadable) };
+      survey = await surveyBackup(found);
     } catch (error) {
       const { code, message } = failureFacts(error);
       if (backup !== 'latest' || code !== 'backup-unreadable') throw error;
-      unreadable[last] = message;
-      refusals.push(error);
+      skipped.unreadable[name] = message;
+      firstError ??= error;
+      continue;
     }
-  }
-  throw refusals[0];
+    const unreadable = Object.keys(skipped.unreadable);
+    const result = {
+      ...{ found, survey },
+      ...(unreadable.length > 0 && { unreadable }),
+      ...(skipped.flawed.length > 0 && { flawed: [...skipped.flawed] }),
+    };
+    if (survey === null && (fallbacks.has('flawed') || fallbacks.has('empty') || firstError !== undefined)) break;
+    const defect = survey === null || backup !== 'latest' ? null : findDefect(survey, asOf);
+    if (defect === null) return result;
+    if (!fallbacks.has(defect)) fallbacks.set(defect, result);
+    if (defect === 'tooNew') skipped.tooNew[name] = survey?.dataAt ?? '';
+    else skipped[defect].push(name);
+  } while (Object.values(skipped).every((names) => Object.keys(names).length < maxBackupsSearched));
+  const empty = fallbacks.get('empty');
+  const others = found.backup === null ? found.others : (empty?.found.others ?? []);
+  const fallback = fallbacks.get('flawed') ?? (empty && { ...empty, found: { ...empty.found, others } });
+  if (fallback === undefined && firstError !== undefined) throw firstError;
+  return fallback ?? fallbacks.get('tooNew') ?? { found, survey: null };
 }
 
-async function findAndSurvey<Found, Survey>(
-  find: (empty: readonly string[]) => Promise<Found>,
-  surveyBackup: (found: Found) => Promise<Survey | null>,
-  empty: readonly string[],
-): Promise<SurveyedBackup<Found, Survey>> {
-  const found = await find([...empty]);
-  return { found, survey: await surveyBackup(found) };
+function findDefect(survey: RestoreSurvey, asOf: string | undefined): 'tooNew' | 'empty' | 'flawed' | null {
+  if (asOf !== undefined && survey.dataAt && !isSelectedByAsOf(survey, asOf)) return 'tooNew';
+  if (survey.emptyNamespaces.length > 0) return 'empty';
+  return survey.backup.phase === 'PartiallyFailed' && survey.backupErrors.length > 0 ? 'flawed' : null;
 }
 
 /** Whether a backup was found and has finished. */

@@ -44,7 +44,7 @@ export const restoreSelectionFields = {
     .enum(['newest', 'backup'])
     .optional()
     .describe(
-      '`newest` rebinds a retained PV in an in-place restore; `backup` uses the backup’s data instead. Default: `newest`.',
+      '`newest` prefers a retained PV, and with `backup: latest` a newer EBS snapshot; `backup` uses the backup’s data. Default: `newest`.',
     ),
   replaceVolumes: z
     .array(

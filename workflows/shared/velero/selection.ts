@@ -1,14 +1,19 @@
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
-
 import type { ClaimDataOptions, RestoreSurvey, SurveyInput } from '../../../activities/restore/core/contract.ts';
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
+import { normalizeAsOf } from '../../../contracts/restore-points/as-of.ts';
 import type { EngineChoice, RestoreSelection } from '../../../contracts/restore-selection.ts';
 import { ownValue } from '../../../lib/objects.ts';
-import { normalizeAsOf } from './as-of.ts';
 
 /** The options for a survey that the operator gave. */
-export function pickDataOptions({ volumeSource, replaceVolumes, asOf }: RestoreSelection): ClaimDataOptions {
+export function pickDataOptions({
+  backup = 'latest',
+  volumeSource,
+  replaceVolumes,
+  asOf,
+}: RestoreSelection & { readonly backup?: string }): ClaimDataOptions & Pick<SurveyInput, 'isLatest'> {
   return {
+    ...(backup === 'latest' && { isLatest: true }),
     ...(volumeSource !== undefined && { volumeSource }),
     ...(replaceVolumes !== undefined && { replaceVolumes }),
     ...(asOf !== undefined && { asOf: normalizeAsOf(asOf) }),

@@ -9,6 +9,7 @@ import type { BackupToolActivities } from '../../../activities/backup-tools/cont
 import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
 import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ClaimActivities } from '../../../activities/kubernetes/volumes/contract.ts';
+import type { ZoneActivities } from '../../../activities/kubernetes/zones/contract.ts';
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import type { StagingActivities } from '../../../activities/volume-staging/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
@@ -27,6 +28,8 @@ export const limits = {
   ready: 1_800,
   /** A driver may copy the snapshot. */
   snapshot: 900,
+  /** The first snapshot of a large volume takes hours. */
+  freshSnapshot: 12 * 3_600,
   database: 180,
   /** A restore from the archive tier takes up to 72 hours. */
   fetch: 73 * 3_600,
@@ -94,3 +97,8 @@ export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivit
 export const watchStaging: StagingActivities['watchStaging'] = (input) =>
   proxyActivities<StagingActivities>(waiting(input.limitSeconds + 4 * limits.stagingLook)).watchStaging(input);
 export const { removeStaging } = proxyActivities<StagingActivities>(undoing);
+
+/** Gives up soon after the deadline, even if EC2 does not respond. */
+export function proxySnapshots(limitSeconds: number): Pick<ZoneActivities, 'snapshotZoneVolumes'> {
+  return proxyActivities<ZoneActivities>(waiting(limitSeconds + 90));
+}

@@ -8,7 +8,7 @@ import { promoteNeutralised } from '../../../../activities/restore/cross-cluster
 import { listHeldBack } from '../../../../activities/restore/cross-cluster/held-back-records.ts';
 import { releaseWebhooks } from '../../../../activities/restore/plan/webhooks.ts';
 import { readTests } from '../../../../activities/velero/backup/restore-tests.ts';
-import { parseLineageTags, readLineage } from '../../../../workflows/scenarios/volume-rebind/lineage/record.ts';
+import { parseLineageTags, readLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
 import { type Fixture, loadKeys } from '../fixtures.ts';

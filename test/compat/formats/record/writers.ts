@@ -210,8 +210,9 @@ export async function writeServerFormats(release: Release): Promise<Recorded> {
 }
 
 export async function writeLineage(release: Release): Promise<Recorded> {
-  const path = 'workflows/scenarios/volume-rebind/lineage/record.ts';
-  if (!release.has(path)) return {};
+  const paths = ['contracts/restore-points/lineage-record.ts', 'workflows/scenarios/volume-rebind/lineage/record.ts'];
+  const path = paths.find((one) => release.has(one));
+  if (path === undefined) return {};
   const { withLineage, toLineageTags } = await load(release, path);
   const marks = { ...withLineage({ metadata: {} }, lineage).metadata.annotations, ...toLineageTags(lineage.abandoned) };
   return { lineage: Object.entries<string>(marks).map(([key, body]) => ({ key, body })) };

@@ -137,7 +137,8 @@ describe('the plan', () => {
 
   it('stays the same while it waits for its approval', () => {
     const [first, second] = [now, now + 600_000].map((at) => proceeding(having([snapshot], [files]), {}, at));
-    expect([second?.work, second?.draft.warnings]).toEqual([first?.work, first?.draft.warnings]);
+    expect({ ...second?.work, lineage: first?.work.lineage }).toEqual(first?.work);
+    expect(second?.draft.warnings).toEqual(first?.draft.warnings);
   });
 
   it.each([

@@ -1,5 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
+import type { Lineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import type { PlannedVolume } from '../../../shared/volumes/snapshot-volume.ts';
 import type { VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
 
@@ -20,6 +21,8 @@ export interface NewVolume {
   readonly volume: PlannedVolume;
   readonly object: VolumeObjectPlan;
   readonly formerPolicy: string;
+  /** Plans of earlier releases lack it. */
+  readonly lineage?: Lineage;
 }
 
 export interface UndeletedVolume {

@@ -105,7 +105,7 @@ export function summarizeClaimData(work: ClaimVolumesPlanData | undefined): stri
 }
 
 function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: SnapshotCandidate): NewVolume {
-  const { volume: saved, claim, zone } = wanted;
+  const { volume: saved, claim, zone, lineage } = wanted;
   const volume = planVolumeFromSnapshot(cluster, wanted, snapshot);
   const { namespace = '', name } = claim.metadata;
   return {
@@ -119,6 +119,7 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
       attributesClassName: claim.spec.volumeAttributesClassName,
     }),
     formerPolicy: saved.spec.persistentVolumeReclaimPolicy ?? 'Retain',
+    ...(lineage && { lineage }),
   };
 }
 

@@ -3,6 +3,7 @@
  * one that no PVC can have used.
  */
 
+import { toLineageTags, withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../../lib/text.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
@@ -53,7 +54,7 @@ export function listClaimDataSteps(work: RestorePlanData, memory: RestoreStepSta
 }
 
 function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewVolume, index: number): Step {
-  const { volume, object, formerPolicy } = wanted;
+  const { volume, object, formerPolicy, lineage } = wanted;
   const { pvName, snapshotId, zone } = volume;
   const { namespace = '', name = '' } = object.template.spec.claimRef ?? {};
   const holder = { region: work.region, recoveryId: identity.recoveryId, workflowId: identity.workflowId };
@@ -84,8 +85,9 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
       memory.volumeTries ??= {};
       const tries = { attempt: memory.volumeTries[pvName] ?? 1 };
       try {
-        const { volumeId } = await createAvailableVolume({ ...volume, ...holder }, tries, context);
-        const bound = volumeObject(object, { volumeId, zone, claimUid: '' });
+        const tags = lineage && { lineageTags: toLineageTags(lineage.abandoned) };
+        const { volumeId } = await createAvailableVolume({ ...volume, ...holder, ...tags }, tries, context);
+        const bound = withLineage(volumeObject(object, { volumeId, zone, claimUid: '' }), lineage);
         // Without a uid the claimRef reserves the PV for the next PVC of that name.
         const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
         await swapPersistentVolume({ ...identity, oldUid: null, claim: null, desired, formerPolicy });

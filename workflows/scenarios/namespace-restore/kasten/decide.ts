@@ -2,9 +2,14 @@ import type { ChosenPoint, KastenPlan, KastenSurvey } from '../../../../activiti
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { isNarrowed } from '../../../../contracts/restore-point-key.ts';
+import {
+  refuseAsOf,
+  selectAsOf,
+  type TimedPoint,
+  warnOfFutureAsOf,
+} from '../../../../contracts/restore-points/as-of.ts';
 import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
-import { refuseAsOf, selectAsOf, type TimedPoint, warnOfFutureAsOf } from '../../../shared/restore-points/as-of.ts';
 import { describeChosen } from '../../../shared/velero/as-of.ts';
 import { describeSubject } from '../as-of.ts';
 import { describeMismatch, listMismatchProblems, refuseMismatch } from '../claim-data/plan.ts';

@@ -1,9 +1,9 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { normalizeAsOf } from '../../../../contracts/restore-points/as-of.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
-import { normalizeAsOf } from '../../../shared/velero/as-of.ts';
 import { surveyUntilSettled } from '../../../shared/velero/proxies.ts';
 import { assess } from '../assess.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';

@@ -12,6 +12,7 @@ import { refuse } from '../../../engine/scenario.ts';
 import { listNeighbours } from '../../../shared/velero/as-of.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { decide } from '../decide.ts';
+import { describeSkippedBackups } from '../draft.ts';
 import { decideKasten, describePoints, getOldestTime, listKastenNeighbours } from '../kasten/decide.ts';
 import type { KastenPlanData, RestoreFacts, RestorePlanData, ToolFacts } from '../model.ts';
 
@@ -58,11 +59,7 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
     ...(backup === null ? [] : [{ label: `Velero backup ${backup.name}`, dataAt: backup.startedAt }]),
   ];
   const byVelero = decide(admitted, { ...velero, otherPoints: kastenPoints }, now);
-  const unreadable = (velero.unreadable ?? []).map((name) => ({
-    line: `Velero backup ${name} cannot be read`,
-    asks: true,
-  }));
-  if (kasten === undefined) return addNotes(byVelero, unreadable);
+  if (kasten === undefined) return byVelero;
   const ruledOut = kasten.kind === 'planned' && against !== null;
   const byKasten = ruledOut
     ? refuse('option-not-supported', `${against} needs Velero, which cannot restore ${describePoints(kasten.points)}`)
@@ -78,19 +75,19 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
       ...noteSkippedPoints(kasten, veleroAt),
       ...noteUnusedPoints(kasten, byKasten, veleroAt),
     ];
-    return addNotes(byVelero, [
-      ...unreadable,
-      ...notes.map(({ line, asks }) => ({ line, asks: asks && against === null })),
-    ]);
+    return addNotes(
+      byVelero,
+      notes.map(({ line, asks }) => ({ line, asks: asks && against === null })),
+    );
   }
   if ((input.backup ?? 'latest') !== 'latest') return byKasten;
   // An object that the newer restore point never contained may still be missing.
   if (byKasten.kind === 'nothing-to-do' && byVelero.kind === 'proceed') {
-    return addNotes(byVelero, [...unreadable, { line: `K10 finds nothing missing: ${byKasten.message}`, asks: true }]);
+    return addNotes(byVelero, [{ line: `K10 finds nothing missing: ${byKasten.message}`, asks: true }]);
   }
   const behind = noteVeleroBackup(velero, byVelero, veleroAt > kastenAt || veleroAt === 0 ? flaw : null);
   return addNotes(byKasten, [
-    ...unreadable,
+    ...describeSkippedBackups(velero).map((line) => ({ line, asks: true })),
     ...noteSkippedPoints(kasten, kastenAt),
     ...behind,
     ...noteFewerClaims(byKasten, byVelero),

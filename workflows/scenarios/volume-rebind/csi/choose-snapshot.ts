@@ -1,6 +1,8 @@
 import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snapshots/contract.ts';
+import { epoch, explainEarlierPvc, type PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
+import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
+import { type Candidate, rankRestorePoints } from '../../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
-import { formatTime } from '../../../../lib/text.ts';
 
 export type ClusterSnapshotChoice =
   /** `doubt`: why it may belong to an earlier PVC of the same name. */
@@ -9,30 +11,41 @@ export type ClusterSnapshotChoice =
 
 export interface ClusterSnapshotContext {
   readonly driver: string;
-  /** Null if no remaining PV names the volume. */
-  readonly volumeHandle: string | null;
-  readonly claimCreatedAt: string | null;
+  readonly life: PvcIdentity;
   /** Name or handle that the operator gave. */
   readonly named: string | null;
 }
 
-/**
- * The named snapshot, or else the newest ready one of the PVC's driver, preferring this PVC to an earlier one. Pure.
- */
+export function fromCsiSnapshot({ content, object }: ClusterSnapshot): RestorePoint {
+  const time = content.createdAt ?? object?.createdAt ?? epoch;
+  return { id: content.snapshotHandle ?? content.name, volume: content.volumeHandle, time, backup: null };
+}
+
+export function toCsiCandidate(
+  snapshot: ClusterSnapshot,
+  driver: string,
+  life: PvcIdentity,
+): Candidate & { readonly snapshot: ClusterSnapshot; readonly doubt: string | null } {
+  const point = fromCsiSnapshot(snapshot);
+  const shown = { ...point, id: nameOf(snapshot), time: point.time === epoch ? null : point.time };
+  return {
+    ...{ ...point, snapshot, isUndated: shown.time === null },
+    obstacle: findUnusableReason(snapshot, driver) ?? (snapshot.content.readyToUse ? null : 'is not ready yet'),
+    doubt: snapshot.matches.includes('volume-handle') ? null : explainEarlierPvc(shown, life),
+  };
+}
+
+/** The named snapshot, or else the best one of the PVC's driver. Pure. */
 export function chooseClusterSnapshot(
   snapshots: readonly ClusterSnapshot[],
   context: ClusterSnapshotContext,
 ): ClusterSnapshotChoice {
-  const { driver, named } = context;
+  const { driver, life, named } = context;
   if (named !== null) return chooseNamed(snapshots, named, context);
-  const ready = snapshots
-    .filter((snapshot) => findUnusableReason(snapshot, driver) === null && snapshot.content.readyToUse)
-    .toSorted((left, right) => createdAt(right).localeCompare(createdAt(left)));
-  const chosen = ready.find((snapshot) => explainEarlierClaim(snapshot, context) === null) ?? ready[0];
-  if (chosen !== undefined) return { kind: 'chosen', snapshot: chosen, doubt: explainEarlierClaim(chosen, context) };
-  const reasons = snapshots.map(
-    (snapshot) => `${nameOf(snapshot)} ${findUnusableReason(snapshot, driver) ?? 'is not ready yet'}`,
-  );
+  const candidates = snapshots.map((one) => toCsiCandidate(one, driver, life));
+  const [chosen] = rankRestorePoints({ candidates });
+  if (chosen !== undefined) return { kind: 'chosen', snapshot: chosen.snapshot, doubt: chosen.doubt };
+  const reasons = candidates.map(({ snapshot, obstacle }) => `${nameOf(snapshot)} ${obstacle}`);
   const found = reasons.length === 0 ? '' : `: ${reasons.slice(0, 5).join('; ')}`;
   return { kind: 'refused', code: 'no-snapshot', message: `no usable snapshot for driver ${driver}${found}` };
 }
@@ -45,7 +58,8 @@ function chooseNamed(
   const { driver } = context;
   const found = snapshots.filter(({ matches }) => matches.includes('named'));
   const snapshot = found.find((one) => findUnusableReason(one, driver) === null);
-  if (snapshot !== undefined) return { kind: 'chosen', snapshot, doubt: explainEarlierClaim(snapshot, context) };
+  if (snapshot !== undefined)
+    return { kind: 'chosen', snapshot, doubt: toCsiCandidate(snapshot, driver, context.life).doubt };
   const others = snapshots
     .filter((one) => findUnusableReason(one, driver) === null && one.content.readyToUse)
     .map(nameOf);
@@ -65,28 +79,6 @@ function findUnusableReason({ content }: ClusterSnapshot, driver: string): strin
   return content.snapshotHandle === null ? 'has no handle yet' : null;
 }
 
-/** PVC names are unique at any time, so a snapshot taken during this PVC's lifetime belongs to it. */
-function explainEarlierClaim(
-  snapshot: ClusterSnapshot,
-  { claimCreatedAt, volumeHandle }: ClusterSnapshotContext,
-): string | null {
-  const { content, matches } = snapshot;
-  if (matches.includes('volume-handle')) return null;
-  const taken = createdAt(snapshot);
-  if (claimCreatedAt !== null) {
-    return taken !== '' && Date.parse(taken) < Date.parse(claimCreatedAt)
-      ? `${nameOf(snapshot)} was taken at ${formatTime(taken)}, before the PVC was created (${formatTime(claimCreatedAt)}), so it belongs to an earlier PVC of this name`
-      : null;
-  }
-  return volumeHandle !== null && content.volumeHandle !== null && content.volumeHandle !== volumeHandle
-    ? `${nameOf(snapshot)} is a snapshot of volume ${content.volumeHandle}, but the PVC had ${volumeHandle}`
-    : null;
-}
-
 function nameOf({ content, object }: ClusterSnapshot): string {
   return object?.name ?? content.snapshotHandle ?? content.name;
-}
-
-function createdAt({ content, object }: ClusterSnapshot): string {
-  return content.createdAt ?? object?.createdAt ?? '';
 }

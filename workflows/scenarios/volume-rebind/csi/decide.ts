@@ -12,6 +12,7 @@ import {
 } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
+import { getPvcIdentity } from '../ebs/snapshot-source.ts';
 import type { CsiPlanData, RebindFacts, RebindPlanData } from '../model.ts';
 import { nameOverride } from '../options.ts';
 import { quiesce } from '../quiesce.ts';
@@ -43,8 +44,7 @@ export function decideCsi(
   }
   const choice = chooseClusterSnapshot(clusterSnapshots.snapshots, {
     driver,
-    volumeHandle: handleOfClaim,
-    claimCreatedAt: claim?.createdAt ?? null,
+    life: { ...getPvcIdentity(facts), volumeId: handleOfClaim },
     named: input.snapshotId ?? null,
   });
   if (choice.kind === 'refused') return { kind: 'refuse', code: choice.code, message: `${target}: ${choice.message}` };

@@ -3,9 +3,17 @@ import type {
   SnapshotMatch,
   SnapshotSearchResult,
 } from '../../../../activities/aws/ec2/contract.ts';
-import { dataTime, snapshotMaker, snapshotMakers, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import { snapshotMaker, snapshotMakers } from '../../../../contracts/backup-tools.ts';
+import { explainEarlierPvc, type PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
+import {
+  type Candidate,
+  fromEbsSnapshot,
+  rankRestorePoints,
+  sortNewestFirst,
+  toEbsCandidate,
+} from '../../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
-import { formatTime, plural } from '../../../../lib/text.ts';
+import { plural } from '../../../../lib/text.ts';
 import { snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
 import { isGeneratedName } from '../model.ts';
 import { isForeign, isOfVolume } from './other-volumes.ts';
@@ -27,7 +35,7 @@ export interface SnapshotContext {
   /** The cluster's names in tags. */
   readonly clusterNames: readonly string[];
   /** Used to recognise snapshots of an earlier PVC of this name. */
-  readonly life: ClaimIdentity;
+  readonly life: PvcIdentity;
 }
 
 /**
@@ -73,14 +81,29 @@ export function chooseSnapshot(
   }
 
   const certain = usable.filter((candidate) => isCertain(candidate, context.clusterNames));
-  if (certain.length > 0) {
-    const own = certain.filter((candidate) => explainEarlierClaim(candidate, context.life) === null);
-    const snapshot = pickNewest(own.length > 0 ? own : certain);
-    const doubt = explainEarlierClaim(snapshot, context.life);
+  const [best] = rankRestorePoints({
+    candidates: listEbsCandidates({ candidates: certain, vantage }, context),
+  });
+  if (best !== undefined) {
+    const { snapshot, doubt } = best;
     return { kind: 'chosen', snapshot, reason: explainChoice(snapshot, certain.length), warning: null, doubt };
   }
   const choice = chooseUncertain(usable);
   return choice.kind === 'chosen' ? { ...choice, doubt: explainEarlierClaim(choice.snapshot, context.life) } : choice;
+}
+
+/** Without the snapshots of a PVC of the same name in another cluster. */
+export function listEbsCandidates(
+  { candidates, vantage }: Pick<SnapshotSearchResult, 'candidates' | 'vantage'>,
+  { clusterNames, life }: SnapshotContext,
+): (Candidate & { readonly snapshot: SnapshotCandidate; readonly doubt: string | null })[] {
+  return candidates
+    .filter((one) => isCertain(one, clusterNames) || one.clusters.length === 0 || rankMatch(one) >= 2)
+    .map((snapshot) => ({
+      ...{ ...toEbsCandidate(snapshot), snapshot },
+      obstacle: snapshotObstacle(snapshot, vantage)?.message,
+      doubt: explainEarlierClaim(snapshot, life),
+    }));
 }
 
 /** These match only by tags, none of which names this cluster. */
@@ -130,13 +153,9 @@ function isCertain(candidate: SnapshotCandidate, ours: readonly string[]): boole
   return rankMatch(candidate) >= 2;
 }
 
-/** Copies sort after all originals, because the age of their data is unknown. */
-function pickNewest(candidates: readonly SnapshotCandidate[]): SnapshotCandidate {
-  const later = (left: string | null, right: string | null) => (right ?? '').localeCompare(left ?? '');
-  const sorted = candidates.toSorted(
-    (left, right) => later(dataTime(left), dataTime(right)) || later(left.startedAt, right.startedAt),
-  );
-  return sorted[0] as SnapshotCandidate;
+function pickNewest(snapshots: readonly SnapshotCandidate[]): SnapshotCandidate {
+  const [newest] = sortNewestFirst(snapshots.map((snapshot) => ({ ...toEbsCandidate(snapshot), snapshot })));
+  return newest?.snapshot as SnapshotCandidate;
 }
 
 const matchLabels: Readonly<Record<SnapshotMatch, string>> = {
@@ -159,43 +178,12 @@ function refuseChoice(code: RefusalCode, message: string): SnapshotChoice {
   return { kind: 'refused', code, message };
 }
 
-/** Identifies the current or last PVC, whose name may have been used before for other data. */
-export interface ClaimIdentity {
-  /** Null if the PVC was deleted. */
-  readonly claimCreatedAt: string | null;
-  readonly pvName: string | null;
-  readonly volumeId: string | null;
-}
-
-/**
- * Why a snapshot may belong to an earlier PVC of the same name, or null. PVC names are unique at any time, so a
- * snapshot taken during this PVC's lifetime belongs to it, whichever volume it had. Pure.
- */
-export function explainEarlierClaim(
-  { snapshotId, matches, startedAt, tags, volumeId }: SnapshotCandidate,
-  life: ClaimIdentity,
-): string | null {
-  const samePv = matches.includes('created-for-pv') || matches.includes('velero-pv');
-  if (
-    matches.includes('volume-id') ||
-    matches.includes('backed-up-volume') ||
-    (samePv && isGeneratedName(life.pvName ?? ''))
-  )
-    return null;
-  if (life.claimCreatedAt !== null) {
-    const older = startedAt !== null && Date.parse(startedAt) < Date.parse(life.claimCreatedAt);
-    return older
-      ? `${snapshotId} was started at ${formatTime(startedAt)}, before the PVC was created (${formatTime(life.claimCreatedAt)}), so it belongs to an earlier PVC of this name`
-      : null;
-  }
+/** Why a snapshot may belong to an earlier PVC of the same name, or null. Pure. */
+export function explainEarlierClaim(snapshot: SnapshotCandidate, life: PvcIdentity): string | null {
+  const { matches, startedAt, tags } = snapshot;
+  const isSamePv =
+    (matches.includes('created-for-pv') || matches.includes('velero-pv')) && isGeneratedName(life.pvName ?? '');
+  if (matches.includes('volume-id') || matches.includes('backed-up-volume') || isSamePv) return null;
   const pvName = tags['kubernetes.io/created-for/pv/name'] ?? tags['velero.io/pv'];
-  if (pvName !== undefined && life.pvName !== null) {
-    return pvName === life.pvName
-      ? null
-      : `${snapshotId} is a snapshot of PV ${pvName}, but the PVC had ${life.pvName}`;
-  }
-  const known = volumeId !== null && volumeId !== unrelatedVolume && life.volumeId !== null;
-  return known && volumeId !== life.volumeId
-    ? `${snapshotId} is a snapshot of volume ${volumeId}, but the PVC had ${life.volumeId}`
-    : null;
+  return explainEarlierPvc({ ...fromEbsSnapshot(snapshot), time: startedAt, pvName }, life);
 }

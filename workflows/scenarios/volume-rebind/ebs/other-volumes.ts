@@ -48,7 +48,7 @@ export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly strin
     .filter(({ createdAt, deletedAt }) => before(createdAt ?? deletedAt))
     .toSorted((one, other) => other.deletedAt.localeCompare(one.deletedAt))[0];
   if (binned !== undefined) {
-    return `. The PVC (created ${formatTime(created)}) is newer than ${describeBinnedVolume(binned)}, which is linked to a PVC of this name: ${again} volumeId ${binned.volumeId}`;
+    return `. The PVC (created ${formatTime(created)}) is newer than ${describeBinnedVolume(binned)}, which may have been its volume before: ${again} volumeId ${binned.volumeId}`;
   }
   const older = ec2Snapshots?.candidates.find(
     (one) => before(one.startedAt) && one.volumeId !== ec2Volume?.volumeId && !isForeign(one, ours),

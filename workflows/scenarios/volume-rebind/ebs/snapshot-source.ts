@@ -2,6 +2,8 @@ import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import { dataTime, quiesceFailed, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { listAncestors, type PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
+import { readLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
@@ -78,17 +80,21 @@ function choose(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): Snap
 
 export function buildSnapshotContext(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotContext {
   const { input } = admitted;
-  const { cluster, ec2Volume, volumeIdBasis } = facts;
   return {
     claim: `${input.namespace}/${input.pvc}`,
     snapshotId: input.snapshotId ?? null,
     clusterNames: listClusterTagNames(admitted, facts),
-    life: {
-      claimCreatedAt: cluster.claim?.createdAt ?? null,
-      pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
-      // An id that was read from a snapshot cannot confirm that snapshot.
-      volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
-    },
+    life: getPvcIdentity(facts),
+  };
+}
+
+export function getPvcIdentity({ cluster, ec2Volume, volumeIdBasis }: RebindFacts): PvcIdentity {
+  return {
+    claimCreatedAt: cluster.claim?.createdAt ?? null,
+    pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
+    // An id that was read from a snapshot cannot confirm that snapshot.
+    volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
+    ancestors: listAncestors(readLineage([cluster.volume?.definition, cluster.claim?.definition]).lineage),
   };
 }
 

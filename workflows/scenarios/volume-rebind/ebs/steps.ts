@@ -1,4 +1,5 @@
 import { ApplicationFailure } from '@temporalio/workflow';
+import { toLineageTags } from '../../../../contracts/restore-points/lineage-record.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { createAvailableVolume } from '../../../shared/volumes/create-volume.ts';
 import {
@@ -9,7 +10,6 @@ import {
   swapPersistentVolume,
 } from '../../../shared/volumes/proxies.ts';
 import { recreateClaimInput, restoreClaimInput, restoreVolumeInput, swapInput } from '../effects.ts';
-import { toLineageTags } from '../lineage/record.ts';
 import type { DataSource, EbsPlanData, RebindStepState } from '../model.ts';
 import { claimTarget } from '../model.ts';
 import { withChosenSnapshot } from '../recycle-bin/snapshots.ts';

@@ -1,28 +1,41 @@
 /** Data that a rollback gave up: how it is recognised, and how a recovery adds to the record. Pure. */
+
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { isAtOrBefore } from '../../../shared/restore-points/as-of.ts';
+import {
+  type CurrentVolume,
+  epoch,
+  findNewestRecord,
+  inferLineage,
+  isAbandoned,
+  listAbandonedAt,
+  recordRestore,
+  timeOf,
+} from '../../../../contracts/restore-points/lineage.ts';
+import {
+  type AbandonedData,
+  type ParsedLineage,
+  parseLineageTags,
+  type RestorePoint,
+  readLineage,
+} from '../../../../contracts/restore-points/lineage-record.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listClusterTagNames } from '../ebs/other-volumes.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
-import { type AbandonedData, type ParsedLineage, parseLineageTags, type RestorePoint, readLineage } from './record.ts';
 import {
-  epoch,
   excludeLaterPoints,
   excludePoints,
   findCurrentVolume,
   listOwnEbsSnapshots,
   listPoints,
-  timeOf,
 } from './restore-points.ts';
-
-/** Bounds the annotation. */
-const maxEntries = 50;
 
 export interface KnownLineage {
   readonly abandoned: readonly AbandonedData[];
   /** False if only saved definitions record it. They are written before the rollback, which may have been cancelled. */
   readonly isConfirmed: boolean;
+  /** The part of `abandoned` that no record confirms. */
+  readonly presumed: readonly AbandonedData[];
   readonly problems: readonly string[];
 }
 
@@ -30,7 +43,6 @@ export function readLiveLineage({ cluster }: RebindFacts): ParsedLineage {
   return readLineage([cluster.volume?.definition, cluster.claim?.definition]);
 }
 
-/** Each recovery carries the earlier record forward, so the newest record is the complete one. */
 export function findLineage(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): KnownLineage {
   const [live, saved] = [readLiveLineage(facts), readLineage(facts.saved as readonly never[])];
   const names = listClusterTagNames(admitted, facts);
@@ -39,30 +51,24 @@ export function findLineage(admitted: Admitted<VolumeRebindInput>, facts: Rebind
   );
   const tagged = [...(facts.ec2Volume ? [facts.ec2Volume] : []), ...volumes, ...listOwnEbsSnapshots(admitted, facts)];
   const confirmed = [live.lineage?.abandoned ?? [], ...tagged.map(({ tags }) => parseLineageTags(tags))];
-  const lastChange = (record: readonly AbandonedData[]) => Math.max(0, ...record.map(({ until }) => Date.parse(until)));
-  const abandoned = [...confirmed, saved.lineage?.abandoned ?? []].reduce((newest, record) =>
-    lastChange(record) > lastChange(newest) ? record : newest,
-  );
-  const problems = [live.problem, saved.problem].filter((problem) => problem !== undefined);
-  return { abandoned, isConfirmed: confirmed.includes(abandoned), problems };
+  const recorded = findNewestRecord([...confirmed, saved.lineage?.abandoned ?? []]);
+  const current = findBoundVolume(facts);
+  const { certain = [], presumed = [] } = current ? inferLineage(current, listPoints(admitted, facts), recorded) : {};
+  return {
+    abandoned: [...recorded, ...certain, ...presumed],
+    isConfirmed: confirmed.includes(recorded),
+    presumed,
+    problems: [live.problem, saved.problem].filter((problem) => problem !== undefined),
+  };
 }
 
-/** A copy that does not name its volume is judged by its time alone. */
-function covers({ volume, after, until }: AbandonedData, point: RestorePoint): boolean {
-  if (timeOf(point) <= Date.parse(after)) return false;
-  return point.volume === null ? timeOf(point) <= Date.parse(until) : point.volume === volume;
-}
-
-export function isAbandoned(point: RestorePoint, abandoned: readonly AbandonedData[]): boolean {
-  return abandoned.some((entry) => covers(entry, point));
-}
-
-/** Data that was abandoned after `asOf` was still the PVC's data at that time. */
-export function listAbandonedAt(
-  abandoned: readonly AbandonedData[],
-  asOf: string | undefined,
-): readonly AbandonedData[] {
-  return asOf === undefined ? abandoned : abandoned.filter(({ until }) => isAtOrBefore(until, asOf));
+/** Only a PV shows which volume the PVC has. A saved definition or a snapshot may name one that was replaced since. */
+function findBoundVolume(facts: RebindFacts): CurrentVolume | null {
+  const id = findCurrentVolume(facts);
+  const boundAt = facts.cluster.volume?.createdAt;
+  if (id === null || boundAt === undefined) return null;
+  const described = facts.recycleBin?.volumes.find(({ volumeId }) => volumeId === id) ?? facts.ec2Volume;
+  return { id, boundAt, createdAt: described?.createdAt, sourceSnapshotId: described?.sourceSnapshotId };
 }
 
 /**
@@ -97,27 +103,21 @@ export function extendAbandoned(
   const { work, chosen, now } = plan;
   const until = new Date(now).toISOString();
   const current = findCurrentVolume(facts);
-  const entries = new Map(earlier.map((entry) => [entry.volume, entry]));
-  const abandon = (volume: string, after: string) => {
-    entries.delete(volume);
-    entries.set(volume, { volume, after, until });
-  };
   if (work.source.kind === 'ebs-volume') {
     const { volumeId } = work.source;
-    entries.delete(volumeId);
-    if (current !== null && current !== volumeId && admitted.input.volumeId !== undefined) abandon(current, epoch);
-  } else if (chosen !== null) {
-    for (const entry of earlier) if (covers(entry, chosen)) abandon(entry.volume, chosen.time);
-    for (const point of listPoints(admitted, facts)) {
-      if (timeOf(point) > timeOf(chosen) && !isAbandoned(point, earlier))
-        abandon(point.volume ?? current ?? 'unknown', chosen.time);
-    }
-    // A volume that still exists may be snapshotted again.
-    const isLost = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
-    if (current !== null && !isLost && !entries.has(current)) abandon(current, chosen.time);
-    // A later recovery must not undelete a volume that this one has replaced.
-    for (const { volumeId } of facts.recycleBin?.volumes ?? [])
-      if (!entries.has(volumeId)) abandon(volumeId, chosen.time);
+    const isReplaced = current !== null && current !== volumeId && admitted.input.volumeId !== undefined;
+    const kept = earlier.filter(({ volume }) => volume !== volumeId);
+    return isReplaced ? [...kept, { volume: current, after: epoch, until }] : kept;
   }
-  return [...entries.values()].slice(-maxEntries);
+  if (chosen === null) return earlier;
+  const newer = listPoints(admitted, facts).filter((one) => timeOf(one) > timeOf(chosen) && !isAbandoned(one, earlier));
+  const isLost = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
+  const volumes = [
+    ...newer.map(({ volume }) => volume ?? current ?? 'unknown'),
+    // A volume that still exists may be snapshotted again.
+    ...(current === null || isLost ? [] : [current]),
+    // A later recovery must not undelete a volume that this one has replaced.
+    ...(facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId),
+  ];
+  return recordRestore(earlier, chosen, volumes, until).abandoned;
 }

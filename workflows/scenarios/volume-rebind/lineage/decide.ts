@@ -2,33 +2,27 @@
  * Narrows the choice of a source to data that no rollback gave up and that fits the pod's other PVCs, for every kind of source alike.
  * Adds the record for later recoveries to the plan. Pure.
  */
+
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import { epoch, isAbandoned, listAbandonedAt, timeOf } from '../../../../contracts/restore-points/lineage.ts';
+import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
+import { describePassedOver, listPassedOver } from '../../../../contracts/restore-points/select.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { amendPlan } from '../sources/offer.ts';
+import { excludeAbandoned, extendAbandoned, findLineage } from './abandoned.ts';
 import {
-  excludeAbandoned,
-  extendAbandoned,
-  findLineage,
-  isAbandoned,
-  type KnownLineage,
-  listAbandonedAt,
-  readLiveLineage,
-} from './abandoned.ts';
-import type { RestorePoint } from './record.ts';
-import {
-  epoch,
   excludeLaterPoints,
   excludePoints,
   findChosenPoint,
+  findCurrentVolume,
   listIds,
   listPoints,
   listUsablePoints,
-  timeOf,
 } from './restore-points.ts';
-import { findGaps, listRounds, listSiblings, type Round, type Sibling } from './siblings.ts';
+import { findGaps, listSiblingRounds, listSiblings, type Round, type Sibling } from './siblings.ts';
 
 export function decideWithLineage(
   admitted: Admitted<VolumeRebindInput>,
@@ -65,14 +59,34 @@ export function decideWithLineage(
   const { source } = verdict.work;
   const isUndeleted = source.kind === 'ebs-volume' && source.undelete === true;
   const lost = (isUndeleted ? siblings : pending).filter(({ state }) => state === 'lost');
-  const hasRecord = abandoned.length > 0 || siblings.length > 0 || Object.keys(readLiveLineage(facts)).length > 0;
-  const skipped = describeSkipped(facts, input, eligible, chosen, { ...known, abandoned: applicable });
+  const recorded = applicable.filter((entry) => !known.presumed.includes(entry));
+  const skipped = describeSkipped(facts, input, eligible, chosen, recorded);
+  const presumed = (isNamed ? [] : eligible).filter(
+    (point) =>
+      chosen !== null &&
+      timeOf(point) > timeOf(chosen) &&
+      isAbandoned(point, applicable) &&
+      !isAbandoned(point, recorded),
+  );
+  // The recovery of a restored sibling has asked already. So this reason is not part of the plan hash.
+  const unpaired =
+    isNamed || chosen === null || !siblings.some(({ state }) => state !== 'restored')
+      ? []
+      : describePassedOver(listPassedOver({ candidates: own }, chosen)).doubts;
   const doubts = [
     ...gaps,
     ...known.problems.map((problem) => ({
       key: 'unreadable',
       message: `${problem}, so data that a rollback abandoned may be restored`,
     })),
+    ...(presumed.length === 0
+      ? []
+      : [
+          {
+            key: 'other-volume',
+            message: `not used, although newer: ${listIds(presumed)}, taken of another volume while the PVC had ${findCurrentVolume(facts)}; to restore one regardless, pass it as snapshotId`,
+          },
+        ]),
     ...(known.isConfirmed ? [] : skipped).map((message) => ({
       key: 'unconfirmed',
       message: `${message}; only saved definitions record that rollback, so check that it was completed`,
@@ -81,14 +95,12 @@ export function decideWithLineage(
   const work: RebindPlanData = {
     ...verdict.work,
     ...(doubts.length > 0 && { dataRisks: doubts.map(({ key }) => key) }),
-    ...(hasRecord && {
-      lineage: {
-        recordedAt: new Date(now).toISOString(),
-        restoredFrom: chosen,
-        abandoned,
-        pending: pending.map(({ claim, volume, state }) => ({ claim, volume, isLost: state === 'lost' })),
-      },
-    }),
+    lineage: {
+      recordedAt: new Date(now).toISOString(),
+      restoredFrom: chosen,
+      abandoned,
+      pending: pending.map(({ claim, volume, state }) => ({ claim, volume, isLost: state === 'lost' })),
+    },
     ...(lost.length > 0 && {
       lostSiblings: lost.map(({ claim, volume }) => ({
         claim,
@@ -103,6 +115,7 @@ export function decideWithLineage(
   const warnings = [
     ...doubts.map(({ message }) => message),
     ...(known.isConfirmed ? skipped : []),
+    ...unpaired,
     ...(round === undefined ? [] : [describeRound(round)]),
     ...(chosen !== null && isAbandoned(chosen, known.abandoned)
       ? [`${chosen.id} holds data that an earlier rollback abandoned`]
@@ -117,15 +130,15 @@ export function decideWithLineage(
       ({ claim }) => `PVC ${claim} of the same pod is lost too: the pod starts only after a volume-rebind of that PVC`,
     ),
   ];
-  return amendPlan({ ...verdict, work }, { warnings, doubts: doubts.map(({ message }) => message) });
+  return amendPlan({ ...verdict, work }, { warnings, doubts: [...doubts.map(({ message }) => message), ...unpaired] });
 }
 
 /** Rounds that also cover the live siblings are preferred, because those may be rolled back next. */
 function findRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): readonly Round[] {
   const required = siblings.filter(({ state }) => state !== 'live');
   const optional = siblings.filter(({ state, points }) => state === 'live' && points.length > 0);
-  const complete = optional.length === 0 ? [] : listRounds(own, [...required, ...optional]);
-  return complete.length > 0 || required.length === 0 ? complete : listRounds(own, required);
+  const complete = optional.length === 0 ? [] : listSiblingRounds(own, [...required, ...optional]);
+  return complete.length > 0 || required.length === 0 ? complete : listSiblingRounds(own, required);
 }
 
 function describeRound({ own, others, skewMs }: Round): string {
@@ -139,7 +152,7 @@ function describeSkipped(
   { volumeId }: VolumeRebindInput,
   points: readonly RestorePoint[],
   chosen: RestorePoint | null,
-  { abandoned }: KnownLineage,
+  abandoned: readonly AbandonedData[],
 ): string[] {
   const newer =
     chosen === null ? [] : points.filter((point) => timeOf(point) > timeOf(chosen) && isAbandoned(point, abandoned));

@@ -1,34 +1,20 @@
 /** EBS snapshots, CSI snapshots and the copies of backup tools as one list. Pure. */
+
 import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../activities/aws/ec2/contract.ts';
-import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
-import { backedUpVolume, dataTime, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import { dataTime } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { isAtOrBefore } from '../../../shared/restore-points/as-of.ts';
+import { isAtOrBefore } from '../../../../contracts/restore-points/as-of.ts';
+import { epoch } from '../../../../contracts/restore-points/lineage.ts';
+import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
+import { type Candidate, fromEbsSnapshot, rankRestorePoints } from '../../../../contracts/restore-points/select.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { chooseClusterSnapshot } from '../csi/choose-snapshot.ts';
-import { chooseSnapshot } from '../ebs/choose-snapshot.ts';
+import { fromCsiSnapshot, toCsiCandidate } from '../csi/choose-snapshot.ts';
+import { listEbsCandidates } from '../ebs/choose-snapshot.ts';
 import { isForeign, listClusterTagNames } from '../ebs/other-volumes.ts';
 import { buildSnapshotContext } from '../ebs/snapshot-source.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { storageRoute } from '../storage.ts';
-import type { RestorePoint } from './record.ts';
-
-/** Used for an unknown time, so that it sorts as oldest. */
-export const epoch = new Date(0).toISOString();
-
-export const timeOf = ({ time }: RestorePoint) => Date.parse(time);
-
-function fromEbsSnapshot(snapshot: SnapshotCandidate): RestorePoint {
-  const { snapshotId, volumeId, startedAt, tags, veleroBackup } = snapshot;
-  const volume = volumeId === unrelatedVolume ? backedUpVolume(tags) : volumeId;
-  return { id: snapshotId, volume, time: dataTime(snapshot) ?? startedAt ?? epoch, backup: veleroBackup };
-}
-
-function fromCsiSnapshot({ content, object }: ClusterSnapshot): RestorePoint {
-  const time = content.createdAt ?? object?.createdAt ?? epoch;
-  return { id: content.snapshotHandle ?? content.name, volume: content.volumeHandle, time, backup: null };
-}
 
 function fromToolCopy({ name, takenAt }: ClaimCopy): RestorePoint {
   return { id: name, volume: null, time: takenAt, backup: null };
@@ -53,35 +39,20 @@ export function listPoints(admitted: Admitted<VolumeRebindInput>, facts: RebindF
   return [...snapshots, ...(facts.tools?.copies ?? []).map(fromToolCopy)];
 }
 
-/** The snapshots that could be restored right now, newest first. Those of an earlier PVC of this name count only if there are no others. */
+/** The snapshots that could be restored right now, best first. */
 export function listUsablePoints(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): RestorePoint[] {
   const { cluster, saved, ec2Snapshots, clusterSnapshots } = facts;
   const route = storageRoute(cluster, saved);
-  const context = { ...buildSnapshotContext(admitted, facts), snapshotId: null };
-  const choices =
+  const context = buildSnapshotContext(admitted, facts);
+  const candidates: readonly Candidate[] =
     route.kind === 'csi'
-      ? clusterSnapshots.snapshots.map((one) => ({
-          point: fromCsiSnapshot(one),
-          choice: chooseClusterSnapshot([one], {
-            driver: route.driver,
-            volumeHandle: route.handle,
-            claimCreatedAt: context.life.claimCreatedAt,
-            named: null,
-          }),
-        }))
-      : (ec2Snapshots?.candidates ?? [])
-          .filter((one) => dataTime(one) !== null)
-          .map((one) => ({
-            point: fromEbsSnapshot(one),
-            choice: chooseSnapshot({ ...(ec2Snapshots as SnapshotSearchResult), candidates: [one] }, context),
-          }));
-  const usable = choices.flatMap(({ point, choice }) =>
-    choice.kind === 'chosen' ? { point, doubt: choice.doubt } : [],
-  );
-  const certain = usable.filter(({ doubt }) => doubt === null);
-  return (certain.length > 0 ? certain : usable)
-    .map(({ point }) => point)
-    .sort((left, right) => timeOf(right) - timeOf(left));
+      ? clusterSnapshots.snapshots.map((one) =>
+          toCsiCandidate(one, route.driver, { ...context.life, volumeId: route.handle }),
+        )
+      : ec2Snapshots === null
+        ? []
+        : listEbsCandidates(ec2Snapshots, context).filter(({ isUndated }) => !isUndated);
+  return rankRestorePoints({ candidates });
 }
 
 /** Null if the plan binds an existing volume. */

@@ -1,6 +1,9 @@
 /** The other PVCs of the pod, and the round of snapshots that they have in common with this one. Pure. */
 
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { timeOf } from '../../../../contracts/restore-points/lineage.ts';
+import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
+import { listRounds, toleratedSkewMs } from '../../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { formatAge } from '../../../shared/velero/coverage.ts';
 import type { VolumeRebindInput } from '../contract.ts';
@@ -10,13 +13,7 @@ import type { RebindFacts } from '../model.ts';
 import { chooseBinnedVolume } from '../recycle-bin/volume.ts';
 import { storageRoute } from '../storage.ts';
 import { excludeAbandoned, findLineage, readLiveLineage } from './abandoned.ts';
-import type { RestorePoint } from './record.ts';
-import { findCurrentVolume, listUsablePoints, timeOf } from './restore-points.ts';
-
-/** Snapshots that are further apart than this are not of one round, unless one Velero backup took them. */
-const roundMs = 15 * 60_000;
-/** Covers a tool that calls the API for one volume after the other. A larger skew needs approval. */
-const toleratedSkewMs = 5_000;
+import { findCurrentVolume, listUsablePoints } from './restore-points.ts';
 
 export interface Sibling {
   readonly claim: string;
@@ -78,19 +75,6 @@ function isLost(request: Admitted<VolumeRebindInput>, facts: RebindFacts): boole
   return chooseSource(request, facts).kind !== 'volume';
 }
 
-function distance(left: RestorePoint, right: RestorePoint): number {
-  return left.backup !== null && left.backup === right.backup ? 0 : Math.abs(timeOf(left) - timeOf(right));
-}
-
-function findNearest(to: RestorePoint, points: readonly RestorePoint[]): RestorePoint | undefined {
-  let nearest: { point: RestorePoint; distance: number } | undefined;
-  for (const point of points) {
-    const apart = distance(to, point);
-    if (apart <= (nearest?.distance ?? roundMs)) nearest = { point, distance: apart };
-  }
-  return nearest?.point;
-}
-
 export interface Round {
   readonly own: RestorePoint;
   /** By PVC name. */
@@ -98,23 +82,15 @@ export interface Round {
   readonly skewMs: number;
 }
 
-/**
- * Newest first. In a round each snapshot is the nearest in time to each other one. That relation is symmetric, so the recoveries of all
- * PVCs arrive at the same rounds without communicating.
- */
-export function listRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): Round[] {
-  const lists = [own, ...siblings.map(({ points }) => points)];
-  return own.slice(0, 200).flatMap((point) => {
-    const round = lists.flatMap((points) => findNearest(point, points) ?? []);
-    if (round.length < lists.length || round[0] !== point) return [];
-    if (!round.every((one) => lists.every((points, index) => findNearest(one, points) === round[index]))) return [];
-    const others = new Map(siblings.map(({ claim }, index) => [claim, round[index + 1] as RestorePoint]));
-    return {
-      own: point,
-      others,
-      skewMs: Math.max(...round.flatMap((one) => round.map((other) => distance(one, other)))),
-    };
-  });
+/** Newest first. */
+export function listSiblingRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): Round[] {
+  return [...listRounds([own, ...siblings.map(({ points }) => points)])].map(
+    ({ points: [first, ...rest], skewMs }) => ({
+      own: first as RestorePoint,
+      others: new Map(siblings.map(({ claim }, index) => [claim, rest[index] as RestorePoint])),
+      skewMs,
+    }),
+  );
 }
 
 /** A reason why the pod's PVCs may not fit together. */

@@ -25,7 +25,8 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
     ...facts.clusterSnapshots.snapshots.map(({ content }) => content.volumeHandle),
   ]).filter((id) => !existing.some((one) => one.volumeId === id));
   const needsSnapshot = volumeId === undefined && (!isAlive || force || asOf !== undefined);
-  if (deletedIds.length === 0 && !needsSnapshot) return facts;
+  const replacedBy = isAlive && deletedIds.length === 0 && !needsSnapshot ? describeBlankPvc(facts) : undefined;
+  if (deletedIds.length === 0 && !needsSnapshot && replacedBy === undefined) return facts;
 
   const unread = [...(facts.unread ?? [])];
   const list = async <Found extends object>(kind: string, ask: () => Promise<Found | Unread>, none: Found) => {
@@ -41,9 +42,11 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
     snapshotIds: (ec2Snapshots?.missing ?? []).filter((id) => /^snap-[0-9a-f]+$/.test(id)),
   };
   const [{ volumes }, { snapshots }] = await Promise.all([
-    deletedIds.length === 0
+    deletedIds.length === 0 && replacedBy === undefined
       ? { volumes: [] }
-      : list('Volumes', () => listBinnedVolumes({ region, volumeIds: deletedIds }), { volumes: [] }),
+      : list('Volumes', () => listBinnedVolumes({ region, volumeIds: deletedIds, ...(replacedBy && { replacedBy }) }), {
+          volumes: [],
+        }),
     needsSnapshot
       ? list('Snapshots', () => listBinnedSnapshots({ region, ...search }), { snapshots: [] })
       : { snapshots: [] },
@@ -54,6 +57,16 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
   const users = await readVolumeUsers({ cluster, volumeIds: volumes.map((one) => one.volumeId), instanceIds: [] });
   const objects = [...(volumeUsers?.objects ?? []), ...users.objects];
   return { ...found, volumeUsers: { ...(volumeUsers ?? users), objects } };
+}
+
+/** A bound PVC whose volume was created empty, as after a reinstall. Reads of earlier releases lack the time of its PV. */
+function describeBlankPvc({
+  cluster: { claim, volume },
+  ec2Volume,
+}: RebindFacts): { createdAt: string; sizeGiB: number } | undefined {
+  if (!claim?.createdAt || !volume?.createdAt || volume.claimUid !== claim.uid) return undefined;
+  if (!ec2Volume?.shape || ec2Volume.sourceSnapshotId !== null) return undefined;
+  return { createdAt: claim.createdAt, sizeGiB: ec2Volume.shape.sizeGiB };
 }
 
 function toVolumeIds(ids: readonly (string | null | undefined)[]): string[] {

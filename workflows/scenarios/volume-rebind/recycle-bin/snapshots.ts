@@ -2,19 +2,20 @@
  * Deleted snapshots in the EBS Recycle Bin. EC2 reports their start time only once they are restored, so the plan lists
  * those that may be better than its source, and a step makes the final choice. Pure.
  */
+
 import type { SnapshotCandidate, SnapshotFacts } from '../../../../activities/aws/ec2/contract.ts';
 import type { BinnedSnapshot } from '../../../../activities/aws/recycle-bin/contract.ts';
-import { dataTime } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import { isAtOrBefore } from '../../../../contracts/restore-points/as-of.ts';
+import { epoch, timeOf } from '../../../../contracts/restore-points/lineage.ts';
+import type { AbandonedData } from '../../../../contracts/restore-points/lineage-record.ts';
+import { rankRestorePoints, toEbsCandidate } from '../../../../contracts/restore-points/select.ts';
 import type { Code } from '../../../../errors/codes.ts';
 import { plural } from '../../../../lib/text.ts';
-import { isAtOrBefore } from '../../../shared/restore-points/as-of.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { decideEbs } from '../ebs/decide.ts';
-import { isAbandoned } from '../lineage/abandoned.ts';
-import type { AbandonedData, RestorePoint } from '../lineage/record.ts';
-import { epoch, listIds } from '../lineage/restore-points.ts';
+import { listIds } from '../lineage/restore-points.ts';
 import type { RebindFacts, RebindPlanData, RebindStepState, SnapshotUndelete } from '../model.ts';
 import { amendPlan, labelOf, type Proceeding } from '../sources/offer.ts';
 import { storageRoute } from '../storage.ts';
@@ -133,23 +134,19 @@ function addUndelete(
   );
 }
 
-export function toRestorePoint(snapshot: SnapshotFacts): RestorePoint {
-  const { snapshotId: id, volumeId: volume, tags } = snapshot;
-  return { id, volume, time: dataTime(snapshot) ?? epoch, backup: tags['velero.io/backup'] ?? null };
-}
-
 /** The best of the restored snapshots; null if none is better than the planned source. */
 export function chooseRestoredSnapshot(
   restored: readonly SnapshotFacts[],
   { asOf, abandoned, fallbackAt, isNamed }: SnapshotUndelete,
 ): SnapshotFacts | null {
   if (isNamed) return restored[0] ?? null;
-  const timeOf = (one: SnapshotFacts) => Date.parse(dataTime(one) ?? epoch);
-  const usable = restored
-    .filter((one) => one.storageTier !== 'archive' && !isAbandoned(toRestorePoint(one), abandoned))
-    .filter((one) => asOf === null || isAtOrBefore(dataTime(one), asOf))
-    .filter((one) => fallbackAt === null || timeOf(one) > Date.parse(fallbackAt));
-  return usable.toSorted((one, other) => timeOf(other) - timeOf(one))[0] ?? null;
+  const candidates = restored.map((snapshot) => ({
+    ...{ ...toEbsCandidate(snapshot), snapshot },
+    obstacle: snapshot.storageTier === 'archive' ? 'it is archived' : null,
+  }));
+  const [best] = rankRestorePoints({ candidates, abandoned }, asOf ?? undefined);
+  if (best === undefined) return null;
+  return fallbackAt === null || (!best.isUndated && timeOf(best) > Date.parse(fallbackAt)) ? best.snapshot : null;
 }
 
 /** The plan data with the snapshot that the step chose, if it chose one. */

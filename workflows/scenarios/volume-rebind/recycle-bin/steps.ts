@@ -1,13 +1,16 @@
 /** Steps that restore from the EBS Recycle Bin. They have no rollback, because it would delete the data again. */
+
 import type { SnapshotFacts } from '../../../../activities/aws/ec2/contract.ts';
 import { dataTime } from '../../../../contracts/backup-tools.ts';
+import { refuseAsOf, selectAsOf } from '../../../../contracts/restore-points/as-of.ts';
+import { epoch } from '../../../../contracts/restore-points/lineage.ts';
+import { fromEbsSnapshot } from '../../../../contracts/restore-points/select.ts';
 import { formatTime, plural } from '../../../../lib/text.ts';
 import { EndedByStep, failureFacts } from '../../../engine/failure.ts';
 import type { Step } from '../../../engine/scenario.ts';
-import { refuseAsOf, selectAsOf } from '../../../shared/restore-points/as-of.ts';
 import { limits, restoreBinnedSnapshot, restoreBinnedVolume } from '../../../shared/volumes/proxies.ts';
 import { claimTarget, type EbsPlanData, type RebindStepState, type SnapshotUndelete } from '../model.ts';
-import { chooseRestoredSnapshot, toRestorePoint } from './snapshots.ts';
+import { chooseRestoredSnapshot } from './snapshots.ts';
 
 export function undeleteVolume({ source, region }: EbsPlanData): readonly Step[] {
   if (source.kind !== 'ebs-volume' || source.undelete === undefined) return [];
@@ -48,7 +51,10 @@ export function undeleteSnapshots(work: EbsPlanData, memory: RebindStepState): r
         const chosen = chooseRestoredSnapshot(restored, undelete);
         if (chosen === null && undelete.fallbackAt === null) throw toRefusal(work, restored, undelete, done);
         if (chosen === null) return `${done}; ${volume.snapshotId} remains the source`;
-        memory.undeleted = { point: toRestorePoint(chosen), sizeGiB: chosen.sizeGiB };
+        memory.undeleted = {
+          point: { ...fromEbsSnapshot(chosen), time: dataTime(chosen) ?? epoch },
+          sizeGiB: chosen.sizeGiB,
+        };
         return `${done}; the source is ${chosen.snapshotId}, started at ${formatTime(chosen.startedAt ?? 'an unknown time')}`;
       },
     },

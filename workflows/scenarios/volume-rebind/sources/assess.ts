@@ -1,9 +1,9 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { normalizeAsOf } from '../../../../contracts/restore-points/as-of.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import { tryRead } from '../../../engine/retries.ts';
-import { parseAsOf } from '../../../shared/restore-points/as-of.ts';
 import {
   findClaimCopies,
   findFastRestores,
@@ -23,7 +23,7 @@ export function findCopies({
   backup,
   asOf,
 }: VolumeRebindInput): ReturnType<typeof findClaimCopies> {
-  const time = asOf === undefined ? {} : { asOf: new Date(parseAsOf(asOf)).toISOString() };
+  const time = asOf === undefined ? {} : { asOf: normalizeAsOf(asOf) };
   return findClaimCopies({ cluster, namespace, claim, backup: backup ?? null, ...time });
 }
 
@@ -49,8 +49,8 @@ export async function dryRunSource(
 ): Promise<Partial<RebindFacts>> {
   if (source.kind === 'tool-copy')
     return { missingRights: await findMissingStagingRights({ cluster, kind: source.staging.from.kind }) };
-  // EC2 rejects a dry run from a snapshot that is still in the Recycle Bin.
-  if (source.kind !== 'ebs-snapshot' || source.undelete?.fallbackAt === null) return {};
+  // EC2 rejects a dry run from a snapshot that is still in the Recycle Bin, or is yet to be taken.
+  if (source.kind !== 'ebs-snapshot' || source.undelete?.fallbackAt === null || source.fresh !== undefined) return {};
   const { volume, fetch } = source;
   const ours = { region, recoveryId, workflowId };
   if (fetch !== undefined) return { rehearsal: await rehearseSnapshotFetch({ ...ours, pvName: volume.pvName, fetch }) };

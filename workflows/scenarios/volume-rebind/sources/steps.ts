@@ -1,6 +1,7 @@
 /** Steps for sources other than an immediately usable snapshot. */
 import { ApplicationFailure } from '@temporalio/workflow';
 import { unarchivedDays } from '../../../../contracts/backup-tools.ts';
+import { withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../../engine/scenario.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import {
@@ -14,7 +15,6 @@ import {
 } from '../../../shared/volumes/proxies.ts';
 import { stageOrRefuse, stagingUndo } from '../../../shared/volumes/stage-copy.ts';
 import { findHeldPod, restoreClaimInput } from '../effects.ts';
-import { withLineage } from '../lineage/record.ts';
 import type { CopyPlanData, EbsPlanData, RebindStepState } from '../model.ts';
 import { claimTarget, identityOf } from '../model.ts';
 import { fetchSeconds } from './offer.ts';

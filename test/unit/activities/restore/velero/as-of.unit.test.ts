@@ -32,7 +32,8 @@ describe('the input of namespace-restore', () => {
     [{ asOf }, []],
     [{ asOf, backup: 'latest' }, []],
     [{}, ['backup']],
-    [{ asOf, backup: 'nightly' }, ['backup']],
+    [{ asOf, backup: 'nightly' }, []],
+    [{ asOf: '2026-01-01 02:00:00 UTC' }, []],
     [{ asOf, volumeSource: 'newest' }, ['volumeSource']],
     [{ asOf: '2026-01-01T02:00:00' }, ['asOf']],
   ])('%j has problems in %j', (input, fields) => {

@@ -146,8 +146,8 @@ it('finds the newest completed backup of a Schedule, also one that was asked for
   });
   const found = [
     made({ 'velero.io/schedule-name': 'rekindle-default' }, '2026-01-01T00:00:00Z'),
-    made({ 'rekindle.io/backup-policy': 'default' }, '2026-01-02T00:00:00Z'),
-    made({ 'velero.io/schedule-name': 'rekindle-default' }, '2026-01-03T00:00:00Z', 'PartiallyFailed'),
+    made({ 'rekindle.io/backup-policy': 'default' }, '2026-01-02T00:00:00Z', 'PartiallyFailed'),
+    made({ 'velero.io/schedule-name': 'rekindle-default' }, '2026-01-03T00:00:00Z', 'Failed'),
     made({ 'velero.io/schedule-name': 'other' }, '2026-01-04T00:00:00Z'),
   ];
   expect(summarizeSchedule(schedule, found, Date.parse('2026-01-04T12:00:00Z'))).toMatchObject({

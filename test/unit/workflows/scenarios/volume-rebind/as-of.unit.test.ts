@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate } from '../../../../../activities/aws/ec2/contract.ts';
 import type { ClaimCopy } from '../../../../../activities/volume-staging/contract.ts';
 import { asOfSchema } from '../../../../../contracts/as-of-schema.ts';
-import { withLineage } from '../../../../../workflows/scenarios/volume-rebind/lineage/record.ts';
+import { withLineage } from '../../../../../contracts/restore-points/lineage-record.ts';
 import type { RebindFacts } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
 import { labelOf } from '../../../../../workflows/scenarios/volume-rebind/sources/offer.ts';
 import {

@@ -102,7 +102,8 @@ describe('volume-rebind plans', () => {
 
   it('the same whenever the facts are the same, however late it is', () => {
     const [early, late] = [proceeding({}, {}, now), proceeding({}, {}, now + 3_600_000)];
-    expect(late.work).toEqual(early.work);
+    // The lineage records the time of planning, and is not part of the plan hash.
+    expect({ ...late.work, lineage: early.work.lineage }).toEqual(early.work);
     expect(late.draft.warnings).toEqual(early.draft.warnings);
     expect(late.draft.recoveryPoint.seconds).toBe(7200);
   });

@@ -3,11 +3,11 @@ import type { SnapshotCandidate } from '../../../../../activities/aws/ec2/contra
 import { volumeTags } from '../../../../../activities/aws/ec2/tags.ts';
 import type { ClaimBinding } from '../../../../../activities/kubernetes/volumes/contract.ts';
 import { marks } from '../../../../../contracts/marks.ts';
+import { toLineageTags, withLineage } from '../../../../../contracts/restore-points/lineage-record.ts';
 import type { VolumeRebindInput } from '../../../../../workflows/scenarios/volume-rebind/contract.ts';
 import { identifyPlan } from '../../../../../workflows/scenarios/volume-rebind/decide.ts';
 import { recreateClaimInput, swapInput } from '../../../../../workflows/scenarios/volume-rebind/effects.ts';
 import { evaluateSibling } from '../../../../../workflows/scenarios/volume-rebind/evaluate-evidence.ts';
-import { toLineageTags, withLineage } from '../../../../../workflows/scenarios/volume-rebind/lineage/record.ts';
 import type {
   EbsPlanData,
   RebindFacts,
@@ -182,7 +182,7 @@ describe('two PVCs of one pod', () => {
 
   it.each<[string, number[], number[], string, string, string | undefined]>([
     ['the newest round is complete', [600, 0], [601, 1], 'data-600', 'wal-601', undefined],
-    ['the newest round lacks one', [8, 0], [2], 'data-0', 'wal-2', undefined],
+    ['the newest round lacks one', [8, 0], [2], 'data-0', 'wal-2', 'is newer, but is not used'],
     ['the round is spread out', [0], [60], 'data-0', 'wal-60', '1 min apart'],
     ['there is no common round', [3_000], [0], 'data-3000', 'wal-0', 'not part of a round'],
   ])('are restored alike when %s', (_title, dataTimes, walTimes, dataId, walId, reason) => {
@@ -196,7 +196,8 @@ describe('two PVCs of one pod', () => {
     const [concurrent, sequential] = [data, restored].map((sibling) => {
       const facts = beside(wal, 'data-db-0', sibling);
       const second = plan(facts, ofWal);
-      expect(second).toMatchObject({ id: walId, approval });
+      // No snapshot of `wal` is passed over.
+      expect(second).toMatchObject({ id: walId, approval: reason?.includes('newer') ? undefined : approval });
       return identifyPlan(second.work, facts, ofWal as VolumeRebindInput);
     });
     expect(sequential).toEqual(concurrent);

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { BinnedSnapshot, BinnedVolume } from '../../../../../activities/aws/recycle-bin/contract.ts';
+import { fromEbsSnapshot } from '../../../../../contracts/restore-points/select.ts';
 import type { VolumeRebindInput } from '../../../../../workflows/scenarios/volume-rebind/contract.ts';
 import { withRecycleBin } from '../../../../../workflows/scenarios/volume-rebind/recycle-bin/assess.ts';
 import {
   chooseRestoredSnapshot,
-  toRestorePoint,
   withChosenSnapshot,
 } from '../../../../../workflows/scenarios/volume-rebind/recycle-bin/snapshots.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
@@ -136,7 +136,7 @@ describe('snapshots in the Recycle Bin', () => {
 
   it('the chosen one replaces the planned one in the lineage', () => {
     const { work } = proceeding({ ...snapshotsInBin(binned('snap-20', 40)), ec2Volume: alive }, { asOf: at(25) });
-    const point = toRestorePoint({ ...snapshot, snapshotId: 'snap-20', startedAt: at(20) });
+    const point = fromEbsSnapshot({ ...snapshot, snapshotId: 'snap-20', startedAt: at(20) });
     expect(withChosenSnapshot(work, { undeleted: { point, sizeGiB: 20 } } as never)).toMatchObject({
       dataFrom: at(20),
       source: { volume: { snapshotId: 'snap-20', sizeGiB: 20 } },

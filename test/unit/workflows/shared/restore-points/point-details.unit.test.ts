@@ -105,7 +105,7 @@ describe('a copy of a volume', () => {
       because: null,
       namespaces: [],
     });
-    expect(pointOf('earlier', change)?.because).toMatch(/^it belongs to an earlier PVC/);
+    expect(pointOf('earlier', change)?.because).toMatch(/it belongs to an earlier PVC/);
     expect(judged(change).exposed.map(({ domain }) => domain)).toEqual(['storage', 'region']);
   });
 

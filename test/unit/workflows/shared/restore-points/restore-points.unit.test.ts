@@ -49,10 +49,10 @@ describe('restore points', () => {
     ],
     ['a snapshot of another account', { ebs: survey([snapshot('s', { ownerAccountId: '9' })]) }, 's', /copy-snapshot/],
     [
-      'a backup with errors',
-      { standing: { ...facts.standing, backups: [backup('b', { phase: 'PartiallyFailed' })] } },
+      'a backup that failed',
+      { standing: { ...facts.standing, backups: [backup('b', { phase: 'Failed' })] } },
       'b',
-      /PartiallyFailed/,
+      /Failed/,
     ],
     [
       'a backup of some kinds',
@@ -187,7 +187,7 @@ describe('a claim is exposed', () => {
       startedAt: '2026-01-01T02:00:00Z',
     });
     expect(exposed({ standing, ebs: survey([earlier]), files })).toEqual([
-      ['production/data', null, expect.stringMatching(/nightly, .*: it belongs to an earlier PVC/)],
+      ['production/data', null, expect.stringMatching(/nightly, .* it belongs to an earlier PVC/)],
     ]);
     const own: Partial<SurveyedSnapshot>[] = [{ startedAt: '2026-01-01T04:00:00Z' }, { volumeId: 'vol-0a' }];
     for (const change of own) {

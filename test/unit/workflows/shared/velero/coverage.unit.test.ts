@@ -55,7 +55,7 @@ it.each<[string, readonly SavedVolume[] | null, string[], RegExp]>([
 });
 
 it.each([
-  ['that is partial', backup('new', { phase: 'PartiallyFailed' })],
+  ['that failed', backup('new', { phase: 'Failed' })],
   ['that is narrowed', backup('new', { narrowedTo: 'the kinds secrets' })],
   ['of other namespaces', backup('new', { namespaces: { included: ['staging'], excluded: [] } })],
   ['that leaves it out', backup('new', { namespaces: { included: ['*'], excluded: ['production'] } })],

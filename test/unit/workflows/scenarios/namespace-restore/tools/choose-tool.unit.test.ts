@@ -8,7 +8,7 @@ import type { RefusalCode } from '../../../../../../errors/codes.ts';
 import type { RestoreFacts, ToolFacts } from '../../../../../../workflows/scenarios/namespace-restore/model.ts';
 import { scenario } from '../../../../../../workflows/scenarios/namespace-restore/part.ts';
 import { chooseTool } from '../../../../../../workflows/scenarios/namespace-restore/tools/choose.ts';
-import { findNewestReadable } from '../../../../../../workflows/shared/velero/find-backup.ts';
+import { surveyBestBackup } from '../../../../../../workflows/shared/velero/find-backup.ts';
 import { withActivities } from '../../../../../adapters/workflow-context.ts';
 import { nightlyBackup } from '../../../../../worlds/restores/nightly-backup.ts';
 import { surveyOf } from '../../../../../worlds/restores/restore-survey.ts';
@@ -137,8 +137,8 @@ describe('a backup of Velero that cannot be read', () => {
   }));
   const looked = (backup: string, damaged: readonly string[]) =>
     withActivities({ answer: async () => null }, () =>
-      findNewestReadable(
-        backup,
+      surveyBestBackup(
+        { backup },
         async (passed) => chooseBackup(backups, { backup, namespaces: null, ...passed }),
         async ({ backup: found }) => {
           if (found === null) return null;

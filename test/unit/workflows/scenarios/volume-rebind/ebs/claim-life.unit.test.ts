@@ -1,9 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate } from '../../../../../../activities/aws/ec2/contract.ts';
-import {
-  type ClaimIdentity,
-  explainEarlierClaim,
-} from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-snapshot.ts';
+import type { PvcIdentity } from '../../../../../../contracts/restore-points/lineage.ts';
+import { explainEarlierClaim } from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-snapshot.ts';
 import { claim, living, lost, none, proceeding, searched, snapshot, volume } from '../rebind-facts.ts';
 
 const generated = 'pvc-0a1b2c3d-0000-4000-8000-0123456789ab';
@@ -11,12 +9,12 @@ const other = 'pvc-11111111-1111-4111-8111-111111111111';
 /** Known by the name of the claim alone, and taken of a volume that the claim does not have. */
 const tagged: SnapshotCandidate = { ...snapshot, matches: ['created-for-claim'], volumeId: 'vol-0a' };
 const madeFor = (pv: string) => ({ tags: { 'kubernetes.io/created-for/pv/name': pv } });
-const young: ClaimIdentity = { claimCreatedAt: '2026-01-01T00:30:00Z', pvName: generated, volumeId: 'vol-01' };
-const old: ClaimIdentity = { ...young, claimCreatedAt: '2025-12-01T00:00:00Z' };
-const gone: ClaimIdentity = { ...young, claimCreatedAt: null };
+const young: PvcIdentity = { claimCreatedAt: '2026-01-01T00:30:00Z', pvName: generated, volumeId: 'vol-01' };
+const old: PvcIdentity = { ...young, claimCreatedAt: '2025-12-01T00:00:00Z' };
+const gone: PvcIdentity = { ...young, claimCreatedAt: null };
 
 describe('a snapshot is of an earlier claim of the same name', () => {
-  it.each<[string, Partial<SnapshotCandidate>, ClaimIdentity, string | null]>([
+  it.each<[string, Partial<SnapshotCandidate>, PvcIdentity, string | null]>([
     ['when it is older than the claim', {}, young, 'before the PVC was created'],
     [
       'when it is older by the fraction of a second that one side tells',

@@ -1,5 +1,5 @@
 /** Selects a restore point by time, for every scenario that has the `asOf` option. Pure. */
-import { duration, formatTime } from '../../../lib/text.ts';
+import { duration, formatTime } from '../../lib/text.ts';
 
 export interface TimedPoint {
   /** For people: `snapshot snap-0abc`, `Velero backup nightly-0314`. */
@@ -19,14 +19,29 @@ export interface AsOfSelection<Point extends TimedPoint> {
   readonly next: Dated<Point> | null;
 }
 
+/** RFC 3339 also allows a lower-case `t` and `z`, and a space instead of the `T`. Rekindle prints times with `UTC`. */
+export function toIsoTime(asOf: string): string {
+  return asOf.toUpperCase().replace(/ UTC$/, 'Z').replace(' ', 'T');
+}
+
 /** Milliseconds since the epoch, of a value that `asOfSchema` accepts. */
 export function parseAsOf(asOf: string): number {
-  return Date.parse(asOf.toUpperCase().replace(' ', 'T'));
+  return Date.parse(toIsoTime(asOf));
+}
+
+/** The last moment that `asOf` includes. Times are printed in seconds, so a value without a fraction covers its whole second. */
+export function getAsOfLimit(asOf: string): number {
+  return parseAsOf(asOf) + (asOf.includes('.') ? 0 : 999);
+}
+
+/** The form of `asOf` that activities accept. */
+export function normalizeAsOf(asOf: string): string {
+  return new Date(getAsOfLimit(asOf)).toISOString();
 }
 
 /** False if the time of the data is unknown. */
 export function isAtOrBefore(dataAt: string | null, asOf: string): boolean {
-  return dataAt !== null && Date.parse(dataAt) <= parseAsOf(asOf);
+  return dataAt !== null && Date.parse(dataAt) <= getAsOfLimit(asOf);
 }
 
 export function selectAsOf<Point extends TimedPoint>(points: readonly Point[], asOf: string): AsOfSelection<Point> {

@@ -1,8 +1,8 @@
 /** What a recovery records about the origin of a PVC's data, in an annotation and in EBS tags. Pure. */
-import type { KubernetesObject } from '../../../../activities/kubernetes/api/objects.ts';
-import { marks } from '../../../../contracts/marks.ts';
-import { checkFormat, formats, isUnsupportedFormat } from '../../../../errors/formats.ts';
-import { fieldsOf } from '../../../../lib/objects.ts';
+import { checkFormat, formats, isUnsupportedFormat } from '../../errors/formats.ts';
+import { fieldsOf } from '../../lib/objects.ts';
+import { parseVolumeHandle } from '../ebs-driver.ts';
+import { marks } from '../marks.ts';
 
 /** A snapshot, or the copy of a backup tool. */
 export interface RestorePoint {
@@ -38,6 +38,8 @@ export interface Lineage {
   /** Oldest first. */
   readonly abandoned: readonly AbandonedData[];
   readonly pending: readonly PendingSibling[];
+  /** The volume of the PV that it was written on. Absent on a PVC, and in records of release 0.2.0. */
+  readonly volume?: string;
 }
 
 const isTime = (value: unknown) => typeof value === 'string' && !Number.isNaN(Date.parse(value));
@@ -83,17 +85,46 @@ export function parseLineage(text: string | undefined, owner: string): ParsedLin
   return { problem: `${location} cannot be read` };
 }
 
-/** The record on the first of the objects that has one. */
-export function readLineage(
-  objects: readonly (Pick<KubernetesObject, 'kind' | 'metadata'> | undefined)[],
-): ParsedLineage {
-  const object = objects.find((one) => one?.metadata.annotations?.[marks.lineage] !== undefined);
-  return parseLineage(object?.metadata.annotations?.[marks.lineage], `${object?.kind} ${object?.metadata.name}`);
+interface Annotated {
+  readonly kind?: string | undefined;
+  readonly metadata: {
+    readonly name: string;
+    readonly labels?: Readonly<Record<string, string>> | undefined;
+    readonly annotations?: Readonly<Record<string, string>> | undefined;
+  };
+  readonly spec?: unknown;
 }
 
-export function withLineage<T extends { readonly metadata: object }>(object: T, lineage: Lineage | undefined): T {
+function findVolume({ spec }: Pick<Annotated, 'spec'>): string | undefined {
+  const { csi, awsElasticBlockStore } = fieldsOf(spec);
+  const handle = fieldsOf(csi).volumeHandle ?? fieldsOf(awsElasticBlockStore).volumeID;
+  return typeof handle === 'string' ? (parseVolumeHandle(handle)?.volumeId ?? handle) : undefined;
+}
+
+/**
+ * The record on the first of the objects that has one. A restored object brings along the record of its saved volume.
+ * What that record abandoned still holds, but its source is not that of the new volume.
+ */
+export function readLineage(objects: readonly (Annotated | undefined)[]): ParsedLineage {
+  const object = objects.find((one) => one?.metadata.annotations?.[marks.lineage] !== undefined);
+  if (object === undefined) return {};
+  const { name, annotations, labels } = object.metadata;
+  const parsed = parseLineage(annotations?.[marks.lineage], `${object.kind} ${name}`);
+  const { lineage } = parsed;
+  if (lineage === undefined || findVolume(object) === undefined) return parsed;
+  const isOwn =
+    lineage.volume === undefined
+      ? labels?.['velero.io/backup-name'] === undefined
+      : lineage.volume === findVolume(object);
+  return isOwn ? parsed : { lineage: { ...lineage, restoredFrom: null, pending: [] } };
+}
+
+export function withLineage<T extends { readonly metadata: object; readonly spec?: unknown }>(
+  object: T,
+  lineage: Lineage | undefined,
+): T {
   if (lineage === undefined) return object;
-  const text = JSON.stringify({ version: formats.lineage.current, ...lineage });
+  const text = JSON.stringify({ version: formats.lineage.current, ...lineage, volume: findVolume(object) });
   const annotations = { ...fieldsOf(fieldsOf(object.metadata).annotations), [marks.lineage]: text };
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
@@ -102,7 +133,7 @@ const tagPrefix = 'rekindle.io/abandoned/';
 /** EC2 allows 50 tags, and the volume's own tags need room. */
 const maxTags = 10;
 
-/** One tag for each EBS volume. Snapshots that copy the volume's tags carry them on. */
+/** One tag for each EBS volume, with its last entry. Snapshots that copy the volume's tags carry them on. */
 export function toLineageTags(abandoned: readonly AbandonedData[]): Record<string, string> {
   const entries = abandoned.filter(({ volume }) => /^vol-[0-9a-f]{1,32}$/.test(volume)).slice(-maxTags);
   return Object.fromEntries(entries.map(({ volume, after, until }) => [`${tagPrefix}${volume}`, `${after}/${until}`]));

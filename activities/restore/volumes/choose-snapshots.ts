@@ -1,0 +1,138 @@
+/** Compares the backup's data with the other snapshots of each PVC. Pure. */
+import { isAbandoned, listAbandonedAt, timeOf } from '../../../contracts/restore-points/lineage.ts';
+import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
+import {
+  type Candidate,
+  describePassedOver,
+  listPassedOver,
+  selectRestorePoints,
+  toleratedSkewMs,
+} from '../../../contracts/restore-points/select.ts';
+import { fieldsOf, groupBy, objectsOf } from '../../../lib/objects.ts';
+import { formatTime } from '../../../lib/text.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import type { VolumeHistory } from './volume-history.ts';
+
+export interface PvcInBackup extends VolumeHistory {
+  /** `namespace/name` in the backup. */
+  readonly path: string;
+  /** The backup's own data; null if it has none. */
+  readonly saved: RestorePoint | null;
+  /** Why the PVC cannot get a volume from another snapshot. */
+  readonly obstacle: string | null;
+}
+
+export interface SnapshotChoice {
+  /** The data that the PVC gets unless it has or gets back a volume; null if there is none. */
+  readonly point: RestorePoint | null;
+  /** `point` is not the backup's data. */
+  readonly isOther: boolean;
+  /** Why that is so. */
+  readonly reason: string | null;
+  readonly abandoned: readonly AbandonedData[];
+  /** The volumes with snapshots that are newer than `point`. */
+  readonly newerVolumes: readonly string[];
+  readonly warnings: readonly string[];
+  readonly doubts: readonly string[];
+}
+
+export interface SnapshotPolicy {
+  /** False if the operator asked for the backup's data. */
+  readonly prefersNewest: boolean;
+  readonly asOf: string | undefined;
+}
+
+/** By `path`. `objects` shows which PVCs share a pod. */
+export function chooseSnapshots(
+  pvcs: readonly PvcInBackup[],
+  objects: readonly SavedObject[],
+  policy: SnapshotPolicy,
+): ReadonlyMap<string, SnapshotChoice> {
+  const sets = findSets(objects);
+  const groups = groupBy(pvcs, ({ path }) => sets.get(path) ?? path);
+  return new Map([...groups.values()].flatMap((set) => chooseForSet(set, policy)));
+}
+
+function chooseForSet(
+  set: readonly PvcInBackup[],
+  { prefersNewest, asOf }: SnapshotPolicy,
+): [string, SnapshotChoice][] {
+  const histories = set.map(({ saved, candidates, abandoned, obstacle }) => {
+    const others = candidates.filter(({ id }) => id !== saved?.id);
+    return {
+      abandoned: listAbandonedAt(abandoned, asOf),
+      // The backup's own snapshot is checked when its volume is planned: it may be shared, copied or in the Recycle Bin.
+      candidates: [
+        saved ?? [],
+        others.map((one): Candidate => ({ ...one, obstacle: one.obstacle ?? obstacle })),
+      ].flat(),
+    };
+  });
+  const { choices, skewMs } = selectRestorePoints(histories);
+  return set.map(({ path, saved, abandoned, isUnread }, index) => {
+    const history = histories[index] ?? { candidates: [], abandoned: [] };
+    const point = (prefersNewest ? choices[index]?.chosen : null) ?? saved;
+    const isOther = point !== saved;
+    const passedOver = listPassedOver<Candidate>(history, point);
+    const newer = passedOver.filter(({ cause }) => cause !== 'abandoned').map((one) => one.point);
+    const lines = prefersNewest
+      ? describePassedOver(passedOver.filter((one) => one.point.obstacle !== 'it is pending'))
+      : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
+    const isGivenUp = point !== null && isAbandoned(point, history.abandoned);
+    const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
+    const doubts = [
+      ...(prefersNewest ? givenUp : []),
+      ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
+      ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
+        ? [
+            `${point?.id} was not taken together with the snapshots of the pod's other PVCs, so their data may be inconsistent`,
+          ]
+        : []),
+    ];
+    const warnings = [
+      ...lines.warnings,
+      ...(prefersNewest ? doubts : givenUp),
+      ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
+    ];
+    const newerVolumes = newer.flatMap(({ volume, doubt }) => (volume === null || doubt ? [] : volume));
+    return [
+      path,
+      {
+        point,
+        isOther,
+        reason: point && isOther ? explainOther(point, saved) : null,
+        abandoned,
+        newerVolumes,
+        warnings,
+        doubts: [...lines.doubts, ...doubts],
+      },
+    ];
+  });
+}
+
+function describeUnused({ id, time }: RestorePoint): string {
+  return `${id} (${formatTime(time)}) is newer, but is not used, because the backup's data was requested`;
+}
+
+function explainOther(point: RestorePoint, saved: RestorePoint | null): string {
+  const taken = `taken at ${formatTime(point.time)}`;
+  if (saved === null) return `${taken}; the backup has no data for it`;
+  return timeOf(point) > timeOf(saved)
+    ? `${taken}, after the backup; \`volumeSource: backup\` uses the backup's data instead`
+    : `${taken}; an earlier recovery abandoned the backup's data`;
+}
+
+/** For each PVC that a saved pod mounts: a key that is the same for all PVCs that are linked through pods. */
+function findSets(objects: readonly SavedObject[]): ReadonlyMap<string, string> {
+  const sets = new Map<string, Set<string>>();
+  for (const one of objects) {
+    if (one.resource !== 'pods') continue;
+    const paths = objectsOf(fieldsOf(one.object.spec).volumes).flatMap(({ persistentVolumeClaim }) => {
+      const { claimName } = fieldsOf(persistentVolumeClaim);
+      return typeof claimName === 'string' ? `${one.namespace}/${claimName}` : [];
+    });
+    const merged = new Set(paths.flatMap((path) => [...(sets.get(path) ?? [path])]));
+    for (const path of merged) sets.set(path, merged);
+  }
+  return new Map([...sets].map(([path, [first = path]]) => [path, first]));
+}

@@ -1,0 +1,152 @@
+/** Reads what EC2 and the cluster know of the saved PVCs since the backup: their lineage, and the snapshots of every tool. */
+import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
+import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { marks } from '../../../contracts/marks.ts';
+import { findNewestRecord, listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import { type AbandonedData, parseLineageTags, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { type Candidate, sortNewestFirst, toEbsCandidate } from '../../../contracts/restore-points/select.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import type { Ec2Snapshot } from '../../aws/ec2/port.ts';
+import { claimTags } from '../../aws/ec2/tags.ts';
+import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
+import type { SavedClaim } from './lineage.ts';
+import type { LiveStorage } from './retained.ts';
+
+/** A PVC may have hundreds of snapshots. Only those of one batch are in memory with their tags. */
+const pvcsPerSearch = 50;
+/** Enough to pair hourly snapshots with the daily ones of another PVC. */
+const snapshotsPerPvc = 50;
+
+export interface VolumeHistory {
+  /** The snapshots of the saved volume, and of the other volumes that the PVC had. */
+  readonly candidates: readonly Candidate[];
+  readonly abandoned: readonly AbandonedData[];
+  /** EC2 did not answer, so newer snapshots may exist. */
+  readonly isUnread?: true;
+}
+
+/** The cluster that took the backup. */
+export interface BackupOrigin {
+  /** The target cluster's names in tags. */
+  readonly targetNames: readonly string[];
+  readonly isTarget: boolean;
+  /** Which snapshots still count when there are too many. */
+  readonly asOf: string | undefined;
+}
+
+type Tags = Readonly<Record<string, string>>;
+
+/** In the order of `claims`. A PVC that was not on EBS has only the record of its PVs. */
+export async function readVolumeHistories(
+  claims: readonly SavedClaim[],
+  live: LiveStorage,
+  origin: BackupOrigin,
+): Promise<readonly VolumeHistory[]> {
+  const histories: VolumeHistory[] = [];
+  for (let from = 0; from < claims.length; from += pvcsPerSearch)
+    histories.push(...(await readBatch(claims.slice(from, from + pvcsPerSearch), live, origin)));
+  return histories;
+}
+
+async function readBatch(
+  claims: readonly SavedClaim[],
+  live: LiveStorage,
+  origin: BackupOrigin,
+): Promise<VolumeHistory[]> {
+  const known = claims.map((saved) => readObjects(saved, live, origin));
+  const onEbs = claims.filter(({ volume }) => volume !== undefined && getEbsVolumeId(volume) !== null);
+  const list = (pick: (saved: SavedClaim) => string): string[] => [...new Set(onEbs.map(pick))];
+  const byPvc = {
+    [`tag:${claimTags.namespace}`]: list(({ claim }) => claim.metadata.namespace ?? ''),
+    [`tag:${claimTags.name}`]: list(({ claim }) => claim.metadata.name),
+  };
+  const volumes = onEbs.length === 0 ? [] : await live.ebs.findVolumes(byPvc);
+  const taggedVolumes = groupBy(volumes ?? [], ({ tags }) => getTaggedPvc(tags));
+  const volumeIds = [
+    ...known.flatMap(({ volumeIds }) => volumeIds),
+    ...(volumes ?? []).map(({ volumeId }) => volumeId),
+  ];
+  const snapshots = onEbs.length === 0 ? [] : await live.ebs.findSnapshots(volumeIds, byPvc);
+  const ofVolume = groupBy(snapshots ?? [], ({ volumeId }) => volumeId);
+  const ofPvc = groupBy(snapshots ?? [], ({ tags }) => getTaggedPvc(tags));
+
+  return claims.map((saved, index): VolumeHistory => {
+    const { volumeIds: own = [], records = [] } = known[index] ?? {};
+    if (!onEbs.includes(saved)) return { candidates: [], abandoned: findNewestRecord(records) };
+    const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
+    const ofOwn = own.flatMap((id) => ofVolume.get(id) ?? []);
+    const names = new Set(ofOwn.flatMap(({ tags }) => clustersOf(tags)));
+    const isOurs = ({ tags }: { readonly tags: Tags }) => isOfOrigin(clustersOf(tags), names, origin);
+    const others = (taggedVolumes.get(path) ?? []).filter(isOurs);
+    const all = new Set([
+      ...ofOwn,
+      ...others.flatMap(({ volumeId }) => ofVolume.get(volumeId) ?? []),
+      ...(ofPvc.get(path) ?? []).filter(isOurs),
+    ]);
+    const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
+    const abandoned = findNewestRecord([...records, ...tagged]);
+    // Rekindle tags a volume with the PVC that it created it for. Velero leaves the tags of the original on a copy.
+    const restored = [...others, ...all].filter(
+      ({ tags }) => tags[marks.recovery] !== undefined && tags['velero.io/pv'] === undefined,
+    );
+    const certain = new Set([
+      ...own,
+      ...abandoned.map(({ volume }) => volume),
+      ...restored.map(({ volumeId }) => volumeId),
+    ]);
+    const candidates = [...all]
+      .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
+      .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)))
+      .filter(({ time }) => origin.asOf === undefined || time <= origin.asOf);
+    return {
+      candidates: sortNewestFirst(candidates).slice(0, snapshotsPerPvc),
+      abandoned,
+      ...((volumes === undefined || snapshots === undefined) && { isUnread: true }),
+    };
+  });
+}
+
+/** The records on the saved objects, and on the PVs that the PVC has had in its own cluster. */
+function readObjects(
+  { claim, volume }: SavedClaim,
+  { volumesByClaim }: LiveStorage,
+  { isTarget }: BackupOrigin,
+): { readonly volumeIds: readonly string[]; readonly records: readonly (readonly AbandonedData[])[] } {
+  const { namespace, name } = claim.metadata;
+  const pvs = isTarget ? (volumesByClaim.get(`${namespace}/${name}`) ?? []) : [];
+  const lineages = [...pvs.map((pv) => readLineage([pv])), readLineage([volume, claim])].map(({ lineage }) => lineage);
+  const restoredPvs = pvs.filter(
+    (pv, index) => lineages[index]?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
+  );
+  const ids = [...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId), ...lineages.flatMap(listAncestors)];
+  return {
+    volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],
+    records: lineages.map((lineage) => lineage?.abandoned ?? []),
+  };
+}
+
+function getTaggedPvc(tags: Tags): string {
+  return `${tags[claimTags.namespace]}/${tags[claimTags.name]}`;
+}
+
+/** `ownNames`: the cluster names on the snapshots of the saved volume. */
+function isOfOrigin(
+  clusters: readonly string[],
+  ownNames: ReadonlySet<string>,
+  { targetNames, isTarget }: BackupOrigin,
+): boolean {
+  if (clusters.length === 0) return true;
+  if (clusters.some((name) => targetNames.includes(name))) return isTarget;
+  return clusters.some((name) => ownNames.has(name)) || (!isTarget && ownNames.size === 0);
+}
+
+function toCandidate(snapshot: Ec2Snapshot, isCertain: boolean): Candidate {
+  const { state, storageTier, volumeId } = snapshot;
+  return {
+    ...toEbsCandidate(snapshot),
+    obstacle: state !== 'completed' ? `it is ${state}` : storageTier === 'archive' ? 'it is in the archive tier' : null,
+    doubt: isCertain
+      ? null
+      : `only tags link its volume ${volumeId} to the PVC; to use it, run volume-rebind with \`snapshotId\` and \`force\` afterwards`,
+  };
+}

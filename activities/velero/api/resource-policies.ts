@@ -1,0 +1,31 @@
+/** Reads the ConfigMaps that `spec.resourcePolicy` of a Backup names. Since Velero 1.17 they can filter objects. */
+import { parse } from 'yaml';
+import type { ResourcePolicies } from '../../../contracts/backup-scope.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+
+/** Backups share their policies, and each costs a request. */
+const maxPolicies = 50;
+
+/** Leaves out those that were deleted, are invalid, or that the worker may not read. */
+export async function readResourcePolicies(
+  cluster: KubernetesPort,
+  namespace: string,
+  specs: readonly Readonly<Record<string, unknown>>[],
+  signal: AbortSignal,
+): Promise<ResourcePolicies> {
+  const names = new Set(specs.map(({ resourcePolicy }) => fieldsOf(resourcePolicy).name));
+  const policies = new Map<string, Readonly<Record<string, unknown>>>();
+  for (const name of [...names].filter((one) => typeof one === 'string').slice(0, maxPolicies)) {
+    try {
+      const [text] = Object.values(fieldsOf((await cluster.read(kinds.configMap, { namespace, name }, signal))?.data));
+      if (typeof text === 'string') policies.set(name, fieldsOf(parse(text)));
+    } catch (error) {
+      if (signal.aborted || (error instanceof RekindleError && error.retryable && error.code !== 'forbidden'))
+        throw error;
+    }
+  }
+  return policies;
+}

@@ -1,0 +1,143 @@
+/** Which data belongs to a PVC's current line of history, and which a recovery gave up. Pure. */
+import { formatTime } from '../../lib/text.ts';
+import { isAtOrBefore } from './as-of.ts';
+import type { AbandonedData, Lineage, RestorePoint } from './lineage-record.ts';
+
+/** Used for an unknown time, so that it sorts as oldest. */
+export const epoch = new Date(0).toISOString();
+
+/** Bounds the annotation. */
+const maxEntries = 50;
+
+export function timeOf({ time }: Pick<RestorePoint, 'time'>): number {
+  return Date.parse(time);
+}
+
+/** A copy that does not name its volume is judged by its time alone. */
+function covers({ volume, after, until }: AbandonedData, point: RestorePoint): boolean {
+  if (timeOf(point) <= Date.parse(after)) return false;
+  return point.volume === null ? timeOf(point) <= Date.parse(until) : point.volume === volume;
+}
+
+export function isAbandoned(point: RestorePoint, abandoned: readonly AbandonedData[]): boolean {
+  return abandoned.some((entry) => covers(entry, point));
+}
+
+/** Data that was abandoned after `asOf` was still the PVC's data at that time. */
+export function listAbandonedAt(
+  abandoned: readonly AbandonedData[],
+  asOf: string | undefined,
+): readonly AbandonedData[] {
+  return asOf === undefined ? abandoned : abandoned.filter(({ until }) => isAtOrBefore(until, asOf));
+}
+
+/** Each recovery carries the earlier record forward, so the newest is the complete one. Of equal ones, the first wins. */
+export function findNewestRecord(records: readonly (readonly AbandonedData[])[]): readonly AbandonedData[] {
+  const lastChange = (record: readonly AbandonedData[]) => Math.max(0, ...record.map(({ until }) => Date.parse(until)));
+  return records.reduce(
+    (newest, record) => (lastChange(record) > lastChange(newest) ? record : newest),
+    records[0] ?? [],
+  );
+}
+
+/** The record after a restore from `chosen`, which gives up the later writes on `volumes`. `until` is ISO 8601. */
+export function recordRestore(
+  earlier: readonly AbandonedData[],
+  chosen: RestorePoint,
+  volumes: readonly string[],
+  until: string,
+): Lineage {
+  // Abandoned data that the operator names is current again.
+  const kept = earlier.filter((entry) => !covers(entry, chosen));
+  const revived = earlier.filter((entry) => covers(entry, chosen)).map(({ volume }) => volume);
+  const added = [...new Set([...revived, ...volumes])]
+    .filter((volume) => !kept.some((entry) => entry.volume === volume && Date.parse(entry.after) <= timeOf(chosen)))
+    .map((volume) => ({ volume, after: chosen.time, until }));
+  const { id, volume, time, backup } = chosen;
+  const abandoned = [...kept, ...added].slice(-maxEntries);
+  return { recordedAt: until, restoredFrom: { id, volume, time, backup }, abandoned, pending: [] };
+}
+
+/** The volume that a PVC's PV names. */
+export interface CurrentVolume {
+  readonly id: string;
+  /** A time at which the PVC certainly had this volume, such as the creation of its PV. */
+  readonly boundAt: string | null;
+  /** What EC2 reports of an existing volume, or of one in the Recycle Bin. */
+  readonly createdAt?: string | null | undefined;
+  readonly sourceSnapshotId?: string | null | undefined;
+}
+
+export interface InferredLineage {
+  /** EC2 shows that the current volume was created from an earlier point of this volume. */
+  readonly certain: readonly AbandonedData[];
+  /** These volumes were snapshotted while the PVC had the current one. An operator must confirm that they are outdated. */
+  readonly presumed: readonly AbandonedData[];
+}
+
+/** Completes the record for volumes that an earlier release, Velero or an operator has replaced. */
+export function inferLineage(
+  current: CurrentVolume,
+  points: readonly RestorePoint[],
+  recorded: readonly AbandonedData[],
+): InferredLineage {
+  const known = new Set(recorded.map(({ volume }) => volume));
+  // A PV that an etcd restore has brought back may name a volume that was replaced since.
+  if (known.has(current.id)) return { certain: [], presumed: [] };
+  known.add(current.id);
+  const source = points.find(({ id }) => id === current.sourceSnapshotId);
+  const certain =
+    source?.volume && current.createdAt && !known.has(source.volume)
+      ? [{ volume: source.volume, after: source.time, until: current.createdAt }]
+      : [];
+  for (const { volume } of certain) known.add(volume);
+  const own = points.filter(({ volume, time }) => volume === current.id && time !== epoch);
+  // Kubernetes truncates its times to seconds.
+  const since = Math.min(...own.map(timeOf), current.boundAt === null ? Infinity : Date.parse(current.boundAt) + 1000);
+  const later = points.flatMap((point) => (point.volume && timeOf(point) > since ? point.volume : []));
+  const presumed = [...new Set(later)]
+    .filter((volume) => !known.has(volume))
+    .map((volume) => ({ volume, after: new Date(since).toISOString(), until: new Date(since).toISOString() }));
+  return { certain, presumed };
+}
+
+/** The current or last PVC of a name, which may have been used before for other data. */
+export interface PvcIdentity {
+  /** Null if the PVC was deleted. */
+  readonly claimCreatedAt: string | null;
+  readonly pvName: string | null;
+  readonly volumeId: string | null;
+  /** The volumes that it had before, according to its lineage. */
+  readonly ancestors?: readonly string[];
+}
+
+export function listAncestors(lineage: Pick<Lineage, 'restoredFrom' | 'abandoned'> | undefined): readonly string[] {
+  return [lineage?.restoredFrom?.volume ?? [], (lineage?.abandoned ?? []).map(({ volume }) => volume)].flat();
+}
+
+/**
+ * Why a restore point may belong to an earlier PVC of the same name, or null. PVC names are unique at any time, so a
+ * point from this PVC's lifetime belongs to it. `volume` and `pvName` are null if the point does not record them.
+ */
+export function explainEarlierPvc(
+  point: {
+    readonly id: string;
+    readonly time: string | null;
+    readonly volume: string | null;
+    readonly pvName?: string | undefined;
+  },
+  { claimCreatedAt, pvName, volumeId, ancestors = [] }: PvcIdentity,
+): string | null {
+  const { id, time, volume } = point;
+  if (volume !== null && ancestors.includes(volume)) return null;
+  if (claimCreatedAt !== null) {
+    return time !== null && Date.parse(time) < Date.parse(claimCreatedAt)
+      ? `${id} was taken at ${formatTime(time)}, before the PVC was created (${formatTime(claimCreatedAt)}), so it belongs to an earlier PVC of this name`
+      : null;
+  }
+  if (point.pvName !== undefined && pvName !== null)
+    return point.pvName === pvName ? null : `${id} is a snapshot of PV ${point.pvName}, but the PVC had ${pvName}`;
+  return volume !== null && volumeId !== null && volume !== volumeId
+    ? `${id} is a snapshot of volume ${volume}, but the PVC had ${volumeId}`
+    : null;
+}

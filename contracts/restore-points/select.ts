@@ -1,0 +1,168 @@
+/** Chooses the restore points of a pod's PVCs, and says why it passed over each newer one. Pure. */
+import { formatTime } from '../../lib/text.ts';
+import { backedUpVolume, dataTime, unrelatedVolume } from '../backup-tools.ts';
+import { isAtOrBefore } from './as-of.ts';
+import { epoch, isAbandoned, listAbandonedAt, timeOf } from './lineage.ts';
+import type { AbandonedData, RestorePoint } from './lineage-record.ts';
+
+export interface Candidate extends RestorePoint {
+  /** `time` is not that of the data, as for a copied snapshot. */
+  readonly isUndated?: boolean;
+  /** Why it cannot be restored now. */
+  readonly obstacle?: string | null | undefined;
+  /** Why it may hold another PVC's data. */
+  readonly doubt?: string | null | undefined;
+}
+
+export interface PvcHistory<Point extends Candidate> {
+  readonly candidates: readonly Point[];
+  readonly abandoned?: readonly AbandonedData[];
+}
+
+interface EbsSnapshot {
+  readonly snapshotId: string;
+  readonly volumeId: string | null;
+  readonly startedAt: string | null;
+  readonly tags: Readonly<Record<string, string>>;
+  readonly veleroBackup?: string | null;
+}
+
+export function fromEbsSnapshot(snapshot: EbsSnapshot): RestorePoint {
+  const { snapshotId, volumeId, startedAt, tags, veleroBackup = tags['velero.io/backup'] ?? null } = snapshot;
+  const volume = volumeId === unrelatedVolume ? backedUpVolume(tags) : volumeId;
+  return { id: snapshotId, volume, time: startedAt ?? epoch, backup: veleroBackup };
+}
+
+export function toEbsCandidate(snapshot: EbsSnapshot): Candidate {
+  return { ...fromEbsSnapshot(snapshot), isUndated: dataTime(snapshot) === null };
+}
+
+/** Newest first. Undated points come last, because their data may be of any age. */
+export function sortNewestFirst<Point extends Candidate>(points: readonly Point[]): Point[] {
+  return points.toSorted(
+    (one, other) => Number(one.isUndated ?? false) - Number(other.isUndated ?? false) || timeOf(other) - timeOf(one),
+  );
+}
+
+function isInTime({ time, isUndated }: Candidate, asOf: string | undefined): boolean {
+  return asOf === undefined || (!isUndated && isAtOrBefore(time, asOf));
+}
+
+/** The points that can be restored, best first. Those that may be another PVC's count only if there are no others. */
+export function rankRestorePoints<Point extends Candidate>(
+  { candidates, abandoned = [] }: PvcHistory<Point>,
+  asOf?: string,
+): Point[] {
+  const givenUp = listAbandonedAt(abandoned, asOf);
+  const usable = candidates.filter((one) => !one.obstacle && isInTime(one, asOf) && !isAbandoned(one, givenUp));
+  const certain = usable.filter(({ doubt }) => !doubt);
+  return sortNewestFirst(certain.length > 0 ? certain : usable);
+}
+
+/** Snapshots that are further apart than this are not of one round, unless one Velero backup took them. */
+const roundMs = 15 * 60_000;
+/** Covers a tool that calls the API for one volume after the other. A larger skew needs approval. */
+export const toleratedSkewMs = 5_000;
+/** Bounds the search for rounds, which is quadratic. */
+const maxRounds = 200;
+
+function getDistance(left: RestorePoint, right: RestorePoint): number {
+  return left.backup !== null && left.backup === right.backup ? 0 : Math.abs(timeOf(left) - timeOf(right));
+}
+
+function findNearest<Point extends RestorePoint>(to: RestorePoint, points: readonly Point[]): Point | undefined {
+  let nearest: { point: Point; distance: number } | undefined;
+  for (const point of points) {
+    const distance = getDistance(to, point);
+    if (distance <= (nearest?.distance ?? roundMs)) nearest = { point, distance };
+  }
+  return nearest?.point;
+}
+
+export interface Round<Point> {
+  /** One for each list. */
+  readonly points: readonly Point[];
+  readonly skewMs: number;
+}
+
+/**
+ * `lists`: the ranked points of each PVC. In a round each point is the nearest in time to each other one. That relation
+ * is symmetric, so separate recoveries of the PVCs arrive at the same rounds. Best first.
+ */
+export function* listRounds<Point extends RestorePoint>(lists: readonly (readonly Point[])[]): Generator<Round<Point>> {
+  const [first = [], ...others] = lists;
+  for (const point of first.slice(0, maxRounds)) {
+    const points = [point, ...others.flatMap((list) => findNearest(point, list) ?? [])];
+    const isMutual = (one: Point) =>
+      lists.every((list, at) => one === points[at] || findNearest(one, list) === points[at]);
+    if (points.length < lists.length || !points.every(isMutual)) continue;
+    yield { points, skewMs: Math.max(...points.flatMap((one) => points.map((other) => getDistance(one, other)))) };
+  }
+}
+
+export interface PassedOver<Point> {
+  readonly point: Point;
+  /** `unpaired`: the pod's other PVCs have no point of the same time. */
+  readonly cause: 'abandoned' | 'unusable' | 'unconfirmed' | 'unpaired';
+}
+
+export interface Choice<Point> {
+  readonly chosen: Point | null;
+  /** The points that are newer than the chosen one and not after `asOf`, newest first. */
+  readonly passedOver: readonly PassedOver<Point>[];
+}
+
+export interface Selection<Point> {
+  /** In the order of the PVCs. */
+  readonly choices: readonly Choice<Point>[];
+  /** How far apart the chosen points were taken; null if they are not of one round. */
+  readonly skewMs: number | null;
+}
+
+/** The newest round that covers all PVCs which have a restore point, or else the newest point of each. */
+export function selectRestorePoints<Point extends Candidate>(
+  pvcs: readonly PvcHistory<Point>[],
+  asOf?: string,
+): Selection<Point> {
+  const ranked = pvcs.map((pvc) => rankRestorePoints(pvc, asOf));
+  const restorable = ranked.filter((points) => points.length > 0);
+  const [round] = listRounds(restorable);
+  const choices = pvcs.map((pvc, index) => {
+    const points = ranked[index] ?? [];
+    const chosen = round?.points[restorable.indexOf(points)] ?? points[0] ?? null;
+    return { chosen, passedOver: listPassedOver(pvc, chosen, asOf) };
+  });
+  return { choices, skewMs: round?.skewMs ?? (restorable.length === 0 ? 0 : null) };
+}
+
+export function listPassedOver<Point extends Candidate>(
+  { candidates, abandoned = [] }: PvcHistory<Point>,
+  chosen: RestorePoint | null,
+  asOf?: string,
+): PassedOver<Point>[] {
+  const givenUp = listAbandonedAt(abandoned, asOf);
+  const since = chosen === null ? -1 : timeOf(chosen);
+  const newer = candidates.filter((one) => !one.isUndated && isInTime(one, asOf) && timeOf(one) > since);
+  return sortNewestFirst(newer).map((point) => {
+    if (isAbandoned(point, givenUp)) return { point, cause: 'abandoned' };
+    return { point, cause: point.obstacle ? 'unusable' : point.doubt ? 'unconfirmed' : 'unpaired' };
+  });
+}
+
+/** For the plan: one sentence for the newest point of each cause. Only abandoned data is passed over without approval. */
+export function describePassedOver(passedOver: readonly PassedOver<Candidate>[]): {
+  readonly warnings: readonly string[];
+  readonly doubts: readonly string[];
+} {
+  const newest = passedOver.filter(({ cause }, index) => passedOver.findIndex((one) => one.cause === cause) === index);
+  const describe = ({ point, cause }: PassedOver<Candidate>) => {
+    const reasons = {
+      abandoned: 'an earlier recovery abandoned its data',
+      unusable: point.obstacle,
+      unconfirmed: point.doubt,
+      unpaired: 'another PVC of the same pod has no snapshot of that time',
+    };
+    return `${point.id} (${formatTime(point.time)}) is newer, but is not used: ${reasons[cause]}`;
+  };
+  return { warnings: newest.map(describe), doubts: newest.filter(({ cause }) => cause !== 'abandoned').map(describe) };
+}
