@@ -1,3 +1,4 @@
+import { maxBackupErrors } from '../../../contracts/backup-scope.ts';
 import { computeCoverage, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
 import {
   type Answer,
@@ -76,10 +77,21 @@ function checkRestorable(namespace: string, backup: string | null, backups: read
     const next = 'Back up several namespaces with one policy, or start a dry run of namespace-restore for it.';
     return unknown('its backup was not checked, because there are too many backups', next);
   }
-  const { plan, empty, errors } = seen;
+  const { plan, empty, unserved = [] } = seen;
   const answer = checkPlan(plan);
   if (answer.outcome !== 'yes') return answer;
   if (empty.includes(namespace)) return no(`${backup} contains none of its objects`, 'Start cluster-backup.');
+  if (unserved.length > 0) {
+    const objects = unserved.slice(0, mostErrors).join('; ');
+    return partly(
+      `the cluster no longer serves the API version of objects in ${backup} (${objects})`,
+      'Start cluster-backup.',
+    );
+  }
+  const isOfAnother = (error: string) =>
+    seen.namespaces.some((one) => one !== namespace && error.startsWith(`${one}: `));
+  // A list that was cut off may lack this namespace's errors.
+  const errors = seen.errors.length < maxBackupErrors ? seen.errors.filter((one) => !isOfAnother(one)) : seen.errors;
   if (errors.length === 0) return yes;
   const description = errors.slice(0, mostErrors).join('; ');
   return partly(`${backup} has errors (${description})`, 'Fix the errors, then start cluster-backup.');

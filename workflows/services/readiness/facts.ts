@@ -25,6 +25,8 @@ export interface BackupPreview {
   /** Namespaces that it should contain but does not. */
   readonly empty: readonly string[];
   readonly findings: readonly ClaimFinding[];
+  /** Objects whose kind or API version the cluster no longer serves, as samples. */
+  readonly unserved?: readonly string[];
   /** The errors that the backup itself reports. */
   readonly errors: readonly string[];
   readonly volumes: ReadResult<readonly SavedVolume[]>;

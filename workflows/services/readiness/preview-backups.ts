@@ -121,7 +121,8 @@ async function planRestore(
   const plan = await tryRead(() =>
     previewWithFacts(restoreOfStandIn, input, context, ({ velero }) => {
       const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = velero?.survey ?? {};
-      surveys.push({ empty, findings, errors });
+      const unserved = velero?.survey?.samples.unserved ?? [];
+      surveys.push({ empty, findings, errors, ...(unserved.length > 0 && { unserved }) });
     }),
   );
   return { plan, ...(surveys[0] ?? { empty: [], findings: [], errors: [] }) };

@@ -39,6 +39,11 @@ it('a cluster where everything is well is ready, with all points and no reason',
     ]);
 });
 
+it('an error in one namespace of a backup lowers no other namespace', () => {
+  const found = evaluateReadiness('prod', { ...facts, ...withBackup({ errors: ['staging: a hook failed'] }) }, now);
+  expect(found.targets.filter(({ readiness }) => readiness !== 'ready').map(({ name }) => name)).toEqual(['staging']);
+});
+
 describe('each gap lowers the score and is named', () => {
   const day = 24 * 3_600 * 1_000;
   it.each<[string, Partial<ReadinessFacts>, Readiness, string, RegExp]>([
@@ -79,8 +84,13 @@ describe('each gap lowers the score and is named', () => {
     ['there is no backup', withStanding({ backups: [] }), 'not-ready', 'namespace production', /no completed backup/],
     [
       'a backup only says that it is there',
-      withStanding({ backups: [backup('new', { phase: 'PartiallyFailed' })] }),
+      withStanding({ backups: [backup('new', { phase: 'Failed' })] }),
       ...(['not-ready', 'namespace production', /no completed backup/] as const),
+    ],
+    [
+      'the cluster no longer serves an API version of a backup',
+      withBackup({ unserved: ['Widget production/a (example.com/v1alpha1)'] }),
+      ...(['partly', 'namespace production', /no longer serves .*v1alpha1/] as const),
     ],
     ['backups were not looked into', withBackups({ backups: [] }), 'not-ready', 'namespace staging', /too many/],
     [
