@@ -131,8 +131,11 @@ export const routes: readonly ConsoleRoute[] = [
       const kept = parts.sessions.unseal(session, form.get('kept')) as DryRunInput | null;
       if (form.has('kept') && kept?.slug !== slug)
         throw new RekindleError('form-foreign', 'this page belongs to another session');
-      const input =
-        kept?.input ?? parseFormInput(listFormFields(schema, Object.keys(parts.api.inventory.clusters)), form);
+      const input = kept?.input ?? {
+        ...parseFormInput(listFormFields(schema, Object.keys(parts.api.inventory.clusters)), form),
+        // A form can ask for an approval, but cannot waive one.
+        ...(form.get('input.approval') === 'required' && { approval: 'required' }),
+      };
       const dryRun = kept === null;
       const key = form.get('key') ?? '';
       const { workflowId = '' } = await callOperation(asked, `start-${slug}`, { body: { ...input, dryRun }, key });

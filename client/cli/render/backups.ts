@@ -1,5 +1,5 @@
 import { backupTools, snapshotMakers } from '../../../contracts/backup-tools.ts';
-import { duration, plural } from '../../../lib/text.ts';
+import { duration, formatTime, plural } from '../../../lib/text.ts';
 import {
   type ClusterBackups,
   pointKinds,
@@ -66,7 +66,7 @@ function exposedLines({ exposed, exposedOmitted, claims }: ClusterBackups, style
 function rowOf(point: RestorePoint): string[] {
   const { kind, maker, claim, namespaces, name, takenAt, ageSeconds, sizeBytes, usable, because, provedAt } = point;
   return [
-    takenAt === null ? 'unknown' : formatMinute(takenAt),
+    takenAt === null ? 'unknown' : formatTime(takenAt),
     ageSeconds === null ? '' : duration(ageSeconds),
     maker === null ? pointKinds[kind] : `${pointKinds[kind]} (${snapshotMakers[maker]})`,
     claim ?? (namespaces.join(' ') || 'unknown'),

@@ -6,7 +6,7 @@ import { badge, list, warning } from '../../../client/reports/html/page.ts';
 import { label, subdomain } from '../../../contracts/name-schemas.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatTime, plural } from '../../../lib/text.ts';
 import {
   type ClusterBackups,
   pointKinds,
@@ -233,23 +233,31 @@ function pointRow(viewer: Viewer, selection: Selection, point: RestorePoint, ind
   const time =
     takenAt === null
       ? html`<strong>Time unknown</strong>`
-      : html`<strong>${formatMinute(takenAt)} UTC</strong> <span class="quiet small">${relativeTime(takenAt, now)}</span>`;
+      : html`<strong>${formatTime(takenAt)}</strong> <span class="quiet small">${relativeTime(takenAt, now)}</span>`;
   const of = claim === null || selection.pvc !== undefined ? '' : ` of PVC ${claim}`;
   return html`<li id="point-${index}"><div>${time} ${badges.map((one) => html`${one} `)}<p class="quiet small">${describeTool(point)} <code>${name}</code>${of}${because === null ? '' : html`: ${withCode(because)}`}</p></div>${dryRunForm(viewer, selection, point)}</li>\n`;
 }
 
 /** Posts to the start form's route, so the same role check and audit log apply. */
 function dryRunForm({ caller, csrf }: Viewer, { cluster, namespace = '' }: Selection, point: RestorePoint): Shown {
-  const { claim, takenAt, usable } = point;
+  const { kind, name, claim, takenAt, usable } = point;
   const scenario = claim === null ? 'namespace-restore' : 'volume-rebind';
   if (!usable || takenAt === null || !hasRole(caller, 'operator', { scenario, clusters: [cluster] })) return '';
-  // Neither scenario reads the copies of a backup policy, so `asOf` would select another point.
+  // Neither scenario reads the copies of a backup policy.
   if (point.offsite !== undefined)
     return html`<a class="button small" href="${pathWith('/start/cross-cluster-restore', { fromCluster: cluster })}">Restore elsewhere</a>`;
+  // The name selects the point, because another one may have the same time.
+  const source = kind === 'ebs-snapshot' || kind === 'volume-snapshot' ? 'snapshotId' : 'backup';
   const input =
     claim === null
-      ? { namespaces: namespace, backup: 'latest' }
-      : { namespace, pvc: claim.slice(claim.indexOf('/') + 1) };
-  const fields = Object.entries({ cluster, ...input, asOf: takenAt }).map(([name, value]) => [`input.${name}`, value]);
-  return html`<form method="post" action="/start/${scenario}">${hiddenFields({ csrf, key: randomUUID(), ...Object.fromEntries(fields) })}<button class="small">Dry run<span class="unseen"> of ${scenario} as of ${formatMinute(takenAt)} UTC</span></button></form>`;
+      ? { namespaces: namespace, backup: name, asOf: takenAt }
+      : {
+          namespace,
+          pvc: claim.slice(claim.indexOf('/') + 1),
+          [source]: name.slice(name.indexOf('/') + 1),
+          force: 'yes',
+          approval: 'required',
+        };
+  const fields = Object.entries({ cluster, ...input }).map(([field, value]) => [`input.${field}`, value]);
+  return html`<form method="post" action="/start/${scenario}">${hiddenFields({ csrf, key: randomUUID(), ...Object.fromEntries(fields) })}<button class="small">Dry run<span class="unseen"> of ${scenario} as of ${formatTime(takenAt)}</span></button></form>`;
 }

@@ -41,19 +41,23 @@ it('lets neither an unusable point nor the copy of one PVC close a gap of the na
 });
 
 it.each([
-  ['volume-rebind', 'shop/data', { namespace: 'shop', pvc: 'data' }],
-  ['namespace-restore', null, { namespaces: ['shop'], backup: 'latest' }],
-])('starts a dry run of %s with the time of the chosen point', async (slug, claim, input) => {
-  const point = pointOf(day, { claim });
+  [
+    'volume-rebind',
+    'ebs-snapshot',
+    'snap-01',
+    'shop/data',
+    { pvc: 'data', snapshotId: 'snap-01', approval: 'required' },
+  ],
+  ['volume-rebind', 'volume-snapshot', 'shop/daily', 'shop/data', { pvc: 'data', snapshotId: 'daily', force: true }],
+  ['namespace-restore', 'velero-backup', 'nightly', null, { namespaces: ['shop'], backup: 'nightly' }],
+] as const)('starts a dry run of %s from the very %s that was clicked', async (slug, kind, name, claim, input) => {
+  const point = pointOf(day, { kind, name, claim });
   const { open, send, logIn, done } = browserOf({ backups: async () => backupsOf([point]) });
   await logIn('operator');
   const [, action = '', form = ''] = /action="(\/start[^"]+)">(.*?)<\/form>/.exec((await open(path)).body) ?? [];
   const fields = [...form.matchAll(/name="([^"]+)" value="([^"]*)"/g)].map(([, name, value]) => [name, value]);
   expect((await send(action, Object.fromEntries(fields))).statusCode).toBe(303);
-  expect((done.at(-1) as unknown[]).slice(3, 5)).toMatchObject([
-    { slug },
-    { ...input, cluster: 'prod', asOf: point.takenAt, dryRun: true },
-  ]);
+  expect((done.at(-1) as unknown[]).slice(3, 5)).toMatchObject([{ slug }, { ...input, cluster: 'prod', dryRun: true }]);
 });
 
 it.each([
