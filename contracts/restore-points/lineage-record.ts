@@ -101,22 +101,37 @@ function findVolume({ spec }: Pick<Annotated, 'spec'>): string | undefined {
   return typeof handle === 'string' ? (parseVolumeHandle(handle)?.volumeId ?? handle) : undefined;
 }
 
+function findRecord(objects: readonly (Annotated | undefined)[]): ParsedLineage & { readonly object?: Annotated } {
+  const object = objects.find((one) => one?.metadata.annotations?.[marks.lineage] !== undefined);
+  if (object === undefined) return {};
+  const { name, annotations } = object.metadata;
+  return { object, ...parseLineage(annotations?.[marks.lineage], `${object.kind} ${name}`) };
+}
+
+/** A recovery saves the objects that it replaces with the record that their successors get. */
+export function readSavedLineage(definitions: readonly Annotated[]): ParsedLineage {
+  const { object: _object, ...parsed } = findRecord(definitions);
+  return parsed;
+}
+
 /**
  * The record on the first of the objects that has one. A restored object brings along the record of its saved volume.
  * What that record abandoned still holds, but its source is not that of the new volume.
  */
 export function readLineage(objects: readonly (Annotated | undefined)[]): ParsedLineage {
-  const object = objects.find((one) => one?.metadata.annotations?.[marks.lineage] !== undefined);
-  if (object === undefined) return {};
-  const { name, annotations, labels } = object.metadata;
-  const parsed = parseLineage(annotations?.[marks.lineage], `${object.kind} ${name}`);
+  const { object, ...parsed } = findRecord(objects);
   const { lineage } = parsed;
-  if (lineage === undefined || findVolume(object) === undefined) return parsed;
+  const volume = object && findVolume(object);
+  if (lineage === undefined || volume === undefined) return parsed;
+  // An operator who applies a saved PV again takes back the recovery that abandoned its volume.
+  const abandoned = lineage.abandoned.filter((entry) => entry.volume !== volume);
   const isOwn =
     lineage.volume === undefined
-      ? labels?.['velero.io/backup-name'] === undefined
-      : lineage.volume === findVolume(object);
-  return isOwn ? parsed : { lineage: { ...lineage, restoredFrom: null, pending: [] } };
+      ? object?.metadata.labels?.['velero.io/backup-name'] === undefined
+      : lineage.volume === volume;
+  return isOwn && abandoned.length === lineage.abandoned.length
+    ? parsed
+    : { lineage: { ...lineage, abandoned, restoredFrom: null, pending: [] } };
 }
 
 export function withLineage<T extends { readonly metadata: object; readonly spec?: unknown }>(

@@ -65,6 +65,8 @@ export interface ClaimDataSurvey<NewVolume> {
   readonly sources: readonly string[];
   readonly mismatched: readonly MismatchedClaim[];
   readonly mismatchedCount: number;
+  /** Naming the backup would pass over a better snapshot of a mismatched PVC. */
+  readonly needsLatest?: true;
   /** PVCs with a reserved PV, and a SHA-256 of which PV and volume each gets. */
   readonly reserved: { readonly count: number; readonly sha256: string };
   readonly retainedCount: number;

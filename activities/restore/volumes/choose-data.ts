@@ -1,5 +1,7 @@
 /** Decides which data one PVC gets. */
 
+import { isAbandoned } from '../../../contracts/restore-points/lineage.ts';
+import { fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
@@ -160,7 +162,12 @@ async function judgeBoundVolume(
   volume: PersistentVolume,
   { ebs }: LiveStorage,
 ): Promise<'holds' | 'older' | 'other'> {
-  const point = history?.point ?? null;
+  const { point = null, abandoned = [] } = history ?? {};
+  if (!isInPlace && point !== null && abandoned.length > 0 && !isAbandoned(point, abandoned)) {
+    // The original was rolled back after this copy was made.
+    const [source] = await ebs.listSources(volume);
+    if (source?.snapshot && isAbandoned(fromEbsSnapshot(source.snapshot), abandoned)) return 'other';
+  }
   const found = point === null ? 'holds' : await compareWithPoint(claim, volume, point, ebs);
   const isRelated = async () =>
     (await descendsFrom(volume, saved, ebs)) || isFilledByRestore(claim, volume, saved, ebs);

@@ -69,7 +69,7 @@ function chooseForSet(
     };
   });
   const { choices, skewMs } = selectRestorePoints(histories);
-  return set.map(({ path, saved, abandoned, isUnread }, index) => {
+  return set.map(({ path, saved, abandoned, laterVolumes = [], isUnread, isUnconfirmed }, index) => {
     const history = histories[index] ?? { candidates: [], abandoned: [] };
     const point = (prefersNewest ? choices[index]?.chosen : null) ?? saved;
     const isOther = point !== saved;
@@ -82,6 +82,9 @@ function chooseForSet(
     const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
     const doubts = [
       ...(prefersNewest ? givenUp : []),
+      ...(prefersNewest && isUnconfirmed && history.abandoned.length > 0
+        ? ['only saved definitions record the last recovery that replaced its volume, so check that it was completed']
+        : []),
       ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
       ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
         ? [
@@ -94,7 +97,7 @@ function chooseForSet(
       ...(prefersNewest ? doubts : givenUp),
       ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
     ];
-    const newerVolumes = newer.flatMap(({ volume, doubt }) => (volume === null || doubt ? [] : volume));
+    const newerVolumes = newer.flatMap(({ volume }) => volume ?? []);
     return [
       path,
       {
@@ -102,7 +105,7 @@ function chooseForSet(
         isOther,
         reason: point && isOther ? explainOther(point, saved) : null,
         abandoned,
-        newerVolumes,
+        newerVolumes: [...newerVolumes, ...laterVolumes],
         warnings,
         doubts: [...lines.doubts, ...doubts],
       },

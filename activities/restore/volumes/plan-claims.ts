@@ -25,8 +25,9 @@ import { chooseSnapshots, type PvcInBackup } from './choose-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, getHandle, originalNameAnnotation, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
+import { findSavedRecords } from './saved-lineage.ts';
 import { BinContents, describeUnread, type StorageWithBin } from './undelete.ts';
-import { readVolumeHistories } from './volume-history.ts';
+import { readVolumeHistories, withSavedLineage } from './volume-history.ts';
 import {
   findRestoredAttributes,
   findTaggedName,
@@ -207,6 +208,7 @@ export class ClaimPlan {
         .slice(0, maxListed)
         .map(({ claim, description, remedy = 'none' }) => ({ claim, detail: description, remedy })),
       mismatchedCount: mismatched.length,
+      ...(mismatched.some(({ history }) => history?.isOther || history?.doubts.length) && { needsLatest: true }),
       reserved: { count: reserved.length, sha256: createHash('sha256').update(bindings).digest('hex') },
       retainedCount: reserved.filter(({ data }) => data.source === 'retained').length,
       replacements: reserved.flatMap((one) => this.#planReplacement(one) ?? []),
@@ -339,11 +341,14 @@ async function compareSnapshots(
     input.isOtherAccount || input.isOffsite
       ? []
       : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf });
+  const records = isOwnBackup ? await findSavedRecords(deps, input, savedClaims) : [];
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
   const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
-  const pvcs = savedClaims.map(({ claim, volume, method }, index): PvcInBackup => {
-    const history = histories[index] ?? { candidates: [], abandoned: [] };
+  const pvcs = savedClaims.map((saved, index): PvcInBackup => {
+    const { claim, volume, method } = saved;
+    const known = histories[index] ?? { candidates: [], abandoned: [] };
+    const history = withSavedLineage(known, records[index] ?? [], saved, savedAt);
     const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? '')) ?? backup;
     const time = history.candidates.find((one) => one.id === id)?.time ?? savedAt ?? epoch;
     const why = method === 'file-system' ? "Velero would write the backup's files over it" : obstacle;

@@ -9,7 +9,7 @@ import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Snapshot } from '../../aws/ec2/port.ts';
 import { claimTags } from '../../aws/ec2/tags.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
-import type { SavedClaim } from './lineage.ts';
+import { getHandle, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
 
 /** A PVC may have hundreds of snapshots. Only those of one batch are in memory with their tags. */
@@ -20,7 +20,11 @@ const snapshotsPerPvc = 50;
 export interface VolumeHistory {
   /** The snapshots of the saved volume, and of the other volumes that the PVC had. */
   readonly candidates: readonly Candidate[];
+  /** The volumes that have snapshots from after `asOf`. */
+  readonly laterVolumes?: readonly string[];
   readonly abandoned: readonly AbandonedData[];
+  /** Only saved definitions record the last rollback. They are written before it, and it may have been cancelled. */
+  readonly isUnconfirmed?: true;
   /** EC2 did not answer, so newer snapshots may exist. */
   readonly isUnread?: true;
 }
@@ -46,6 +50,21 @@ export async function readVolumeHistories(
   for (let from = 0; from < claims.length; from += pvcsPerSearch)
     histories.push(...(await readBatch(claims.slice(from, from + pvcsPerSearch), live, origin)));
   return histories;
+}
+
+/** Adds a record that the cluster and EC2 no longer have. */
+export function withSavedLineage(
+  history: VolumeHistory,
+  saved: readonly AbandonedData[],
+  { volume }: SavedClaim,
+  backupTime: string | null,
+): VolumeHistory {
+  // A later backup of a volume shows that its rollback was cancelled.
+  const isCancelled = saved.some(
+    (entry) => volume && entry.volume === getHandle(volume) && Date.parse(entry.until) < Date.parse(backupTime ?? ''),
+  );
+  const isNewest = findNewestRecord([history.abandoned, saved]) === saved;
+  return isNewest && !isCancelled ? { ...history, abandoned: saved, isUnconfirmed: true } : history;
 }
 
 async function readBatch(
@@ -96,10 +115,12 @@ async function readBatch(
     ]);
     const candidates = [...all]
       .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
-      .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)))
-      .filter(({ time }) => origin.asOf === undefined || time <= origin.asOf);
+      .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
+    const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
+    const later = candidates.flatMap((one) => (isLater(one) && one.volume) || []);
     return {
-      candidates: sortNewestFirst(candidates).slice(0, snapshotsPerPvc),
+      candidates: sortNewestFirst(candidates.filter((one) => !isLater(one))).slice(0, snapshotsPerPvc),
+      laterVolumes: [...new Set(later)],
       abandoned,
       ...((volumes === undefined || snapshots === undefined) && { isUnread: true }),
     };

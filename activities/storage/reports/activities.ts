@@ -121,7 +121,7 @@ const maxSavesRead = 200;
  * Picks the newest save that is authentic and has all preferred kinds; else one with those kinds, an authentic one, or
  * any.
  */
-async function findDefinitions(
+export async function findDefinitions(
   regions: S3Regions,
   keys: KeyRing | null,
   input: ReadDefinitionsInput,

@@ -100,12 +100,12 @@ describe('a claim that was deleted', () => {
     expect((await ground.claim(namespace, claim.name))?.metadata?.uid).toBe(empty?.metadata?.uid);
     expect(await ground.rows(database)).toEqual(database.table);
 
-    // From now on the only snapshot is one of an earlier claim of this name: nobody but a person can say that it will do.
+    // The snapshot is older than the PVC, but the lineage shows that the PVC's data came from it.
     await ground.loseVolume(namespace, claim.name);
     const { result, report } = await ground.recover({ namespace, pvc: claim.name, dryRun: true });
     expect(result.status).toBe('planned');
-    expect(report.plan?.approvalBecause).toContain(`${claim.snapshot} was started at`);
-    expect(report.plan?.approvalBecause).toContain('an earlier PVC of this name');
+    expect(report.plan?.summary).toContain(claim.snapshot);
+    expect(report.plan?.approvalBecause).toBeUndefined();
   });
 
   it('is bound to its own volume again when nothing in the cluster names that any more', async () => {

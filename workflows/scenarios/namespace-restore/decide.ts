@@ -43,10 +43,9 @@ export function decide(
     const next = 'Nothing was changed. Follow the advice for each PVC, then re-run the restore.';
     return refuse('precondition-unmet', claimPlan.obstacles.join('; '), next);
   }
-  const { otherSnapshots } = survey.claimData ?? {};
   // A named backup would restore its own snapshots.
   const mismatchedClaims = listMismatchProblems(restart, survey.claimData, () =>
-    otherSnapshots ? 'latest' : survey.backup.name,
+    survey.claimData?.needsLatest ? 'latest' : survey.backup.name,
   );
   const choice = describeAsOfChoice(input, facts, survey, now);
   const skipped = describeSkippedBackups(facts);

@@ -44,7 +44,7 @@ export function createVolumeSteps(
   return [
     ...(work.snapshotTimeoutSeconds === 0 ? [] : [createSnapshotStep(work, memory, context)]),
     createVolumesStep(work, memory, context),
-    createSaveStep(work, context),
+    createSaveStep(work, memory, context),
     createMoveStep(work, memory, context),
   ];
 }
@@ -230,7 +230,8 @@ function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Re
   return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }
 
-function createSaveStep({ cluster, region, zone, moves }: EvacuationPlanData, context: ScenarioContext): Step {
+function createSaveStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
+  const { cluster, region, zone, moves } = work;
   const { recoveryId, workflowId, settings, bucketOutage } = context;
   return {
     id: 'save-definitions',
@@ -243,7 +244,9 @@ function createSaveStep({ cluster, region, zone, moves }: EvacuationPlanData, co
     run: async () => {
       // Saved definitions are stored by namespace and name. PVs are cluster-scoped, so a zone's PVs share one folder.
       const claim = { namespace: 'kube-system', name: `persistentvolumes.${zone}` };
-      const objects = moves.map(({ pv }) => pv as KubernetesDefinition);
+      const restores = listRestorableSets(work, memory).filter((set) => hasVolumes(set, memory));
+      const records = new Map(restores.flat().map((restore) => [restore.move, recordLineage(work, restore)]));
+      const objects = moves.map((move) => withLineage(move.pv, records.get(move)) as KubernetesDefinition);
       const input = { cluster, region, recoveryId, workflowId, bucket: settings.artefactBucket, claim, objects };
       const saved = await saveToBucket(bucketOutage, 'keep the definitions in the workflow history', (isOutageKnown) =>
         saveDefinitions(input, isOutageKnown),

@@ -3,8 +3,10 @@
  * one that no PVC can have used.
  */
 
+import type { KubernetesDefinition } from '../../../../activities/kubernetes/api/objects.ts';
 import { toLineageTags, withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../../lib/text.ts';
+import { saveToBucket } from '../../../engine/bucket-outage.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { reserveVolumes } from '../../../shared/velero/proxies.ts';
@@ -19,6 +21,7 @@ import {
   recreateClaim,
   restorePersistentVolume,
   retainVolume,
+  saveDefinitions,
   swapPersistentVolume,
   waitClaimBound,
   waitWorkloadQuiet,
@@ -90,6 +93,14 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
         const bound = withLineage(volumeObject(object, { volumeId, zone, claimUid: '' }), lineage);
         // Without a uid the claimRef reserves the PV for the next PVC of that name.
         const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
+        if (lineage?.abandoned.length) {
+          // The record must outlive the PV and the new volume.
+          const saved = { ...desired, spec: { ...desired.spec, persistentVolumeReclaimPolicy: formerPolicy } };
+          const input = { ...identity, ...holder, bucket: work.artefactBucket, claim: { namespace, name } };
+          await saveToBucket(context.bucketOutage, 'keep the lineage only on the PV and its volume', (isOutageKnown) =>
+            saveDefinitions({ ...input, objects: [saved as KubernetesDefinition] }, isOutageKnown),
+          );
+        }
         await swapPersistentVolume({ ...identity, oldUid: null, claim: null, desired, formerPolicy });
         return `created PV ${pvName} for EBS volume ${volumeId}`;
       } finally {

@@ -17,6 +17,7 @@ import {
   parseLineageTags,
   type RestorePoint,
   readLineage,
+  readSavedLineage,
 } from '../../../../contracts/restore-points/lineage-record.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listClusterTagNames } from '../ebs/other-volumes.ts';
@@ -44,7 +45,7 @@ export function readLiveLineage({ cluster }: RebindFacts): ParsedLineage {
 }
 
 export function findLineage(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): KnownLineage {
-  const [live, saved] = [readLiveLineage(facts), readLineage(facts.saved as readonly never[])];
+  const [live, saved] = [readLiveLineage(facts), readSavedLineage(facts.saved as readonly never[])];
   const names = listClusterTagNames(admitted, facts);
   const volumes = (facts.volumes?.candidates ?? []).filter(
     ({ clusters }) => clusters.length === 0 || clusters.some((name) => names.includes(name)),

@@ -10,6 +10,7 @@ import {
   ceph,
   cluster,
   clusterSnapshot,
+  definitionOn,
   gone,
   living,
   lost,
@@ -142,7 +143,7 @@ describe('asOf in volume-rebind', () => {
     const after = {
       ...having(taken(50, { volumeId: 'vol-02' }), taken(30), taken(20), taken(10)),
       ec2Volume: { ...alive, volumeId: 'vol-02' },
-      seen: { volume: { ...volume, definition: withLineage(volume.definition, lineage) } },
+      seen: { volume: { ...volume, definition: withLineage(definitionOn('vol-02'), lineage) } },
     };
 
     it.each([
@@ -156,7 +157,7 @@ describe('asOf in volume-rebind', () => {
 
     it('a later loss uses the data of the second rollback', () => {
       const second = proceeding(after, { asOf: at(25) }).work.lineage;
-      const seen = { volume: { ...volume, definition: withLineage(volume.definition, second) } };
+      const seen = { volume: { ...volume, definition: withLineage(definitionOn('vol-03'), second) } };
       expect(sourceOf({ ...after, seen, ec2Volume: { ...lost, volumeId: 'vol-03' } })).toBe('snap-20');
     });
   });

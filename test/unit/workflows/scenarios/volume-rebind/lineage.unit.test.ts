@@ -19,6 +19,7 @@ import {
   claim,
   cluster,
   clusterSnapshot,
+  definitionOn,
   living,
   lost,
   none,
@@ -47,7 +48,7 @@ function taken(snapshotId: string, seconds: number, change: Partial<SnapshotCand
 
 /** A PVC on a lost EBS volume, whose PV has the lineage that `previous` wrote. */
 function onEbs(volumeId: string, candidates: readonly SnapshotCandidate[], previous?: RebindPlanData): RebindFacts {
-  const definition = withLineage(volume.definition, previous?.lineage);
+  const definition = withLineage(definitionOn(volumeId), previous?.lineage);
   return {
     ...usual,
     cluster: { ...cluster, volume: { ...volume, definition } },

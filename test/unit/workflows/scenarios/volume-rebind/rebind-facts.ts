@@ -45,6 +45,10 @@ export const volume: VolumeState = {
     spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-01' }, accessModes: ['ReadWriteOnce'] },
   },
 };
+export const definitionOn = (volumeHandle: string) => ({
+  ...volume.definition,
+  spec: { ...volume.definition.spec, csi: { driver: 'ebs.csi.aws.com', volumeHandle } },
+});
 export const consumer: Consumer = {
   kind: 'StatefulSet',
   namespace: 'production',
