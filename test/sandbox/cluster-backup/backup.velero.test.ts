@@ -9,6 +9,7 @@ import { runTool } from '../../../sandbox/parts/run-tool.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
+import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-backup/contract.ts';
 import type { ClusterBackups } from '../../../workflows/shared/restore-points/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
@@ -63,6 +64,17 @@ describe('a backup by the policy of every night', () => {
       /^backup rekindle-default-.* old; schedule rekindle-default \(17 2 \* \* \*\), on time; 1 PVC, 0 unprotected$/,
     );
   });
+});
+
+it("a policy for one namespace takes no snapshot of another namespace's volume", async ({ onTestFinished }) => {
+  onTestFinished(() => removeNamespace(access, 'unrelated'));
+  const [{ handle: volumeId }] = (await deployDatabase(access, { namespace: 'unrelated', snapshot: 'none' })).claims;
+  const { result, handle } = await run({ policy: 'production' });
+  expect(result).toMatchObject({ status: 'recovered' });
+  const [backup] = await backupsOf(access, handle.firstExecutionRunId);
+  const snapshots = await access.cloud.snapshots({ 'tag:velero.io/backup': backup?.metadata?.name ?? '' });
+  expect(snapshots).toHaveLength(1);
+  expect(snapshots[0]?.VolumeId).not.toBe(volumeId);
 });
 
 it('every phase that this Velero gives a Backup or a Restore is known as an end, or as none yet', async () => {

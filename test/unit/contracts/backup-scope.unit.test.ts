@@ -83,3 +83,14 @@ it.each<[readonly string[], readonly string[], readonly string[] | null, string 
     }
   },
 );
+
+it.each([
+  ['excludes a kind', { includeExcludePolicy: { excludedNamespaceScopedResources: ['secrets'] } }, /secrets/],
+  ['filters the namespace', { namespacedFilterPolicies: [{ namespaces: ['sh*'] }] }, /resource policy selects in sh\*/],
+  ['filters another namespace', { namespacedFilterPolicies: [{ namespaces: ['staging'] }] }, null],
+  ['has only volume rules', { volumePolicies: [] }, null],
+])('a backup whose resource policy %s is judged by that policy', (_title, policy, missing) => {
+  const scope = backupScope({ resourcePolicy: { kind: 'configmap', name: 'p' } }, new Map([['p', policy]]));
+  const found = describeMissingContent(scope, { resources: null, namespaces: ['shop'] });
+  expect(found).toEqual(missing && expect.stringMatching(missing));
+});

@@ -1,0 +1,76 @@
+/** Histories of a real database. REKINDLE_HISTORIES sets the number of generated ones. */
+import fc from 'fast-check';
+import { afterAll, describe, expect, it } from 'vitest';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { readOrders } from '../../../sandbox/seed/orders-table.ts';
+import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
+import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
+import { type Event, histories, runHistory } from '../../worlds/histories/oracle.ts';
+import { createSandboxWorld } from '../../worlds/histories/sandbox-world.ts';
+import { loseNamespace, removeWithVolumes } from '../../worlds/restores/claim-volumes.ts';
+import { openPort, takeBackup } from '../../worlds/restores/restore-world.ts';
+import { restoreGround } from '../namespace-restore/restore-ground.ts';
+import { sharedSandbox } from '../shared-sandbox.ts';
+
+const sandbox = sharedSandbox();
+const ground = restoreGround(sandbox, 'histories');
+const namespaces: string[] = [];
+const nextNamespace = () => namespaces[namespaces.push(ground.named(`history-${namespaces.length}`)) - 1] as string;
+
+afterAll(async () => {
+  for (const port of [ground.port, openPort(sandbox, 'dr')])
+    await Promise.all(namespaces.map((name) => removeWithVolumes(port, name)));
+});
+
+const write: Event = { kind: 'write' };
+const dlm: Event = { kind: 'snapshot', tool: 'dlm' };
+const backup: Event = { kind: 'snapshot', tool: 'velero' };
+const rollback: Event = { kind: 'rollback', by: 'namespace-restore', back: 0 };
+const standby: Event = { kind: 'restore-standby' };
+const generated = fc
+  .sample(histories(7), {
+    seed: Number(process.env.REKINDLE_SEED ?? 1),
+    numRuns: Number(process.env.REKINDLE_HISTORIES ?? 1),
+  })
+  // Restores into one standby cluster wait for each other.
+  .map((events) => events.filter(({ kind }) => kind !== 'restore-standby'));
+
+describe.concurrent('a database', { timeout: 1_500_000 }, () => {
+  it.each<[string, Event[], number[]]>([
+    ['loses its volume after a rollback', [write, rollback, write, dlm, { kind: 'lose-volume' }], [0, 2]],
+    ['has a snapshot that is newer than its backup', [write, dlm, { kind: 'lose-namespace' }], [0, 1]],
+    ['is restored into a standby twice', [standby, write, backup, standby], [0, 1]],
+    ['changes its zone with an intact volume', [write, { kind: 'evacuate' }], [0, 1]],
+  ])('keeps the right rows if it %s', async (_title, events, rows) => {
+    expect(await runHistory(await createSandboxWorld(sandbox, ground, nextNamespace()), events)).toEqual(rows);
+  });
+
+  it("is restored from a backup that failed for another namespace's PVC", async () => {
+    const [namespace, other] = [nextNamespace(), nextNamespace()];
+    const { port } = ground;
+    const { table } = await deployDatabase(ground.access, { namespace, snapshot: 'none' });
+    const shared = { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3' };
+    const csi = { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-00123456789abcdef' };
+    await port.create(kinds.namespace, { metadata: { name: other } });
+    await port.create(kinds.volume, {
+      metadata: { name: other, labels: { 'topology.kubernetes.io/zone': 'us-east-1a' } },
+      spec: { ...shared, csi, capacity: { storage: '1Gi' }, claimRef: { namespace: other, name: 'forgotten' } },
+    });
+    await port.create(kinds.claim, {
+      metadata: { namespace: other, name: 'forgotten' },
+      spec: { ...shared, volumeName: other, resources: { requests: { storage: '1Gi' } } },
+    });
+    await expect.poll(async () => (await port.read(kinds.volume, { name: other }))?.status?.phase).toBe('Bound');
+    expect((await takeBackup(port, namespace, [namespace, other], {}, 300)).phase).toBe('PartiallyFailed');
+    await loseNamespace(port, namespace);
+
+    const { result } = await ground.restore({ backup: 'latest', namespaces: [namespace] });
+
+    expect(result).toMatchObject({ status: 'recovered' });
+    expect(await readOrders(podDatabase(sandbox.context, { cluster: 'prod', namespace, name: 'db-0' }))).toEqual(table);
+  });
+
+  it.each(generated.map((events) => [events]))('keeps the newest writes through %j', async (events) => {
+    await runHistory(await createSandboxWorld(sandbox, ground, nextNamespace()), events);
+  });
+});

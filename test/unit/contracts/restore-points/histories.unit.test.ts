@@ -1,0 +1,26 @@
+import fc from 'fast-check';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
+import { cases, histories, runHistory } from '../../../worlds/histories/oracle.ts';
+
+beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-01-01T00:00:00.250Z') }));
+afterAll(() => void vi.useRealTimers());
+
+describe.each(['lose-volume', 'lose-namespace', 'reinstall', 'evacuate', 'restore-standby'] as const)('%s', (kind) => {
+  it.each(cases)('keeps the right rows if %s', async (_title, events, rows) => {
+    const world = await FakeWorld.create();
+    await runHistory(world, [...events, { kind }, { kind }]);
+    expect(await world.read(kind === 'restore-standby' ? 'standby' : 'prod')).toEqual(rows);
+  });
+});
+
+const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
+
+it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {
+  timeout: 0,
+}, async () => {
+  const property = fc.asyncProperty(histories(16), async (events) => {
+    await runHistory(await FakeWorld.create(), events);
+  });
+  await fc.assert(property, { numRuns, seed: Number(process.env.REKINDLE_SEED ?? 1), includeErrorInReport: true });
+});

@@ -1,0 +1,351 @@
+/**
+ * The product's planners, steps and activities on clusters and an EC2 in memory. The parts of Kubernetes' volume
+ * controllers and of Velero's AWS plugin are played here. The caller fakes `Date`.
+ */
+import { randomUUID } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { gzipSync } from 'node:zlib';
+import { vi } from 'vitest';
+import { createEc2Activities } from '../../../activities/aws/ec2/activities.ts';
+import { createRecycleBinActivities } from '../../../activities/aws/recycle-bin/activities.ts';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { createClaimActivities } from '../../../activities/kubernetes/volumes/activities.ts';
+import { readZoneVolumes, snapshotZoneVolumes } from '../../../activities/kubernetes/zones/snapshots.ts';
+import { summarizeZone } from '../../../activities/kubernetes/zones/survey.ts';
+import { ZoneState } from '../../../activities/kubernetes/zones/zone-state.ts';
+import { createRestoreActivities } from '../../../activities/restore/activities.ts';
+import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
+import { veleroKinds } from '../../../activities/velero/api/objects.ts';
+import { readOnlyContext } from '../../../workflows/engine/scenario.ts';
+import { listClaimDataSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
+import * as restore from '../../../workflows/scenarios/namespace-restore/part.ts';
+import { scenario as rebind } from '../../../workflows/scenarios/volume-rebind/part.ts';
+import { assess as assessZone } from '../../../workflows/scenarios/zone-evacuation/assess.ts';
+import { decide as decideZone } from '../../../workflows/scenarios/zone-evacuation/decide.ts';
+import { createVolumeSteps } from '../../../workflows/scenarios/zone-evacuation/volume-steps.ts';
+import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
+import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
+import { withActivities } from '../../adapters/workflow-context.ts';
+import { health } from '../../unit/workflows/scenarios/cluster-backup/facts.ts';
+import { SavedBackup } from '../restores/saved-backup.ts';
+import { tarballOf } from '../restores/tarball.ts';
+import { runSettings as settings } from '../run-settings.ts';
+import type { Recovery, Scenario, Tool, World } from './oracle.ts';
+
+const pvc = { namespace: 'shop', name: 'data' };
+const zoneLabel = 'topology.kubernetes.io/zone';
+const driver = 'ebs.csi.aws.com';
+const iso = (ms = Date.now()) => new Date(ms).toISOString();
+const kubernetesTime = () => iso().replace(/\.\d+/, '');
+const tick = () => vi.setSystemTime(Date.now() + 600_000);
+
+export class FakeWorld implements World {
+  readonly ec2 = new FakeEc2Region();
+  readonly clusters = { prod: new FakeKubernetes(), standby: new FakeKubernetes() };
+  /** By volume or snapshot ID. */
+  readonly #rows = new Map<string, readonly number[]>();
+  readonly #backups = new Map<string, { claim: object; volume: object; snapshotId: string; tarball: Buffer }>();
+  readonly #activities;
+
+  static async create() {
+    const world = new FakeWorld();
+    await world.#install();
+    return world;
+  }
+
+  private constructor() {
+    for (const cluster of Object.values(this.clusters)) {
+      // Discovery lists only the kinds that have an object.
+      for (const kind of [kinds.claim, kinds.volume, kinds.namespace, kinds.pod])
+        cluster.add(kind, { metadata: { name: 'other', ...(kind.namespaced && { namespace: 'other' }) }, spec: {} });
+      for (const zone of this.ec2.zones) {
+        const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+        cluster.add(kinds.node, { metadata: { name: zone, labels: { [zoneLabel]: zone } }, spec: {}, status });
+      }
+    }
+    this.#activities = this.#createActivities();
+  }
+
+  now = () => Date.now();
+
+  async write(row: number) {
+    tick();
+    this.#rows.set(await this.#volumeId(), [...(await this.read()), row]);
+  }
+
+  async read(cluster: 'prod' | 'standby' = 'prod') {
+    return this.#rows.get(await this.#volumeId(cluster)) ?? [];
+  }
+
+  async snapshot(tool: Tool) {
+    tick();
+    const { claim, volume } = await this.#bound();
+    const live = this.ec2.volumes.get(volume.spec.csi.volumeHandle);
+    const backup = `nightly-${this.#backups.size}`;
+    const tags = {
+      dlm: { ...live.tags, 'aws:dlm:lifecycle-policy-id': 'policy-01' },
+      csi: { ...this.#provisionerTags(volume.metadata.name), CSIVolumeSnapshotName: `snapshot-${randomUUID()}` },
+      untagged: {},
+      velero: { ...live.tags, 'velero.io/backup': backup, 'velero.io/pv': volume.metadata.name },
+    }[tool];
+    const { snapshotId } = this.#snapshotVolume(live.volumeId, tags);
+    if (tool === 'velero') this.#addBackup(backup, claim, volume, snapshotId);
+    if (tool === 'dlm') {
+      vi.setSystemTime(Date.now() + 2_000);
+      for (const other of this.ec2.volumes.values())
+        if (other !== live && other.tags['kubernetes.io/cluster/prod'])
+          this.#snapshotVolume(other.volumeId, other.tags);
+    }
+    tick();
+    return snapshotId;
+  }
+
+  rollBack(by: Scenario, asOf: number) {
+    return by === 'volume-rebind' ? this.#rebind({ asOf: iso(asOf) }) : this.#restore('prod', { asOf: iso(asOf) });
+  }
+
+  async survive(event: Parameters<World['survive']>[0]) {
+    tick();
+    if (event === 'evacuate') return this.#evacuate();
+    if (event === 'restore-standby') return this.#restore('standby');
+    const { volume } = await this.#bound();
+    this.ec2.volumes.delete(volume.spec.csi.volumeHandle);
+    if (event === 'lose-volume') return this.#rebind({});
+    await this.clusters.prod.remove(kinds.claim, pvc);
+    await this.clusters.prod.remove(kinds.volume, volume.metadata);
+    await this.clusters.prod.remove(kinds.namespace, { name: pvc.namespace });
+    await this.#bind();
+    if (event === 'reinstall') await this.#install();
+    return this.#restore('prod');
+  }
+
+  #provisionerTags(pvName: string) {
+    return {
+      'ebs.csi.aws.com/cluster': 'true',
+      'kubernetes.io/cluster/prod': 'owned',
+      'kubernetes.io/created-for/pvc/namespace': pvc.namespace,
+      'kubernetes.io/created-for/pvc/name': pvc.name,
+      'kubernetes.io/created-for/pv/name': pvName,
+    };
+  }
+
+  async #install() {
+    tick();
+    const name = `pvc-${randomUUID()}`;
+    const { volumeId, zone } = this.ec2.addVolume({
+      createdAt: iso(),
+      tags: { ...this.#provisionerTags(name), CSIVolumeName: name },
+    });
+    const shared = { accessModes: ['ReadWriteOnce'], storageClassName: '', volumeMode: 'Filesystem' };
+    const matchExpressions = [{ key: zoneLabel, operator: 'In', values: [zone] }];
+    this.#add('prod', kinds.namespace, { metadata: { name: pvc.namespace } });
+    this.#add('prod', kinds.volume, {
+      metadata: { name },
+      spec: {
+        ...{ ...shared, capacity: { storage: '1Gi' }, persistentVolumeReclaimPolicy: 'Delete', claimRef: pvc },
+        csi: { driver, volumeHandle: volumeId, fsType: 'ext4' },
+        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+      },
+    });
+    const resources = { requests: { storage: '1Gi' } };
+    this.#add('prod', kinds.claim, { metadata: pvc, spec: { ...shared, resources, volumeName: name } });
+    await this.#bind();
+  }
+
+  #add(cluster: string, kind, object) {
+    const metadata = { ...object.metadata, creationTimestamp: kubernetesTime() };
+    return this.clusters[cluster].add(kind, { ...object, metadata });
+  }
+
+  /** The PV controller. */
+  async #bind(name = 'prod') {
+    const cluster = this.clusters[name];
+    const claim = await cluster.read(kinds.claim, pvc);
+    if (claim !== null) cluster.edit(kinds.claim, pvc, { status: { phase: 'Bound', capacity: { storage: '1Gi' } } });
+    for (const { metadata, spec } of await cluster.list(kinds.volume)) {
+      if (metadata.name === claim?.spec.volumeName) {
+        const claimRef = { ...pvc, uid: claim.metadata.uid };
+        cluster.edit(kinds.volume, metadata, { spec: { claimRef }, status: { phase: 'Bound' } });
+      } else cluster.edit(kinds.volume, metadata, { status: { phase: spec.claimRef?.uid ? 'Released' : 'Available' } });
+    }
+  }
+
+  async #bound(cluster = 'prod') {
+    const claim = await this.clusters[cluster].read(kinds.claim, pvc);
+    return { claim, volume: await this.clusters[cluster].read(kinds.volume, { name: claim.spec.volumeName }) };
+  }
+
+  async #volumeId(cluster = 'prod'): Promise<string> {
+    return (await this.#bound(cluster)).volume.spec.csi.volumeHandle;
+  }
+
+  #snapshotVolume(volumeId: string, tags) {
+    const snapshot = this.ec2.addSnapshot({ volumeId, tags, startedAt: iso() });
+    this.#rows.set(snapshot.snapshotId, this.#rows.get(volumeId) ?? []);
+    return snapshot;
+  }
+
+  #addBackup(name: string, claim, volume, snapshotId: string) {
+    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: pvc.namespace } };
+    const files = Object.entries({
+      'resources/namespaces/cluster/shop.json': namespace,
+      'resources/persistentvolumeclaims/namespaces/shop/data.json': claim,
+      [`resources/persistentvolumes/cluster/${volume.metadata.name}.json`]: volume,
+    });
+    const tarball = tarballOf(files.map(([path, object]) => ({ path, content: JSON.stringify(object) })));
+    this.#backups.set(name, { claim, volume, snapshotId, tarball });
+    const status = { phase: 'Completed', startTimestamp: kubernetesTime(), completionTimestamp: kubernetesTime() };
+    for (const [cluster, storageLocation] of Object.entries({ prod: 'default', standby: 'rekindle-from-prod' })) {
+      const spec = { includedNamespaces: [pvc.namespace], storageLocation };
+      this.#add(cluster, veleroKinds.backup, { metadata: { namespace: 'velero', name }, spec, status });
+    }
+  }
+
+  #download(url: string): Buffer {
+    const [kind, name] = url.split('/');
+    const { tarball, volume, snapshotId } = this.#backups.get(name);
+    if (kind === 'BackupContents') return tarball;
+    const info = {
+      ...{ pvName: volume.metadata.name, pvcNamespace: pvc.namespace, pvcName: pvc.name },
+      ...{ backupMethod: 'NativeSnapshot', result: 'succeeded' },
+      nativeSnapshotInfo: { snapshotHandle: snapshotId, volumeType: 'gp3', volumeAZ: 'us-east-1a' },
+    };
+    return gzipSync(JSON.stringify(kind === 'BackupVolumeInfos' ? [info] : {}));
+  }
+
+  #createActivities() {
+    const { ec2 } = this;
+    const { deps, pace: waiting } = new SavedBackup();
+    const open = (name: string) => this.clusters[name];
+    const clusters = { cluster: open, bulk: open };
+    const answerDownloads = async () => {
+      for (const cluster of Object.values(this.clusters))
+        for (const { metadata, spec } of await cluster.list(veleroKinds.downloadRequest)) {
+          const status = { phase: 'Processed', downloadURL: `${spec.target.kind}/${spec.target.name}` };
+          cluster.edit(veleroKinds.downloadRequest, metadata, { status });
+        }
+    };
+    const pace = {
+      now: Date.now,
+      began: Date.now,
+      sleep: answerDownloads,
+      signal: () => waiting.signal(),
+      report() {},
+    };
+    const createVolume = ec2.createVolume.bind(ec2);
+    ec2.createVolume = async (request) => {
+      const volume = { ...(await createVolume(request)), createdAt: iso() };
+      ec2.volumes.set(volume.volumeId, volume);
+      this.#rows.set(volume.volumeId, this.#rows.get(request.snapshotId));
+      return volume;
+    };
+    ec2.createSnapshot = async (volumeId, tags) => this.#snapshotVolume(volumeId, tags);
+    const bins = { region: () => ({ listVolumes: async () => [], listSnapshots: async () => [] }) };
+    const files = { open: async (url: string) => Readable.from([this.#download(url)]) };
+    const [location] = health.locations;
+    const putVolume = async (cluster: string, desired) => {
+      this.#add(cluster, kinds.volume, desired);
+      await this.#bind(cluster);
+      return { name: desired.metadata.name };
+    };
+    return {
+      ...createEc2Activities({ regions: ec2.regions, pace }),
+      ...createRecycleBinActivities({ bins, ec2: ec2.regions, pace }),
+      ...createClaimActivities({ clusters, pace }),
+      ...createS3Activities({ regions: deps.regions, pace }),
+      ...createRestoreActivities({ ...deps, clusters, files, pace, ec2: ec2.regions, awsClusterName: (name) => name }),
+      readVeleroSettings: async () => ({ veleroNamespace: 'velero', priorities: [], criticalNamespaces: [] }),
+      readVeleroHealth: async () => ({ ...health, locations: [location, { ...location, name: 'rekindle-from-prod' }] }),
+      listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
+      findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
+      findFastRestores: async () => [],
+      dryRunChanges: async () => ({ asked: 1, refused: [], unanswered: [] }),
+      waitWorkloadQuiet: async () => ({}),
+      swapPersistentVolume: ({ cluster, desired }) => putVolume(cluster, desired),
+      recreateClaim: async ({ cluster, desired }) => {
+        const { metadata } = this.#add(cluster, kinds.claim, desired);
+        await this.#bind(cluster);
+        return { uid: metadata.uid };
+      },
+      readZoneStatus: async () => ({ zones: [], zonesUnread: null, zonalShift: { kind: 'enabled', shifts: [] } }),
+      surveyZone: async ({ zone }) => {
+        const { claim, volume } = await this.#bound();
+        const objects = { nodes: await open('prod').list(kinds.node), pods: [], claims: [claim], volumes: [volume] };
+        const rest = { workloads: [], storageClasses: [], attributesClasses: { parameters: {} } };
+        return summarizeZone(new ZoneState(zone, objects), rest);
+      },
+      readZoneVolumes: (input) => readZoneVolumes(ec2, input, pace.signal()),
+      snapshotZoneVolumes: (input) => snapshotZoneVolumes(ec2, input, pace),
+      moveZoneVolumes: async ({ moves }) => (await putVolume('prod', moves[0].desired)) && [],
+    };
+  }
+
+  /** Plans, approves, and runs the steps that `listSteps` returns. */
+  #recover({ assess, decide }, given: object, listSteps): Promise<Recovery & { verdict }> {
+    tick();
+    const admitted = { input: { cluster: 'prod', dryRun: false, approval: 'automatic', ...given }, settings };
+    const context = { ...readOnlyContext, recoveryId: randomUUID(), workflowId: 'w', settings, report() {} };
+    const answer = async (name: string, [input]) => {
+      if (this.#activities[name] === undefined) throw new Error(`the fake world has no activity ${name}`);
+      return JSON.parse(JSON.stringify((await this.#activities[name](input)) ?? null));
+    };
+    return withActivities({ answer }, async () => {
+      const facts = await assess(admitted, context);
+      const verdict = decide(admitted, facts, Date.now());
+      const status = { proceed: 'recovered', refuse: JSON.stringify(verdict) }[verdict.kind] ?? verdict.kind;
+      if (verdict.kind !== 'proceed') return { status, approval: '', dataAt: null, verdict };
+      const { approvalBecause: approval = '', recoveryPoint, preconditions } = verdict.draft;
+      const unmet = preconditions.filter(({ blocking, met }) => blocking && !met);
+      if (unmet.length > 0) return { status: JSON.stringify(unmet), approval, dataAt: null, verdict };
+      const dataAt = recoveryPoint.seconds === null ? null : Date.now() - recoveryPoint.seconds * 1000;
+      for (const step of listSteps(verdict.work, context, facts)) await step.run();
+      return { status, approval, dataAt, verdict };
+    });
+  }
+
+  #rebind(options: object) {
+    const input = { namespace: pvc.namespace, pvc: pvc.name, ...options };
+    return this.#recover(rebind, input, (work, context) => rebind.steps(work, rebind.memory(work), context));
+  }
+
+  async #evacuate() {
+    const { zone } = this.ec2.volumes.get(await this.#volumeId());
+    const input = { zone, addCapacity: false, zonalShift: false };
+    const listSteps = (work, context) => createVolumeSteps(work, { pvcs: {} }, context);
+    return this.#recover({ assess: assessZone, decide: decideZone }, input, listSteps);
+  }
+
+  /** Follows the command that a refusal prints. */
+  async #restore(cluster: string, options: object = {}): Promise<Recovery> {
+    const input = { cluster, namespaces: [pvc.namespace], backup: 'latest', ...options };
+    const recovery = await this.#recover(restore, input, (work, context) => [
+      ...listClaimDataSteps(work, restore.scenario.memory(work), context),
+      { run: () => this.#restoreWithVelero(cluster, work.backup) },
+    ]);
+    const { code, next } = recovery.verdict;
+    if (code !== 'pvc-holds-other-data' || 'replaceVolumes' in options) return recovery;
+    return this.#restore(cluster, JSON.parse(/'(\{.*\})'/.exec(next)?.[1] ?? ''));
+  }
+
+  /** The AWS plugin gives the new volume the snapshot's tags, with the cluster's own name. */
+  async #restoreWithVelero(cluster: string, backup: string) {
+    if (!this.clusters[cluster].has(kinds.claim, pvc)) {
+      const { claim, volume, snapshotId } = this.#backups.get(backup);
+      const { 'kubernetes.io/cluster/prod': _source, ...copied } = this.ec2.known.get(snapshotId).tags;
+      const tags = { ...copied, [`kubernetes.io/cluster/${cluster}`]: 'owned' };
+      const zone = volume.spec.nodeAffinity.required.nodeSelectorTerms[0].matchExpressions[0].values[0];
+      const request = { snapshotId, tags, zone, clientToken: randomUUID(), type: 'gp3', sizeGiB: 1 };
+      const { volumeId } = await this.ec2.createVolume(request);
+      const labelled = ({ metadata }) => ({
+        ...metadata,
+        labels: { ...metadata.labels, 'velero.io/backup-name': backup },
+      });
+      const spec = { ...volume.spec, csi: { ...volume.spec.csi, volumeHandle: volumeId } };
+      if (this.clusters[cluster].has(kinds.volume, volume.metadata)) throw new Error('Velero would wait for the PV');
+      this.#add(cluster, kinds.namespace, { metadata: { name: pvc.namespace } });
+      this.#add(cluster, kinds.volume, { metadata: labelled(volume), spec });
+      this.#add(cluster, kinds.claim, { metadata: labelled(claim), spec: claim.spec });
+    }
+    await this.#bind(cluster);
+  }
+}

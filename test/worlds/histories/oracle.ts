@@ -1,0 +1,131 @@
+/** Runs a history of one database, and checks each recovery against the writes that were made. It imports no product code. */
+import fc from 'fast-check';
+import { expect } from 'vitest';
+
+/** DLM copies a volume's tags, and also snapshots the volumes that a recovery has replaced. */
+export type Tool = 'dlm' | 'csi' | 'untagged' | 'velero';
+export type Scenario = 'volume-rebind' | 'namespace-restore';
+
+export type Event =
+  | { readonly kind: 'write' }
+  | { readonly kind: 'snapshot'; readonly tool: Tool }
+  /** To the time after the `back`-th newest snapshot. */
+  | { readonly kind: 'rollback'; readonly by: Scenario; readonly back: number }
+  | { readonly kind: 'lose-volume' | 'lose-namespace' | 'evacuate' | 'restore-standby' }
+  /** The PVC and its volume are deleted, and a new, empty one takes the name. */
+  | { readonly kind: 'reinstall' };
+
+export interface Recovery {
+  /** `recovered`, `nothing-to-do`, or the refusal. */
+  readonly status: string;
+  /** Why it asked for approval. */
+  readonly approval: string;
+  /** The time of the data according to the plan; null if it states none. */
+  readonly dataAt: number | null;
+}
+
+export interface World {
+  now(): number;
+  write(row: number): Promise<void>;
+  read(cluster?: 'standby'): Promise<readonly number[]>;
+  /** Returns the ID of the live volume's snapshot. */
+  snapshot(tool: Tool): Promise<string>;
+  rollBack(by: Scenario, asOf: number): Promise<Recovery>;
+  /** Each causes the event, and recovers as the product advises. */
+  survive(event: 'lose-volume' | 'lose-namespace' | 'evacuate' | 'restore-standby' | 'reinstall'): Promise<Recovery>;
+}
+
+interface Copy {
+  readonly id: string;
+  readonly tool: Tool;
+  readonly rows: readonly number[];
+  readonly doneAt: number;
+}
+
+const tools = fc.constantFrom<Tool>('dlm', 'csi', 'untagged', 'velero');
+const scenarios = fc.constantFrom<Scenario>('volume-rebind', 'namespace-restore');
+const losses = fc.constantFrom('lose-volume', 'lose-namespace', 'evacuate', 'restore-standby', 'reinstall');
+const event: fc.Arbitrary<Event> = fc.oneof(
+  { weight: 4, arbitrary: fc.constant({ kind: 'write' as const }) },
+  { weight: 4, arbitrary: tools.map((tool) => ({ kind: 'snapshot' as const, tool })) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('rollback' as const), by: scenarios, back: fc.nat(3) }) },
+  { weight: 3, arbitrary: losses.map((kind) => ({ kind })) },
+);
+
+export const histories = (maxLength: number) => fc.array(event, { minLength: 4, maxLength, size: 'max' });
+
+const isPrefix = (rows: readonly number[], of: readonly number[]) => rows.every((row, index) => of[index] === row);
+
+/** Every history begins with one row and a backup. Returns the rows in the end. */
+export async function runHistory(world: World, events: readonly Event[]): Promise<readonly number[]> {
+  const writtenAt: number[] = [];
+  const copies: Copy[] = [];
+  let rows: readonly number[] = [];
+
+  /** `wanted`: the application's rows at the time to recover. `sources`: the copies that the scenario can know of. */
+  async function check(recovery: Recovery, wanted: readonly number[], sources: readonly Copy[], cluster?: 'standby') {
+    expect(recovery.status).toMatch(/^(recovered|nothing-to-do)$/);
+    const found = await world.read(cluster);
+    expect(wanted.slice(0, found.length), 'discarded writes returned').toEqual(found);
+    const newer = sources.filter((copy) => copy.rows.length > found.length && isPrefix(copy.rows, wanted));
+    const isNamed = newer.length === 0 || newer.some(({ id }) => recovery.approval.includes(id));
+    expect(isNamed, `has [${found}], and passed over ${JSON.stringify(newer)}`).toBe(true);
+    const firstLost = wanted[found.length];
+    if (firstLost !== undefined && recovery.dataAt !== null)
+      expect(recovery.dataAt, 'the reported data loss is too low').toBeLessThanOrEqual(writtenAt[firstLost] ?? 0);
+    return found;
+  }
+
+  for (const one of [{ kind: 'write' }, { kind: 'snapshot', tool: 'velero' }, ...events] as const) {
+    // Nothing links an untagged snapshot to a PVC once its volume and PV are gone.
+    const tagged = copies.filter(({ tool }) => tool !== 'untagged');
+    if (one.kind === 'write') {
+      rows = [...rows, writtenAt.length];
+      await world.write(writtenAt.length);
+      writtenAt.push(world.now());
+    } else if (one.kind === 'snapshot') {
+      copies.push({ id: await world.snapshot(one.tool), tool: one.tool, rows, doneAt: world.now() });
+    } else if (one.kind === 'rollback') {
+      const known = one.by === 'volume-rebind' ? tagged : copies.filter(({ tool }) => tool === 'velero');
+      const target = known.at(-1 - (one.back % known.length)) as Copy;
+      rows = await check(await world.rollBack(one.by, target.doneAt), target.rows, [target]);
+    } else if (one.kind === 'restore-standby') {
+      await check(await world.survive(one.kind), rows, tagged, 'standby');
+    } else {
+      const live = { id: 'the live volume', tool: 'dlm', rows, doneAt: 0 } as const;
+      rows = await check(await world.survive(one.kind), rows, one.kind === 'evacuate' ? [live] : tagged);
+    }
+  }
+  return rows;
+}
+
+const write: Event = { kind: 'write' };
+const snapshot = (tool: Tool): Event => ({ kind: 'snapshot', tool });
+const rollback = (by: Scenario, back: number): Event => ({ kind: 'rollback', by, back });
+
+/** What happened before a loss, and the rows that must survive it. Row 0 is in the first backup. */
+export const cases: readonly [string, readonly Event[], readonly number[]][] = [
+  ['DLM has a snapshot that is newer than the backup', [write, snapshot('dlm')], [0, 1]],
+  ['the CSI driver has one', [write, snapshot('dlm'), write, snapshot('csi')], [0, 1, 2]],
+  ...(['volume-rebind', 'namespace-restore'] as const).flatMap((by): [string, Event[], number[]][] => [
+    [`${by} discarded data that has a backup`, [write, snapshot('velero'), rollback(by, 1)], [0]],
+    [`DLM still snapshots the volume that ${by} replaced`, [write, rollback(by, 0), write, snapshot('dlm')], [0, 2]],
+  ]),
+  [
+    'a rollback was itself rolled back',
+    [write, snapshot('velero'), rollback('namespace-restore', 1), write, snapshot('dlm'), rollback('volume-rebind', 1)],
+    [0, 1],
+  ],
+  [
+    'the standby has data that a rollback discarded',
+    [write, snapshot('dlm'), { kind: 'restore-standby' }, rollback('volume-rebind', 1)],
+    [0],
+  ],
+  ['an evacuation was rolled back', [write, { kind: 'evacuate' }, rollback('namespace-restore', 0)], [0]],
+  [
+    'DLM still snapshots a volume that was evacuated',
+    [{ kind: 'evacuate' }, { kind: 'lose-namespace' }, write, snapshot('dlm')],
+    [0, 1],
+  ],
+  ['the standby has an earlier restore', [{ kind: 'restore-standby' }, write, snapshot('velero')], [0, 1]],
+];

@@ -1,0 +1,118 @@
+/** One PostgreSQL database in the sandbox, with Velero and a worker. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect } from 'vitest';
+import { reportQuery } from '../../../contracts/recovery/messages.ts';
+import { query } from '../../../sandbox/controllers/postgres/wire.ts';
+import type { Sandbox } from '../../../sandbox/sandbox.ts';
+import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
+import { deployDatabase, snapshotVolume } from '../../../sandbox/seed/workloads.ts';
+import * as crossCluster from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import * as restore from '../../../workflows/scenarios/namespace-restore/contract.ts';
+import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
+import type { restoreGround } from '../../sandbox/namespace-restore/restore-ground.ts';
+import { resultOf } from '../recovery-in-namespace.ts';
+import { listVolumesOf, loseNamespace } from '../restores/claim-volumes.ts';
+import { takeBackup } from '../restores/restore-world.ts';
+import type { Recovery, Scenario, Tool, World } from './oracle.ts';
+
+const pvc = 'data-db-0';
+const toTags = (list) => Object.fromEntries((list ?? []).map(({ Key, Value }) => [Key, Value]));
+
+export async function createSandboxWorld(
+  sandbox: Sandbox,
+  ground: ReturnType<typeof restoreGround>,
+  namespace: string,
+): Promise<World> {
+  const { access, port } = ground;
+  const { cloud } = access;
+  const sql = (text: string, cluster = 'prod') =>
+    query(podDatabase(sandbox.context, { cluster, namespace, name: 'db-0' }), text);
+  let backups = 0;
+
+  async function install() {
+    await deployDatabase(access, { namespace, snapshot: 'none', rows: 1 });
+    await sql('CREATE TABLE writes (n integer PRIMARY KEY)');
+  }
+
+  async function findLiveVolume() {
+    const bound = (await listVolumesOf(port, namespace)).find(({ status }) => status?.phase === 'Bound');
+    return cloud.volume(bound.spec.csi.volumeHandle);
+  }
+
+  async function takeSnapshot(volumeId: string, tags: Record<string, string>) {
+    const { SnapshotId: id } = await cloud.createSnapshot(volumeId, '', tags);
+    await expect.poll(async () => (await cloud.snapshots({ 'snapshot-id': id }))[0]?.State).toBe('completed');
+    return id;
+  }
+
+  async function snapshot(tool: Tool): Promise<string> {
+    const { VolumeId: live, Tags } = await findLiveVolume();
+    if (tool === 'csi') return snapshotVolume(access, namespace, pvc, live);
+    if (tool === 'untagged') return takeSnapshot(live, {});
+    if (tool === 'velero') {
+      const name = `${namespace}-${++backups}`;
+      expect((await takeBackup(port, name, [namespace], {}, 300)).phase).toBe('Completed');
+      const find = async () => (await cloud.snapshots({ 'tag:velero.io/backup': name }))[0];
+      await expect.poll(async () => (await find())?.State).toBe('completed');
+      return (await find()).SnapshotId;
+    }
+    const id = await takeSnapshot(live, toTags(Tags));
+    const all = await cloud.volumes({ 'tag:kubernetes.io/created-for/pvc/namespace': namespace });
+    for (const { VolumeId, State, Tags: tags } of all)
+      if (VolumeId !== live && State === 'available') await takeSnapshot(VolumeId, toTags(tags));
+    return id;
+  }
+
+  /** Approves, and follows the command that a refusal prints. */
+  async function recover(scenario, given: object): Promise<Recovery> {
+    const input = { cluster: 'prod', approval: 'automatic', ...given };
+    const startedAt = Date.now();
+    const handle = await ground.recoveries.start(scenario.workflowType, scenario.workflowId(input), input);
+    await approveWhenAsked(handle, 400_000);
+    const result = await resultOf(handle, 400_000);
+    const advised = result.status === 'refused' ? /--input '(\{.*\})'/.exec(result.next)?.[1] : undefined;
+    if (advised !== undefined && !('replaceVolumes' in given))
+      return recover(scenario, { cluster: input.cluster, ...JSON.parse(advised) });
+    const { plan } = await handle.query(reportQuery);
+    const seconds = plan?.recoveryPoint.seconds ?? null;
+    return {
+      status: /^(recovered|nothing-to-do)$/.test(result.status) ? result.status : JSON.stringify(result),
+      approval: plan?.approvalBecause ?? '',
+      dataAt: seconds === null ? null : startedAt - seconds * 1000,
+    };
+  }
+
+  const latest = { namespaces: [namespace], backup: 'latest' };
+  await install();
+  return {
+    now: Date.now,
+    write: async (row) => void (await sql(`INSERT INTO writes VALUES (${row})`)),
+    read: async (cluster) => (await sql('SELECT n FROM writes ORDER BY n', cluster && 'dr')).map(([n]) => Number(n)),
+    async snapshot(tool) {
+      // `asOf` and Velero's times have whole seconds.
+      await sleep(1_100);
+      return snapshot(tool);
+    },
+    rollBack(by: Scenario, time) {
+      const asOf = new Date(time).toISOString();
+      return by === 'volume-rebind' ? recover(rebind, { namespace, pvc, asOf }) : recover(restore, { ...latest, asOf });
+    },
+    async survive(event) {
+      if (event === 'restore-standby')
+        return recover(crossCluster, { ...latest, cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' });
+      if (event === 'evacuate') {
+        // An evacuation would fence a zone of the shared sandbox, so only this volume leaves its zone.
+        const zone = (await findLiveVolume()).AvailabilityZone === 'us-east-1a' ? 'us-east-1b' : 'us-east-1a';
+        return recover(rebind, { namespace, pvc, zone, force: true });
+      }
+      if (event === 'lose-volume') {
+        await sandbox.break('volume-deleted', { namespace, pvc });
+        return recover(rebind, { namespace, pvc });
+      }
+      await loseNamespace(port, namespace);
+      if (event === 'reinstall') await install();
+      return recover(restore, latest);
+    },
+  };
+}
