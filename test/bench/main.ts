@@ -1,4 +1,5 @@
 /** `npm run bench -- <slug>`: the ratios of a scenario, into docs/benchmarks.md. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Sandbox, UpOptions } from '../../sandbox/sandbox.ts';
@@ -10,6 +11,7 @@ import { benchEtcdRestore } from './etcd-restore/bench.ts';
 import { benchFiles } from './files/bench.ts';
 import { benchNamespaceRestore } from './namespace-restore/bench.ts';
 import { benchReadiness } from './readiness/bench.ts';
+import { benchRestorePoints } from './restore-points/bench.ts';
 import { benchRto } from './rto/bench.ts';
 import { rtoCases } from './rto/cases.ts';
 import { benchScale } from './scale/bench.ts';
@@ -19,7 +21,7 @@ import { benchSoak } from './soak/bench.ts';
 import { benchVolumeRebind } from './volume-rebind/bench.ts';
 import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 
-const usage = `npm run bench -- rto | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | server | scale | files | temporal-cloud [options]
+const usage = `npm run bench -- rto | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | restore-points | server | scale | files | temporal-cloud [options]
 
 rto:
   --cases C,...      ${Object.keys(rtoCases).join(', ')} (default all); each has its own sandbox
@@ -46,6 +48,8 @@ zone-evacuation:
 
 readiness:
   --sizes N,...      critical namespaces (default 10,100,500); it needs no sandbox
+
+restore-points:      plans for 100 and 1,000 PVCs; it needs no sandbox
 
 server:
   --recoveries N     that Temporal holds (default 500; 0 measures only the console); it needs no sandbox
@@ -149,6 +153,10 @@ async function main(): Promise<number> {
   }
   if (slug === 'readiness') {
     publish(slug, await benchReadiness(values.sizes.split(',').map(Number), new Date()));
+    return 0;
+  }
+  if (slug === 'restore-points') {
+    publish(slug, await benchRestorePoints([100, 1_000]));
     return 0;
   }
   if (slug === 'server') {
