@@ -140,7 +140,7 @@ describe('what happens during a restore by Velero', () => {
 });
 
 describe('a backup that is not whole', () => {
-  it('is not the latest; asked for by name its own errors are problems', async () => {
+  it('is the latest for a namespace that its errors do not concern, and has problems for the other', async () => {
     const partial = ground.named('partial');
     await sandbox.break('backup-partial');
     try {
@@ -149,10 +149,11 @@ describe('a backup that is not whole', () => {
       await sandbox.heal('backup-partial');
     }
     await ground.port.remove(configMapKind, { namespace: shop, name: 'web-settings' });
-    const latest = await ground.restore({ backup: 'latest', namespaces: [shop], dryRun: true });
-    expect(latest.report.plan?.summary).toContain(backup);
-    expect(latest.report.plan?.warnings.join('\n')).toContain(`${partial}: PartiallyFailed`);
-    const { result } = await ground.restore({ backup: partial, namespaces: [shop] });
+    const latest = await ground.restore({ backup: 'latest', namespaces: [shop] });
+    expect(latest.result).toMatchObject({ status: 'recovered' });
+    expect(latest.report.plan?.summary).toContain(partial);
+    await ground.port.remove(configMapKind, { namespace: shop, name: 'web-settings' });
+    const { result } = await ground.restore({ backup: partial, namespaces: ['production', shop] });
     expect(result).toMatchObject({ status: 'partial' });
     const messages = 'problems' in result ? result.problems.map(({ message }) => message).join('\n') : '';
     expect(messages).toContain('SnapshotLimitExceeded');

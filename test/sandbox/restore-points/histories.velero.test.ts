@@ -1,7 +1,9 @@
 /** Histories of a real database. REKINDLE_HISTORIES sets the number of generated ones. */
+
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
@@ -60,7 +62,8 @@ describe.concurrent('a database', { timeout: 1_500_000 }, () => {
       metadata: { namespace: other, name: 'forgotten' },
       spec: { ...shared, volumeName: other, resources: { requests: { storage: '1Gi' } } },
     });
-    await expect.poll(async () => (await port.read(kinds.volume, { name: other }))?.status?.phase).toBe('Bound');
+    const isBound = async () => (await port.read(kinds.volume, { name: other }))?.status?.phase === 'Bound';
+    await waitFor('the forgotten PVC', isBound, { timeoutMs: 60_000 });
     expect((await takeBackup(port, namespace, [namespace, other], {}, 300)).phase).toBe('PartiallyFailed');
     await loseNamespace(port, namespace);
 

@@ -1,8 +1,10 @@
 /** One PostgreSQL database in the sandbox, with Velero and a worker. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase, snapshotVolume } from '../../../sandbox/seed/workloads.ts';
@@ -42,8 +44,12 @@ export async function createSandboxWorld(
 
   async function takeSnapshot(volumeId: string, tags: Record<string, string>) {
     const { SnapshotId: id } = await cloud.createSnapshot(volumeId, '', tags);
-    await expect.poll(async () => (await cloud.snapshots({ 'snapshot-id': id }))[0]?.State).toBe('completed');
-    return id;
+    return waitForSnapshot({ 'snapshot-id': id });
+  }
+
+  function waitForSnapshot(filter: Record<string, string>): Promise<string> {
+    const find = async () => (await cloud.snapshots(filter)).find(({ State }) => State === 'completed')?.SnapshotId;
+    return waitFor('the snapshot', find, { timeoutMs: 120_000, intervalMs: 300 });
   }
 
   async function snapshot(tool: Tool): Promise<string> {
@@ -53,9 +59,7 @@ export async function createSandboxWorld(
     if (tool === 'velero') {
       const name = `${namespace}-${++backups}`;
       expect((await takeBackup(port, name, [namespace], {}, 300)).phase).toBe('Completed');
-      const find = async () => (await cloud.snapshots({ 'tag:velero.io/backup': name }))[0];
-      await expect.poll(async () => (await find())?.State).toBe('completed');
-      return (await find()).SnapshotId;
+      return waitForSnapshot({ 'tag:velero.io/backup': name });
     }
     const id = await takeSnapshot(live, toTags(Tags));
     const all = await cloud.volumes({ 'tag:kubernetes.io/created-for/pvc/namespace': namespace });
