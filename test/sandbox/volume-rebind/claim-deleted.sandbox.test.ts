@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
+import { retainDeleted } from '../../worlds/restores/retention-rules.ts';
+import { sharedSandbox } from '../shared-sandbox.ts';
 import { provedClaims, rebindGround } from './rebind-ground.ts';
 
 const ground = rebindGround('rebind-claim-deleted');
@@ -106,6 +110,26 @@ describe('a claim that was deleted', () => {
     expect(result.status).toBe('planned');
     expect(report.plan?.summary).toContain(claim.snapshot);
     expect(report.plan?.approvalBecause).toBeUndefined();
+  });
+
+  it('and came back empty without a snapshot gets its volume from the Recycle Bin, as advised', async (test) => {
+    const namespace = ground.namespace('reinstalled');
+    const deleteRule = await retainDeleted(sharedSandbox(), namespace, 'EBS_VOLUME');
+    test.onTestFinished(async () => void (await deleteRule()));
+    const database = await deployDatabase(ground.access, { namespace, snapshot: 'none' });
+    const [{ name: pvc, volumeName, handle }] = database.claims;
+    await ground.loseEverything(namespace, pvc, volumeName);
+    await ground.access.api.delete(resources.pods, { namespace, name: 'db-0' });
+    const isBound = async () => (await ground.claim(namespace, pvc))?.status?.phase === 'Bound';
+    await waitFor('the new PVC', isBound, { timeoutMs: 90_000, intervalMs: 300 });
+
+    const { result } = await ground.recover({ namespace, pvc });
+    expect(result).toMatchObject({ status: 'refused', message: expect.stringContaining(handle) });
+    const recovery = await ground.start({ namespace, pvc, force: true, volumeId: handle });
+    await approveWhenAsked(recovery, 180_000);
+
+    expect((await ground.ended(recovery)).result.status).toBe('recovered');
+    expect(await ground.rows(database)).toEqual(database.table);
   });
 
   it('is bound to its own volume again when nothing in the cluster names that any more', async () => {
