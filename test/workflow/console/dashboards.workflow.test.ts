@@ -58,7 +58,7 @@ it('leads from the menu to a dry run of a restore point without JavaScript', asy
   await page.getByRole('link', { name: 'shop/data' }).click();
   await page.getByRole('button', { name: 'Dry run' }).nth(1).click();
   await page.waitForURL(/\/recoveries\//);
-  expect((done.at(-1) as unknown[])[4]).toMatchObject({ pvc: 'data', dryRun: true, asOf: expect.any(String) });
+  expect((done.at(-1) as unknown[])[4]).toMatchObject({ pvc: 'data', dryRun: true, approval: 'required' });
 });
 
 it('shows the result of a background check without a reload', async () => {

@@ -12,7 +12,11 @@ const runs = ['8235c086', '00a51bd0']
 const newReads =
   /^(planRecovery|previewLayer|checkOutcome|probeKubelets|waitSnapshotsSettled|(read|find|list)[A-Z].*)$/;
 /** Release 0.1.0 ran these steps in sequence. */
-const startedWith = { saveDefinitions: ['retainVolume', 'createVolumeFromSnapshot'], raiseCapacity: ['fenceNodes'] };
+const startedWith = {
+  saveDefinitions: ['retainVolume', 'createVolumeFromSnapshot'],
+  retainVolume: ['createVolumeFromSnapshot'],
+  raiseCapacity: ['fenceNodes'],
+};
 
 let code: string;
 beforeAll(async () => {
