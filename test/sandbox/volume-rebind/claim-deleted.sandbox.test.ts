@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
+import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { approveWhenAsked } from '../../matrix/approve.ts';
 import { retainDeleted } from '../../worlds/restores/retention-rules.ts';
@@ -118,10 +119,11 @@ describe('a claim that was deleted', () => {
     test.onTestFinished(async () => void (await deleteRule()));
     const database = await deployDatabase(ground.access, { namespace, snapshot: 'none' });
     const [{ name: pvc, volumeName, handle }] = database.claims;
-    await ground.loseEverything(namespace, pvc, volumeName);
-    await ground.access.api.delete(resources.pods, { namespace, name: 'db-0' });
-    const isBound = async () => (await ground.claim(namespace, pvc))?.status?.phase === 'Bound';
-    await waitFor('the new PVC', isBound, { timeoutMs: 90_000, intervalMs: 300 });
+    await removeNamespace(ground.access, namespace);
+    await waitFor('the end of the PV', async () => (await ground.volume(volumeName)) === undefined, {
+      timeoutMs: 150_000,
+    });
+    await deployDatabase(ground.access, { namespace, snapshot: 'none', rows: 1 });
 
     const { result } = await ground.recover({ namespace, pvc });
     expect(result).toMatchObject({ status: 'refused', message: expect.stringContaining(handle) });
