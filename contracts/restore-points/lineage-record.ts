@@ -123,7 +123,7 @@ export function readLineage(objects: readonly (Annotated | undefined)[]): Parsed
   const { lineage } = parsed;
   const volume = object && findVolume(object);
   if (lineage === undefined || volume === undefined) return parsed;
-  // An operator who applies a saved PV again takes back the recovery that abandoned its volume.
+  // An operator who applies a saved PV again reverts the recovery that abandoned its volume.
   const abandoned = lineage.abandoned.filter((entry) => entry.volume !== volume);
   const isOwn =
     lineage.volume === undefined

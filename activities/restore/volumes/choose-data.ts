@@ -164,7 +164,7 @@ async function judgeBoundVolume(
 ): Promise<'holds' | 'older' | 'other'> {
   const { point = null, abandoned = [] } = history ?? {};
   if (!isInPlace && point !== null && abandoned.length > 0 && !isAbandoned(point, abandoned)) {
-    // The original was rolled back after this copy was made.
+    // The original was rolled back after this copy was restored.
     const [source] = await ebs.listSources(volume);
     if (source?.snapshot && isAbandoned(fromEbsSnapshot(source.snapshot), abandoned)) return 'other';
   }

@@ -2,32 +2,26 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
-import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.ts';
-import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import { type LabelSelector, selects } from '../../kubernetes/api/label-selector.ts';
-import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
+import { selects } from '../../kubernetes/api/label-selector.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import type { BackupMethod, NativeSnapshot, VolumeInfo } from '../../velero/api/volume-infos.ts';
+import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
-import type { LiveKinds } from '../core/live-kinds.ts';
-import type { SavedObject } from '../core/saved-objects.ts';
 import type { BinnedClaimVolume, ClaimReplacement } from '../core/volume-data-contract.ts';
 import { updatePlannedObject } from '../plan/plan-objects.ts';
 import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
-import { chooseData, type DataChoice, reserveSnapshot, type WantedClaim } from './choose-data.ts';
-import { chooseSnapshots, type PvcInBackup } from './choose-snapshots.ts';
+import { chooseData, reserveSnapshot, type WantedClaim } from './choose-data.ts';
+import { compareSnapshots, describeSnapshots, type RecordedChoice, withHistory } from './compare-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
-import { EbsVolumes, getHandle, originalNameAnnotation, type SavedClaim } from './lineage.ts';
+import { EbsVolumes, originalNameAnnotation } from './lineage.ts';
+import { findReservationObstacle, listMissingPermissions } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
-import { findSavedRecords } from './saved-lineage.ts';
-import { BinContents, describeUnread, type StorageWithBin } from './undelete.ts';
-import { readVolumeHistories, withSavedLineage } from './volume-history.ts';
+import { describeUnread, type StorageWithBin } from './undelete.ts';
 import {
   findRestoredAttributes,
   findTaggedName,
@@ -35,6 +29,7 @@ import {
   listPluginShortfalls,
   readVolumeClasses,
 } from './volume-settings.ts';
+import { type ClaimSources, isEphemeral, listWantedClaims, readStorage } from './wanted-claims.ts';
 
 const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
@@ -45,22 +40,6 @@ const maxUndeleted = 200;
 /** With `reserveAll`. The survey and the plan must each fit into one Temporal payload of 2 MB. */
 const maxReserved = 500;
 const claimsAtOnce = 8;
-
-export interface ClaimSources {
-  readonly saved: readonly SavedObject[];
-  readonly selected: readonly SavedObject[];
-  readonly live: LiveKinds;
-  readonly methods: ReadonlyMap<string, BackupMethod>;
-  readonly snapshots: ReadonlyMap<string, NativeSnapshot>;
-  /** By PV name. */
-  readonly infos: ReadonlyMap<string, VolumeInfo>;
-  readonly savedAt: string | null;
-  readonly completedAt: string | null;
-  /** Null if the selection includes no PVCs. */
-  readonly claimSelector: LabelSelector | null;
-  readonly isOwnBackup: boolean;
-  readonly storageClasses: Readonly<Record<string, string>>;
-}
 
 interface PlannedClaim extends WantedClaim, RecordedChoice {
   readonly savedVolumeName: string;
@@ -325,106 +304,6 @@ async function surveyPointInTime(
   return { dataAt, doubts: doubts.slice(0, maxListed) };
 }
 
-/** Lets each PVC take the best of the backup's data and its other snapshots. */
-async function compareSnapshots(
-  deps: RestoreDependencies,
-  input: SurveyInput,
-  { saved: objects, infos, savedAt, isOwnBackup }: ClaimSources,
-  wanted: readonly WantedClaim[],
-  live: LiveStorage,
-): Promise<readonly WantedClaim[]> {
-  const { cluster, asOf, backup } = input;
-  const savedClaims = wanted.map((one) => one.saved);
-  const targetNames = [deps.awsClusterName?.(cluster) ?? [], cluster].flat();
-  // The snapshots of another account or region are out of reach.
-  const histories =
-    input.isOtherAccount || input.isOffsite
-      ? []
-      : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf });
-  const records = isOwnBackup ? await findSavedRecords(deps, input, savedClaims) : [];
-  const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
-  const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
-  const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
-  const pvcs = savedClaims.map((saved, index): PvcInBackup => {
-    const { claim, volume, method } = saved;
-    const known = histories[index] ?? { candidates: [], abandoned: [] };
-    const history = withSavedLineage(known, records[index] ?? [], saved, savedAt);
-    const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? '')) ?? backup;
-    const time = history.candidates.find((one) => one.id === id)?.time ?? savedAt ?? epoch;
-    const why = method === 'file-system' ? "Velero would write the backup's files over it" : obstacle;
-    return {
-      ...history,
-      path: `${claim.metadata.namespace}/${claim.metadata.name}`,
-      saved: method === 'none' ? null : { id, volume: volume ? getHandle(volume) : null, time, backup },
-      obstacle:
-        why === undefined ? null : `${why}. To use it, run volume-rebind with \`snapshotId\` and \`force\` afterwards`,
-    };
-  });
-  const prefersNewest = input.isLatest === true && input.volumeSource !== 'backup';
-  const choices = chooseSnapshots(pvcs, objects, { prefersNewest, asOf });
-  return wanted.map((one, index) => {
-    const history = choices.get(pvcs[index]?.path ?? '');
-    if (history === undefined) return one;
-    if (!history.isOther) return { ...one, history };
-    return { ...one, history, saved: { ...one.saved, method: 'native-snapshot', snapshotId: history.point?.id } };
-  });
-}
-
-interface RecordedChoice extends DataChoice {
-  /** Written on a volume that Rekindle creates for the PVC. */
-  readonly lineage?: Lineage;
-  /** No engine could create the volume, or record the data that it gives up. */
-  readonly needsRecord?: boolean;
-}
-
-/** Adds what the comparison of snapshots found, if the PVC gets its data from a snapshot or the backup. */
-function withHistory(
-  { history, current, isInPlace }: WantedClaim,
-  choice: DataChoice | null,
-  { volumes: pvs }: LiveStorage,
-  now: number,
-): RecordedChoice | null {
-  if (choice === null || history === undefined || !/^(snapshot|copy|empty)$/.test(choice.data.source)) return choice;
-  const { point, reason, warnings, doubts } = history;
-  const noted = {
-    ...choice,
-    ...(reason !== null && { description: choice.description.replace(point?.id ?? '', (id) => `${id} (${reason})`) }),
-    warnings: [...(choice.warnings ?? []), ...warnings],
-    doubts: [...(choice.doubts ?? []), ...doubts],
-  };
-  if (point === null || choice.data.source !== 'snapshot') return noted;
-  const bound = pvs.get(current?.spec.volumeName ?? '');
-  const replaced = bound === undefined ? [] : [getHandle(bound)];
-  // A copy or a standby starts a history of its own, and the original's volume goes on.
-  const earlier = isInPlace ? history.abandoned : (readLineage([bound]).lineage?.abandoned ?? []);
-  const givenUp = isInPlace ? [...history.newerVolumes, ...replaced, ...(choice.unusedVolumes ?? [])] : replaced;
-  const lineage = recordRestore(earlier, point, givenUp, new Date(now).toISOString());
-  return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && lineage.abandoned.length > 0) };
-}
-
-/**
- * Adds the snapshots that Velero's AWS plugin did not take for this backup. Nothing records the type of their volume, so
- * the new one gets that of the saved snapshot or the live volume.
- */
-async function describeSnapshots(
-  sources: ClaimSources,
-  wanted: readonly WantedClaim[],
-  live: LiveStorage,
-): Promise<ClaimSources> {
-  const snapshots = new Map(sources.snapshots);
-  for (const { saved, current } of wanted) {
-    const { snapshotId, claim } = saved;
-    const name = claim.spec.volumeName ?? '';
-    if (snapshotId === undefined || snapshotId === snapshots.get(name)?.snapshotId) continue;
-    const volume = live.volumes.get(current?.spec.volumeName ?? '');
-    const found = volume && (await live.ebs.get(volume));
-    const { type = 'gp3', iops = null } =
-      snapshots.get(name) ?? (typeof found === 'object' ? (found?.shape ?? {}) : {});
-    snapshots.set(name, { snapshotId, type, iops, zone: snapshots.get(name)?.zone ?? null });
-  }
-  return { ...sources, snapshots };
-}
-
 /** The snapshots that the restore needs and that only the Recycle Bin has. */
 async function findBinnedSnapshots(
   planned: readonly PlannedEntry[],
@@ -453,10 +332,6 @@ function describeMixedAges(planned: readonly PlannedClaim[]): string[] {
       ? []
       : `PVC ${newer.claim} comes from the Recycle Bin, but PVC ${older.claim} from the older backup. If they must match, set \`volumeSource: backup\``;
   });
-}
-
-function isEphemeral({ metadata }: PersistentVolumeClaim): boolean {
-  return metadata.ownerReferences?.some(({ kind }) => kind === 'Pod') ?? false;
 }
 
 /**
@@ -525,14 +400,6 @@ async function planVolumeSettings(
   return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
 }
 
-async function findReservationObstacle(port: KubernetesPort, { engine }: SurveyInput, saved: readonly SavedClaim[]) {
-  if (engine === undefined || engine === 'velero') return '`engine` is velero';
-  if (saved.some(({ volume }) => volume === undefined)) return 'the selection does not include the PVs';
-  if (saved.length > maxListed) return `more than ${maxListed} volumes are restored; name fewer namespaces`;
-  const [missing] = await listMissingPermissions(port, [{ verb: 'create', group: '', resource: volumes }]);
-  return missing;
-}
-
 /** Whether an engine must not write the backup's data to the PVC. */
 function isSpared({ data }: PlannedClaim): boolean {
   return data.source === 'other' || data.volumeName !== undefined;
@@ -551,82 +418,4 @@ function describeSources(planned: readonly PlannedClaim[]): string[] {
   const lines = shown.slice(0, maxListed).map(({ claim, description }) => `PVC ${claim} ${description}`);
   const rest = shown.length - lines.length;
   return rest === 0 ? lines : [...lines, `The stored object list has the data source of ${plural(rest, 'more PVC')}`];
-}
-
-async function listMissingPermissions(
-  cluster: KubernetesPort,
-  further: readonly KubernetesPermission[] = [],
-): Promise<string[]> {
-  const missing = await findMissingPermissions(cluster, [
-    ...further,
-    { verb: 'create', group: '', resource: 'namespaces' },
-    { verb: 'create', group: '', resource: claims },
-    { verb: 'patch', group: '', resource: volumes },
-  ]);
-  return missing.length === 0
-    ? []
-    : [
-        `the worker lacks permission to ${missing.join(' or ')}: apply deploy/rbac/namespace-restore-existing.yaml${further.length > 0 ? ' and volume-rebind.yaml' : ''}`,
-      ];
-}
-
-/** Leaves out PVCs that had no volume, those of generic ephemeral volumes, and those that are being deleted. */
-async function listWantedClaims(input: SurveyInput, sources: ClaimSources): Promise<WantedClaim[]> {
-  const { selected, live, methods, snapshots, isOwnBackup } = sources;
-  const savedVolumes = new Map(selected.filter(({ resource }) => resource === volumes).map((one) => [one.name, one]));
-  const wanted: WantedClaim[] = [];
-  for (const one of selected) {
-    if (one.resource !== claims || one.namespace === null) continue;
-    const claim = one.object as PersistentVolumeClaim;
-    const volumeName = claim.spec?.volumeName;
-    if (!volumeName || isEphemeral(claim)) continue;
-    const namespace = ownValue(input.namespaceMapping, one.namespace) ?? one.namespace;
-    const current = (await live.find(claims, namespace, one.name)) as PersistentVolumeClaim | null;
-    if (live.silence(claims) !== null || current?.metadata.deletionTimestamp !== undefined) continue;
-    const volume = savedVolumes.get(volumeName)?.object as PersistentVolume | undefined;
-    const path = `${namespace}/${one.name}`;
-    const isPointInTime = input.asOf !== undefined;
-    // Velero restores a CSI snapshot only into a new PVC.
-    const replacesFromCsi = isPointInTime && current !== null && methods.get(volumeName) === 'csi-snapshot';
-    wanted.push({
-      claim: path,
-      saved: {
-        claim,
-        volume: volume?.spec === undefined ? undefined : volume,
-        method: methods.get(volumeName) ?? 'none',
-        snapshotId: replacesFromCsi
-          ? findEbsSnapshotId(sources.infos.get(volumeName))
-          : snapshots.get(volumeName)?.snapshotId,
-      },
-      current,
-      isCopy: namespace !== one.namespace,
-      isInPlace: isOwnBackup && namespace === one.namespace,
-      wantsBackup: input.volumeSource === 'backup',
-      mayReplace: input.replaceVolumes?.includes(path) ?? isPointInTime,
-      isPointInTime,
-      isNamed: input.isLatest === undefined,
-    });
-  }
-  return wanted;
-}
-
-async function readStorage(
-  deps: RestoreDependencies,
-  input: SurveyInput,
-  { savedAt, isOwnBackup }: ClaimSources,
-): Promise<StorageWithBin> {
-  const cluster = deps.clusters.cluster(input.cluster);
-  const signal = deps.pace.signal();
-  const { region } = input.lists;
-  const all = await cluster.list<PersistentVolume>(kinds.volume, {}, signal);
-  return {
-    volumes: new Map(all.map((volume) => [volume.metadata.name, volume])),
-    volumesByClaim: groupBy(all, ({ spec }) => `${spec.claimRef?.namespace}/${spec.claimRef?.name}`),
-    volumesByHandle: groupBy(all, getHandle),
-    nodes: await cluster.list<Node>(kinds.node, {}, signal),
-    ebs: new EbsVolumes(deps.ec2?.region(region), signal),
-    bin: isOwnBackup && deps.recycleBins ? new BinContents(deps.recycleBins.region(region), deps.pace) : undefined,
-    region,
-    savedAt,
-  };
 }

@@ -6,6 +6,7 @@ import { plural } from '../../../lib/text.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { applyObject } from '../apply/apply-object.ts';
 import type { ApplySources } from '../apply/opened-plan.ts';
@@ -13,13 +14,13 @@ import { ServedKinds } from '../apply/served-kinds.ts';
 import { AdaptiveWritePool } from '../apply/write-pool.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { openSaved } from '../archive/open-saved.ts';
-import type { PlannedObject, ReserveVolumesInput } from '../core/contract.ts';
+import type { PlannedObject, ReserveVolumesInput, SurveyInput } from '../core/contract.ts';
 import { indexSavedObjects, nameOf, type SavedObject } from '../core/saved-objects.ts';
 import { readList } from '../core/stored-list.ts';
 import { readModifiers } from '../transform/modifiers.ts';
 import { type Prepared, prepareObject } from '../transform/prepare-object.ts';
 import { noVolumes } from '../transform/volumes.ts';
-import { getHandle, isRetained } from './lineage.ts';
+import { getHandle, isRetained, type SavedClaim } from './lineage.ts';
 import { reservedAnnotation } from './retained.ts';
 
 export async function reserveVolumes(deps: RestoreDependencies, input: ReserveVolumesInput): Promise<string> {
@@ -96,4 +97,37 @@ async function reserveVolume(
 async function create(planned: PlannedObject, saved: SavedObject | undefined, sources: ApplySources): Promise<void> {
   const { outcome, code = 'rejected-by-api', why } = await applyObject(planned, saved, sources);
   if (outcome === 'failed') throw new RekindleError(code, `${nameOf(planned)} could not be created: ${why}`);
+}
+
+/** Each reserved PV passes through the workflow history. */
+const maxReservedByDefault = 50;
+
+export async function findReservationObstacle(
+  port: KubernetesPort,
+  { engine }: SurveyInput,
+  saved: readonly SavedClaim[],
+): Promise<string | undefined> {
+  if (engine === undefined || engine === 'velero') return '`engine` is velero';
+  if (saved.some(({ volume }) => volume === undefined)) return 'the selection does not include the PVs';
+  if (saved.length > maxReservedByDefault)
+    return `more than ${maxReservedByDefault} volumes are restored; name fewer namespaces`;
+  const [missing] = await listMissingPermissions(port, [{ verb: 'create', group: '', resource: 'persistentvolumes' }]);
+  return missing;
+}
+
+export async function listMissingPermissions(
+  cluster: KubernetesPort,
+  further: readonly KubernetesPermission[] = [],
+): Promise<string[]> {
+  const missing = await findMissingPermissions(cluster, [
+    ...further,
+    { verb: 'create', group: '', resource: 'namespaces' },
+    { verb: 'create', group: '', resource: 'persistentvolumeclaims' },
+    { verb: 'patch', group: '', resource: 'persistentvolumes' },
+  ]);
+  return missing.length === 0
+    ? []
+    : [
+        `the worker lacks permission to ${missing.join(' or ')}: apply deploy/rbac/namespace-restore-existing.yaml${further.length > 0 ? ' and volume-rebind.yaml' : ''}`,
+      ];
 }

@@ -1,4 +1,4 @@
-/** Runs a history of one database, and checks each recovery against the writes that were made. It imports no product code. */
+/** Runs a history of one database, and checks each recovery against the rows written. It imports no product code. */
 import fc from 'fast-check';
 import { expect } from 'vitest';
 

@@ -9,7 +9,7 @@ import type { VolumeRebindInput } from '../contract.ts';
 import { claimTarget, type EbsPlanData, type FreshSnapshot, type RebindFacts, type RebindStepState } from '../model.ts';
 import { classifyLoss } from './source-choice.ts';
 
-/** Stands in the plan for the snapshot that the step takes. */
+/** The plan's placeholder for the snapshot that the step takes. */
 export const freshSnapshotId = 'snap-fresh';
 
 /** Whether `zone` moves a readable volume, and no option asks for other data. Pure. */
