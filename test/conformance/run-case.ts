@@ -1,5 +1,6 @@
 import { kinds } from '../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../../activities/kubernetes/api/port.ts';
+import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { configMapKind } from '../worlds/restores/restore-world.ts';
 import { type DirectEngine, openDirectEngine } from './by-engine.ts';
 import { restoreByVelero } from './by-velero.ts';
@@ -33,6 +34,13 @@ export async function openConformance(
   const ground = await openConformanceGround(report);
   try {
     await createAll(ground.source, objects, refused);
+    // Velero restores the PV of a PVC only if the backup has that PVC as Bound.
+    const isBound = async () => {
+      const pvs = new Set((await ground.source.port.list(kinds.volume)).map(({ metadata }) => metadata.name));
+      const pvcs = await ground.source.port.list(kinds.claim);
+      return pvcs.every(({ spec, status }) => !pvs.has(spec.volumeName) || status?.phase === 'Bound');
+    };
+    await waitFor('the PVCs to bind', isBound, { timeoutMs: 120_000 });
     await ground.backUp(backup);
     await ground.startVelero();
     const engine = openDirectEngine(ground.context, ground.byEngine);
