@@ -28,7 +28,7 @@ it('`npm run demo` restores the database, and a dry run prints the steps that th
   await expect.poll(() => open('/'), { timeout: 180_000, interval: 2_000 }).toMatch(/Readiness score: \d+ of 100/);
   expect(await open('/history?result=recovered&from=2020-01-01')).toContain('volume-rebind: ');
   const points = '/restore-points?namespace=production&pvc=data-db-0';
-  await expect.poll(() => open(points), { interval: 2_000 }).toMatch(/Verified 20.*name="input.asOf"/s);
+  await expect.poll(() => open(points), { interval: 2_000 }).toMatch(/Verified 20.*name="input.snapshotId"/s);
   for (const file of ['state.json', 'logs/rekindle-console.log'])
     expect(readFileSync(join(directory, file), 'utf8')).not.toContain(link.searchParams.get('code'));
 
