@@ -7,6 +7,17 @@ export interface FileResult {
   readonly passed: number;
   readonly failed: number;
   readonly seconds: number;
+  /** The first failure: the test, its message and its location. */
+  readonly cause?: string | undefined;
+}
+
+function describeFailure(module: TestModule): string | undefined {
+  const [test] = module.children.allTests('failed');
+  const [error] = test?.result().errors ?? [module, ...module.children.allSuites()].flatMap((one) => one.errors());
+  if (error === undefined) return undefined;
+  const line = error.stacks?.find(({ file }) => file === module.moduleId)?.line;
+  const place = `${test?.fullName ?? 'outside a test'}${line === undefined ? '' : ` (line ${line})`}`;
+  return `${place}: ${error.message.replace(/\s+/g, ' ').slice(0, 600)}`;
 }
 
 export default class ResultsReporter implements Reporter {
@@ -26,6 +37,7 @@ export default class ResultsReporter implements Reporter {
         // A file whose import or hook throws has no failed test.
         failed: count('failed') || Number(module.state() === 'failed'),
         seconds: Math.ceil((duration + setupDuration + collectDuration) / 1000),
+        cause: describeFailure(module),
       };
     });
     writeFileSync(this.#path, JSON.stringify(results));
@@ -52,7 +64,7 @@ export function readResults(path: string, exitCode: number | null, expected: rea
 /** The text ends with `N passed, M failed`. */
 export function summarize(results: readonly FileResult[]): { text: string; exitCode: number } {
   const sum = (field: 'passed' | 'failed') => results.reduce((total, result) => total + result[field], 0);
-  const failures = results.filter(({ failed }) => failed > 0).map(({ file }) => `FAILED ${file}\n`);
+  const failures = results.filter(({ failed }) => failed > 0).map(({ file, cause }) => `FAILED ${file}${cause ? ` > ${cause}` : ''}\n`);
   return {
     text: `${failures.join('')}${sum('passed')} passed, ${sum('failed')} failed`,
     exitCode: failures.length === 0 && sum('passed') > 0 ? 0 : 1,
