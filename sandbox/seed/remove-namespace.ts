@@ -72,12 +72,19 @@ async function endWorkloads(
     `the end of the pods of ${namespace}`,
     async () => {
       const left = await api.list(resources.pods, { namespace });
-      if (left.items.length > 0) return false;
-      const { items } = await api.list<V1VolumeAttachment>(resources.attachments);
-      return !items.some(({ spec }) => names.has(spec.source.persistentVolumeName));
+      return left.items.length === 0 && areDetached(api, names);
     },
     patience,
   );
+}
+
+/** Deletes the VolumeAttachments that failed to attach, which the attach-detach controller can leave behind. */
+async function areDetached(api: ClusterAccess['api'], volumes: ReadonlySet<string | undefined>): Promise<boolean> {
+  const { items } = await api.list<V1VolumeAttachment>(resources.attachments);
+  const left = items.filter(({ spec }) => volumes.has(spec.source.persistentVolumeName));
+  for (const { metadata, status } of left)
+    if (status?.attachError) await api.delete(resources.attachments, { name: metadata?.name ?? '' });
+  return left.length === 0;
 }
 
 async function volumesOf({ api }: ClusterAccess, namespace: string): Promise<V1PersistentVolume[]> {
@@ -87,14 +94,10 @@ async function volumesOf({ api }: ClusterAccess, namespace: string): Promise<V1P
 
 async function removeVolume({ api, cloud }: ClusterAccess, volume: V1PersistentVolume): Promise<void> {
   const name = volume.metadata?.name ?? '';
-  await waitFor(
-    `the detachment of ${name}`,
-    async () => {
-      const { items } = await api.list<V1VolumeAttachment>(resources.attachments);
-      return !items.some((attachment) => attachment.spec.source.persistentVolumeName === name);
-    },
-    { timeoutMs: 60_000, intervalMs: 200 },
-  );
+  await waitFor(`the detachment of ${name}`, () => areDetached(api, new Set([name])), {
+    timeoutMs: 60_000,
+    intervalMs: 200,
+  });
   await api.delete(resources.volumes, { name });
   const source = volumeSource(volume.spec);
   if (source?.driver !== ebsDriver) return;

@@ -242,5 +242,4 @@ test('a pod whose volume cannot be attached does not become ready', async () => 
   await start('later', []);
   await expect.poll(() => ready('later')).toBe(true);
   expect(await ready('first')).toBe(false);
-  await api.delete(resources.volumes, volume);
 });
