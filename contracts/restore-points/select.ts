@@ -1,5 +1,5 @@
 /** Chooses the restore points of a pod's PVCs, and says why it passed over each newer one. Pure. */
-import { formatTime } from '../../lib/text.ts';
+import { duration, formatTime } from '../../lib/text.ts';
 import { backedUpVolume, dataTime, unrelatedVolume } from '../backup-tools.ts';
 import { isAtOrBefore } from './as-of.ts';
 import { epoch, isAbandoned, listAbandonedAt, timeOf } from './lineage.ts';
@@ -12,6 +12,16 @@ export interface Candidate extends RestorePoint {
   readonly obstacle?: string | null | undefined;
   /** Why it may hold another PVC's data. */
   readonly doubt?: string | null | undefined;
+  /** Of the usable points, only those of the lowest grade count. Default: 1 with a doubt, else 0. */
+  readonly grade?: number;
+  /** The time until a pod can read its data. */
+  readonly delaySeconds?: number;
+}
+
+export interface SelectionPolicy {
+  readonly asOf?: string | undefined;
+  /** How long newer data is worth waiting for. Default: without limit. */
+  readonly patienceSeconds?: number;
 }
 
 export interface PvcHistory<Point extends Candidate> {
@@ -48,15 +58,39 @@ function isInTime({ time, isUndated }: Candidate, asOf: string | undefined): boo
   return asOf === undefined || (!isUndated && isAtOrBefore(time, asOf));
 }
 
-/** The points that can be restored, best first. Those that may be another PVC's count only if there are no others. */
-export function rankRestorePoints<Point extends Candidate>(
+/** The points that are neither after `asOf` nor abandoned, usable or not. */
+export function listEligible<Point extends Candidate>(
   { candidates, abandoned = [] }: PvcHistory<Point>,
-  asOf?: string,
+  { asOf }: SelectionPolicy = {},
 ): Point[] {
   const givenUp = listAbandonedAt(abandoned, asOf);
-  const usable = candidates.filter((one) => !one.obstacle && isInTime(one, asOf) && !isAbandoned(one, givenUp));
-  const certain = usable.filter(({ doubt }) => !doubt);
-  return sortNewestFirst(certain.length > 0 ? certain : usable);
+  return candidates.filter((one) => isInTime(one, asOf) && !isAbandoned(one, givenUp));
+}
+
+/** The points after `asOf`, oldest first. */
+export function listLater<Point extends Candidate>(points: readonly Point[], asOf: string | undefined): Point[] {
+  return sortNewestFirst(points.filter((one) => !one.isUndated && !isInTime(one, asOf))).reverse();
+}
+
+function gradeOf({ grade, doubt }: Candidate): number {
+  return grade ?? (doubt ? 1 : 0);
+}
+
+function overrunOf({ delaySeconds = 0 }: Candidate, { patienceSeconds = Infinity }: SelectionPolicy): number {
+  return Math.max(0, delaySeconds - patienceSeconds);
+}
+
+/** The points that can be restored, best first: the newest that is ready in time, or else the fastest. */
+export function rankRestorePoints<Point extends Candidate>(
+  history: PvcHistory<Point>,
+  policy: SelectionPolicy = {},
+): Point[] {
+  const usable = listEligible(history, policy).filter(({ obstacle }) => !obstacle);
+  const best = usable.reduce((grade, one) => Math.min(grade, gradeOf(one)), Infinity);
+  const fastestFirst = usable
+    .filter((one) => gradeOf(one) === best)
+    .sort((one, other) => (one.delaySeconds ?? 0) - (other.delaySeconds ?? 0));
+  return sortNewestFirst(fastestFirst).sort((one, other) => overrunOf(one, policy) - overrunOf(other, policy));
 }
 
 /** Snapshots that are further apart than this are not of one round, unless one Velero backup took them. */
@@ -103,7 +137,7 @@ export function* listRounds<Point extends RestorePoint>(lists: readonly (readonl
 export interface PassedOver<Point> {
   readonly point: Point;
   /** `unpaired`: the pod's other PVCs have no point of the same time. */
-  readonly cause: 'abandoned' | 'unusable' | 'unconfirmed' | 'unpaired';
+  readonly cause: 'abandoned' | 'unusable' | 'unconfirmed' | 'slower' | 'unpaired';
 }
 
 export interface Choice<Point> {
@@ -122,15 +156,15 @@ export interface Selection<Point> {
 /** The newest round that covers all PVCs which have a restore point, or else the newest point of each. */
 export function selectRestorePoints<Point extends Candidate>(
   pvcs: readonly PvcHistory<Point>[],
-  asOf?: string,
+  policy: SelectionPolicy = {},
 ): Selection<Point> {
-  const ranked = pvcs.map((pvc) => rankRestorePoints(pvc, asOf));
+  const ranked = pvcs.map((pvc) => rankRestorePoints(pvc, policy));
   const restorable = ranked.filter((points) => points.length > 0);
   const [round] = listRounds(restorable);
   const choices = pvcs.map((pvc, index) => {
     const points = ranked[index] ?? [];
     const chosen = round?.points[restorable.indexOf(points)] ?? points[0] ?? null;
-    return { chosen, passedOver: listPassedOver(pvc, chosen, asOf) };
+    return { chosen, passedOver: listPassedOver(pvc, chosen, policy) };
   });
   return { choices, skewMs: round?.skewMs ?? (restorable.length === 0 ? 0 : null) };
 }
@@ -138,14 +172,17 @@ export function selectRestorePoints<Point extends Candidate>(
 export function listPassedOver<Point extends Candidate>(
   { candidates, abandoned = [] }: PvcHistory<Point>,
   chosen: RestorePoint | null,
-  asOf?: string,
+  policy: SelectionPolicy = {},
 ): PassedOver<Point>[] {
+  const { asOf } = policy;
   const givenUp = listAbandonedAt(abandoned, asOf);
   const since = chosen === null ? -1 : timeOf(chosen);
   const newer = candidates.filter((one) => !one.isUndated && isInTime(one, asOf) && timeOf(one) > since);
   return sortNewestFirst(newer).map((point) => {
     if (isAbandoned(point, givenUp)) return { point, cause: 'abandoned' };
-    return { point, cause: point.obstacle ? 'unusable' : point.doubt ? 'unconfirmed' : 'unpaired' };
+    if (point.obstacle) return { point, cause: 'unusable' };
+    if (gradeOf(point) > 0) return { point, cause: 'unconfirmed' };
+    return { point, cause: overrunOf(point, policy) > 0 ? 'slower' : 'unpaired' };
   });
 }
 
@@ -159,7 +196,8 @@ export function describePassedOver(passedOver: readonly PassedOver<Candidate>[])
     const reasons = {
       abandoned: 'an earlier recovery abandoned its data',
       unusable: point.obstacle,
-      unconfirmed: point.doubt,
+      unconfirmed: point.doubt ?? 'nothing confirms that it belongs to this PVC',
+      slower: `it takes about ${duration(point.delaySeconds ?? 0)} to restore; \`prefer: newest\` waits for it`,
       unpaired: 'another PVC of the same pod has no snapshot of that time',
     };
     return `${point.id} (${formatTime(point.time)}) is newer, but is not used: ${reasons[cause]}`;

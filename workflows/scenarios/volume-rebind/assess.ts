@@ -19,12 +19,12 @@ import type { VolumeRebindInput } from './contract.ts';
 import { decide } from './decide.ts';
 import { findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
-import { findLineage, readLiveLineage } from './lineage/abandoned.ts';
-import { toSiblingRequest } from './lineage/siblings.ts';
 import type { RebindFacts } from './model.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
+import { findLineage } from './restore-points/list.ts';
+import { toSiblingRequest } from './restore-points/siblings.ts';
 import { dryRunSource, findCopies, readOptional, withOtherSources } from './sources/assess.ts';
-import { dropStaleVolume, knownVolumeId, savedVolume, storageRoute } from './storage.ts';
+import { dropStaleVolume, knownVolumeId, readLiveLineage, savedVolume, storageRoute } from './storage.ts';
 
 /**
  * Reads the input of `decide` without changing anything. Dry-runs the resulting changes in EC2 and the cluster, so

@@ -4,8 +4,11 @@ import type {
   PersistentVolumeClaim,
 } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
+import { refuse } from '../../engine/scenario.ts';
 import { buildMinimalClaim, claimFromVolume } from '../../shared/volumes/claim-object.ts';
-import type { RebindFacts, RebindPlanData } from './model.ts';
+import type { DraftParts } from './draft.ts';
+import type { RebindFacts, RebindPlanData, RebindRequest, Refusal } from './model.ts';
+import { quiesce } from './quiesce.ts';
 
 /** `going` means terminating, and `gone` deleted. */
 export type ClaimLifecycle = 'bound' | 'never-bound' | 'going' | 'gone';
@@ -16,14 +19,54 @@ export function getClaimLifecycle(claim: ClaimFacts['claim']): ClaimLifecycle {
   return claim.volumeName === null ? 'never-bound' : 'bound';
 }
 
-export interface FoundDefinition {
+/** The parts of a plan that do not depend on the source of the data. */
+export interface PreparedPlan extends FoundDefinition {
+  readonly kind: 'prepared';
+  readonly work: Pick<
+    RebindPlanData,
+    'cluster' | 'region' | 'bucket' | 'namespace' | 'claim' | 'oldVolume' | 'workloads' | 'save' | 'database'
+  >;
+  readonly draft: Pick<DraftParts, 'targetSeconds' | 'workloads' | 'consumers' | 'dryRun'>;
+}
+
+/** `sizeGiB`: that of the data, for a PVC of which no definition remains. Pure. */
+export function preparePlan(
+  { input: { cluster, namespace, pvc }, settings }: RebindRequest,
+  facts: RebindFacts,
+  { deletesClaim, sizeGiB }: { readonly deletesClaim: boolean; readonly sizeGiB: number | null },
+): PreparedPlan | Refusal {
+  const { claim, consumers } = facts.cluster;
+  const stop = quiesce(consumers, claim?.accessModes ?? [], deletesClaim);
+  if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
+  const found = findClaimDefinition(namespace, pvc, facts.cluster, facts.saved, sizeGiB);
+  if (found === null)
+    return refuse('definition-unknown', `PVC ${namespace}/${pvc}: no definition of the PVC was found`);
+  const { workloads } = stop;
+  return {
+    ...{ ...found, kind: 'prepared' },
+    work: {
+      ...{ cluster, region: settings.region, bucket: settings.artefactBucket, namespace, claim: pvc, workloads },
+      ...{ oldVolume: getOldVolume(facts.cluster), save: definitionsToSave(facts), database: findDatabase(facts) },
+    },
+    draft: { targetSeconds: settings.targets.recoveryPointSeconds, workloads, consumers, dryRun: facts.dryRun },
+  };
+}
+
+export function warnOfKeptVolume({ volume }: ClaimFacts): string | null {
+  return (
+    volume &&
+    `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`
+  );
+}
+
+interface FoundDefinition {
   readonly definition: PersistentVolumeClaim;
   /** Its origin, for display. */
   readonly basis: string;
 }
 
 /** The most reliable remaining definition of the PVC, or null. Pure. */
-export function findClaimDefinition(
+function findClaimDefinition(
   namespace: string,
   name: string,
   facts: ClaimFacts,
@@ -66,17 +109,17 @@ function asClaim(definition: unknown): PersistentVolumeClaim {
 }
 
 /** The PVC, then its PV: the order in which they would be reapplied. */
-export function definitionsToSave({ cluster, saved }: RebindFacts): RebindPlanData['save'] {
+function definitionsToSave({ cluster, saved }: RebindFacts): RebindPlanData['save'] {
   const live = [cluster.claim?.definition, cluster.volume?.definition].filter((definition) => definition !== undefined);
   return live.length > 0 ? (live as unknown as RebindPlanData['save']) : saved;
 }
 
-export function findDatabase({ cluster }: RebindFacts): RebindPlanData['database'] {
+function findDatabase({ cluster }: RebindFacts): RebindPlanData['database'] {
   const found = cluster.consumers.find(({ database }) => database !== null)?.database ?? null;
   return found === null ? null : { kind: found.kind, container: found.container };
 }
 
-export function getOldVolume({ volume }: ClaimFacts): RebindPlanData['oldVolume'] {
+function getOldVolume({ volume }: ClaimFacts): RebindPlanData['oldVolume'] {
   if (volume === null) return null;
   const { name, uid, reclaimPolicy, definition } = volume;
   return { name, uid, reclaimPolicy, definition: definition as unknown as PersistentVolume };

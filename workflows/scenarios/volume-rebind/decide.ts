@@ -1,45 +1,125 @@
 import type { PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
-import { quiesceFailed } from '../../../contracts/backup-tools.ts';
-import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
-import { listAbandonedAt, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import { refuse } from '../../engine/scenario.ts';
-import { decideAsOf } from './as-of.ts';
 import { getClaimLifecycle } from './claim-plan.ts';
 import type { VolumeRebindInput } from './contract.ts';
-import { decideCsi } from './csi/decide.ts';
+import { planCsi } from './csi/plan.ts';
 import { findDisruptions } from './disruption.ts';
-import { decideEbs } from './ebs/decide.ts';
-import { describeFreshSnapshot, freshSnapshotId, movesIntactVolume } from './ebs/move-zone.ts';
-import { listOtherVolumes, suggestOtherVolumes } from './ebs/other-volumes.ts';
+import { amendPlan } from './draft.ts';
+import { chooseExistingVolume } from './ebs/choose-source.ts';
+import { suggestOtherVolumes } from './ebs/other-volumes.ts';
+import { describeInitialization, planEbs } from './ebs/plan.ts';
+import { toSnapshotSource } from './ebs/snapshot-source.ts';
+import type { SourceChoice } from './ebs/source-choice.ts';
 import { classifyLoss } from './ebs/source-choice.ts';
-import { findLineage } from './lineage/abandoned.ts';
-import { decideWithLineage } from './lineage/decide.ts';
-import type { DataSource, RebindFacts, RebindPlanData } from './model.ts';
-import { checkOptions } from './options.ts';
-import { withBinnedSnapshots } from './recycle-bin/snapshots.ts';
+import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest, Refusal } from './model.ts';
+import { refuseConflict, refuseIgnored, warnOfUnusedOptions } from './options.ts';
+import { findBinnedPoint, withBinnedSnapshots } from './recycle-bin/snapshots.ts';
 import { warnOfUnusedBinnedVolumes } from './recycle-bin/volume.ts';
-import { chooseAmongSources } from './sources/choose.ts';
-import { amendPlan, withMirror } from './sources/offer.ts';
+import type { PointChoice } from './restore-points/choose.ts';
+import { choosePoint } from './restore-points/choose.ts';
+import { refuseUnclearOwner } from './restore-points/ebs-snapshots.ts';
+import { compareSources, explainPassedOver } from './restore-points/explain.ts';
+import { explainAsOf } from './restore-points/explain-as-of.ts';
+import { explainLineage } from './restore-points/explain-lineage.ts';
+import { excludeAbandoned } from './restore-points/list.ts';
+import { refuseWithoutPoint } from './restore-points/refuse.ts';
+import { withMirror } from './sources/mirror.ts';
+import { planToolCopy } from './sources/plan.ts';
 import { storageRoute } from './storage.ts';
 
-/** Plans whether and how the PVC's data is restored. Pure. */
-export function decide(
-  admitted: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  now: number,
-): Verdict<RebindPlanData> {
-  const { asOf } = admitted.input;
-  if (asOf === undefined) return decideRestore(admitted, facts, now);
-  return decideAsOf(admitted, facts, { asOf, now }, (forced) => decideRestore(forced, facts, now));
+/** Plans whether and how the PVC's data is restored: from a volume that has it, or else from the best restore point. Pure. */
+export function decide(given: RebindRequest, facts: RebindFacts, now: number): Verdict<RebindPlanData> {
+  // `asOf` gives up the current data, as `force` does. The mandatory approval takes the place of that option.
+  const { asOf, prefer = 'newest' } = given.input;
+  const request = asOf === undefined ? given : { ...given, input: { ...given.input, force: true, prefer } };
+  const { input } = request;
+  const refusal = refuseConflict(input) ?? refusePvc(input, facts);
+  if (refusal !== null) return refusal;
+
+  const choice = choosePoint(request, facts);
+  const current = excludeAbandoned(facts, input, choice.abandoned);
+  const { verdict: planned, chosen = null } = planBestSource(request, current, choice, now);
+  const verdict = withMirror(planned, facts);
+  if (verdict.kind !== 'proceed')
+    return verdict.kind === 'refuse' ? verdict : (refuseIgnored(verdict, input, facts) ?? verdict);
+
+  const { work } = verdict;
+  const disruptions = findDisruptions(work.workloads, facts.cluster.consumers, input.force === true);
+  const { savedByAnybody: unsigned } = facts;
+  return amendPlan(
+    verdict,
+    warnOfUnusedBinnedVolumes(work, input, current),
+    chosen === null ? {} : explainPassedOver(request, choice, chosen),
+    explainLineage(request, facts, choice, { work, chosen, now }),
+    warnOfUnusedOptions(input, work),
+    {
+      warnings: disruptions.map(({ message }) => message),
+      doubts: disruptions.filter(({ needsApproval }) => needsApproval).map(({ message }) => message),
+    },
+    explainAsOf(input, facts, choice, work, now),
+    // Otherwise anyone with write access to the bucket could choose a workload's volume.
+    {
+      doubts: unsigned
+        ? [`the saved definitions in ${unsigned} are unsigned, so they may not have been written by a recovery`]
+        : [],
+    },
+  );
 }
 
-function decideRestore(
-  admitted: Admitted<VolumeRebindInput>,
+/** `chosen` is absent if no data is lost. */
+function planBestSource(
+  request: RebindRequest,
   facts: RebindFacts,
+  choice: PointChoice,
   now: number,
-): Verdict<RebindPlanData> {
-  const { namespace, pvc, cluster, force = false } = admitted.input;
+): { readonly verdict: Verdict<RebindPlanData>; readonly chosen?: RebindPoint } {
+  const { input } = request;
+  const { volume } = facts.cluster;
+  const target = `PVC ${input.namespace}/${input.pvc}`;
+  const route = storageRoute(facts.cluster, facts.saved);
+  const existing: SourceChoice =
+    route.kind === 'ebs' ? chooseExistingVolume(request, facts) : { kind: 'none', own: null };
+  if (existing.kind === 'stop')
+    return { verdict: { ...existing.verdict, message: `${target}: ${existing.verdict.message}` } };
+  const driver = route.kind === 'unsupported' ? '' : route.driver;
+  if (existing.kind !== 'none') return { verdict: planEbs(request, facts, driver, existing, now) };
+  if (route.kind === 'csi' && volume !== null && !input.force)
+    return {
+      verdict: refuse(
+        'volume-state-unknown',
+        `${target}: Rekindle cannot check whether a volume of driver ${driver} is lost`,
+      ),
+    };
+
+  const { best, eligible } = choice;
+  const unclear = best?.kind === 'ebs-snapshot' ? refuseUnclearOwner(best, eligible) : null;
+  const chosen =
+    (unclear === null && best) || (unclear?.code !== 'snapshot-ambiguous' && findBinnedPoint(input, facts));
+  if (!chosen || chosen.kind === 'unusable-copy') return { verdict: refuseWithoutPoint(request, facts, choice, now) };
+  const { own } = existing;
+  const loss = classifyLoss(own, volume?.zone ?? null);
+  if (route.kind === 'ebs' && loss.kind === 'unknown' && !input.force && (volume ?? own) !== null)
+    return { verdict: refuse('volume-state-unknown', `${target}: ${loss.basis}`) };
+
+  const verdict =
+    chosen.kind === 'ebs-snapshot'
+      ? planEbs(request, facts, driver, toSnapshotSource(request, facts, own, chosen, eligible), now)
+      : chosen.kind === 'csi-snapshot'
+        ? planCsi(request, facts, chosen, now)
+        : planToolCopy(request, facts, chosen, now);
+  if (verdict.kind !== 'proceed') return { verdict };
+  const conditions = [
+    compareSources(facts, choice, chosen, now),
+    ...describeInitialization(verdict.work.source, facts.fastZones),
+  ];
+  const compared = amendPlan(verdict, chosen === best ? { conditions } : {});
+  return { verdict: withBinnedSnapshots(request, facts, compared, chosen, choice.abandoned), chosen };
+}
+
+/** Null if the PVC can be recovered at all. */
+function refusePvc(input: VolumeRebindInput, facts: RebindFacts): Refusal | null {
+  const { namespace, pvc, cluster, force = false, volumeId } = input;
   const { cluster: observed } = facts;
   if (!observed.namespaceFound)
     return refuse('namespace-unknown', `namespace ${namespace} does not exist in cluster ${cluster}`);
@@ -50,7 +130,7 @@ function decideRestore(
       `PVC ${namespace}/${pvc} does not exist in cluster ${cluster}, and there is no record that it ever existed`,
     );
   }
-  if (lifecycle === 'never-bound' && !force && admitted.input.volumeId === undefined) {
+  if (lifecycle === 'never-bound' && !force && volumeId === undefined) {
     const where = suggestOtherVolumes(facts, null);
     return refuse(
       'claim-never-bound',
@@ -62,90 +142,9 @@ function decideRestore(
     const message = `PVC ${namespace}/${pvc} names PV ${observed.volume?.name}, which belongs to PVC ${owner}`;
     return refuse('claim-names-foreign-volume', message);
   }
-  const abandoned = listAbandonedAt(findLineage(admitted, facts).abandoned, admitted.input.asOf);
-  const chosen =
-    planZoneMove(admitted, facts, now) ??
-    decideWithLineage(admitted, facts, now, (narrowed) => {
-      const best = withBinnedSnapshots(admitted, narrowed, decideBySource(admitted, narrowed, now), { abandoned, now });
-      return warnOfUnusedBinnedVolumes(best, admitted.input, narrowed);
-    });
-  const verdict = checkOptions(chosen, admitted.input, facts);
-  if (verdict.kind !== 'proceed') return verdict;
-  const disruptions = findDisruptions(verdict.work.workloads, observed.consumers, force);
-  return amendPlan(verdict, {
-    warnings: disruptions.map(({ message }) => message),
-    doubts: disruptions.filter(({ needsApproval }) => needsApproval).map(({ message }) => message),
-  });
-}
-
-/** Null unless an intact volume changes its zone. */
-function planZoneMove(
-  admitted: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  now: number,
-): Verdict<RebindPlanData> | null {
-  const { input } = admitted;
-  const snapshot = input.force && movesIntactVolume(input, facts) ? describeFreshSnapshot(admitted, facts, now) : null;
-  if (snapshot === null) return null;
-  const { search, fresh } = snapshot;
-  const verdict = decideBySnapshot(admitted, { ...facts, ec2Snapshots: search, copies: [] }, now);
-  if (verdict.kind !== 'proceed' || verdict.work.volumeObject === null || verdict.work.source.kind !== 'ebs-snapshot')
-    return verdict;
-  const { work, draft } = verdict;
-  const point = { id: freshSnapshotId, volume: fresh.volumeId, time: work.dataFrom, backup: null };
-  const lineage = recordRestore(findLineage(admitted, facts).abandoned, point, [fresh.volumeId], point.time);
-  const { siblings = [] } = facts.cluster;
-  return {
-    ...verdict,
-    reason: `${fresh.volumeId} is intact, and is to move to ${input.zone}`,
-    work: { ...verdict.work, source: { ...verdict.work.source, fresh }, dataFrom: 'now', lineage },
-    draft: {
-      ...draft,
-      summary: draft.summary.replace(freshSnapshotId, `a fresh snapshot of ${fresh.volumeId}`),
-      recoveryPoint: { seconds: 0, basis: 'the snapshot is taken after the pods have stopped' },
-      warnings: [
-        ...draft.warnings.filter((line) => !line.startsWith('force is set')),
-        `the pods stay stopped until the snapshot completes, which can take hours for a large volume; ${fresh.volumeId} is kept`,
-        ...siblings.map((name) => `PVC ${name} of the same pod must move too before the pod can start`),
-      ],
-    },
-  };
-}
-
-function decideBySource(
-  admitted: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  now: number,
-): Verdict<RebindPlanData> {
-  const direct = decideBySnapshot(admitted, facts, now);
-  return facts.tools === undefined ? direct : withMirror(chooseAmongSources(admitted, facts, direct, now), facts);
-}
-
-/** Plans from the existing volume, or from a snapshot that needs no copy or unarchiving. */
-function decideBySnapshot(
-  admitted: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  now: number,
-): Verdict<RebindPlanData> {
-  const { namespace, pvc } = admitted.input;
-  const route = storageRoute(facts.cluster, facts.saved);
-  switch (route.kind) {
-    case 'unsupported':
-      return refuse(
-        'driver-unsupported',
-        `PVC ${namespace}/${pvc} uses ${route.what}, which does not support snapshots`,
-      );
-    case 'csi':
-      if (admitted.input.volumeId !== undefined) {
-        return refuse(
-          'invalid-input',
-          `volumeId names an EBS volume, but PVC ${namespace}/${pvc} uses ${route.driver}`,
-        );
-      }
-      return decideCsi(admitted, facts, route, now);
-    case 'ebs':
-      return decideEbs(admitted, facts, route, now);
-  }
+  const route = storageRoute(observed, facts.saved);
+  if (route.kind !== 'csi' || volumeId === undefined) return null;
+  return refuse('invalid-input', `volumeId names an EBS volume, but PVC ${namespace}/${pvc} uses ${route.driver}`);
 }
 
 /** The other PVC that the PV is reserved for, if any. Such a PV must not be replaced. */
@@ -176,58 +175,4 @@ function hasNoRecord({
     !recycleBin?.volumes.length &&
     !named
   );
-}
-
-/** What the plan hash covers. Pure. */
-export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: VolumeRebindInput): unknown {
-  const force = input.force === true || input.asOf !== undefined;
-  const { cluster, ec2Volume, unread = [] } = facts;
-  const disruptions = findDisruptions(work.workloads, cluster.consumers, force).flatMap(({ key }) => key || []);
-  const binnedVolumes = (facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId).toSorted();
-  const binnedSnapshots = (facts.recycleBin?.snapshots ?? []).filter(
-    ({ deletedAt }) => Date.parse(deletedAt) > Date.parse(work.dataFrom),
-  );
-  // These change when the recovery of a sibling PVC finishes first, and with the time of planning.
-  const { lineage: _lineage, lostSiblings: _lostSiblings, attributes, ...stable } = work;
-  return {
-    ...stable,
-    ...(disruptions.length > 0 && { disruptions }),
-    source: identifySource(work.source, facts),
-    force,
-    ...(attributes?.problems.length && { unknownAttributes: attributes.problems.length }),
-    oldVolumeState: classifyLoss(ec2Volume, cluster.volume?.zone ?? null).kind,
-    // Each of them may hold newer data than the source.
-    otherVolumes: listOtherVolumes(facts, ec2Volume?.volumeId ?? null).map(({ volumeId }) => volumeId),
-    ...(binnedVolumes.length > 0 && { binnedVolumes }),
-    ...(binnedSnapshots.length > 0 && { hasNewerBinnedSnapshots: true }),
-    consumers: cluster.consumers
-      .filter(({ idleAutoscalers, database }) => idleAutoscalers.length > 0 || database !== null)
-      .map(({ kind, name, idleAutoscalers, database }) => ({ kind, name, idleAutoscalers, database: database?.kind })),
-    unreadSources: unread.length,
-  };
-}
-
-function identifySource(source: DataSource, { ec2Snapshots, copies = [] }: RebindFacts): unknown {
-  if (source.kind === 'tool-copy') return { kind: source.kind, staging: source.staging };
-  if (source.kind !== 'ebs-snapshot') return source;
-  const snapshot = [ec2Snapshots, ...copies]
-    .flatMap((search) => search?.candidates ?? [])
-    .find(({ snapshotId }) => snapshotId === source.volume.snapshotId);
-  return { ...source, hasQuiesceFailed: quiesceFailed(snapshot?.tags ?? {}) };
-}
-
-/**
- * Requires approval if the plan uses unsigned saved definitions. Otherwise anyone with write access to the bucket
- * could choose a workload's volume. Pure.
- */
-export function requireApprovalIfUnsigned(
-  verdict: Verdict<RebindPlanData>,
-  { savedByAnybody }: Pick<RebindFacts, 'savedByAnybody'>,
-): Verdict<RebindPlanData> {
-  if (verdict.kind !== 'proceed' || savedByAnybody === undefined) return verdict;
-  const reasons = [
-    ...(verdict.draft.approvalBecause === undefined ? [] : [verdict.draft.approvalBecause]),
-    `the saved definitions in ${savedByAnybody} are unsigned, so they may not have been written by a recovery`,
-  ];
-  return { ...verdict, draft: { ...verdict.draft, approvalBecause: reasons.join('; ') } };
 }

@@ -9,7 +9,7 @@ import {
 import type { PlanDraft, Precondition, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
 import { type Code, entryOf } from '../../../errors/codes.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
-import type { HeldWorkloadPlan, RebindFacts } from './model.ts';
+import type { HeldWorkloadPlan, Proceeding, RebindFacts, RebindPlanData } from './model.ts';
 
 /** The time of the failure is unknown, so the data loss is at most the age of the snapshot. */
 export function computeRecoveryPoint(snapshot: string, startedAt: string | null, now: number): RecoveryPoint {
@@ -217,4 +217,27 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
 /** The registry's advice assumes a blocked step, so the part about `decide` is removed. */
 function getAdvice(code: Code): string {
   return entryOf(code).next.replace(/, then decide [^.]{1,60}\.$/, '.');
+}
+
+/** An addition to a plan. */
+export interface Amendment {
+  /** Reasons that require approval. */
+  readonly doubts?: readonly string[];
+  readonly conditions?: readonly Precondition[];
+  readonly warnings?: readonly string[];
+  readonly work?: Pick<RebindPlanData, 'lineage' | 'dataRisks' | 'lostSiblings'>;
+}
+
+export function amendPlan(verdict: Proceeding, ...amendments: readonly Amendment[]): Proceeding {
+  const { draft } = verdict;
+  const approvalBecause = [draft.approvalBecause ?? [], amendments.flatMap(({ doubts = [] }) => doubts)]
+    .flat()
+    .join('; ');
+  const preconditions = [...draft.preconditions, ...amendments.flatMap(({ conditions = [] }) => conditions)];
+  const warnings = [...draft.warnings, ...amendments.flatMap((one) => one.warnings ?? [])];
+  return {
+    ...verdict,
+    work: Object.assign({ ...verdict.work }, ...amendments.map(({ work }) => work)),
+    draft: { ...draft, preconditions, warnings, ...(approvalBecause !== '' && { approvalBecause }) },
+  };
 }

@@ -1,6 +1,7 @@
 import type {
   CreateVolumeInput,
   Ec2DryRunResult,
+  SnapshotCandidate,
   SnapshotFetch,
   SnapshotSearchResult,
   VolumeFacts,
@@ -13,15 +14,24 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
 } from '../../../activities/kubernetes/api/objects.ts';
-import type { ClusterSnapshots, ImportSnapshotInput } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
+import type {
+  ClusterSnapshot,
+  ClusterSnapshots,
+  ImportSnapshotInput,
+} from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ClaimFacts, DryRunOutcome, VolumeUsers } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { PodHold, Reconciler, WorkloadRef } from '../../../activities/kubernetes/workloads/contract.ts';
-import type { ClaimCopies, Staging, StagingState } from '../../../activities/volume-staging/contract.ts';
+import type { ClaimCopies, ClaimCopy, Staging, StagingState } from '../../../activities/volume-staging/contract.ts';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import type { Admitted } from '../../../contracts/recovery/input.ts';
+import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
+import type { Candidate } from '../../../contracts/restore-points/select.ts';
+import type { RefusalCode } from '../../../errors/codes.ts';
 import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
+import type { VolumeRebindInput } from './contract.ts';
 
 /** The input of `decide`. */
 export interface RebindFacts {
@@ -49,10 +59,8 @@ export interface RebindFacts {
   readonly recycleBin?: { readonly volumes: readonly BinnedVolume[]; readonly snapshots: readonly BinnedSnapshot[] };
   /** The facts of the pod's other PVCs, as far as they could be read; only if data is restored. */
   readonly siblings?: readonly { readonly claim: string; readonly facts: RebindFacts }[];
-  /** Copies of the PVC in backup tools; absent in runs that started before sources were compared. */
+  /** Copies of the PVC in backup tools; absent for a sibling. */
   readonly tools?: ClaimCopies;
-  /** Set during planning: the snapshots as they would be after a copy or unarchiving. */
-  readonly fetched?: SnapshotSearchResult;
   /** Zones with Fast Snapshot Restore for the chosen snapshot; absent where that is not known. */
   readonly fastZones?: readonly string[];
   /** Permissions that the worker lacks to restore the chosen backup copy. */
@@ -66,6 +74,36 @@ export interface RebindFacts {
   /** The server-side dry run of the planned changes; absent if there is no plan. */
   readonly dryRun?: DryRunOutcome;
 }
+
+export type RebindRequest = Admitted<VolumeRebindInput>;
+
+/** A restore point of the PVC, with what its source knows of it. */
+export type RebindPoint = Candidate & {
+  /** Default: `id`. */
+  readonly label?: string;
+  /** An option names it. */
+  readonly isNamed: boolean;
+  /** It holds no data. */
+  readonly isFailed?: boolean;
+  /** Its tags name only other clusters. */
+  readonly isForeign?: boolean;
+  /** The refusal that `obstacle` causes if there is no other restore point. */
+  readonly code?: RefusalCode | undefined;
+} & (
+    | {
+        readonly kind: 'ebs-snapshot';
+        readonly snapshot: SnapshotCandidate;
+        /** What must happen before a volume can be created from it. */
+        readonly fetch?: SnapshotFetch['kind'] | 'undelete' | undefined;
+      }
+    | { readonly kind: 'csi-snapshot'; readonly snapshot: ClusterSnapshot }
+    | { readonly kind: 'tool-copy'; readonly copy: ClaimCopy }
+    | { readonly kind: 'unusable-copy' }
+  );
+
+export type PointOf<Kind extends RebindPoint['kind']> = Extract<RebindPoint, { readonly kind: Kind }>;
+export type Proceeding = Extract<Verdict<RebindPlanData>, { readonly kind: 'proceed' }>;
+export type Refusal = Extract<Verdict<never>, { readonly kind: 'refuse' }>;
 
 /** A workload that is stopped while its volume is replaced. */
 export interface HeldWorkloadPlan {

@@ -1,11 +1,11 @@
 /** An option that the operator gave is applied, refused, or named in the plan. Pure. */
 
-import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatStartCommand } from '../../../contracts/runbook.ts';
+import { refuse } from '../../engine/scenario.ts';
 import type { VolumeRebindInput } from './contract.ts';
+import type { Amendment } from './draft.ts';
 import { movesIntactVolume } from './ebs/move-zone.ts';
-import type { RebindFacts, RebindPlanData } from './model.ts';
-import { amendPlan } from './sources/offer.ts';
+import type { RebindFacts, RebindPlanData, Refusal } from './model.ts';
 
 /** Every option that says how to restore. */
 const options = ['snapshotId', 'volumeId', 'backup', 'prefer', 'zone', 'initializationRateMiBps'] as const;
@@ -23,38 +23,46 @@ export function nameOverride({ asOf }: Pick<VolumeRebindInput, 'asOf'>): string 
   return asOf === undefined ? 'force' : 'asOf';
 }
 
-export function checkOptions(
-  verdict: Verdict<RebindPlanData>,
-  input: VolumeRebindInput,
-  facts: RebindFacts,
-): Verdict<RebindPlanData> {
-  if (verdict.kind === 'refuse') return verdict;
-  const given = options.filter((name) => input[name] !== undefined);
-  if (verdict.kind === 'nothing-to-do') {
-    // A PVC that is bound to the named volume is as the operator asked.
-    const isBound = input.volumeId !== undefined && input.volumeId === facts.ec2Volume?.volumeId;
-    const ignored = given.filter((name) => !(isBound && name === 'volumeId'));
-    return ignored.length === 0 ? verdict : refuseIgnored(verdict.message, ignored, input, facts);
-  }
-  const unused = given.flatMap((name) => {
-    const reason = findUnusedReason(name, input, verdict.work);
-    return reason === null ? [] : { name, message: `option ${name} (${input[name]}) has no effect: ${reason}` };
-  });
-  // These two decide which data the PVC gets and where its pod runs. `backup` has its own rule.
-  const material = unused.filter(({ name }) => name === 'snapshotId' || name === 'zone');
-  return amendPlan(verdict, {
-    warnings: unused.map(({ message }) => message),
-    doubts: material.map(({ message }) => message),
-  });
+/** The first option that only a volume on EBS can follow. */
+export function findEbsOption(input: VolumeRebindInput): Option | undefined {
+  return options.find((name) => name !== 'backup' && name !== 'prefer' && input[name] !== undefined);
 }
 
-function refuseIgnored(
-  state: string,
-  ignored: readonly Option[],
+/** Null unless two options contradict each other. */
+export function refuseConflict(input: VolumeRebindInput): Refusal | null {
+  const named = (['snapshotId', 'volumeId', 'backup'] as const).find((name) => input[name] !== undefined);
+  if (input.asOf !== undefined && named !== undefined) {
+    const next = `Omit ${named} to select the data by time, or omit asOf to use ${input[named]}.`;
+    return refuse('invalid-input', `asOf: cannot be combined with ${named}, because both select the data`, next);
+  }
+  const option = findEbsOption(input);
+  if (input.backup === undefined || option === undefined) return null;
+  return refuse('invalid-input', `backup: cannot be combined with ${option}; omit one of them`);
+}
+
+export function warnOfUnusedOptions(input: VolumeRebindInput, work: RebindPlanData): Amendment {
+  const unused = options
+    .filter((name) => input[name] !== undefined)
+    .flatMap((name) => {
+      const reason = findUnusedReason(name, input, work);
+      return reason === null ? [] : { name, message: `option ${name} (${input[name]}) has no effect: ${reason}` };
+    });
+  // These two decide which data the PVC gets and where its pod runs. `backup` has its own rule.
+  const material = unused.filter(({ name }) => name === 'snapshotId' || name === 'zone');
+  return { warnings: unused.map(({ message }) => message), doubts: material.map(({ message }) => message) };
+}
+
+/** Null if no option asks for a change to a volume that is not lost. */
+export function refuseIgnored(
+  { message: state }: { readonly message: string },
   input: VolumeRebindInput,
   facts: RebindFacts,
-): Verdict<RebindPlanData> {
+): Refusal | null {
   const { cluster, namespace, pvc } = input;
+  // A PVC that is bound to the named volume is as the operator asked.
+  const isBound = input.volumeId === facts.ec2Volume?.volumeId;
+  const ignored = options.filter((name) => input[name] !== undefined && !(isBound && name === 'volumeId'));
+  if (ignored.length === 0) return null;
   const values = Object.fromEntries(ignored.map((name) => [name, input[name]]));
   const { volume, zones } = facts.cluster;
   const zone = volume?.zone ?? facts.ec2Volume?.zone ?? null;

@@ -1,10 +1,12 @@
 /** Other scenarios may import only this module and the contract. */
+
 import { kastenKey, snapshotKey } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { VolumeRebindInput } from './contract.ts';
-import { decide, identifyPlan, requireApprovalIfUnsigned } from './decide.ts';
+import { decide } from './decide.ts';
 import { computeRecoveryPoint } from './draft.ts';
+import { identifyPlan } from './identify-plan.ts';
 import type { RebindFacts, RebindPlanData, RebindStepState } from './model.ts';
 import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
@@ -18,7 +20,7 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, 
   checkpointed: true,
   target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
   assess,
-  decide: (admitted, facts, now) => requireApprovalIfUnsigned(decide(admitted, facts, now), facts),
+  decide,
   identify: identifyPlan,
   // Two PVCs of one workload can be recovered in parallel, and share its scale-down.
   scopes: ({ namespace, claim }) => [`namespaces/${namespace}/claims/${claim}`],

@@ -1,6 +1,11 @@
 import type { KubernetesDefinition, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts, VolumeSource } from '../../../activities/kubernetes/volumes/contract.ts';
 import { ebsDriver, inTreeEbs, isEbsDriver, parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
+import type { PvcIdentity } from '../../../contracts/restore-points/lineage.ts';
+import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import type { ParsedLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import type { RebindFacts } from './model.ts';
 
 /** How the PVC's storage is restored: through EC2, through VolumeSnapshots, or not at all. */
 export type StorageRoute =
@@ -69,4 +74,25 @@ export function knownVolumeId(
 
 function idOf(source: VolumeSource | null): string | null {
   return source === null || source.kind === 'other' ? null : (parseVolumeHandle(source.handle)?.volumeId ?? null);
+}
+
+/** The EBS volume id or CSI handle that the PVC has, or last had. */
+export function findCurrentVolume({ cluster, saved, ec2Volume }: RebindFacts): string | null {
+  const route = storageRoute(cluster, saved);
+  return route.kind === 'csi' ? route.handle : (ec2Volume?.volumeId ?? null);
+}
+
+export function readLiveLineage({ cluster }: RebindFacts): ParsedLineage {
+  return readLineage([cluster.volume?.definition, cluster.claim?.definition]);
+}
+
+export function getPvcIdentity(facts: RebindFacts): PvcIdentity {
+  const { cluster, ec2Volume, volumeIdBasis } = facts;
+  return {
+    claimCreatedAt: cluster.claim?.createdAt ?? null,
+    pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
+    // An id that was read from a snapshot cannot confirm that snapshot.
+    volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
+    ancestors: listAncestors(readLiveLineage(facts).lineage),
+  };
 }

@@ -50,7 +50,12 @@ describe('the source', () => {
     ['newer files before a snapshot', [having([snapshot], [files])], 'nightly', /one by one/],
     ['a newer point of K10 before a snapshot', [having([snapshot], [kasten])], 'daily', /only its definition/],
     ['a snapshot before older files', [having([snapshot], [older])], 'snap-1', /^$/],
-    ['a snapshot before files that take hours', [having([snapshot], [huge])], 'snap-1', /^$/],
+    [
+      'a snapshot before files that take hours',
+      [having([snapshot], [huge])],
+      'snap-1',
+      /nightly .* is newer, but is not used: it takes about 2 h/,
+    ],
     [
       'those files where the newest is preferred',
       [having([snapshot], [huge]), { prefer: 'newest' }],
@@ -69,7 +74,12 @@ describe('the source', () => {
       'nightly',
       /one by one/,
     ],
-    ['a snapshot before files of another claim', [having([snapshot], [{ ...files, claimUid: 'x' }])], 'snap-1', /^$/],
+    [
+      'a snapshot before files of another claim',
+      [having([snapshot], [{ ...files, claimUid: 'x' }])],
+      'snap-1',
+      /nightly .* is newer.*earlier PVC/,
+    ],
     [
       'those files where there is nothing else',
       [having([], [{ ...files, claimUid: 'x' }])],
@@ -78,12 +88,42 @@ describe('the source', () => {
     ],
     ['the named backup, though it is older', [having([snapshot], [older]), { backup: 'nightly' }], 'nightly', /^$/],
     ['the named snapshot, though it is older', [having([snapshot], [files]), { snapshotId: 'snap-1' }], 'snap-1', /^$/],
-    ['a snapshot at hand before a newer one in the archive', [having([archived, snapshot])], 'snap-1', /^$/],
+    [
+      'a snapshot at hand before a newer one in the archive',
+      [having([archived, snapshot])],
+      'snap-1',
+      /snap-2 .* is newer.*72 h/,
+    ],
     [
       'a snapshot where newer files are broken',
       [{ tools: { copies: [], unread: [], unusable: [{ ...files, why: 'NotReady' }] } }],
       'snap-1',
-      /nightly is newer.*NotReady/,
+      /nightly .* is newer.*NotReady/,
+    ],
+    ['the fastest if that was asked for', [having([archived, snapshot]), { prefer: 'fastest' }], 'snap-1', /^$/],
+    [
+      'a snapshot before a newer one that is pending',
+      [having([{ ...archived, storageTier: 'standard', state: 'pending' }, snapshot])],
+      'snap-1',
+      /snap-2 .* is newer.*pending/,
+    ],
+    [
+      'a snapshot before a newer one that failed',
+      [having([{ ...archived, state: 'error' }, snapshot])],
+      'snap-1',
+      /^$/,
+    ],
+    [
+      'a snapshot before newer files that cannot be restored to this PVC',
+      [having([snapshot], [files], { storageClassName: '' })],
+      'snap-1',
+      /nightly .* is newer.*selects its PV/,
+    ],
+    [
+      'a snapshot before newer files if the zone is given',
+      [having([snapshot], [files]), { zone: 'us-east-1a' }],
+      'snap-1',
+      /nightly .* is newer.*`zone` excludes/,
     ],
     ['the archive where there is nothing else', [having([archived])], 'snap-2', /72 hours/],
   ])('is %s', (_what, given, name, asks) => {
@@ -112,7 +152,7 @@ describe('the source', () => {
     [
       'the archived one is of another cluster',
       [having([{ ...archived, matches: ['created-for-claim'], clusters: ['north'] }])],
-      'snapshot-archived',
+      'snapshot-foreign-cluster',
     ],
     [
       'the claim selects its volume',

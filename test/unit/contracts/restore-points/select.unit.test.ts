@@ -38,7 +38,7 @@ describe('of one PVC', () => {
     ],
     ['a dated one', [point('a', '09:00'), point('a', '10:00', { isUndated: true })], undefined, 'a@09:00', []],
   ])('the selector takes %s', (_title, candidates, asOf, id, causes) => {
-    const [{ chosen, passedOver }] = selectRestorePoints([{ candidates, abandoned }], asOf).choices;
+    const [{ chosen, passedOver }] = selectRestorePoints([{ candidates, abandoned }], { asOf }).choices;
     expect([chosen?.id, passedOver.map(({ cause }) => cause)]).toEqual([id, causes]);
     expect(describePassedOver(passedOver).doubts).toHaveLength(causes.filter((one) => one !== 'abandoned').length);
   });

@@ -11,7 +11,7 @@ import { identifyPlan as identifyEtcd } from '../../../../workflows/scenarios/et
 import type { RestoreFacts } from '../../../../workflows/scenarios/etcd-restore/model.ts';
 import { decideKasten } from '../../../../workflows/scenarios/namespace-restore/kasten/decide.ts';
 import { identifyPlan as identifyRestore } from '../../../../workflows/scenarios/namespace-restore/plan-identity.ts';
-import { identifyPlan as identifyRebind } from '../../../../workflows/scenarios/volume-rebind/decide.ts';
+import { identifyPlan as identifyRebind } from '../../../../workflows/scenarios/volume-rebind/identify-plan.ts';
 import type { CopyPlanData, RebindFacts } from '../../../../workflows/scenarios/volume-rebind/model.ts';
 import { nightlyBackup } from '../../../worlds/restores/nightly-backup.ts';
 import { plannedAs } from '../../activities/restore/apply/objects-of.ts';

@@ -1,63 +1,27 @@
 import { gibibytes, quantityBytes } from '../../../../contracts/quantity.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import {
-  definitionsToSave,
-  findClaimDefinition,
-  findDatabase,
-  getClaimLifecycle,
-  getOldVolume,
-  warnOfDroppedOwners,
-} from '../claim-plan.ts';
-import type { VolumeRebindInput } from '../contract.ts';
+import { getClaimLifecycle, preparePlan, warnOfDroppedOwners, warnOfKeptVolume } from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
-import { getPvcIdentity } from '../ebs/snapshot-source.ts';
-import type { CsiPlanData, RebindFacts, RebindPlanData } from '../model.ts';
+import type { CsiPlanData, PointOf, RebindFacts, RebindPlanData, RebindRequest } from '../model.ts';
+import { claimTarget } from '../model.ts';
 import { nameOverride } from '../options.ts';
-import { quiesce } from '../quiesce.ts';
-import type { StorageRoute } from '../storage.ts';
-import { chooseClusterSnapshot } from './choose-snapshot.ts';
 
-/**
- * Plans a restore from a VolumeSnapshot, for CSI drivers other than EBS. Their storage cannot be queried, so `force`
- * is required while the PV exists. Pure.
- */
-export function decideCsi(
-  { input, settings }: Admitted<VolumeRebindInput>,
+/** Plans a restore from a VolumeSnapshot, for CSI drivers other than EBS. Pure. */
+export function planCsi(
+  request: RebindRequest,
   facts: RebindFacts,
-  { driver, handle: handleOfClaim }: Extract<StorageRoute, { kind: 'csi' }>,
+  { snapshot, doubt = null, isNamed, isUndated, time }: PointOf<'csi-snapshot'>,
   now: number,
 ): Verdict<RebindPlanData> {
-  const { namespace, pvc, force = false } = input;
-  const { cluster: observed, saved, clusterSnapshots } = facts;
-  const { claim, volume, consumers, storageClass } = observed;
-  const target = `PVC ${namespace}/${pvc}`;
-  const lifecycle = getClaimLifecycle(claim);
-  if (volume !== null && !force) {
-    const message = `${target}: Rekindle cannot check whether a volume of driver ${driver} is lost`;
-    return { kind: 'refuse', code: 'volume-state-unknown', message };
-  }
-  if (!clusterSnapshots.supported) {
-    const message = `${target} uses driver ${driver}, and the cluster does not support VolumeSnapshots`;
-    return { kind: 'refuse', code: 'driver-unsupported', message };
-  }
-  const choice = chooseClusterSnapshot(clusterSnapshots.snapshots, {
-    driver,
-    life: { ...getPvcIdentity(facts), volumeId: handleOfClaim },
-    named: input.snapshotId ?? null,
-  });
-  if (choice.kind === 'refused') return { kind: 'refuse', code: choice.code, message: `${target}: ${choice.message}` };
-  const { snapshot, doubt } = choice;
-  const stop = quiesce(consumers, claim?.accessModes ?? [], lifecycle !== 'gone');
-  if (stop.kind === 'impossible') return { kind: 'refuse', code: 'workload-not-quiescable', message: stop.message };
+  const { input } = request;
+  const { claim, volume, storageClass, csiDrivers } = facts.cluster;
   const { content, object } = snapshot;
+  const { driver } = content;
   const restoreBytes = object?.restoreSizeBytes ?? content.restoreSizeBytes;
   const restoreGiB = restoreBytes === null ? null : gibibytes(restoreBytes);
-  const found = findClaimDefinition(namespace, pvc, observed, saved, restoreGiB);
-  if (found === null) {
-    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of the PVC was found` };
-  }
+  const found = preparePlan(request, facts, { deletesClaim: claim !== null, sizeGiB: restoreGiB });
+  if (found.kind === 'refuse') return found;
   // Provisioners reject a PVC that is even one byte smaller than its snapshot.
   const requestBytes = claim?.requestBytes ?? quantityBytes(found.definition.spec.resources?.requests?.storage) ?? 0;
   const grows = restoreBytes !== null && restoreBytes > requestBytes;
@@ -67,16 +31,13 @@ export function decideCsi(
   });
   const handle = content.snapshotHandle ?? '';
   const work: CsiPlanData = {
-    cluster: input.cluster,
-    region: settings.region,
-    bucket: settings.artefactBucket,
-    namespace,
-    claim: pvc,
+    ...found.work,
     claimUid: null,
     newClaim: { desired, replaceUid: claim?.uid ?? null },
     undoClaim:
-      lifecycle === 'bound' && volume !== null ? claimToCreate(found.definition, { volumeName: volume.name }) : null,
-    oldVolume: getOldVolume(observed),
+      getClaimLifecycle(claim) === 'bound' && volume !== null
+        ? claimToCreate(found.definition, { volumeName: volume.name })
+        : null,
     volumeObject: null,
     source: {
       kind: 'csi-snapshot',
@@ -88,35 +49,27 @@ export function decideCsi(
       },
       boundBeforeStart: (storageClass?.bindingMode ?? 'Immediate') === 'Immediate',
     },
-    workloads: stop.workloads,
-    save: definitionsToSave(facts),
-    database: findDatabase(facts),
-    dataFrom: content.createdAt ?? object?.createdAt ?? 'unknown',
+    dataFrom: isUndated ? 'unknown' : time,
   };
   const draft = draftPlan({
-    summary: `Restore ${target} from snapshot ${handle} to a new ${driver} volume`,
-    recoveryPoint: computeRecoveryPoint(handle, content.createdAt ?? object?.createdAt ?? null, now),
-    targetSeconds: settings.targets.recoveryPointSeconds,
-    workloads: stop.workloads,
-    consumers,
-    driver: { name: driver, installed: observed.csiDrivers.includes(driver) },
-    dryRun: facts.dryRun,
+    ...found.draft,
+    summary: `Restore ${claimTarget(work)} from snapshot ${handle} to a new ${driver} volume`,
+    recoveryPoint: computeRecoveryPoint(handle, isUndated ? null : time, now),
+    driver: { name: driver, installed: csiDrivers.includes(driver) },
     // The old PersistentVolume stays.
     deleted: { volume: null, claim },
     formerPolicy: null,
     // Naming the snapshot counts as confirming it.
-    doubts: doubt === null || input.snapshotId !== undefined ? [] : [doubt],
+    doubts: doubt === null || isNamed ? [] : [doubt],
     warnings: [
       ...unreadWarnings(facts),
-      input.snapshotId === undefined ? null : doubt,
-      volume === null && !force
+      isNamed ? doubt : null,
+      volume === null && !input.force
         ? `Rekindle cannot check whether the old volume of driver ${driver} still exists`
         : null,
       `the PVC is ${claim === null ? '' : 'deleted and '}recreated from ${found.basis}; its uid changes, because a PVC's data source is immutable`,
       warnOfDroppedOwners(found.definition),
-      volume === null
-        ? null
-        : `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`,
+      warnOfKeptVolume(facts.cluster),
       volume === null ? null : `${nameOverride(input)} is set, so the data on ${volume.name} is treated as lost`,
     ],
   });

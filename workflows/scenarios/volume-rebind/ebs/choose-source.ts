@@ -11,15 +11,15 @@ import type { RebindFacts } from '../model.ts';
 import { type BinnedChoice, chooseBinnedVolume, createdMs } from '../recycle-bin/volume.ts';
 import { chooseVolume } from './choose-volume.ts';
 import { describeHealth, refuseImpaired } from './impaired.ts';
+import { chooseFreshSnapshot } from './move-zone.ts';
 import { explainIfRecreatedEmpty, listClusterTagNames } from './other-volumes.ts';
-import { chooseSnapshotSource } from './snapshot-source.ts';
 import { classifyLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
 
 /**
  * Prefers an existing volume to any snapshot, because it loses no data. Only `force` skips an existing volume, and the
  * plan then names it. Pure.
  */
-export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SourceChoice {
+export function chooseExistingVolume(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SourceChoice {
   const { input } = admitted;
   const { force = false, volumeId } = input;
   const { claim, volume, consumers } = facts.cluster;
@@ -42,14 +42,15 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
     if (facts.ec2Volume?.health?.status === 'unreadable') return stopWithRefusal('volume-state-unknown', message);
     return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
   }
+  const fresh = force ? chooseFreshSnapshot(admitted, facts) : null;
+  if (fresh !== null) return fresh;
   const deleted = chooseBinnedVolume(admitted, facts);
   if (deleted !== null && (volumeId !== undefined || volume !== null)) return undeleteVolume(deleted, facts, admitted);
   if (volumeId !== undefined) return chooseNamedVolume(volumeId, facts, admitted);
-  // Runs that started before the search for all volumes use only the known volume.
   if (volume !== null || facts.volumes === undefined) {
     return current.kind === 'alive' && !force && facts.ec2Volume !== null
       ? rebindVolume(facts.ec2Volume, 'the PV refers to it', [], facts, admitted)
-      : chooseSnapshotSource(admitted, facts, facts.ec2Volume);
+      : { kind: 'none', own: facts.ec2Volume };
   }
   const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
   if (choice?.kind === 'refused') return stopWithRefusal(choice.code, choice.message);
@@ -58,7 +59,7 @@ export function chooseSource(admitted: Admitted<VolumeRebindInput>, facts: Rebin
   if (deleted !== null && createdMs(deleted.binned) > existingMs) return undeleteVolume(deleted, facts, admitted);
   if (choice?.kind === 'chosen') return rebindVolume(choice.volume, choice.reason, choice.doubts, facts, admitted);
   // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.
-  return chooseSnapshotSource(admitted, facts, current.kind === 'alive' && !force ? null : facts.ec2Volume);
+  return { kind: 'none', own: current.kind === 'alive' && !force ? null : facts.ec2Volume };
 }
 
 function chooseNamedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<VolumeRebindInput>): SourceChoice {
@@ -97,7 +98,7 @@ function rebindVolume(
   facts: RebindFacts,
   { input, settings }: Admitted<VolumeRebindInput>,
 ): SourceChoice {
-  const { cluster, snapshotId } = input;
+  const { cluster, snapshotId, backup } = input;
   const { volumeId, sourceSnapshotId, tags } = own;
   const impaired = facts.ec2Volume?.volumeId === volumeId && refuseImpaired(facts.ec2Volume, input);
   if (impaired) return impaired;
@@ -116,6 +117,9 @@ function rebindVolume(
     doubts: [
       ...doubts,
       ...use.doubts,
+      ...(backup === undefined
+        ? []
+        : [`${backup} is not used, because the volume exists; to restore it regardless, re-run with force`]),
       ...(foreign ? [`${volumeId} is tagged for cluster ${clusters.join(' or ')}, which may also use it`] : []),
     ],
     warnings: [
@@ -150,7 +154,6 @@ export function checkExclusivity(
   users: VolumeUsers | undefined,
   ownObject: string | null,
 ): Exclusivity {
-  // Runs that started before this check skip it.
   if (users === undefined) return { kind: 'free', doubts: [] };
   const other = users.objects.find((user) => user.volumeId === volumeId && user.name !== ownObject);
   if (other !== undefined) return { kind: 'taken', by: describeVolumeUser(other) };

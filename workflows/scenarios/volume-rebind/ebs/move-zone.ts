@@ -1,13 +1,14 @@
 /** Moves an intact volume to another zone with a fresh snapshot, which is taken while its pods are stopped. */
-import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../activities/aws/ec2/contract.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
+
 import { formatTime } from '../../../../lib/text.ts';
 import { EndedByStep } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { limits, proxySnapshots } from '../../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
+import type { RebindRequest } from '../model.ts';
 import { claimTarget, type EbsPlanData, type FreshSnapshot, type RebindFacts, type RebindStepState } from '../model.ts';
-import { classifyLoss } from './source-choice.ts';
+import type { FoundSource } from './source-choice.ts';
+import { classifyLoss, describeFutureSnapshot } from './source-choice.ts';
 
 /** The plan's placeholder for the snapshot that the step takes. */
 export const freshSnapshotId = 'snap-fresh';
@@ -25,22 +26,29 @@ export function movesIntactVolume(
   return classifyLoss(ec2Volume, null).kind === 'alive' && ec2Volume?.zone !== zone;
 }
 
-/** The fresh snapshot as EC2 will describe it. Pure. */
-export function describeFreshSnapshot(
-  { input, settings }: Admitted<VolumeRebindInput>,
-  { ec2Volume }: RebindFacts,
-  now: number,
-): { readonly search: SnapshotSearchResult; readonly fresh: FreshSnapshot } | null {
-  if (!ec2Volume?.shape) return null;
-  const { volumeId, vantage, tags, shape } = ec2Volume;
-  const candidate: SnapshotCandidate = {
-    ...{ snapshotId: freshSnapshotId, volumeId, description: '', state: 'completed', progressPercent: 100 },
-    ...{ ownerAccountId: vantage.accountId, region: vantage.region, storageTier: 'standard' },
-    ...{ startedAt: new Date(now).toISOString(), completedAt: null, matches: ['volume-id'], clusters: [] },
-    ...{ sizeGiB: shape.sizeGiB, encrypted: shape.encrypted, kmsKeyId: shape.kmsKeyId, tags, veleroBackup: null },
+/** Null unless an intact volume changes its zone. Pure. */
+export function chooseFreshSnapshot({ input, settings }: RebindRequest, facts: RebindFacts): FoundSource | null {
+  const { ec2Volume: own, cluster } = facts;
+  if (!own?.shape || !movesIntactVolume(input, facts)) return null;
+  const { volumeId, vantage, tags, shape } = own;
+  const { sizeGiB, encrypted, kmsKeyId } = shape;
+  return {
+    ...{ kind: 'snapshot', own, loss: classifyLoss(own, null), doubts: [] },
+    snapshot: describeFutureSnapshot(vantage, {
+      snapshotId: freshSnapshotId,
+      volumeId,
+      sizeGiB,
+      encrypted,
+      kmsKeyId,
+      tags,
+    }),
+    fresh: { volumeId, clusterName: settings.awsClusterName ?? input.cluster },
+    reason: `${volumeId} is intact, and is to move to ${input.zone}`,
+    warnings: [
+      `the pods stay stopped until the snapshot completes, which can take hours for a large volume; ${volumeId} is kept`,
+      ...(cluster.siblings ?? []).map((name) => `PVC ${name} of the same pod must move too before the pod can start`),
+    ],
   };
-  const clusterName = settings.awsClusterName ?? input.cluster;
-  return { search: { vantage, candidates: [candidate], missing: [] }, fresh: { volumeId, clusterName } };
 }
 
 export function takeFreshSnapshot(

@@ -1,56 +1,38 @@
-import type { ZoneFit } from '../../../../activities/kubernetes/volumes/contract.ts';
 import { dataTime } from '../../../../contracts/backup-tools.ts';
 import { subdomain } from '../../../../contracts/names.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import type { Verdict } from '../../../../contracts/recovery/plan.ts';
-import { plural } from '../../../../lib/text.ts';
+import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { formatAge } from '../../../shared/velero/coverage.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import {
-  definitionsToSave,
-  findClaimDefinition,
-  findDatabase,
-  getClaimLifecycle,
-  getOldVolume,
-  warnOfDroppedOwners,
-} from '../claim-plan.ts';
-import type { VolumeRebindInput } from '../contract.ts';
+import type { PlannedVolume } from '../../../shared/volumes/snapshot-volume.ts';
+import { getClaimLifecycle, preparePlan, warnOfDroppedOwners } from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
-import type { EbsPlanData, RebindFacts, RebindPlanData } from '../model.ts';
+import type { DataSource, EbsPlanData, RebindFacts, RebindPlanData, RebindRequest } from '../model.ts';
 import { nameOverride } from '../options.ts';
-import { quiesce } from '../quiesce.ts';
-import { type StorageRoute, savedVolume } from '../storage.ts';
+import { savedVolume } from '../storage.ts';
 import { assembleVolume } from './assemble-volume.ts';
-import { chooseSource } from './choose-source.ts';
 import { listTaggedPvNames } from './choose-volume.ts';
+import { chooseZone, keepVolumeZone } from './choose-zone.ts';
 import { describeHealth } from './impaired.ts';
 import { listClusterTagNames } from './other-volumes.ts';
-import { newestCondition } from './skipped-snapshots.ts';
 import type { FoundSource } from './source-choice.ts';
 
 /** Plans a new EBS volume from a snapshot, or rebinds the existing volume if only the PV or PVC was deleted. Pure. */
-export function decideEbs(
-  admitted: Admitted<VolumeRebindInput>,
+export function planEbs(
+  admitted: RebindRequest,
   facts: RebindFacts,
-  { driver }: Extract<StorageRoute, { kind: 'ebs' }>,
+  driver: string,
+  chosen: FoundSource,
   now: number,
 ): Verdict<RebindPlanData> {
   const { input, settings } = admitted;
-  const { namespace, pvc, force = false } = input;
-  const { cluster: observed, saved } = facts;
-  const { claim, volume, zones, consumers } = observed;
+  const { namespace, pvc } = input;
+  const { claim, volume, zones, csiDrivers } = facts.cluster;
   const target = `PVC ${namespace}/${pvc}`;
   const lifecycle = getClaimLifecycle(claim);
-  const chosen = chooseSource(admitted, facts);
-  if (chosen.kind === 'stop') return { ...chosen.verdict, message: `${target}: ${chosen.verdict.message}` };
   const { own, snapshot, loss } = chosen;
-
-  const stop = quiesce(consumers, claim?.accessModes ?? [], lifecycle === 'going');
-  if (stop.kind === 'impossible') return { kind: 'refuse', code: 'workload-not-quiescable', message: stop.message };
-
-  const found = findClaimDefinition(namespace, pvc, observed, saved, snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null);
-  if (found === null) {
-    return { kind: 'refuse', code: 'definition-unknown', message: `${target}: no definition of the PVC was found` };
-  }
+  const sizeGiB = snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null;
+  const found = preparePlan(admitted, facts, { deletesClaim: lifecycle === 'going', sizeGiB });
+  if (found.kind === 'refuse') return found;
   const originalZone = volume?.zone ?? own?.zone ?? null;
   const placed =
     chosen.kind === 'volume'
@@ -78,16 +60,11 @@ export function decideEbs(
     { ...facts, ec2Volume: own },
   );
   const { volumeObject, smallerRequest, attributes } = assembled;
-  const isBinned = chosen.kind === 'volume' && chosen.binned !== undefined;
-  const source: EbsPlanData['source'] =
-    isBinned && assembled.source.kind === 'ebs-volume' ? { ...assembled.source, undelete: true } : assembled.source;
+  const source = completeSource(assembled.source, chosen);
+  const isLossless = snapshot === null || 'fresh' in source;
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
   const work: EbsPlanData = {
-    cluster: input.cluster,
-    region: settings.region,
-    bucket: settings.artefactBucket,
-    namespace,
-    claim: pvc,
+    ...found.work,
     claimUid: keeps ? (claim?.uid ?? null) : null,
     newClaim: keeps
       ? null
@@ -99,30 +76,23 @@ export function decideEbs(
           replaceUid: claim?.uid ?? null,
         },
     undoClaim: null,
-    oldVolume: getOldVolume(observed),
     volumeObject,
     source,
     ...(attributes !== undefined && { attributes }),
-    workloads: stop.workloads,
-    save: definitionsToSave(facts),
-    database: findDatabase(facts),
-    dataFrom: snapshot === null ? 'now' : (dataTime(snapshot) ?? 'unknown'),
+    dataFrom: isLossless ? 'now' : (dataTime(snapshot) ?? 'unknown'),
   };
+  const kept = 'undelete' in source ? loss.basis : `the volume still exists: ${loss.basis}`;
   const draft = draftPlan({
+    ...found.draft,
     summary: summarizePlan(target, source, assembled.basis, placed),
-    recoveryPoint:
-      snapshot === null
-        ? { seconds: 0, basis: isBinned ? loss.basis : `the volume still exists: ${loss.basis}` }
-        : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
+    recoveryPoint: isLossless
+      ? { seconds: 0, basis: snapshot === null ? kept : 'the snapshot is taken after the pods have stopped' }
+      : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
     doubts: chosen.doubts,
-    conditions: chosen.kind === 'snapshot' ? [newestCondition(chosen.passedOver)] : [],
-    targetSeconds: settings.targets.recoveryPointSeconds,
-    workloads: stop.workloads,
-    consumers,
-    driver: { name: driver, installed: observed.csiDrivers.includes(driver) },
+    conditions: (chosen.kind === 'snapshot' && chosen.conditions) || [],
+    driver: { name: driver, installed: csiDrivers.includes(driver) },
     rehearsal: facts.rehearsal,
-    fetches: facts.fetched !== undefined,
-    dryRun: facts.dryRun,
+    fetches: 'fetch' in source,
     deleted: { volume, claim: keeps ? null : claim },
     formerPolicy: volume?.reclaimPolicy ?? null,
     warnings: [
@@ -131,17 +101,46 @@ export function decideEbs(
       placed.moved ? `the volume moves from zone ${originalZone} to ${zone}: ${placed.reason}` : null,
       keeps ? null : `the PVC is recreated from ${found.basis}; its uid changes`,
       keeps ? null : warnOfDroppedOwners(found.definition),
-      loss.kind === 'lost'
-        ? null
-        : force
-          ? `${nameOverride(input)} is set, so the current data is treated as lost; ${loss.basis}; that volume is not changed or deleted`
-          : null,
+      loss.kind !== 'lost' && input.force && !('fresh' in source)
+        ? `${nameOverride(input)} is set, so the current data is treated as lost; ${loss.basis}; that volume is not changed or deleted`
+        : null,
       own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
       ...assembled.warnings,
       ...unreadWarnings(facts),
     ],
   });
   return { kind: 'proceed', reason: chosen.reason, work, draft };
+}
+
+/** Adds what must happen before the volume exists. */
+function completeSource(source: EbsPlanData['source'], chosen: FoundSource): EbsPlanData['source'] {
+  if (source.kind === 'ebs-volume') return 'binned' in chosen ? { ...source, undelete: true } : source;
+  if (chosen.kind !== 'snapshot') return source;
+  const { fetch: kind, fresh, snapshot } = chosen;
+  const { snapshotId, encrypted, kmsKeyId = null } = source.volume;
+  if (kind === 'unarchive') return { ...source, fetch: { kind, snapshotId } };
+  if (kind === 'copy')
+    return { ...source, fetch: { kind, snapshotId, fromRegion: snapshot.region, encrypted, kmsKeyId } };
+  return { ...source, ...(fresh && { fresh }) };
+}
+
+/** When the new volume is fully initialized, which is after it becomes `available`. */
+export function describeInitialization(source: DataSource, fastZones: readonly string[] | undefined): Precondition[] {
+  if (source.kind !== 'ebs-snapshot') return [];
+  const detail = estimateInitialization(source.volume, fastZones);
+  return [{ name: 'time until the volume is fully initialized', blocking: false, met: true, detail }];
+}
+
+function estimateInitialization(volume: PlannedVolume, fastZones: readonly string[] | undefined): string {
+  const { initializationRateMiBps: rate, sizeGiB, zone } = volume;
+  const at = (mibps: number) => formatAge(Math.ceil((sizeGiB * 1024) / mibps));
+  // Given both, EC2 uses the rate.
+  if (rate) return `at most ${at(rate)} after it is available, at ${rate} MiB/s`;
+  if (fastZones?.includes(zone))
+    return `immediately: Fast Snapshot Restore is enabled in ${zone}, as long as its credits last`;
+  const fast =
+    fastZones === undefined ? '' : `; Fast Snapshot Restore is enabled in ${fastZones.join(', ') || 'no zone'}`;
+  return `EC2 guarantees no time; \`initializationRateMiBps: 300\` would take at most ${at(300)}${fast}`;
 }
 
 /** A surviving PVC names its PV, so that name must be kept. Otherwise the old name is reused if known. */
@@ -168,81 +167,6 @@ function summarizePlan(
       : `Rebind ${target} to its existing EBS volume ${source.volumeId}`;
   }
   const { snapshotId, type, sizeGiB } = source.volume;
-  return `Restore ${target} from ${snapshotId} to a new ${sizeGiB} GiB ${type} EBS volume in ${zone} (${reason}; volume type from ${basis})`;
-}
-
-export type ZoneChoice =
-  | {
-      readonly kind: 'chosen';
-      readonly zone: string;
-      readonly reason: string;
-      readonly moved: boolean;
-      /** Why the pods may stay Pending in that zone. */
-      readonly warning: string | null;
-    }
-  | { readonly kind: 'refused'; readonly message: string };
-
-/**
- * Chooses the requested zone even if it has no nodes yet, or else the old zone if the pods can run there, or else the
- * zone with the most suitable nodes. Pure.
- */
-export function chooseZone(fits: readonly ZoneFit[], original: string | null, requested: string | null): ZoneChoice {
-  if (requested !== null) {
-    const moved = original !== null && original !== requested;
-    return {
-      kind: 'chosen',
-      zone: requested,
-      reason: 'the requested zone',
-      moved,
-      warning: warnIfNoNodes(fits, requested),
-    };
-  }
-  const there = fits.find(({ zone }) => zone === original);
-  if (there !== undefined && there.fittingNodes > 0) {
-    return { kind: 'chosen', zone: there.zone, reason: 'the zone of the lost volume', moved: false, warning: null };
-  }
-  const best = fits
-    .filter(({ fittingNodes }) => fittingNodes > 0)
-    .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone))[0];
-  if (best === undefined)
-    return { kind: 'refused', message: `no zone has a node that can run the pods; ${describeZones(fits)}` };
-  const count = `${plural(best.fittingNodes, 'node')} there can run the pods`;
-  if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning: null };
-  const why = there === undefined ? 'it has no nodes' : there.reasons.join(', ');
-  return {
-    kind: 'chosen',
-    zone: best.zone,
-    reason: `${count}, none in ${original}: ${why}`,
-    moved: true,
-    warning: null,
-  };
-}
-
-/** An existing volume cannot change its zone. Pure. */
-export function keepVolumeZone(
-  fits: readonly ZoneFit[],
-  zone: string,
-  requested: string | null,
-): ZoneChoice & { kind: 'chosen' } {
-  const elsewhere =
-    requested !== null && requested !== zone
-      ? `the existing volume stays in ${zone} and cannot move to ${requested}`
-      : null;
-  const warning = elsewhere ?? warnIfNoNodes(fits, zone);
-  return { kind: 'chosen', zone, reason: 'the zone of the existing volume', moved: false, warning };
-}
-
-function warnIfNoNodes(fits: readonly ZoneFit[], wanted: string): string | null {
-  const fit = fits.find(({ zone }) => zone === wanted);
-  if (fit !== undefined && fit.fittingAlone > 0) return null;
-  const why = fit === undefined ? 'it has no nodes' : fit.reasons.join(', ');
-  return `no node in ${wanted} can run the pods now (${why}); they stay Pending until one can`;
-}
-
-/** Describes why no zone can run the pods. */
-function describeZones(fits: readonly ZoneFit[]): string {
-  if (fits.length === 0) return 'the cluster has no node with a zone label';
-  return fits
-    .map(({ zone, nodes, reasons }) => `${zone}: 0 of ${plural(nodes, 'node')} (${reasons.join(', ')})`)
-    .join('; ');
+  const from = source.fresh ? `a fresh snapshot of ${source.fresh.volumeId}` : snapshotId;
+  return `Restore ${target} from ${from} to a new ${sizeGiB} GiB ${type} EBS volume in ${zone} (${reason}; volume type from ${basis})`;
 }

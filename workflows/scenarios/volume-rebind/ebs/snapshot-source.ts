@@ -1,60 +1,54 @@
 import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
-import { dataTime, quiesceFailed, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import { dataTime, quiesceFailed, unarchivedDays, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { listAncestors, type PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
-import { readLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { formatTime } from '../../../../lib/text.ts';
-import type { VolumeRebindInput } from '../contract.ts';
-import type { RebindFacts } from '../model.ts';
-import { chooseSnapshot, type SnapshotChoice, type SnapshotContext } from './choose-snapshot.ts';
+import type { PointOf, RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
+import { describeOwnership } from '../restore-points/ebs-snapshots.ts';
+import { compareSnapshots } from '../restore-points/explain.ts';
 import { describeVolume } from './choose-volume.ts';
-import { listClusterTagNames, listOtherVolumes, suggestOtherVolumes } from './other-volumes.ts';
-import { listSkippedSnapshots, suggestOtherSnapshots } from './skipped-snapshots.ts';
-import { classifyLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
+import { listOtherVolumes } from './other-volumes.ts';
+import type { FoundSource } from './source-choice.ts';
+import { classifyLoss } from './source-choice.ts';
 
-/** Chooses a snapshot after the PVC's volume was lost or given up. `own` is that volume, if known. Pure. */
-export function chooseSnapshotSource(
-  admitted: Admitted<VolumeRebindInput>,
+/** The chosen snapshot as the source of a new volume. `own` is the volume that was lost or given up, if known. Pure. */
+export function toSnapshotSource(
+  { input, settings }: RebindRequest,
   facts: RebindFacts,
   own: VolumeFacts | null,
-): SourceChoice {
-  const { input } = admitted;
-  const { force = false, snapshotId } = input;
+  chosen: PointOf<'ebs-snapshot'>,
+  eligible: readonly RebindPoint[],
+): FoundSource {
+  const { id, fetch } = chosen;
+  // The KMS key of a copy's source belongs to the other account or region.
+  const snapshot = fetch === 'copy' ? { ...chosen.snapshot, kmsKeyId: null } : chosen.snapshot;
   const { volume } = facts.cluster;
   const loss = classifyLoss(own, volume?.zone ?? null);
-  const ours = listClusterTagNames(admitted, facts);
-  const choice = choose(admitted, facts);
   const others = listOtherVolumes(facts, own?.volumeId ?? null);
-  if (choice.kind === 'refused') {
-    const ways = suggestOtherSnapshots(choice.message, snapshotId ?? null, facts, ours);
-    return stopWithRefusal(choice.code, `${choice.message}${suggestOtherVolumes(facts, own?.volumeId ?? null)}${ways}`);
-  }
-  if (loss.kind === 'unknown' && !force && (volume !== null || own !== null)) {
-    return stopWithRefusal('volume-state-unknown', loss.basis);
-  }
-  const { snapshot, doubt, warning } = choice;
+  const { reason, doubt, warning } = describeOwnership(chosen, eligible);
   // With no PV or PVC reference and no matching cluster tag, a volume that seems foreign may be this cluster's under
   // another name.
-  const isTagged = listOwnNames(input.cluster, admitted.settings).some((name) => snapshot.clusters.includes(name));
+  const isTagged = listOwnNames(input.cluster, settings).some((name) => snapshot.clusters.includes(name));
   const unsure = volume === null && !facts.cluster.claim?.volumeName && !isTagged;
   // A volume that another recovery created from the same snapshot has no newer data.
   const newer = others.filter(
     ({ createdAt, sourceSnapshotId }) =>
       sourceSnapshotId !== snapshot.snapshotId && (unsure || (createdAt ?? '9') > (dataTime(snapshot) ?? '')),
   );
-  const asked = force || snapshotId !== undefined;
+  const fetching = {
+    copy: `${id} is first copied from account ${snapshot.ownerAccountId} in ${snapshot.region}, which may take hours; the copy is kept and incurs charges`,
+    unarchive: `${id} is first restored from the archive tier for ${unarchivedDays} days, which takes up to 72 hours and incurs charges`,
+  };
   return {
-    kind: 'snapshot',
-    own,
-    snapshot,
-    loss,
-    reason: `${loss.basis}${describeVolumeIdSource(facts, own)}; ${snapshot.snapshotId}: ${choice.reason}`,
+    ...{ kind: 'snapshot', own, snapshot, loss, fetch },
+    reason: `${loss.basis}${describeVolumeIdSource(facts, own)}; ${id}: ${reason}`,
     doubts: [
       ...(doubt === null ? [] : [doubt]),
-      ...(asked ? [] : newer.map((other) => `${describeVolume(other)} exists and may have newer data for the PVC`)),
+      ...(input.force || chosen.isNamed ? [] : newer).map(
+        (other) => `${describeVolume(other)} exists and may have newer data for the PVC`,
+      ),
+      ...(fetch === 'copy' || fetch === 'unarchive' ? [fetching[fetch]] : []),
     ],
-    passedOver: listSkippedSnapshots(snapshot, facts, ours),
+    conditions: [compareSnapshots(snapshot, facts, eligible)],
     warnings: [
       ...(warning === null ? [] : [warning]),
       ...(snapshot.volumeId === unrelatedVolume
@@ -67,34 +61,6 @@ export function chooseSnapshotSource(
         : []),
       ...others.map((other) => `${describeVolume(other)} is also linked to a PVC of this name, and is not changed`),
     ],
-  };
-}
-
-function choose(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotChoice {
-  const { ec2Snapshots } = facts;
-  if (ec2Snapshots === null) {
-    return { kind: 'refused', code: 'no-snapshot', message: 'EC2 was not queried for snapshots' };
-  }
-  return chooseSnapshot(facts.fetched ?? ec2Snapshots, buildSnapshotContext(admitted, facts));
-}
-
-export function buildSnapshotContext(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotContext {
-  const { input } = admitted;
-  return {
-    claim: `${input.namespace}/${input.pvc}`,
-    snapshotId: input.snapshotId ?? null,
-    clusterNames: listClusterTagNames(admitted, facts),
-    life: getPvcIdentity(facts),
-  };
-}
-
-export function getPvcIdentity({ cluster, ec2Volume, volumeIdBasis }: RebindFacts): PvcIdentity {
-  return {
-    claimCreatedAt: cluster.claim?.createdAt ?? null,
-    pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
-    // An id that was read from a snapshot cannot confirm that snapshot.
-    volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
-    ancestors: listAncestors(readLineage([cluster.volume?.definition, cluster.claim?.definition]).lineage),
   };
 }
 

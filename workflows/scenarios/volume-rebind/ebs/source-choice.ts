@@ -1,10 +1,8 @@
-import type { SnapshotCandidate, VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
+import type { AwsCallerContext, SnapshotCandidate, VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
-import type { Verdict } from '../../../../contracts/recovery/plan.ts';
+import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
-import type { RebindPlanData } from '../model.ts';
-
-import type { SkippedSnapshot } from './skipped-snapshots.ts';
+import type { FreshSnapshot, PointOf, RebindPlanData } from '../model.ts';
 
 interface ChoiceDetails {
   /** For display. */
@@ -29,11 +27,15 @@ export type SourceChoice =
       readonly kind: 'snapshot';
       readonly own: VolumeFacts | null;
       readonly snapshot: SnapshotCandidate;
-      readonly passedOver: readonly SkippedSnapshot[];
+      readonly fetch?: PointOf<'ebs-snapshot'>['fetch'];
+      readonly fresh?: FreshSnapshot;
+      readonly conditions?: readonly Precondition[];
     })
+  /** No volume has the data, so a restore point is needed. */
+  | { readonly kind: 'none'; readonly own: VolumeFacts | null }
   | { readonly kind: 'stop'; readonly verdict: Exclude<Verdict<RebindPlanData>, { readonly kind: 'proceed' }> };
 
-export type FoundSource = Exclude<SourceChoice, { readonly kind: 'stop' }>;
+export type FoundSource = Exclude<SourceChoice, { readonly kind: 'stop' | 'none' }>;
 
 export function stopWithRefusal(code: RefusalCode, message: string): SourceChoice {
   return { kind: 'stop', verdict: { kind: 'refuse', code, message } };
@@ -73,4 +75,16 @@ export function classifyLoss(volume: VolumeFacts | null, zone: string | null): L
     case 'unknown':
       return { kind: 'unknown', basis: `EC2 reports ${volumeId} as ${state} (${where})` };
   }
+}
+
+/** A snapshot that a step takes or undeletes, as EC2 will describe it. */
+export function describeFutureSnapshot(
+  { accountId, region }: AwsCallerContext,
+  known: Pick<SnapshotCandidate, 'snapshotId' | 'volumeId'> & Partial<SnapshotCandidate>,
+): SnapshotCandidate {
+  return {
+    ...{ description: '', state: 'completed', progressPercent: 100, storageTier: 'standard', matches: ['volume-id'] },
+    ...{ ownerAccountId: accountId, region, startedAt: null, completedAt: null, veleroBackup: null },
+    ...{ sizeGiB: 1, encrypted: false, kmsKeyId: null, tags: {}, clusters: [], ...known },
+  };
 }

@@ -6,9 +6,9 @@ import { listBinnedSnapshots, listBinnedVolumes, readVolumeUsers } from '../../.
 import type { VolumeRebindInput } from '../contract.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
-import { findLineage } from '../lineage/abandoned.ts';
-import { listOwnEbsSnapshots } from '../lineage/restore-points.ts';
 import type { RebindFacts } from '../model.ts';
+import { listEbsPoints } from '../restore-points/ebs-snapshots.ts';
+import { findLineage } from '../restore-points/list.ts';
 import { readOptional } from '../sources/assess.ts';
 
 /** Adds the PVC's deleted volumes and snapshots. The Recycle Bin lists no tags, so other records must supply the volume ids. */
@@ -21,7 +21,9 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
   const deletedIds = toVolumeIds([
     volumeId,
     ec2Volume?.volumeId,
-    ...listOwnEbsSnapshots(admitted, facts).map((one) => (one.matches.join() === 'named' ? null : one.volumeId)),
+    ...listEbsPoints(admitted, facts).map(({ snapshot, isForeign }) =>
+      isForeign || snapshot.matches.join() === 'named' ? null : snapshot.volumeId,
+    ),
     ...facts.clusterSnapshots.snapshots.map(({ content }) => content.volumeHandle),
   ]).filter((id) => !existing.some((one) => one.volumeId === id));
   const needsSnapshot = volumeId === undefined && (!isAlive || force || asOf !== undefined);

@@ -3,100 +3,81 @@
  * those that may be better than its source, and a step makes the final choice. Pure.
  */
 
-import type { SnapshotCandidate, SnapshotFacts } from '../../../../activities/aws/ec2/contract.ts';
+import type { SnapshotFacts } from '../../../../activities/aws/ec2/contract.ts';
 import type { BinnedSnapshot } from '../../../../activities/aws/recycle-bin/contract.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { isAtOrBefore } from '../../../../contracts/restore-points/as-of.ts';
-import { epoch, timeOf } from '../../../../contracts/restore-points/lineage.ts';
+import { epoch, listAbandonedAt, timeOf } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData } from '../../../../contracts/restore-points/lineage-record.ts';
 import { rankRestorePoints, toEbsCandidate } from '../../../../contracts/restore-points/select.ts';
-import type { Code } from '../../../../errors/codes.ts';
 import { plural } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { decideEbs } from '../ebs/decide.ts';
-import { listIds } from '../lineage/restore-points.ts';
-import type { RebindFacts, RebindPlanData, RebindStepState, SnapshotUndelete } from '../model.ts';
-import { amendPlan, labelOf, type Proceeding } from '../sources/offer.ts';
-import { storageRoute } from '../storage.ts';
+import { amendPlan } from '../draft.ts';
+import { describeFutureSnapshot } from '../ebs/source-choice.ts';
+import type {
+  PointOf,
+  Proceeding,
+  RebindFacts,
+  RebindPlanData,
+  RebindPoint,
+  RebindRequest,
+  RebindStepState,
+  SnapshotUndelete,
+} from '../model.ts';
+import { listIds } from '../restore-points/list.ts';
 
 /** Each costs one activity, and stays in the account afterwards. */
 const maxRestored = 100;
 
-/** Refusals that a deleted snapshot can resolve. */
-const noSnapshotCodes: readonly Code[] = [
-  'no-snapshot',
-  'snapshot-unknown',
-  'snapshot-archived',
-  'snapshot-not-completed',
-  'snapshot-foreign-account',
-  'snapshot-foreign-cluster',
-];
-
-/** `verdict`: the plan without deleted snapshots. `abandoned`: the data that must not be chosen. */
-export function withBinnedSnapshots(
-  admitted: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  verdict: Verdict<RebindPlanData>,
-  { abandoned, now }: { readonly abandoned: readonly AbandonedData[]; readonly now: number },
-): Verdict<RebindPlanData> {
-  const { snapshotId, backup, volumeId, asOf = null } = admitted.input;
-  const { ec2Volume } = facts;
-  if ((backup ?? volumeId) !== undefined) return verdict;
+/** The deleted snapshots that the options allow. */
+function listBinned(
+  { snapshotId, backup, asOf }: VolumeRebindInput,
+  { recycleBin, ec2Volume }: RebindFacts,
+): BinnedSnapshot[] {
   // A snapshot is never older than its volume.
-  const isTooLate = (one: BinnedSnapshot) =>
-    asOf !== null && one.volumeId === ec2Volume?.volumeId && !isAtOrBefore(ec2Volume.createdAt ?? epoch, asOf);
-  const binned = (facts.recycleBin?.snapshots ?? []).filter((one) =>
+  const isTooLate = (one: BinnedSnapshot): boolean =>
+    asOf !== undefined && one.volumeId === ec2Volume?.volumeId && !isAtOrBefore(ec2Volume.createdAt ?? epoch, asOf);
+  return (backup === undefined ? (recycleBin?.snapshots ?? []) : []).filter((one) =>
     snapshotId === undefined ? !isTooLate(one) : one.snapshotId === snapshotId,
   );
-  const rule = { asOf, abandoned, isNamed: snapshotId !== undefined };
-  if (verdict.kind !== 'proceed') {
-    const [first] = binned;
-    if (!noSnapshotCodes.includes(verdict.code)) return verdict;
-    if (first === undefined) {
-      const unread = (facts.unread ?? []).filter((source) => source.includes('Recycle Bin'));
-      return { ...verdict, message: [verdict.message, ...unread.map((one) => `could not be read: ${one}`)].join('; ') };
-    }
-    const planned = planFromBinned(admitted, facts, first, now);
-    return planned?.kind === 'proceed'
-      ? addUndelete(planned, binned, { ...rule, fallbackAt: null })
-      : (planned ?? verdict);
-  }
-  const { source, dataFrom } = verdict.work;
-  if (source.kind === 'ebs-volume' || rule.isNamed) return verdict;
+}
+
+/** Stands in for all deleted snapshots if the PVC has no other restore point. The volume's size comes from the PVC. */
+export function findBinnedPoint(input: VolumeRebindInput, facts: RebindFacts): PointOf<'ebs-snapshot'> | null {
+  const [first] = listBinned(input, facts);
+  if (first === undefined || facts.ec2Snapshots === null) return null;
+  const { snapshotId, volumeId } = first;
+  const isNamed = input.snapshotId !== undefined;
+  const match = !isNamed || volumeId === facts.ec2Volume?.volumeId ? 'volume-id' : 'named';
+  const snapshot = describeFutureSnapshot(facts.ec2Snapshots.vantage, { snapshotId, volumeId, matches: [match] });
+  const point = { id: snapshotId, volume: null, time: epoch, backup: null, isUndated: true };
+  return { ...point, kind: 'ebs-snapshot', snapshot, fetch: 'undelete', isNamed };
+}
+
+/** Lets the plan compare the deleted snapshots that may be newer than `chosen`, or else names them for approval. */
+export function withBinnedSnapshots(
+  { input, settings }: RebindRequest,
+  facts: RebindFacts,
+  verdict: Proceeding,
+  chosen: RebindPoint,
+  abandoned: readonly AbandonedData[],
+): Proceeding {
+  const { asOf = null } = input;
+  const rule = { asOf, abandoned: listAbandonedAt(abandoned, input.asOf), isNamed: chosen.isNamed };
+  const binned = listBinned(input, facts);
+  const fetch = chosen.kind === 'ebs-snapshot' ? chosen.fetch : 'other';
+  if (fetch === 'undelete') return addUndelete(verdict, binned, { ...rule, fallbackAt: null });
   // A snapshot is older than its deletion.
-  const newer = binned.filter(({ deletedAt }) => Date.parse(deletedAt) > (Date.parse(dataFrom) || 0));
-  if (newer.length === 0) return verdict;
+  const newer = binned.filter(({ deletedAt }) => chosen.isUndated || Date.parse(deletedAt) > timeOf(chosen));
+  if (newer.length === 0 || chosen.isNamed) return verdict;
   // A choice that is made later could not be matched with the pod's other PVCs.
-  const isAlone = (facts.cluster.siblings ?? []).length === 0;
-  if (isAlone && source.kind === 'ebs-snapshot' && source.fetch === undefined && dataFrom !== 'unknown')
-    return addUndelete(verdict, newer, { ...rule, fallbackAt: dataFrom });
-  const doubt = `the Recycle Bin has ${listBinnedIds(newer)}, which may be newer than ${labelOf(source)}; to compare them, restore each with \`aws ec2 restore-snapshot-from-recycle-bin --region ${admitted.settings.region} --snapshot-id ID\`, and re-run`;
+  if ((facts.cluster.siblings ?? []).length === 0 && fetch === undefined && !chosen.isUndated)
+    return addUndelete(verdict, newer, { ...rule, fallbackAt: chosen.time });
+  const doubt = `the Recycle Bin has ${listBinnedIds(newer)}, which may be newer than ${chosen.label ?? chosen.id}; to compare them, restore each with \`aws ec2 restore-snapshot-from-recycle-bin --region ${settings.region} --snapshot-id ID\`, and re-run`;
   return amendPlan(verdict, { doubts: [doubt], warnings: [doubt] });
 }
 
 function listBinnedIds(snapshots: readonly BinnedSnapshot[]): string {
   return listIds(snapshots.map(({ snapshotId }) => ({ id: snapshotId })));
-}
-
-/** Plans as if the snapshot were restored. The volume's size comes from the PVC until the snapshot's is known. */
-function planFromBinned(
-  admitted: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  { snapshotId, volumeId, description }: BinnedSnapshot,
-  now: number,
-): Verdict<RebindPlanData> | null {
-  const route = storageRoute(facts.cluster, facts.saved);
-  if (facts.ec2Snapshots === null || route.kind !== 'ebs') return null;
-  const { vantage } = facts.ec2Snapshots;
-  const isOwn = admitted.input.snapshotId === undefined || volumeId === facts.ec2Volume?.volumeId;
-  const candidate: SnapshotCandidate = {
-    ...{ snapshotId, volumeId, description, state: 'completed', progressPercent: 100, storageTier: 'standard' },
-    ...{ ownerAccountId: vantage.accountId, region: vantage.region, startedAt: null, completedAt: null },
-    ...{ sizeGiB: 1, encrypted: false, kmsKeyId: null, tags: {}, clusters: [], veleroBackup: null },
-    matches: [isOwn ? 'volume-id' : 'named'],
-  };
-  return decideEbs(admitted, { ...facts, fetched: { vantage, candidates: [candidate], missing: [] } }, route, now);
 }
 
 function addUndelete(
@@ -144,7 +125,7 @@ export function chooseRestoredSnapshot(
     ...{ ...toEbsCandidate(snapshot), snapshot },
     obstacle: snapshot.storageTier === 'archive' ? 'it is archived' : null,
   }));
-  const [best] = rankRestorePoints({ candidates, abandoned }, asOf ?? undefined);
+  const [best] = rankRestorePoints({ candidates, abandoned }, { asOf: asOf ?? undefined });
   if (best === undefined) return null;
   return fallbackAt === null || (!best.isUndated && timeOf(best) > Date.parse(fallbackAt)) ? best.snapshot : null;
 }

@@ -1,15 +1,15 @@
 /** A deleted volume in the EBS Recycle Bin comes back with no data loss, so it is preferred to any snapshot. Pure. */
+
 import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
 import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
+import type { Amendment } from '../draft.ts';
 import { describeBinnedVolume, isForeign, listClusterTagNames } from '../ebs/other-volumes.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { formatCommand } from '../options.ts';
-import { amendPlan } from '../sources/offer.ts';
 
 export interface BinnedChoice {
   readonly binned: BinnedVolume;
@@ -91,12 +91,12 @@ function isTagged(clusters: readonly string[], names: readonly string[]): boolea
 
 /** Names deleted volumes that have newer data than the plan restores. Approval is required unless that data was given up. */
 export function warnOfUnusedBinnedVolumes(
-  verdict: Verdict<RebindPlanData>,
+  { dataFrom }: RebindPlanData,
   { cluster, namespace, pvc, force = false }: VolumeRebindInput,
   { recycleBin, ec2Volume }: RebindFacts,
-): Verdict<RebindPlanData> {
-  if (recycleBin === undefined || verdict.kind !== 'proceed' || verdict.work.dataFrom === 'now') return verdict;
-  const since = Date.parse(verdict.work.dataFrom) || 0;
+): Amendment {
+  if (recycleBin === undefined || dataFrom === 'now') return {};
+  const since = Date.parse(dataFrom) || 0;
   const unused = recycleBin.volumes
     .filter(({ deletedAt }) => Date.parse(deletedAt) > since)
     .slice(0, 5)
@@ -110,5 +110,5 @@ export function warnOfUnusedBinnedVolumes(
           `${ec2Volume.volumeId} is still being deleted: if a retention rule covers it, re-run once it is in the Recycle Bin`,
         ]
       : [];
-  return amendPlan(verdict, { warnings: [...unused, ...deleting], doubts: force ? [] : unused });
+  return { warnings: [...unused, ...deleting], doubts: force ? [] : unused };
 }

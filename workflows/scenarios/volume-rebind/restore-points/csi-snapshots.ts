@@ -1,76 +1,58 @@
+/** The VolumeSnapshots of a driver other than EBS as restore points. Pure. */
+
 import type { ClusterSnapshot } from '../../../../activities/kubernetes/csi-snapshots/contract.ts';
-import { epoch, explainEarlierPvc, type PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
-import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { type Candidate, rankRestorePoints } from '../../../../contracts/restore-points/select.ts';
-import type { RefusalCode } from '../../../../errors/codes.ts';
+import { epoch, explainEarlierPvc } from '../../../../contracts/restore-points/lineage.ts';
+import { refuse } from '../../../engine/scenario.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import type { PointOf, RebindFacts, RebindPoint, RebindRequest, Refusal } from '../model.ts';
+import type { StorageRoute } from '../storage.ts';
+import { getPvcIdentity } from '../storage.ts';
+import { volumeSeconds } from './ebs-snapshots.ts';
 
-export type ClusterSnapshotChoice =
-  /** `doubt`: why it may belong to an earlier PVC of the same name. */
-  | { readonly kind: 'chosen'; readonly snapshot: ClusterSnapshot; readonly doubt: string | null }
-  | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
+type CsiRoute = Extract<StorageRoute, { kind: 'csi' }>;
 
-export interface ClusterSnapshotContext {
-  readonly driver: string;
-  readonly life: PvcIdentity;
-  /** Name or handle that the operator gave. */
-  readonly named: string | null;
+export function listCsiPoints(
+  { input }: RebindRequest,
+  facts: RebindFacts,
+  { driver, handle }: CsiRoute,
+): PointOf<'csi-snapshot'>[] {
+  const identity = { ...getPvcIdentity(facts), volumeId: handle };
+  return facts.clusterSnapshots.snapshots.map((snapshot) => {
+    const { content, object, matches } = snapshot;
+    const time = content.createdAt ?? object?.createdAt ?? null;
+    const volume = content.volumeHandle;
+    const isNamed = input.snapshotId !== undefined && matches.includes('named');
+    return {
+      ...{ id: content.snapshotHandle ?? content.name, volume, time: time ?? epoch, backup: null },
+      ...{ kind: 'csi-snapshot', snapshot, isNamed, isUndated: time === null, delaySeconds: volumeSeconds },
+      isFailed: content.error !== null || content.driver !== driver,
+      // A step waits for a named snapshot.
+      obstacle: findUnusableReason(snapshot, driver) ?? (content.readyToUse || isNamed ? null : 'is not ready yet'),
+      doubt: matches.includes('volume-handle')
+        ? null
+        : explainEarlierPvc({ id: nameOf(snapshot), time, volume }, identity),
+    };
+  });
 }
 
-export function fromCsiSnapshot({ content, object }: ClusterSnapshot): RestorePoint {
-  const time = content.createdAt ?? object?.createdAt ?? epoch;
-  return { id: content.snapshotHandle ?? content.name, volume: content.volumeHandle, time, backup: null };
-}
-
-export function toCsiCandidate(
-  snapshot: ClusterSnapshot,
-  driver: string,
-  life: PvcIdentity,
-): Candidate & { readonly snapshot: ClusterSnapshot; readonly doubt: string | null } {
-  const point = fromCsiSnapshot(snapshot);
-  const shown = { ...point, id: nameOf(snapshot), time: point.time === epoch ? null : point.time };
-  return {
-    ...{ ...point, snapshot, isUndated: shown.time === null },
-    obstacle: findUnusableReason(snapshot, driver) ?? (snapshot.content.readyToUse ? null : 'is not ready yet'),
-    doubt: snapshot.matches.includes('volume-handle') ? null : explainEarlierPvc(shown, life),
-  };
-}
-
-/** The named snapshot, or else the best one of the PVC's driver. Pure. */
-export function chooseClusterSnapshot(
-  snapshots: readonly ClusterSnapshot[],
-  context: ClusterSnapshotContext,
-): ClusterSnapshotChoice {
-  const { driver, life, named } = context;
-  if (named !== null) return chooseNamed(snapshots, named, context);
-  const candidates = snapshots.map((one) => toCsiCandidate(one, driver, life));
-  const [chosen] = rankRestorePoints({ candidates });
-  if (chosen !== undefined) return { kind: 'chosen', snapshot: chosen.snapshot, doubt: chosen.doubt };
-  const reasons = candidates.map(({ snapshot, obstacle }) => `${nameOf(snapshot)} ${obstacle}`);
-  const found = reasons.length === 0 ? '' : `: ${reasons.slice(0, 5).join('; ')}`;
-  return { kind: 'refused', code: 'no-snapshot', message: `no usable snapshot for driver ${driver}${found}` };
-}
-
-function chooseNamed(
-  snapshots: readonly ClusterSnapshot[],
-  named: string,
-  context: ClusterSnapshotContext,
-): ClusterSnapshotChoice {
-  const { driver } = context;
-  const found = snapshots.filter(({ matches }) => matches.includes('named'));
-  const snapshot = found.find((one) => findUnusableReason(one, driver) === null);
-  if (snapshot !== undefined)
-    return { kind: 'chosen', snapshot, doubt: toCsiCandidate(snapshot, driver, context.life).doubt };
-  const others = snapshots
-    .filter((one) => findUnusableReason(one, driver) === null && one.content.readyToUse)
-    .map(nameOf);
+/** Why none of the PVC's eligible points can be used. */
+export function refuseWithoutCsiSnapshot(
+  { snapshotId }: VolumeRebindInput,
+  { driver }: CsiRoute,
+  eligible: readonly RebindPoint[],
+): Refusal {
+  const points = eligible.filter((one) => one.kind === 'csi-snapshot');
+  if (snapshotId === undefined) {
+    const reasons = points.slice(0, 5).map(({ snapshot, obstacle }) => `${nameOf(snapshot)} ${obstacle}`);
+    const found = reasons.length === 0 ? '' : `: ${reasons.join('; ')}`;
+    return refuse('no-snapshot', `no usable snapshot for driver ${driver}${found}`);
+  }
+  const named = points.find(({ isNamed }) => isNamed);
+  if (named !== undefined) return refuse('snapshot-unknown', `${snapshotId} ${named.obstacle}`);
+  const others = points.flatMap(({ snapshot, obstacle }) => (obstacle ? [] : nameOf(snapshot)));
   const known =
     others.length === 0 ? 'and the PVC has no other snapshot' : `but it has ${others.slice(0, 5).join(', ')}`;
-  const [broken] = found;
-  const why =
-    broken === undefined
-      ? `the cluster has no snapshot ${named}, ${known}`
-      : `${named} ${findUnusableReason(broken, driver)}`;
-  return { kind: 'refused', code: 'snapshot-unknown', message: why };
+  return refuse('snapshot-unknown', `the cluster has no snapshot ${snapshotId}, ${known}`);
 }
 
 function findUnusableReason({ content }: ClusterSnapshot, driver: string): string | null {

@@ -1,141 +1,112 @@
-import type {
-  SnapshotCandidate,
-  SnapshotMatch,
-  SnapshotSearchResult,
-} from '../../../../activities/aws/ec2/contract.ts';
+/** A PVC's EBS snapshots as restore points, and how certain it is that they are the PVC's. Pure. */
+
+import type { SnapshotCandidate, SnapshotMatch } from '../../../../activities/aws/ec2/contract.ts';
 import { snapshotMaker, snapshotMakers } from '../../../../contracts/backup-tools.ts';
-import { explainEarlierPvc, type PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
-import {
-  type Candidate,
-  fromEbsSnapshot,
-  rankRestorePoints,
-  sortNewestFirst,
-  toEbsCandidate,
-} from '../../../../contracts/restore-points/select.ts';
-import type { RefusalCode } from '../../../../errors/codes.ts';
+import type { PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
+import { explainEarlierPvc } from '../../../../contracts/restore-points/lineage.ts';
+import { fromEbsSnapshot, toEbsCandidate } from '../../../../contracts/restore-points/select.ts';
 import { plural } from '../../../../lib/text.ts';
-import { snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
+import { refuse } from '../../../engine/scenario.ts';
+import { copySeconds, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
+import { isForeign, isOfVolume, listClusterTagNames } from '../ebs/other-volumes.ts';
+import type { PointOf, RebindFacts, RebindPoint, RebindRequest, Refusal } from '../model.ts';
 import { isGeneratedName } from '../model.ts';
-import { isForeign, isOfVolume } from './other-volumes.ts';
+import { getPvcIdentity } from '../storage.ts';
 
-export type SnapshotChoice =
-  | {
-      readonly kind: 'chosen';
-      readonly snapshot: SnapshotCandidate;
-      readonly reason: string;
-      readonly warning: string | null;
-      /** A reason that requires approval regardless of the policy. */
-      readonly doubt: string | null;
-    }
-  | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
+/** A restored volume is usable before its blocks are fetched. */
+export const volumeSeconds = 30;
+/** The maximum that AWS documents. */
+const unarchiveSeconds = 72 * 3_600;
 
-export interface SnapshotContext {
-  readonly claim: string;
-  readonly snapshotId: string | null;
-  /** The cluster's names in tags. */
-  readonly clusterNames: readonly string[];
-  /** Used to recognise snapshots of an earlier PVC of this name. */
-  readonly life: PvcIdentity;
+export function fetchSeconds(fetch: PointOf<'ebs-snapshot'>['fetch'], sizeGiB: number): number {
+  return fetch === 'copy' ? copySeconds(sizeGiB) : fetch === 'unarchive' ? unarchiveSeconds : 0;
 }
 
-/**
- * Chooses the named snapshot, or else the newest completed one that certainly belongs to this PVC. A match by tags
- * alone may be a PVC of the same name in another cluster, so such matches from different clusters are refused. Pure.
- */
-export function chooseSnapshot(
-  { candidates, vantage, missing }: SnapshotSearchResult,
-  context: SnapshotContext,
-): SnapshotChoice {
-  const { snapshotId, claim } = context;
-  const usability = (candidate: SnapshotCandidate): SnapshotChoice | null => {
-    const obstacle = snapshotObstacle(candidate, vantage);
-    return obstacle === null ? null : refuseChoice(obstacle.code, obstacle.message);
-  };
-  if (snapshotId !== null) {
-    const named = candidates.find((candidate) => candidate.snapshotId === snapshotId);
-    if (named === undefined || named.state === 'missing' || missing.includes(snapshotId)) {
-      return refuseChoice(
-        'snapshot-unknown',
-        `snapshot ${snapshotId} was not found in account ${vantage.accountId}, ${vantage.region}`,
-      );
-    }
-    const refusal = usability(named);
-    if (refusal !== null) return refusal;
-    const alone = named.matches.every((match) => match === 'named');
-    const warning = alone
-      ? `no tag or record confirms that ${snapshotId} belongs to this PVC`
-      : explainEarlierClaim(named, context.life);
-    const doubt = isForeign(named, context.clusterNames) ? describeClusterTag(named) : null;
-    return { kind: 'chosen', snapshot: named, reason: 'named by the operator', warning, doubt };
-  }
-  if (candidates.length === 0) {
-    return refuseChoice(
-      'no-snapshot',
-      `no snapshot of PVC ${claim} was found in account ${vantage.accountId}, ${vantage.region}`,
-    );
-  }
-  const usable = candidates.filter((candidate) => usability(candidate) === null);
-  if (usable.length === 0) {
-    const own = candidates.filter((candidate) => !isForeign(candidate, context.clusterNames));
-    return usability(pickNewest(own.length > 0 ? own : candidates)) as SnapshotChoice;
-  }
-
-  const certain = usable.filter((candidate) => isCertain(candidate, context.clusterNames));
-  const [best] = rankRestorePoints({
-    candidates: listEbsCandidates({ candidates: certain, vantage }, context),
+/** Those in other regions and accounts too. */
+export function listEbsPoints(request: RebindRequest, facts: RebindFacts): PointOf<'ebs-snapshot'>[] {
+  const { ec2Snapshots, copies = [] } = facts;
+  if (ec2Snapshots === null) return [];
+  const { vantage, missing } = ec2Snapshots;
+  const names = listClusterTagNames(request, facts);
+  const identity = getPvcIdentity(facts);
+  // Any account can share a snapshot with this one.
+  const trusted = [vantage.accountId, ...(request.settings.snapshotCopies?.accounts ?? [])];
+  const local = ec2Snapshots.candidates.filter((one) => one.state !== 'missing' && !missing.includes(one.snapshotId));
+  const elsewhere = copies
+    .flatMap(({ candidates }) => candidates)
+    .filter((one) => one.snapshotId === request.input.snapshotId || !isForeign(one, names) || rankMatch(one) >= 2);
+  const isLocal = new Set(local);
+  return [...local, ...elsewhere].map((snapshot) => {
+    const { snapshotId, ownerAccountId, storageTier, state, sizeGiB } = snapshot;
+    const isDistant = ownerAccountId !== vantage.accountId || !isLocal.has(snapshot);
+    const fetch = isDistant ? 'copy' : storageTier === 'archive' ? 'unarchive' : undefined;
+    const obstacle = snapshotObstacle(fetch === 'unarchive' ? { ...snapshot, storageTier: 'standard' } : snapshot, {
+      ...vantage,
+      accountId: trusted.includes(ownerAccountId) ? ownerAccountId : vantage.accountId,
+    });
+    const doubt = explainEarlierClaim(snapshot, identity);
+    return {
+      ...{ ...toEbsCandidate(snapshot), kind: 'ebs-snapshot', snapshot, fetch, doubt },
+      ...{ obstacle: obstacle?.message, code: obstacle?.code, isFailed: state === 'error' },
+      grade: isCertain(snapshot, names) ? Number(doubt !== null) : unconfirmedGrade + 3 - rankMatch(snapshot),
+      delaySeconds: volumeSeconds + fetchSeconds(fetch, sizeGiB),
+      isNamed: snapshotId === request.input.snapshotId,
+      isForeign: isForeign(snapshot, names),
+    };
   });
-  if (best !== undefined) {
-    const { snapshot, doubt } = best;
-    return { kind: 'chosen', snapshot, reason: explainChoice(snapshot, certain.length), warning: null, doubt };
-  }
-  const choice = chooseUncertain(usable);
-  return choice.kind === 'chosen' ? { ...choice, doubt: explainEarlierClaim(choice.snapshot, context.life) } : choice;
 }
 
-/** Without the snapshots of a PVC of the same name in another cluster. */
-export function listEbsCandidates(
-  { candidates, vantage }: Pick<SnapshotSearchResult, 'candidates' | 'vantage'>,
-  { clusterNames, life }: SnapshotContext,
-): (Candidate & { readonly snapshot: SnapshotCandidate; readonly doubt: string | null })[] {
-  return candidates
-    .filter((one) => isCertain(one, clusterNames) || one.clusters.length === 0 || rankMatch(one) >= 2)
-    .map((snapshot) => ({
-      ...{ ...toEbsCandidate(snapshot), snapshot },
-      obstacle: snapshotObstacle(snapshot, vantage)?.message,
-      doubt: explainEarlierClaim(snapshot, life),
-    }));
+/** From this grade on, only tags match, and none of them names this cluster. */
+const unconfirmedGrade = 2;
+
+/** The usable snapshots that belong to the PVC as certainly as this one, and are as easy to restore. */
+function listPeers(point: PointOf<'ebs-snapshot'>, points: readonly RebindPoint[]): SnapshotCandidate[] {
+  const classOf = ({ grade = 0 }: RebindPoint): number => Math.max(grade, unconfirmedGrade - 1);
+  return points.flatMap((one) =>
+    one.kind === point.kind && !one.obstacle && one.fetch === point.fetch && classOf(one) === classOf(point)
+      ? one.snapshot
+      : [],
+  );
 }
 
-/** These match only by tags, none of which names this cluster. */
-function chooseUncertain(usable: readonly SnapshotCandidate[]): SnapshotChoice {
-  const best = Math.max(...usable.map(rankMatch));
-  const equals = usable.filter((candidate) => rankMatch(candidate) === best);
-  const clusters = new Set(equals.map((candidate) => candidate.clusters.join('+')));
-  if (clusters.size > 1) {
-    const listed = equals.map(({ snapshotId, clusters: of }) => `${snapshotId} (${of.join(', ') || 'no cluster tag'})`);
-    return refuseChoice(
-      'snapshot-ambiguous',
-      `snapshots from different clusters match equally well: ${listed.join(', ')}`,
+/** A match by tags alone may be a PVC of the same name in another cluster. Null if the best of `points` can be used. */
+export function refuseUnclearOwner(best: PointOf<'ebs-snapshot'>, points: readonly RebindPoint[]): Refusal | null {
+  const { snapshot, grade = 0, isNamed } = best;
+  if (isNamed || grade < unconfirmedGrade) return null;
+  const peers = listPeers(best, points);
+  if (new Set(peers.map(({ clusters }) => clusters.join('+'))).size > 1) {
+    const listed = peers.map(
+      ({ snapshotId, clusters }) => `${snapshotId} (${clusters.join(', ') || 'no cluster tag'})`,
     );
+    return refuse('snapshot-ambiguous', `snapshots from different clusters match equally well: ${listed.join(', ')}`);
   }
-  const snapshot = pickNewest(equals);
-  const of = snapshot.clusters.join(', ');
-  const chosen = { kind: 'chosen', snapshot, reason: explainChoice(snapshot, equals.length), doubt: null } as const;
-  if (of === '') {
-    const warning = `${snapshot.snapshotId} has no cluster tag and matches only by name; check that it belongs to this cluster`;
-    return { ...chosen, warning };
-  }
-  if (best < 2) {
-    return refuseChoice(
-      'snapshot-foreign-cluster',
-      `${snapshot.snapshotId} belongs to a PVC of the same name in cluster ${of}`,
-    );
-  }
-  return { ...chosen, warning: describeClusterTag(snapshot) };
+  if (snapshot.clusters.length === 0 || rankMatch(snapshot) >= 2) return null;
+  const message = `${best.id} belongs to a PVC of the same name in cluster ${snapshot.clusters.join(', ')}`;
+  return refuse('snapshot-foreign-cluster', message);
 }
 
-function describeClusterTag({ snapshotId, clusters }: SnapshotCandidate): string {
-  return `${snapshotId} is tagged for cluster ${clusters.join(' or ')}`;
+/** Why the chosen one of `points` is taken to be the PVC's. `doubt` requires approval. */
+export function describeOwnership(
+  chosen: PointOf<'ebs-snapshot'>,
+  points: readonly RebindPoint[],
+): { readonly reason: string; readonly warning: string | null; readonly doubt: string | null } {
+  const { id, snapshot, grade = 0, doubt = null } = chosen;
+  const { matches, clusters, tags } = snapshot;
+  const tagged = `${id} is tagged for cluster ${clusters.join(' or ')}`;
+  if (chosen.isNamed) {
+    const isUnrelated = matches.every((match) => match === 'named');
+    const warning = isUnrelated ? `no tag or record confirms that ${id} belongs to this PVC` : doubt;
+    return { reason: matchLabels.named, warning, doubt: chosen.isForeign ? tagged : null };
+  }
+  const count = plural(Math.max(1, listPeers(chosen, points).length), 'completed snapshot');
+  const maker = snapshotMaker(tags);
+  const how = matches.map((match) => matchLabels[match]).join(', ');
+  const untagged = `${id} has no cluster tag and matches only by name; check that it belongs to this cluster`;
+  return {
+    reason: `newest of ${count}; ${how}${maker === 'unknown' ? '' : `; created by ${snapshotMakers[maker]}`}`,
+    warning: grade < unconfirmedGrade ? null : clusters.length === 0 ? untagged : tagged,
+    doubt,
+  };
 }
 
 /** 3: the same volume. 2: a PV with a unique name. 1: a PVC of the same name, in any cluster. */
@@ -153,11 +124,6 @@ function isCertain(candidate: SnapshotCandidate, ours: readonly string[]): boole
   return rankMatch(candidate) >= 2;
 }
 
-function pickNewest(snapshots: readonly SnapshotCandidate[]): SnapshotCandidate {
-  const [newest] = sortNewestFirst(snapshots.map((snapshot) => ({ ...toEbsCandidate(snapshot), snapshot })));
-  return newest?.snapshot as SnapshotCandidate;
-}
-
 const matchLabels: Readonly<Record<SnapshotMatch, string>> = {
   named: 'named by the operator',
   'volume-id': 'taken of the lost volume',
@@ -167,16 +133,6 @@ const matchLabels: Readonly<Record<SnapshotMatch, string>> = {
   'created-for-pv': 'tagged with the PV',
   'velero-pv': 'tagged by Velero with the PV',
 };
-
-function explainChoice({ matches, tags }: SnapshotCandidate, of: number): string {
-  const how = matches.map((match) => matchLabels[match]).join(', ');
-  const maker = snapshotMaker(tags);
-  return `newest of ${plural(of, 'completed snapshot')}; ${how}${maker === 'unknown' ? '' : `; created by ${snapshotMakers[maker]}`}`;
-}
-
-function refuseChoice(code: RefusalCode, message: string): SnapshotChoice {
-  return { kind: 'refused', code, message };
-}
 
 /** Why a snapshot may belong to an earlier PVC of the same name, or null. Pure. */
 export function explainEarlierClaim(snapshot: SnapshotCandidate, life: PvcIdentity): string | null {

@@ -1,81 +1,56 @@
-/**
- * Narrows the choice of a source to data that no rollback gave up and that fits the pod's other PVCs, for every kind of source alike.
- * Adds the record for later recoveries to the plan. Pure.
- */
+/** What a plan records for later recoveries, and what it says of abandoned data and the pod's other PVCs. Pure. */
 
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import type { Verdict } from '../../../../contracts/recovery/plan.ts';
-import { epoch, isAbandoned, listAbandonedAt, timeOf } from '../../../../contracts/restore-points/lineage.ts';
-import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { describePassedOver, listPassedOver } from '../../../../contracts/restore-points/select.ts';
-import type { VolumeRebindInput } from '../contract.ts';
-import { listExistingVolumes } from '../ebs/choose-volume.ts';
-import type { RebindFacts, RebindPlanData } from '../model.ts';
-import { amendPlan } from '../sources/offer.ts';
-import { excludeAbandoned, extendAbandoned, findLineage } from './abandoned.ts';
 import {
-  excludeLaterPoints,
-  excludePoints,
-  findChosenPoint,
-  findCurrentVolume,
-  listIds,
-  listPoints,
-  listUsablePoints,
-} from './restore-points.ts';
-import { findGaps, listSiblingRounds, listSiblings, type Round, type Sibling } from './siblings.ts';
+  epoch,
+  isAbandoned,
+  listAbandonedAt,
+  recordRestore,
+  timeOf,
+} from '../../../../contracts/restore-points/lineage.ts';
+import type { AbandonedData, Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
+import { listPassedOver } from '../../../../contracts/restore-points/select.ts';
+import type { VolumeRebindInput } from '../contract.ts';
+import type { Amendment } from '../draft.ts';
+import { listExistingVolumes } from '../ebs/choose-volume.ts';
+import { freshSnapshotId } from '../ebs/move-zone.ts';
+import { classifyLoss } from '../ebs/source-choice.ts';
+import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
+import { findCurrentVolume } from '../storage.ts';
+import type { PointChoice } from './choose.ts';
+import type { PvcLineage } from './list.ts';
+import { listIds } from './list.ts';
+import type { Round } from './siblings.ts';
+import { findGaps } from './siblings.ts';
 
-export function decideWithLineage(
-  admitted: Admitted<VolumeRebindInput>,
+/** `chosen` is null if the plan keeps the data of an existing volume. */
+export function explainLineage(
+  { input }: RebindRequest,
   facts: RebindFacts,
-  now: number,
-  decideSource: (facts: RebindFacts) => Verdict<RebindPlanData>,
-): Verdict<RebindPlanData> {
-  const { input } = admitted;
-  const known = findLineage(admitted, facts);
-  const current = excludeAbandoned(facts, input, known.abandoned);
-  const own = listUsablePoints(admitted, current);
-  const siblings = listSiblings(admitted, facts, own);
-  const rounds = findRounds(own, siblings);
-  const isNamed = (input.snapshotId ?? input.backup) !== undefined;
-  const newest = isNamed ? undefined : rounds[0]?.own;
-  const verdict = decideSource(
-    newest === undefined ? current : excludePoints(current, input, (point) => timeOf(point) > timeOf(newest)),
-  );
-  const points = listPoints(admitted, facts);
-  const eligible = listPoints(admitted, excludeLaterPoints(facts, input));
-  const applicable = listAbandonedAt(known.abandoned, input.asOf);
-  if (verdict.kind !== 'proceed') {
-    const hidden = eligible.filter((point) => isAbandoned(point, applicable));
-    if (verdict.code !== 'no-snapshot' || hidden.length === 0) return verdict;
-    const hint = `an earlier rollback abandoned the data in ${listIds(hidden)}; to restore it regardless, pass one as snapshotId or backup`;
-    return { ...verdict, message: `${verdict.message}; ${hint}` };
-  }
-
-  const chosen = findChosenPoint(verdict.work, facts);
-  const gaps = chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf);
-  const round = rounds.find((one) => one.own.id === chosen?.id);
-  const abandoned = extendAbandoned(admitted, facts, known.abandoned, { work: verdict.work, chosen, now });
+  choice: PointChoice,
+  plan: { readonly work: RebindPlanData; readonly chosen: RebindPoint | null; readonly now: number },
+): Amendment {
+  const { points, siblings, rounds, problems, isConfirmed } = choice;
+  const { chosen, work } = plan;
+  const { source } = work;
+  const lineage = recordLineage(input, facts, choice, plan);
+  const round = rounds.find(({ own }) => own.id === chosen?.id);
   const pending = chosen === null ? [] : siblings.filter(({ state }) => state !== 'restored');
-  const { source } = verdict.work;
   const isUndeleted = source.kind === 'ebs-volume' && source.undelete === true;
   const lost = (isUndeleted ? siblings : pending).filter(({ state }) => state === 'lost');
-  const recorded = applicable.filter((entry) => !known.presumed.includes(entry));
-  const skipped = describeSkipped(facts, input, eligible, chosen, recorded);
-  const presumed = (isNamed ? [] : eligible).filter(
-    (point) =>
-      chosen !== null &&
-      timeOf(point) > timeOf(chosen) &&
-      isAbandoned(point, applicable) &&
-      !isAbandoned(point, recorded),
+  const recorded = listAbandonedAt(choice.abandoned, input.asOf).filter((entry) => !choice.presumed.includes(entry));
+  const newer = (
+    chosen === null ? [] : listPassedOver({ ...choice, candidates: points }, chosen, choice.policy)
+  ).flatMap(({ point, cause }) => (cause === 'abandoned' ? point : []));
+  const skipped = describeSkipped(
+    facts,
+    input,
+    newer.filter((one) => isAbandoned(one, recorded)),
+    recorded,
   );
-  // The recovery of a restored sibling has asked already. So this reason is not part of the plan hash.
-  const unpaired =
-    isNamed || chosen === null || !siblings.some(({ state }) => state !== 'restored')
-      ? []
-      : describePassedOver(listPassedOver({ candidates: own }, chosen)).doubts;
-  const doubts = [
-    ...gaps,
-    ...known.problems.map((problem) => ({
+  const presumed = chosen?.isNamed ? [] : newer.filter((one) => !isAbandoned(one, recorded));
+  const risks = [
+    ...(chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf)),
+    ...problems.map((problem) => ({
       key: 'unreadable',
       message: `${problem}, so data that a rollback abandoned may be restored`,
     })),
@@ -87,58 +62,76 @@ export function decideWithLineage(
             message: `not used, although newer: ${listIds(presumed)}, taken of another volume while the PVC had ${findCurrentVolume(facts)}; to restore one regardless, pass it as snapshotId`,
           },
         ]),
-    ...(known.isConfirmed ? [] : skipped).map((message) => ({
+    ...(isConfirmed ? [] : skipped).map((message) => ({
       key: 'unconfirmed',
       message: `${message}; only saved definitions record that rollback, so check that it was completed`,
     })),
   ];
-  const work: RebindPlanData = {
-    ...verdict.work,
-    ...(doubts.length > 0 && { dataRisks: doubts.map(({ key }) => key) }),
-    lineage: {
-      recordedAt: new Date(now).toISOString(),
-      restoredFrom: chosen,
-      abandoned,
-      pending: pending.map(({ claim, volume, state }) => ({ claim, volume, isLost: state === 'lost' })),
-    },
-    ...(lost.length > 0 && {
-      lostSiblings: lost.map(({ claim, volume }) => ({
-        claim,
-        volume,
-        snapshot: round?.others.get(claim)?.id ?? null,
-      })),
-    }),
-  };
+  const doubts = risks.map(({ message }) => message);
   const givenUp = (chosen?.time === epoch && source.kind === 'ebs-snapshot' ? [] : points).filter(
-    (point) => isAbandoned(point, abandoned) && !isAbandoned(point, known.abandoned),
+    (point) => isAbandoned(point, lineage.abandoned) && !isAbandoned(point, choice.abandoned),
   );
-  const warnings = [
-    ...doubts.map(({ message }) => message),
-    ...(known.isConfirmed ? skipped : []),
-    ...unpaired,
-    ...(round === undefined ? [] : [describeRound(round)]),
-    ...(chosen !== null && isAbandoned(chosen, known.abandoned)
-      ? [`${chosen.id} holds data that an earlier rollback abandoned`]
-      : []),
-    ...(known.abandoned.some(({ volume }) => volume === input.volumeId)
-      ? [`${input.volumeId} holds data that an earlier rollback abandoned`]
-      : []),
-    ...(givenUp.length === 0
-      ? []
-      : [`the newer data in ${listIds(givenUp)} is abandoned: later recoveries use it only if it is named`]),
-    ...[...lost, ...siblings.filter(({ isBinned }) => isBinned)].map(
-      ({ claim }) => `PVC ${claim} of the same pod is lost too: the pod starts only after a volume-rebind of that PVC`,
-    ),
-  ];
-  return amendPlan({ ...verdict, work }, { warnings, doubts: [...doubts.map(({ message }) => message), ...unpaired] });
+  const lostSiblings = lost.map(({ claim, volume }) => ({
+    claim,
+    volume,
+    snapshot: round?.others.get(claim)?.id ?? null,
+  }));
+  return {
+    doubts,
+    work: {
+      lineage: {
+        ...lineage,
+        pending: pending.map(({ claim, volume, state }) => ({ claim, volume, isLost: state === 'lost' })),
+      },
+      ...(risks.length > 0 && { dataRisks: risks.map(({ key }) => key) }),
+      ...(lost.length > 0 && { lostSiblings }),
+    },
+    warnings: [
+      ...doubts,
+      ...(isConfirmed ? skipped : []),
+      ...(round === undefined ? [] : [describeRound(round)]),
+      ...(chosen !== null && isAbandoned(chosen, choice.abandoned)
+        ? [`${chosen.id} holds data that an earlier rollback abandoned`]
+        : []),
+      ...(choice.abandoned.some(({ volume }) => volume === input.volumeId)
+        ? [`${input.volumeId} holds data that an earlier rollback abandoned`]
+        : []),
+      ...(givenUp.length === 0
+        ? []
+        : [`the newer data in ${listIds(givenUp)} is abandoned: later recoveries use it only if it is named`]),
+      ...[...lost, ...siblings.filter(({ isBinned }) => isBinned)].map(
+        ({ claim }) =>
+          `PVC ${claim} of the same pod is lost too: the pod starts only after a volume-rebind of that PVC`,
+      ),
+    ],
+  };
 }
 
-/** Rounds that also cover the live siblings are preferred, because those may be rolled back next. */
-function findRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): readonly Round[] {
-  const required = siblings.filter(({ state }) => state !== 'live');
-  const optional = siblings.filter(({ state, points }) => state === 'live' && points.length > 0);
-  const complete = optional.length === 0 ? [] : listSiblingRounds(own, [...required, ...optional]);
-  return complete.length > 0 || required.length === 0 ? complete : listSiblingRounds(own, required);
+function recordLineage(
+  { volumeId: named }: VolumeRebindInput,
+  facts: RebindFacts,
+  { points, abandoned: earlier }: PvcLineage,
+  { work: { source }, chosen, now }: Parameters<typeof explainLineage>[3],
+): Lineage {
+  const until = new Date(now).toISOString();
+  const current = findCurrentVolume(facts);
+  if (source.kind === 'ebs-volume') {
+    const isReplaced = current !== null && current !== source.volumeId && named !== undefined;
+    const kept = earlier.filter(({ volume }) => volume !== source.volumeId);
+    const abandoned = isReplaced ? [...kept, { volume: current, after: epoch, until }] : kept;
+    return { recordedAt: until, restoredFrom: null, abandoned, pending: [] };
+  }
+  const point = chosen ?? { id: freshSnapshotId, volume: current, time: until, backup: null };
+  const newer = points.filter((one) => timeOf(one) > timeOf(point) && !isAbandoned(one, earlier));
+  const isLost = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
+  const volumes = [
+    ...newer.map(({ volume }) => volume ?? current ?? 'unknown'),
+    // A volume that still exists may be snapshotted again.
+    ...(current === null || isLost ? [] : [current]),
+    // A later recovery must not undelete a volume that this one has replaced.
+    ...(facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId),
+  ];
+  return recordRestore(earlier, { ...point, id: chosen?.label ?? point.id }, volumes, until);
 }
 
 function describeRound({ own, others, skewMs }: Round): string {
@@ -150,12 +143,9 @@ function describeRound({ own, others, skewMs }: Round): string {
 function describeSkipped(
   facts: RebindFacts,
   { volumeId }: VolumeRebindInput,
-  points: readonly RestorePoint[],
-  chosen: RestorePoint | null,
+  newer: readonly RestorePoint[],
   abandoned: readonly AbandonedData[],
 ): string[] {
-  const newer =
-    chosen === null ? [] : points.filter((point) => timeOf(point) > timeOf(chosen) && isAbandoned(point, abandoned));
   const known = [...listExistingVolumes(facts), ...(facts.recycleBin?.volumes ?? [])];
   const volumes = (facts.cluster.volume === null ? known : [])
     .map((one) => one.volumeId)

@@ -1,198 +1,166 @@
-/** Plans each source in full, and compares the plans by data loss and duration. Pure. */
+/** Compares the chosen restore point with the others, for the plan. Pure. */
 
-import type { SnapshotCandidate, SnapshotFetch } from '../../../../activities/aws/ec2/contract.ts';
-import { unarchivedDays } from '../../../../contracts/backup-tools.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
-import type { Code } from '../../../../errors/codes.ts';
-import type { VolumeRebindInput } from '../contract.ts';
-import { decideEbs } from '../ebs/decide.ts';
-import type { RebindFacts, RebindPlanData } from '../model.ts';
-import { storageRoute } from '../storage.ts';
-import { planToolCopy } from './copy-offer.ts';
-import {
-  amendPlan,
-  describeInitialization,
-  describeSourcePlan,
-  estimateSeconds,
-  type SourcePlan,
-  timeOf,
-} from './offer.ts';
+import type { SnapshotCandidate, SnapshotFacts } from '../../../../activities/aws/ec2/contract.ts';
+import { dataTime } from '../../../../contracts/backup-tools.ts';
+import type { Precondition } from '../../../../contracts/recovery/plan.ts';
+import { timeOf } from '../../../../contracts/restore-points/lineage.ts';
+import type { PassedOver } from '../../../../contracts/restore-points/select.ts';
+import { describePassedOver, listPassedOver, rankRestorePoints } from '../../../../contracts/restore-points/select.ts';
+import { groupBy } from '../../../../lib/objects.ts';
+import { formatTime } from '../../../../lib/text.ts';
+import { formatAge } from '../../../shared/velero/coverage.ts';
+import { copyAdvice, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
+import type { Amendment } from '../draft.ts';
+import { computeRecoveryPoint } from '../draft.ts';
+import type { RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
+import type { PointChoice } from './choose.ts';
 
-/** Refusals that only mean no snapshot is available. Any other refusal applies to all sources. */
-const noSnapshotCodes: readonly Code[] = [
-  'no-snapshot',
-  'snapshot-unknown',
-  'snapshot-archived',
-  'snapshot-not-completed',
-  'snapshot-foreign-account',
-  'snapshot-foreign-cluster',
-  'driver-unsupported',
-];
+/** Newer data is passed over only with an approval, unless the operator chose that. */
+export function explainPassedOver({ input }: RebindRequest, choice: PointChoice, chosen: RebindPoint): Amendment {
+  if (chosen.isNamed) return {};
+  const { points, abandoned, policy, siblings } = choice;
+  const candidates = points.filter(({ isFailed }) => !isFailed);
+  const isAccepted = ({ cause }: PassedOver<RebindPoint>): boolean =>
+    (cause === 'slower' && input.prefer === 'fastest') ||
+    // The recovery of a restored sibling has asked already.
+    (cause === 'unpaired' && siblings.every(({ state }) => state === 'restored'));
+  const passedOver = listPassedOver({ candidates, abandoned }, chosen, policy);
+  const { doubts } = describePassedOver(passedOver.filter((one) => !isAccepted(one)));
+  return { doubts, warnings: doubts };
+}
 
-/** Without an RTO, newer data is worth waiting up to an hour. */
-const defaultPatienceSeconds = 3_600;
-
-/** `direct`: the verdict for the existing volume or an immediately usable snapshot. */
-export function chooseAmongSources(
-  admitted: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  direct: Verdict<RebindPlanData>,
+export function describePoint(
+  { id, label = id, time, isUndated, doubt, delaySeconds = 0 }: RebindPoint,
   now: number,
-): Verdict<RebindPlanData> {
-  const { input } = admitted;
-  const { backup, namespace, pvc } = input;
-  const option = (['snapshotId', 'volumeId', 'zone', 'initializationRateMiBps'] as const).find(
-    (name) => input[name] !== undefined,
-  );
-  if (backup !== undefined && option !== undefined)
-    return {
-      kind: 'refuse',
-      code: 'invalid-input',
-      message: `backup: cannot be combined with ${option}; omit one of them`,
-    };
-  if (direct.kind !== 'proceed') {
-    const settled = backup !== undefined && direct.code === 'snapshot-ambiguous';
-    if (!settled && !noSnapshotCodes.includes(direct.code)) return direct;
-  } else if (direct.work.source.kind === 'ebs-volume') {
-    const unused = `${backup} is not used, because the volume exists; to restore it regardless, re-run with force`;
-    return amendPlan(direct, { doubts: backup === undefined ? [] : [unused] });
-  }
-  const atHand =
-    direct.kind === 'proceed' ? [{ verdict: direct, certain: direct.draft.approvalBecause === undefined }] : [];
-  const snapshots = [...atHand, ...planFetchedSnapshots(admitted, facts, now)];
-  const planned = (facts.tools?.copies ?? []).map((copy) => planToolCopy(admitted, facts, copy, now));
-  const copies = planned.filter((one) => 'verdict' in one);
-  const allowed = [...(backup === undefined ? snapshots : []), ...(option === undefined ? copies : [])];
-  const [chosen] = allowed.toSorted(bestFirst(admitted));
-  if (chosen !== undefined) {
-    const doubts = (backup ?? option) === undefined ? listNewerUnusableCopies(chosen, facts) : [];
-    return amendPlan(chosen.verdict, {
-      doubts,
-      conditions: listSourceConditions(chosen, [...snapshots, ...copies], facts),
-    });
-  }
-
-  const obstacle = planned.find((one) => 'code' in one);
-  if (obstacle !== undefined && option === undefined) return obstacle;
-  const refusal =
-    backup === undefined && direct.kind !== 'proceed'
-      ? direct
-      : ({
-          kind: 'refuse',
-          code: 'no-backup',
-          message: `backup: ${backup} has no usable file-system backup, moved snapshot or K10 copy of PVC ${namespace}/${pvc}; pass a snapshot as snapshotId`,
-        } as const);
-  const ruledOut = copies.slice(0, 1).map((one) => `without ${option}: ${describeSourcePlan(one)}`);
-  return { ...refusal, message: [refusal.message, ...ruledOut, ...listUnavailableSources(facts)].join('; ') };
+): string {
+  const { seconds } = computeRecoveryPoint(id, isUndated ? null : time, now);
+  const loss = seconds === null ? 'an unknown amount' : `up to ${formatAge(seconds)}`;
+  return `${label} loses ${loss} of writes, ready in about ${formatAge(delaySeconds)}${doubt ? ', may belong to another PVC' : ''}`;
 }
 
-function bestFirst({ input: { prefer }, settings }: Admitted<VolumeRebindInput>) {
-  const patience =
-    prefer === undefined
-      ? (settings.targets.recoveryTimeSeconds ?? defaultPatienceSeconds)
-      : { newest: Infinity, fastest: 0 }[prefer];
-  const overrun = (offer: SourcePlan) => Math.max(0, estimateSeconds(offer) - patience);
-  return (one: SourcePlan, other: SourcePlan) =>
-    Number(other.certain) - Number(one.certain) ||
-    overrun(one) - overrun(other) ||
-    timeOf(other) - timeOf(one) ||
-    estimateSeconds(one) - estimateSeconds(other);
-}
-
-/** Preconditions, not warnings, because ages grow while the plan waits for approval. */
-function listSourceConditions(chosen: SourcePlan, all: readonly SourcePlan[], facts: RebindFacts): Precondition[] {
-  const { source } = chosen.verdict.work;
-  const others = all.filter((one) => one !== chosen);
-  const newer = others.some((one) => one.certain && timeOf(one) > timeOf(chosen));
-  const lines = [
-    `chosen: ${describeSourcePlan(chosen)}`,
-    ...others.map(describeSourcePlan),
-    ...listUnavailableSources(facts),
-  ];
-  const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
+export function listUnavailableSources({ tools }: RebindFacts, { eligible }: PointChoice): string[] {
   return [
-    {
-      name: 'no other source has newer data',
-      blocking: false,
-      fix: 'To restore the newer data, repair that source or select it with `prefer`, `snapshotId` or `backup`.',
-      met: !newer && listNewerUnusableCopies(chosen, facts).length === 0,
-      detail: `${lines.join('; ')}${hint}`,
-    },
-    ...(source.kind === 'ebs-snapshot'
-      ? [
-          {
-            name: 'time until the volume is fully initialized',
-            blocking: false,
-            met: true,
-            detail: describeInitialization(source, facts.fastZones),
-          },
-        ]
-      : []),
-  ];
-}
-
-/** A newer unusable copy might be repaired, so skipping it requires approval. */
-function listNewerUnusableCopies(chosen: SourcePlan, { tools }: RebindFacts): string[] {
-  const newer = (tools?.unusable ?? []).filter(({ takenAt }) => Date.parse(takenAt ?? '') > timeOf(chosen));
-  return newer.slice(0, 1).map(({ name, why }) => `${name} is newer, but currently unusable: ${why}`);
-}
-
-function listUnavailableSources({ tools }: RebindFacts): string[] {
-  return [
-    ...(tools?.unusable ?? []).map(({ name, why }) => `${name} cannot be used: ${why}`),
+    ...eligible.flatMap(({ kind, id, obstacle }) =>
+      kind === 'unusable-copy' ? `${id} cannot be used: ${obstacle}` : [],
+    ),
     ...(tools?.unread ?? []).map((tool) => `could not be read: ${tool}`),
   ];
 }
 
-/**
- * The best archived snapshot and the best one to copy. Both are planned as if already fetched, so that the same
- * ownership rules apply.
- */
-function planFetchedSnapshots(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts, now: number): SourcePlan[] {
-  const { ec2Snapshots, copies = [] } = facts;
-  const route = storageRoute(facts.cluster, facts.saved);
-  if (ec2Snapshots === null || route.kind !== 'ebs') return [];
-  const { vantage, candidates } = ec2Snapshots;
-  const isOwn = ({ ownerAccountId }: SnapshotCandidate) => ownerAccountId === vantage.accountId;
-  // Any account can share a snapshot with this one.
-  const isTrusted = (one: SnapshotCandidate) =>
-    isOwn(one) || admitted.settings.snapshotCopies?.accounts.includes(one.ownerAccountId);
-  const archived = candidates.filter((one) => isOwn(one) && one.storageTier === 'archive');
-  const distant = [...candidates.filter((one) => !isOwn(one)), ...copies.flatMap((one) => one.candidates)]
-    .filter((one) => isTrusted(one) && one.storageTier === 'standard')
-    // Its KMS key belongs to the source account or region.
-    .map((one) => ({ ...one, kmsKeyId: null }));
-  return [archived, distant].flatMap((group) => {
-    const asFetched = group.map((one) => ({
-      ...one,
-      ownerAccountId: vantage.accountId,
-      storageTier: 'standard' as const,
-    }));
-    const verdict = decideEbs(
-      admitted,
-      { ...facts, fetched: { vantage, candidates: asFetched, missing: [] } },
-      route,
-      now,
-    );
-    if (verdict.kind !== 'proceed') return [];
-    const { work } = verdict;
-    if (work.volumeObject === null || work.source.kind !== 'ebs-snapshot') return [];
-    const { snapshotId, encrypted, kmsKeyId = null } = work.source.volume;
-    const { region: fromRegion, ownerAccountId } = group.find(
-      (one) => one.snapshotId === snapshotId,
-    ) as SnapshotCandidate;
-    const fetch: SnapshotFetch =
-      group === archived
-        ? { kind: 'unarchive', snapshotId }
-        : { kind: 'copy', snapshotId, fromRegion, encrypted, kmsKeyId };
-    const doubt =
-      fetch.kind === 'copy'
-        ? `${snapshotId} is first copied from account ${ownerAccountId} in ${fromRegion}, which may take hours; the copy is kept and incurs charges`
-        : `${snapshotId} is first restored from the archive tier for ${unarchivedDays} days, which takes up to 72 hours and incurs charges`;
-    return {
-      verdict: amendPlan({ ...verdict, work: { ...work, source: { ...work.source, fetch } } }, { doubts: [doubt] }),
-      certain: verdict.draft.approvalBecause === undefined,
-    };
-  });
+/** A precondition, not a warning, because ages grow while the plan waits for approval. */
+export function compareSources(
+  facts: RebindFacts,
+  choice: PointChoice,
+  chosen: RebindPoint,
+  now: number,
+): Precondition {
+  const sourceOf = (one: RebindPoint): string =>
+    one.kind === 'ebs-snapshot' ? `ebs ${one.fetch}` : one.kind === 'csi-snapshot' ? 'csi' : (one.label ?? '');
+  const known = choice.eligible.filter((one) => !one.isForeign && sourceOf(one) !== sourceOf(chosen));
+  // The best of each source, also of one that an option excludes.
+  const others = [...groupBy(known, sourceOf).values()].flatMap((candidates) =>
+    candidates[0]?.kind === 'tool-copy' ? candidates : rankRestorePoints({ candidates }).slice(0, 1),
+  );
+  const newer = [...others, ...known.filter(({ kind }) => kind === 'unusable-copy')].filter(
+    (one) => !one.doubt && !one.isUndated && timeOf(one) > (chosen.isUndated ? 0 : timeOf(chosen)),
+  );
+  const lines = [
+    ...[chosen, ...others].map((one) => describePoint(one, now)),
+    ...listUnavailableSources(facts, choice),
+  ];
+  const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
+  return {
+    name: 'no other source has newer data',
+    blocking: false,
+    fix: 'To restore the newer data, repair that source or select it with `prefer`, `snapshotId` or `backup`.',
+    met: newer.length === 0,
+    detail: `chosen: ${lines.join('; ')}${hint}`,
+  };
+}
+
+/** Maximum number of snapshots listed, each with its command. */
+const maxListed = 3;
+const nameItAdvice = 'pass it as snapshotId.';
+
+interface SkippedSnapshot {
+  readonly snapshot: SnapshotFacts;
+  readonly why: string;
+  /** How to use it regardless, and how long that takes. */
+  readonly next: string;
+  readonly isLocal?: true;
+}
+
+/** Those of other clusters are omitted unless named, so that the plan never suggests restoring their data. */
+function listSkipped({ ec2Snapshots }: RebindFacts, eligible: readonly RebindPoint[]): SkippedSnapshot[] {
+  if (ec2Snapshots === null) return [];
+  const { vantage, candidates, shared = [] } = ec2Snapshots;
+  const { region } = vantage;
+  const when = ({ startedAt }: SnapshotFacts): string => formatTime(startedAt ?? 'at an unknown time');
+  const explain = (snapshot: SnapshotCandidate): SkippedSnapshot => {
+    const { snapshotId: id } = snapshot;
+    if (!candidates.includes(snapshot)) {
+      const why = `${id} is in ${snapshot.region}, copied ${when(snapshot)}`;
+      return { snapshot, why, next: copyAdvice(snapshot, snapshot.region, region) };
+    }
+    const obstacle = snapshotObstacle(snapshot, vantage);
+    if (obstacle !== null) return { snapshot, why: obstacle.message, next: obstacle.next, isLocal: true };
+    const copied = `${id} is a copy, created ${when(snapshot)}; its data is older than that, but may be newer than the chosen snapshot`;
+    return dataTime(snapshot) === null
+      ? { snapshot, why: copied, next: `If it is, ${nameItAdvice}` }
+      : {
+          snapshot,
+          why: `nothing confirms that ${id} belongs to this PVC`,
+          next: `If it does, ${nameItAdvice}`,
+          isLocal: true,
+        };
+  };
+  return [
+    ...eligible.flatMap((one) =>
+      one.kind === 'ebs-snapshot' && (one.isNamed || !one.isForeign) ? explain(one.snapshot) : [],
+    ),
+    ...shared.map((snapshot) => ({
+      snapshot,
+      why: `account ${snapshot.ownerAccountId} shares ${snapshot.snapshotId}, taken ${when(snapshot)}, but its source volume is unknown`,
+      next: `If it belongs to this PVC: ${copyAdvice(snapshot, region, region)}`,
+    })),
+  ];
+}
+
+/** A suffix for a refusal, with advice on snapshots that are unusable or elsewhere. Covers only the named one, if there is one. */
+export function suggestOtherSnapshots(
+  message: string,
+  named: string | undefined,
+  facts: RebindFacts,
+  eligible: readonly RebindPoint[],
+): string {
+  const lines = listSkipped(facts, eligible)
+    .filter(
+      ({ snapshot, next }) => snapshot.snapshotId === (named ?? snapshot.snapshotId) && !next.endsWith(nameItAdvice),
+    )
+    .slice(0, maxListed)
+    .map(({ why, next }) => (why === message ? next : `${why}. ${next}`));
+  return lines.length === 0 ? '' : `. ${lines.join(' ')}`;
+}
+
+/** A precondition, not a warning, because snapshot progress changes over time. */
+export function compareSnapshots(
+  chosen: SnapshotCandidate,
+  facts: RebindFacts,
+  eligible: readonly RebindPoint[],
+): Precondition {
+  const time = chosen.startedAt ?? '';
+  const passed = listSkipped(facts, eligible).filter(
+    ({ snapshot }) =>
+      snapshot.snapshotId !== chosen.snapshotId &&
+      ((snapshot.startedAt ?? '') > time || (dataTime(chosen) === null && dataTime(snapshot) !== null)),
+  );
+  const named = passed.slice(0, maxListed).map(({ why, next }) => `${why}. ${next}`);
+  const more = passed.length - named.length;
+  return {
+    name: 'no newer snapshot was skipped',
+    blocking: false,
+    fix: 'To use a newer snapshot, resolve the listed cause and pass its ID as `snapshotId`.',
+    met: !passed.some(({ snapshot, isLocal }) => isLocal && (dataTime(snapshot) ?? '') > time),
+    detail: passed.length === 0 ? 'none found' : [...named, ...(more > 0 ? [`and ${more} more`] : [])].join(' '),
+  };
 }

@@ -1,137 +1,96 @@
-/** EBS snapshots, CSI snapshots and the copies of backup tools as one list. Pure. */
+/** The restore points of every source as one list. Pure. */
 
-import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../activities/aws/ec2/contract.ts';
-import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
-import { dataTime } from '../../../../contracts/backup-tools.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { isAtOrBefore } from '../../../../contracts/restore-points/as-of.ts';
-import { epoch } from '../../../../contracts/restore-points/lineage.ts';
-import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { type Candidate, fromEbsSnapshot, rankRestorePoints } from '../../../../contracts/restore-points/select.ts';
+import type { CurrentVolume } from '../../../../contracts/restore-points/lineage.ts';
+import { findNewestRecord, inferLineage, isAbandoned } from '../../../../contracts/restore-points/lineage.ts';
+import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
+import { parseLineageTags, readSavedLineage } from '../../../../contracts/restore-points/lineage-record.ts';
+import { fromEbsSnapshot } from '../../../../contracts/restore-points/select.ts';
+import { formatList } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { fromCsiSnapshot, toCsiCandidate } from '../csi/choose-snapshot.ts';
-import { listEbsCandidates } from '../ebs/choose-snapshot.ts';
-import { isForeign, listClusterTagNames } from '../ebs/other-volumes.ts';
-import { buildSnapshotContext } from '../ebs/snapshot-source.ts';
-import type { RebindFacts, RebindPlanData } from '../model.ts';
-import { storageRoute } from '../storage.ts';
+import { listClusterTagNames } from '../ebs/other-volumes.ts';
+import type { RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
+import { findCurrentVolume, readLiveLineage, storageRoute } from '../storage.ts';
+import { listCsiPoints } from './csi-snapshots.ts';
+import { listEbsPoints } from './ebs-snapshots.ts';
+import { listCopyPoints } from './tool-copies.ts';
 
-function fromToolCopy({ name, takenAt }: ClaimCopy): RestorePoint {
-  return { id: name, volume: null, time: takenAt, backup: null };
-}
-
-function listEbsSnapshots({ ec2Snapshots, copies = [] }: RebindFacts): SnapshotCandidate[] {
-  return [ec2Snapshots, ...copies].flatMap((search) => search?.candidates ?? []);
-}
-
-/** EBS snapshots that are not those of a PVC of the same name in another cluster. */
-export function listOwnEbsSnapshots(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SnapshotCandidate[] {
-  const names = listClusterTagNames(admitted, facts);
-  return listEbsSnapshots(facts).filter((one) => !isForeign(one, names));
-}
-
-/** Every restore point of the PVC, usable or not. */
-export function listPoints(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): RestorePoint[] {
+/** Usable or not. Those of a PVC of the same name in another cluster are marked `isForeign`. */
+function listPoints(request: RebindRequest, facts: RebindFacts): RebindPoint[] {
+  const route = storageRoute(facts.cluster, facts.saved);
   const snapshots =
-    facts.ec2Snapshots === null
-      ? facts.clusterSnapshots.snapshots.map(fromCsiSnapshot)
-      : listOwnEbsSnapshots(admitted, facts).map(fromEbsSnapshot);
-  return [...snapshots, ...(facts.tools?.copies ?? []).map(fromToolCopy)];
-}
-
-/** The snapshots that could be restored right now, best first. */
-export function listUsablePoints(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): RestorePoint[] {
-  const { cluster, saved, ec2Snapshots, clusterSnapshots } = facts;
-  const route = storageRoute(cluster, saved);
-  const context = buildSnapshotContext(admitted, facts);
-  const candidates: readonly Candidate[] =
     route.kind === 'csi'
-      ? clusterSnapshots.snapshots.map((one) =>
-          toCsiCandidate(one, route.driver, { ...context.life, volumeId: route.handle }),
-        )
-      : ec2Snapshots === null
-        ? []
-        : listEbsCandidates(ec2Snapshots, context).filter(({ isUndated }) => !isUndated);
-  return rankRestorePoints({ candidates });
+      ? listCsiPoints(request, facts, route)
+      : route.kind === 'ebs'
+        ? listEbsPoints(request, facts)
+        : [];
+  return [...snapshots, ...listCopyPoints(request, facts)];
 }
 
-/** Null if the plan binds an existing volume. */
-export function findChosenPoint({ source, dataFrom }: RebindPlanData, facts: RebindFacts): RestorePoint | null {
-  switch (source.kind) {
-    case 'ebs-volume':
-      return null;
-    case 'ebs-snapshot':
-      // The step that restores it from the Recycle Bin supplies the time.
-      if (source.undelete?.fallbackAt === null)
-        return { id: source.volume.snapshotId, volume: null, time: epoch, backup: null };
-      return (
-        listEbsSnapshots(facts)
-          .map(fromEbsSnapshot)
-          .find(({ id }) => id === source.volume.snapshotId) ?? null
-      );
-    case 'csi-snapshot':
-      return (
-        facts.clusterSnapshots.snapshots.map(fromCsiSnapshot).find(({ id }) => id === source.snapshot.snapshotHandle) ??
-        null
-      );
-    case 'tool-copy':
-      return { id: source.label, volume: null, time: dataFrom, backup: null };
-  }
+export interface PvcLineage {
+  /** The PVC's own restore points, and those that may be another cluster's. */
+  readonly candidates: readonly RebindPoint[];
+  /** Only the PVC's own. */
+  readonly points: readonly RebindPoint[];
+  readonly abandoned: readonly AbandonedData[];
+  /** False if only saved definitions record it. They are written before the rollback, which may have been cancelled. */
+  readonly isConfirmed: boolean;
+  /** The part of `abandoned` that no record confirms. */
+  readonly presumed: readonly AbandonedData[];
+  readonly problems: readonly string[];
 }
 
-/** The facts without the restore points that `isExcluded` selects. What the operator named always stays. */
-export function excludePoints(
-  facts: RebindFacts,
-  { backup }: VolumeRebindInput,
-  isExcluded: (point: RestorePoint) => boolean,
-): RebindFacts {
-  const { ec2Snapshots, copies, clusterSnapshots, tools } = facts;
-  const narrow = (search: SnapshotSearchResult) => ({
-    ...search,
-    candidates: search.candidates.filter((one) => one.matches.includes('named') || !isExcluded(fromEbsSnapshot(one))),
-  });
-  const snapshots = clusterSnapshots.snapshots.filter(
-    (one) => one.matches.includes('named') || !isExcluded(fromCsiSnapshot(one)),
+/** The restore points, and the data that earlier recoveries gave up. */
+export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLineage {
+  const candidates = listPoints(request, facts);
+  const points = candidates.filter(({ isForeign }) => !isForeign);
+  const [live, saved] = [readLiveLineage(facts), readSavedLineage(facts.saved as readonly never[])];
+  const names = listClusterTagNames(request, facts);
+  const volumes = (facts.volumes?.candidates ?? []).filter(
+    ({ clusters }) => clusters.length === 0 || clusters.some((name) => names.includes(name)),
   );
+  const snapshots = points.flatMap((one) => (one.kind === 'ebs-snapshot' ? one.snapshot : []));
+  const tagged = [facts.ec2Volume ?? [], volumes, snapshots].flat();
+  const confirmed = [live.lineage?.abandoned ?? [], ...tagged.map(({ tags }) => parseLineageTags(tags))];
+  const recorded = findNewestRecord([...confirmed, saved.lineage?.abandoned ?? []]);
+  const current = findBoundVolume(facts);
+  const { certain = [], presumed = [] } = current ? inferLineage(current, points, recorded) : {};
   return {
-    ...facts,
-    ec2Snapshots: ec2Snapshots && narrow(ec2Snapshots),
-    clusterSnapshots: { ...clusterSnapshots, snapshots },
-    ...(copies && { copies: copies.map(narrow) }),
-    ...(tools && {
-      tools: { ...tools, copies: tools.copies.filter((one) => one.name === backup || !isExcluded(fromToolCopy(one))) },
-    }),
+    ...{ candidates, points, presumed, abandoned: [...recorded, ...certain, ...presumed] },
+    isConfirmed: confirmed.includes(recorded),
+    problems: [live.problem, saved.problem].filter((problem) => problem !== undefined),
   };
 }
 
-/** The restore points whose data is of unknown age, such as copied snapshots. */
-export function listUndatedIds(facts: RebindFacts): ReadonlySet<string> {
-  const csi = facts.ec2Snapshots === null ? facts.clusterSnapshots.snapshots.map(fromCsiSnapshot) : [];
-  return new Set([
-    ...listEbsSnapshots(facts).flatMap((one) => (dataTime(one) === null ? one.snapshotId : [])),
-    ...csi.flatMap(({ id, time }) => (time === epoch ? id : [])),
-  ]);
+/** Only a PV shows which volume the PVC has. A saved definition or a snapshot may name one that was replaced since. */
+function findBoundVolume(facts: RebindFacts): CurrentVolume | null {
+  const id = findCurrentVolume(facts);
+  const boundAt = facts.cluster.volume?.createdAt;
+  if (id === null || boundAt === undefined) return null;
+  const described = facts.recycleBin?.volumes.find(({ volumeId }) => volumeId === id) ?? facts.ec2Volume;
+  return { id, boundAt, createdAt: described?.createdAt, sourceSnapshotId: described?.sourceSnapshotId };
 }
 
-/** The facts with only the restore points whose data is known to be from `asOf` or earlier. */
-export function excludeLaterPoints(facts: RebindFacts, input: VolumeRebindInput): RebindFacts {
-  const { asOf } = input;
-  if (asOf === undefined) return facts;
-  const undated = listUndatedIds(facts);
-  const narrowed = excludePoints(facts, input, ({ id, time }) => undated.has(id) || !isAtOrBefore(time, asOf));
-  const { tools } = narrowed;
-  if (tools === undefined) return narrowed;
-  const unusable = tools.unusable.filter(({ takenAt }) => takenAt === null || isAtOrBefore(takenAt, asOf));
-  return { ...narrowed, tools: { ...tools, unusable } };
-}
-
-/** The EBS volume id or CSI handle that the PVC has, or last had. */
-export function findCurrentVolume({ cluster, saved, ec2Volume }: RebindFacts): string | null {
-  const route = storageRoute(cluster, saved);
-  return route.kind === 'csi' ? route.handle : (ec2Volume?.volumeId ?? null);
+/** The facts without the abandoned volumes, except a named one, and without their snapshots. */
+export function excludeAbandoned(
+  facts: RebindFacts,
+  input: VolumeRebindInput,
+  abandoned: readonly AbandonedData[],
+): RebindFacts {
+  const { volumes, recycleBin, ec2Snapshots } = facts;
+  const isKept = ({ volumeId }: { readonly volumeId: string }): boolean =>
+    volumeId === input.volumeId || !abandoned.some(({ volume }) => volume === volumeId);
+  const candidates = ec2Snapshots?.candidates.filter((one) => !isAbandoned(fromEbsSnapshot(one), abandoned)) ?? [];
+  return {
+    ...facts,
+    ec2Snapshots: ec2Snapshots && { ...ec2Snapshots, candidates },
+    ...(volumes && { volumes: { ...volumes, candidates: volumes.candidates.filter(isKept) } }),
+    ...(recycleBin && { recycleBin: { ...recycleBin, volumes: recycleBin.volumes.filter(isKept) } }),
+  };
 }
 
 export function listIds(points: readonly Pick<RestorePoint, 'id'>[]): string {
-  const ids = points.slice(0, 3).map(({ id }) => id);
-  return points.length > ids.length ? `${ids.join(', ')} and ${points.length - ids.length} more` : ids.join(', ');
+  return formatList(
+    points.map(({ id }) => id),
+    3,
+  );
 }

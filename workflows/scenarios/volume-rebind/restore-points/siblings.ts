@@ -3,17 +3,17 @@
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { timeOf } from '../../../../contracts/restore-points/lineage.ts';
 import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { listRounds, toleratedSkewMs } from '../../../../contracts/restore-points/select.ts';
+import { listRounds, rankRestorePoints, toleratedSkewMs } from '../../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { formatAge } from '../../../shared/velero/coverage.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { chooseSource } from '../ebs/choose-source.ts';
+import { chooseExistingVolume } from '../ebs/choose-source.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts } from '../model.ts';
 import { chooseBinnedVolume } from '../recycle-bin/volume.ts';
-import { storageRoute } from '../storage.ts';
-import { excludeAbandoned, findLineage, readLiveLineage } from './abandoned.ts';
-import { findCurrentVolume, listUsablePoints } from './restore-points.ts';
+import { findCurrentVolume, readLiveLineage, storageRoute } from '../storage.ts';
+import type { PvcLineage } from './list.ts';
+import { excludeAbandoned, findLineage } from './list.ts';
 
 export interface Sibling {
   readonly claim: string;
@@ -36,6 +36,14 @@ export function toSiblingRequest(
   return { input: { cluster, namespace, pvc, approval, dryRun, ...(asOf !== undefined && { asOf }) }, settings };
 }
 
+/** The snapshots that can form a round, best first. */
+export function listReadySnapshots({ points, abandoned }: PvcLineage, asOf: string | undefined): RestorePoint[] {
+  const candidates = points.filter(
+    (one) => one.kind === 'csi-snapshot' || (one.kind === 'ebs-snapshot' && one.fetch === undefined && !one.isUndated),
+  );
+  return rankRestorePoints({ candidates, abandoned }, { asOf });
+}
+
 /** `own`: the usable restore points of this PVC. A sibling that was not read counts as live. */
 export function listSiblings(
   admitted: Admitted<VolumeRebindInput>,
@@ -56,8 +64,9 @@ export function listSiblings(
         return { claim, volume, state: 'restored', mayBeNewer: !pending.isLost, points: [lineage.restoredFrom] };
     }
     const request = toSiblingRequest(admitted, claim);
-    const narrowed = excludeAbandoned(siblingFacts, request.input, findLineage(request, siblingFacts).abandoned);
-    const points = listUsablePoints(request, narrowed);
+    const known = findLineage(request, siblingFacts);
+    const narrowed = excludeAbandoned(siblingFacts, request.input, known.abandoned);
+    const points = listReadySnapshots(known, request.input.asOf);
     if (siblingFacts.cluster.claim?.volumeName === null && points.length === 0) return [];
     if (chooseBinnedVolume(request, narrowed) !== null)
       return { claim, volume, state: 'live', isBinned: true, mayBeNewer: true, points: force ? points : [] };
@@ -72,7 +81,7 @@ function isLost(request: Admitted<VolumeRebindInput>, facts: RebindFacts): boole
   const { cluster, saved, ec2Volume } = facts;
   if (storageRoute(cluster, saved).kind !== 'ebs') return cluster.volume === null;
   if (cluster.volume !== null) return classifyLoss(ec2Volume, cluster.volume.zone).kind === 'lost';
-  return chooseSource(request, facts).kind !== 'volume';
+  return chooseExistingVolume(request, facts).kind !== 'volume';
 }
 
 export interface Round {
@@ -82,8 +91,16 @@ export interface Round {
   readonly skewMs: number;
 }
 
+/** Rounds that also cover the live siblings are preferred, because those may be rolled back next. */
+export function findRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): readonly Round[] {
+  const required = siblings.filter(({ state }) => state !== 'live');
+  const optional = siblings.filter(({ state, points }) => state === 'live' && points.length > 0);
+  const complete = optional.length === 0 ? [] : listSiblingRounds(own, [...required, ...optional]);
+  return complete.length > 0 || required.length === 0 ? complete : listSiblingRounds(own, required);
+}
+
 /** Newest first. */
-export function listSiblingRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): Round[] {
+function listSiblingRounds(own: readonly RestorePoint[], siblings: readonly Sibling[]): Round[] {
   return [...listRounds([own, ...siblings.map(({ points }) => points)])].map(
     ({ points: [first, ...rest], skewMs }) => ({
       own: first as RestorePoint,

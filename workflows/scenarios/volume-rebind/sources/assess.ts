@@ -14,7 +14,7 @@ import {
 } from '../../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
-import { findRbdPool } from './offer.ts';
+import { findRbdPool } from './mirror.ts';
 
 export function findCopies({
   cluster,

@@ -1,40 +1,20 @@
 /** Plans a restore from a copy of the PVC in Velero or Kasten K10. Pure. */
 
-import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
+import type { Staging } from '../../../../activities/volume-staging/contract.ts';
 import { getAttributesClassName, getClassParameters } from '../../../../contracts/ebs-volume-types.ts';
-import { quantityBytes } from '../../../../contracts/quantity.ts';
-import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
-import type { RefusalCode } from '../../../../errors/codes.ts';
 import { fieldsOf } from '../../../../lib/objects.ts';
 import { formatTime } from '../../../../lib/text.ts';
+import { refuse } from '../../../engine/scenario.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import { checkStagingPermissions, stagingSeconds } from '../../../shared/volumes/stage-copy.ts';
-import {
-  definitionsToSave,
-  findClaimDefinition,
-  findDatabase,
-  getClaimLifecycle,
-  getOldVolume,
-  warnOfDroppedOwners,
-} from '../claim-plan.ts';
-import type { VolumeRebindInput } from '../contract.ts';
+import { checkStagingPermissions } from '../../../shared/volumes/stage-copy.ts';
+import type { PreparedPlan } from '../claim-plan.ts';
+import { getClaimLifecycle, preparePlan, warnOfDroppedOwners, warnOfKeptVolume } from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
-import { describeVolume } from '../ebs/choose-volume.ts';
-import { listOtherVolumes } from '../ebs/other-volumes.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
-import type { CopyPlanData, RebindFacts } from '../model.ts';
+import type { CopyPlanData, PointOf, RebindFacts, RebindPlanData, RebindRequest, Refusal } from '../model.ts';
+import { claimTarget } from '../model.ts';
 import { nameOverride } from '../options.ts';
-import { quiesce } from '../quiesce.ts';
-import type { SourcePlan } from './offer.ts';
-
-type Refusal = Extract<Verdict<never>, { kind: 'refuse' }>;
-
-const labels = {
-  files: 'Velero file-system backup',
-  moved: 'moved snapshot of Velero backup',
-  kasten: 'K10 restore point',
-} as const;
 
 /** Risks that require approval unless the backup was named. */
 const weaknesses = {
@@ -43,32 +23,25 @@ const weaknesses = {
   kasten: 'K10 does not report whether the restore point contains the PVC’s data or only its definition',
 } as const;
 
-export function planToolCopy(
-  { input, settings }: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  copy: ClaimCopy,
-  now: number,
-): SourcePlan | Refusal {
-  const { cluster, namespace, pvc, force = false } = input;
+interface PreparedCopy extends PreparedPlan {
+  readonly isLost: boolean;
+  readonly zones: readonly string[];
+  readonly volume: NonNullable<Staging['volume']>;
+}
+
+/** What the restore of any copy needs. The message of a refusal continues a sentence about the copy. */
+export function prepareCopy(request: RebindRequest, facts: RebindFacts): PreparedCopy | Refusal {
   const { cluster: observed, ec2Volume } = facts;
-  const { claim, volume, consumers } = observed;
-  const { from, takenAt } = copy;
-  const label = `${labels[from.kind]} ${copy.name}`;
-  const target = `PVC ${namespace}/${pvc}`;
-  const refuse = (code: RefusalCode, why: string): Refusal => ({
-    kind: 'refuse',
-    code,
-    message: `${target} is in ${label}, but ${why}`,
-  });
-  const lost = classifyLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
-  if (!force && (volume !== null || ec2Volume !== null) && !lost)
+  const { claim, volume } = observed;
+  const isLost = classifyLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
+  if (!request.input.force && (volume !== null || ec2Volume !== null) && !isLost)
     return refuse('volume-state-unknown', 'the loss of its volume cannot be confirmed');
-  const stop = quiesce(consumers, claim?.accessModes ?? [], claim !== null);
-  if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
-  const found = findClaimDefinition(namespace, pvc, observed, facts.saved, null);
-  const { accessModes = [], storageClassName, volumeMode, resources, selector } = found?.definition.spec ?? {};
+  const found = preparePlan(request, facts, { deletesClaim: claim !== null, sizeGiB: null });
+  if (found.kind === 'refuse' && found.code !== 'definition-unknown') return found;
+  const spec = found.kind === 'refuse' ? undefined : found.definition.spec;
+  const { accessModes = [], storageClassName, volumeMode, resources, selector } = spec ?? {};
   const storage = resources?.requests?.storage;
-  if (found === null || storage === undefined)
+  if (found.kind === 'refuse' || storage === undefined)
     return refuse('definition-unknown', 'no definition of the PVC was found');
   if (volumeMode === 'Block') return refuse('driver-unsupported', 'a raw block volume needs namespace-restore');
   // A scratch PVC would bind any available PV instead, and overwrite its data.
@@ -77,24 +50,32 @@ export function planToolCopy(
   const zones = observed.zones.filter(({ fittingNodes }) => fittingNodes > 0).map(({ zone }) => zone);
   if (zones.length === 0 && observed.zones.length > 0) return refuse('no-schedulable-zone', 'no node can run its pods');
 
-  const { workloads } = stop;
+  return { ...found, isLost, zones, volume: { storage, accessModes, storageClassName } };
+}
+
+export function planToolCopy(
+  request: RebindRequest,
+  facts: RebindFacts,
+  { copy: { from, takenAt }, label = '', doubt, isNamed, delaySeconds = 0 }: PointOf<'tool-copy'>,
+  now: number,
+): Verdict<RebindPlanData> {
+  const { input } = request;
+  const { claim, volume, attributesClasses: classes } = facts.cluster;
+  const found = prepareCopy(request, facts);
+  if (found.kind === 'refuse') return found;
   const className = getAttributesClassName(found.definition);
-  const classes = observed.attributesClasses;
   // The scratch PVC would wait for a class that does not exist.
   const isClassMissing =
     className !== undefined && classes !== undefined && !classes.unreadable && !getClassParameters(classes, className);
-  const volumeAttributesClassName = isClassMissing ? undefined : className;
   const staging = {
-    ...{ claim: pvc, from, zones, like: workloads[0]?.workload ?? null },
+    ...{ claim: input.pvc, from, zones: found.zones, like: found.work.workloads[0]?.workload ?? null },
     volume: {
-      storage,
-      accessModes,
-      ...(storageClassName !== undefined && { storageClassName }),
-      ...(volumeAttributesClassName !== undefined && { volumeAttributesClassName }),
+      ...found.volume,
+      ...(className !== undefined && !isClassMissing && { volumeAttributesClassName: className }),
     },
   };
   const work: CopyPlanData = {
-    ...{ cluster, region: settings.region, bucket: settings.artefactBucket, namespace, claim: pvc, claimUid: null },
+    ...{ ...found.work, claimUid: null, volumeObject: null, dataFrom: takenAt },
     newClaim: {
       desired: claimToCreate(found.definition, { volumeName: 'filled-by-the-recovery' }),
       replaceUid: claim?.uid ?? null,
@@ -103,53 +84,32 @@ export function planToolCopy(
       claim === null || getClaimLifecycle(claim) === 'going'
         ? null
         : claimToCreate(found.definition, claim.volumeName === null ? {} : { volumeName: claim.volumeName }),
-    ...{ oldVolume: getOldVolume(observed), volumeObject: null, workloads, dataFrom: takenAt },
-    lostVolume: lost ? (volume?.name ?? null) : null,
-    ...{ save: definitionsToSave(facts), database: findDatabase(facts) },
-    source: {
-      kind: 'tool-copy',
-      label,
-      staging,
-      seconds: stagingSeconds(estimateBytes(copy, facts) ?? quantityBytes(storage) ?? 0),
-    },
+    lostVolume: found.isLost ? (volume?.name ?? null) : null,
+    source: { kind: 'tool-copy', label, staging, seconds: delaySeconds },
   };
-  const doubts = listOwnershipDoubts(copy, facts, force);
-  const notes = [...doubts, weaknesses[from.kind] ?? []].flat();
+  const notes = [doubt ?? [], weaknesses[from.kind] ?? []].flat();
   const draft = draftPlan({
-    summary: `Restore ${target} from ${label} to a new volume`,
+    ...{ ...found.draft, driver: null, deleted: { volume: null, claim }, formerPolicy: null },
+    summary: `Restore ${claimTarget(work)} from ${label} to a new volume`,
     recoveryPoint: computeRecoveryPoint(label, takenAt, now),
-    targetSeconds: settings.targets.recoveryPointSeconds,
     conditions: facts.missingRights === undefined ? [] : [checkStagingPermissions(facts.missingRights)],
-    ...{
-      workloads,
-      consumers,
-      driver: null,
-      dryRun: facts.dryRun,
-      deleted: { volume: null, claim },
-      formerPolicy: null,
-    },
-    doubts: input.backup === undefined ? notes : [],
+    doubts: isNamed ? [] : notes,
     warnings: [
       ...notes,
       `the PVC is ${claim === null ? '' : 'deleted and '}recreated from ${found.basis}; its uid changes, and its new PV has the reclaim policy Retain`,
       from.kind === 'files'
-        ? `if StorageClass ${storageClassName} has an available PV, the files are written to it, so it must be empty`
+        ? `if StorageClass ${found.volume.storageClassName} has an available PV, the files are written to it, so it must be empty`
         : null,
       isClassMissing
         ? `VolumeAttributesClass ${className} does not exist: the new volume gets the performance of its StorageClass`
         : null,
       warnOfDroppedOwners(found.definition),
-      volume === null
-        ? null
-        : `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`,
-      force ? `${nameOverride(input)} is set, so the current data is treated as lost` : null,
+      warnOfKeptVolume(facts.cluster),
+      input.force ? `${nameOverride(input)} is set, so the current data is treated as lost` : null,
       ...unreadWarnings(facts),
     ],
   });
-  return {
-    verdict: { kind: 'proceed', reason: `${label}, taken at ${formatTime(takenAt)}`, work, draft },
-    certain: doubts.length === 0,
-  };
+  return { kind: 'proceed', reason: `${label}, taken at ${formatTime(takenAt)}`, work, draft };
 }
 
 /** Ignores the selector that Velero leaves on PVCs restored from moved data. */
@@ -158,28 +118,4 @@ function selectsVolume(selector: unknown): boolean {
   return (
     matchExpressions !== undefined || Object.keys(fieldsOf(matchLabels)).some((key) => !key.startsWith('velero.io/'))
   );
-}
-
-/** The largest of Velero's copies, so that an older one never wins by being a little smaller. K10 gives no size. */
-function estimateBytes(copy: ClaimCopy, { tools }: RebindFacts): number | null {
-  if (copy.from.kind === 'kasten') return null;
-  return Math.max(0, ...(tools?.copies ?? []).map(({ from }) => (from.kind === 'kasten' ? 0 : from.sizeBytes)));
-}
-
-/** Velero also lists backups of other clusters that share its bucket, and PVC names are reused. */
-function listOwnershipDoubts(
-  { name, claimUid, takenAt, from }: ClaimCopy,
-  facts: RebindFacts,
-  force: boolean,
-): string[] {
-  const { claim, volume } = facts.cluster;
-  const own =
-    from.kind === 'kasten'
-      ? Date.parse(takenAt) >= Date.parse(claim?.createdAt ?? takenAt)
-      : claimUid !== null && claimUid === (claim?.uid ?? volume?.claimUid);
-  const living = force ? [] : listOtherVolumes(facts, facts.ec2Volume?.volumeId ?? null);
-  return [
-    ...(own ? [] : [`${name} may contain an earlier PVC of this name, or one from another cluster`]),
-    ...living.map((other) => `${describeVolume(other)} exists and may have newer data for the PVC`),
-  ];
 }

@@ -1,4 +1,5 @@
 /** Steps for sources other than an immediately usable snapshot. */
+
 import { ApplicationFailure } from '@temporalio/workflow';
 import { unarchivedDays } from '../../../../contracts/backup-tools.ts';
 import { withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
@@ -17,7 +18,7 @@ import { stageOrRefuse, stagingUndo } from '../../../shared/volumes/stage-copy.t
 import { findHeldPod, restoreClaimInput } from '../effects.ts';
 import type { CopyPlanData, EbsPlanData, RebindStepState } from '../model.ts';
 import { claimTarget, identityOf } from '../model.ts';
-import { fetchSeconds } from './offer.ts';
+import { fetchSeconds } from '../restore-points/ebs-snapshots.ts';
 
 export function fetchSnapshot(
   { source, region }: EbsPlanData,
@@ -41,7 +42,7 @@ export function fetchSnapshot(
         : `Restore the snapshot from the archive tier for ${unarchivedDays} days`,
       target: `snapshot ${fetch.snapshotId}`,
       effect: copies ? 'create' : 'change',
-      expectedSeconds: fetchSeconds(source),
+      expectedSeconds: fetchSeconds(fetch.kind, source.volume.sizeGiB),
       skippable: false,
       undo: copies ? deleteCopy : null,
       run: async () => {

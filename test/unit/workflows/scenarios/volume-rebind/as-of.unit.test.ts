@@ -4,7 +4,7 @@ import type { ClaimCopy } from '../../../../../activities/volume-staging/contrac
 import { asOfSchema } from '../../../../../contracts/as-of-schema.ts';
 import { withLineage } from '../../../../../contracts/restore-points/lineage-record.ts';
 import type { RebindFacts } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
-import { labelOf } from '../../../../../workflows/scenarios/volume-rebind/sources/offer.ts';
+import { labelOf } from '../../../../../workflows/scenarios/volume-rebind/restore-points/explain-as-of.ts';
 import {
   alive,
   ceph,

@@ -5,9 +5,9 @@ import type { ClaimBinding } from '../../../../../activities/kubernetes/volumes/
 import { marks } from '../../../../../contracts/marks.ts';
 import { toLineageTags, withLineage } from '../../../../../contracts/restore-points/lineage-record.ts';
 import type { VolumeRebindInput } from '../../../../../workflows/scenarios/volume-rebind/contract.ts';
-import { identifyPlan } from '../../../../../workflows/scenarios/volume-rebind/decide.ts';
 import { recreateClaimInput, swapInput } from '../../../../../workflows/scenarios/volume-rebind/effects.ts';
 import { evaluateSibling } from '../../../../../workflows/scenarios/volume-rebind/evaluate-evidence.ts';
+import { identifyPlan } from '../../../../../workflows/scenarios/volume-rebind/identify-plan.ts';
 import type {
   EbsPlanData,
   RebindFacts,

@@ -33,7 +33,7 @@ describe('the plan names newer snapshots that were not taken, with what to do', 
       false,
       /nothing confirms that snap-2 belongs/,
     ],
-    ['that EC2 still makes, which is no fault', { state: 'pending', progressPercent: 30 }, true, /30% done/],
+    ['that is pending', { state: 'pending', progressPercent: 30 }, false, /30% done/],
   ])('%s', (_what, change, met, detail) => {
     expect(condition(seen([newer(change), snapshot]))).toEqual([met, expect.stringMatching(detail)]);
   });
@@ -72,17 +72,17 @@ describe('the plan names newer snapshots that were not taken, with what to do', 
 
 describe('where no snapshot can be taken', () => {
   it('the refusal says how one can be made usable', () => {
-    expect(verdict(seen([newer({ storageTier: 'archive' })]))).toMatchObject({
-      ...{ kind: 'refuse', code: 'snapshot-archived' },
-      message: expect.stringMatching(/is in the archive tier\. Restore it .*restore-snapshot-tier/),
+    expect(verdict(seen([newer({ ownerAccountId: '999988887777' })]))).toMatchObject({
+      ...{ kind: 'refuse', code: 'snapshot-foreign-account' },
+      message: expect.stringMatching(/belongs to account 999988887777.*aws ec2 copy-snapshot/),
     });
   });
 
-  it('and in which region there is a copy', () => {
+  it('a copy in another region is used after approval', () => {
     const copies = [{ vantage, candidates: [newer({ region: 'eu-west-1' })], missing: [] }];
     expect(verdict({ ...usual, ...seen([]), copies })).toMatchObject({
-      ...{ kind: 'refuse', code: 'no-snapshot' },
-      message: expect.stringMatching(/snap-2 is in eu-west-1.*copy-snapshot/),
+      work: { source: { fetch: { kind: 'copy', snapshotId: 'snap-2', fromRegion: 'eu-west-1' } } },
+      draft: { approvalBecause: expect.stringContaining('snap-2 is first copied') },
     });
   });
 });

@@ -1,9 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate } from '../../../../../../activities/aws/ec2/contract.ts';
-import {
-  chooseSnapshot,
-  type SnapshotContext,
-} from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-snapshot.ts';
+import { claim, verdict, volume } from '../rebind-facts.ts';
 
 const vantage = { accountId: '111122223333', region: 'us-east-1' };
 const unknownLife = { claimCreatedAt: null, pvName: null, volumeId: null };
@@ -32,20 +29,31 @@ function candidate(snapshotId: string, change: Partial<SnapshotCandidate> = {}):
   };
 }
 
-function choose(
-  candidates: readonly SnapshotCandidate[],
-  context: Partial<SnapshotContext> = {},
-  missing: readonly string[] = [],
-) {
-  const whole = {
-    claim: 'production/data-db-0',
-    snapshotId: null,
-    clusterNames: ['prod'],
-    life: unknownLife,
-    ...context,
+function chooseSnapshot(ec2Snapshots, { snapshotId = null, life = unknownLife } = {}) {
+  const seen =
+    life.pvName === null
+      ? { claim: { ...claim, createdAt: null } }
+      : { claim: null, volume: { ...volume, name: life.pvName } };
+  const decided = verdict(
+    { ec2Snapshots, seen, volumeIdBasis: 'saved definition' },
+    snapshotId === null ? {} : { snapshotId },
+  );
+  if (decided.kind !== 'proceed') return { ...decided, kind: 'refused' };
+  const { work, draft, reason } = decided;
+  const warning = draft.warnings.find((line) => line.includes(work.source.volume.snapshotId)) ?? null;
+  return {
+    kind: 'chosen',
+    snapshot: work.source.volume,
+    fetch: work.source.fetch?.kind,
+    reason,
+    warning,
+    doubt: draft.approvalBecause ?? null,
   };
-  const choice = chooseSnapshot({ candidates, vantage, missing }, whole);
-  return choice.kind === 'chosen' ? choice.snapshot.snapshotId : choice.code;
+}
+
+function choose(candidates: readonly SnapshotCandidate[], context = {}, missing: readonly string[] = []) {
+  const choice = chooseSnapshot({ candidates, vantage, missing }, context);
+  return choice.kind === 'chosen' ? [choice.fetch ?? [], choice.snapshot.snapshotId].flat().join(' ') : choice.code;
 }
 
 const tagged = { matches: ['created-for-claim'] } as const;
@@ -102,7 +110,7 @@ describe('the snapshot is', () => {
     [
       'not of a cluster that snapshots of the volume disagree about',
       [
-        candidate('a', { clusters: ['north'] }),
+        candidate('a', { clusters: ['east'] }),
         candidate('b', { clusters: ['south'] }),
         candidate('c', { ...tagged, clusters: ['south'], startedAt: '2026-02-01T00:00:00Z' }),
       ],
@@ -146,7 +154,7 @@ describe('the snapshot is', () => {
     ['refused when there is none', [], 'no-snapshot'],
     ['refused when the only one is pending', [candidate('pending', { state: 'pending' })], 'snapshot-not-completed'],
     ['refused when the only one failed', [candidate('failed', { state: 'error' })], 'snapshot-not-completed'],
-    ['refused when the only one is archived', [candidate('cold', { storageTier: 'archive' })], 'snapshot-archived'],
+    ['unarchived when the only one is archived', [candidate('cold', { storageTier: 'archive' })], 'unarchive cold'],
     [
       'refused when the only one belongs to another account',
       [candidate('foreign', { ownerAccountId: '999988887777' })],
@@ -196,7 +204,10 @@ describe('the snapshot is', () => {
 
     it('one of this claim before a newer one of another claim of the name', () => {
       const older = of('older', generated, '2026-01-01T00:00:00Z');
-      expect(chosen(earlier, older, own)).toMatchObject({ snapshot: { snapshotId: 'own' }, doubt: null });
+      expect(chosen(earlier, older, own)).toMatchObject({
+        snapshot: { snapshotId: 'own' },
+        doubt: expect.stringMatching(/^earlier .* is newer/),
+      });
     });
 
     it('one of this claim, also where no tag names a cluster and the VolumeSnapshot alone tells of it', () => {
@@ -224,13 +235,13 @@ describe('the snapshot is', () => {
     [
       'what is wrong with its own, not with a newer one of another cluster',
       [
-        candidate('own', { storageTier: 'archive' }),
-        candidate('theirs', { ...tagged, clusters: ['x'], storageTier: 'archive', startedAt: '2026-02-01T00:00:00Z' }),
+        candidate('own', { state: 'pending' }),
+        candidate('theirs', { ...tagged, clusters: ['x'], state: 'pending', startedAt: '2026-02-01T00:00:00Z' }),
       ],
-      'own is in the archive tier',
+      'own is pending',
     ],
     ['how far one is', [candidate('a', { state: 'pending', progressPercent: 40 })], 'a is pending, 40% done'],
-    ['that one has failed', [candidate('a', { state: 'error', progressPercent: null })], 'a is error'],
+    ['that one has failed', [candidate('a', { state: 'error', progressPercent: null })], 'a is error. Choose another'],
     [
       'whose the equally good ones are',
       [candidate('a', tagged), candidate('b', { ...tagged, clusters: ['x', 'y'] })],
@@ -241,7 +252,6 @@ describe('the snapshot is', () => {
     const choice = chooseSnapshot({ candidates, vantage, missing: [] }, context);
     const said = choice.kind === 'chosen' ? choice.reason : choice.message;
     expect(said).toContain(words);
-    if (words.endsWith('error')) expect(said).toBe(words);
   });
 
   it('warned of when it names the PersistentVolume and another cluster', () => {

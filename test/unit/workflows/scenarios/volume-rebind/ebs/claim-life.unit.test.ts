@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate } from '../../../../../../activities/aws/ec2/contract.ts';
 import type { PvcIdentity } from '../../../../../../contracts/restore-points/lineage.ts';
-import { explainEarlierClaim } from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-snapshot.ts';
+import { explainEarlierClaim } from '../../../../../../workflows/scenarios/volume-rebind/restore-points/ebs-snapshots.ts';
 import { claim, living, lost, none, proceeding, searched, snapshot, volume } from '../rebind-facts.ts';
 
 const generated = 'pvc-0a1b2c3d-0000-4000-8000-0123456789ab';
@@ -76,7 +76,7 @@ describe('a snapshot of an earlier claim', () => {
     const own = { ...snapshot, snapshotId: 'snap-own', startedAt: '2025-12-24T00:00:00Z' };
     const { work, draft } = proceeding({ seen, ec2Snapshots: { ...none, candidates: [tagged, own] } });
     expect(work.source).toMatchObject({ volume: { snapshotId: 'snap-own' } });
-    expect(draft.approvalBecause).toBeUndefined();
+    expect(draft.approvalBecause).toMatch(/^snap-1 .* is newer, but is not used/);
   });
 
   it('is taken at the word of whoever names it, with a warning', () => {

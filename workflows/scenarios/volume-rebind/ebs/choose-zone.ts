@@ -1,0 +1,78 @@
+import type { ZoneFit } from '../../../../activities/kubernetes/volumes/contract.ts';
+import { plural } from '../../../../lib/text.ts';
+
+export type ZoneChoice =
+  | {
+      readonly kind: 'chosen';
+      readonly zone: string;
+      readonly reason: string;
+      readonly moved: boolean;
+      /** Why the pods may stay Pending in that zone. */
+      readonly warning: string | null;
+    }
+  | { readonly kind: 'refused'; readonly message: string };
+
+/**
+ * Chooses the requested zone even if it has no nodes yet, or else the old zone if the pods can run there, or else the
+ * zone with the most suitable nodes. Pure.
+ */
+export function chooseZone(fits: readonly ZoneFit[], original: string | null, requested: string | null): ZoneChoice {
+  if (requested !== null) {
+    const moved = original !== null && original !== requested;
+    return {
+      kind: 'chosen',
+      zone: requested,
+      reason: 'the requested zone',
+      moved,
+      warning: warnIfNoNodes(fits, requested),
+    };
+  }
+  const there = fits.find(({ zone }) => zone === original);
+  if (there !== undefined && there.fittingNodes > 0) {
+    return { kind: 'chosen', zone: there.zone, reason: 'the zone of the lost volume', moved: false, warning: null };
+  }
+  const best = fits
+    .filter(({ fittingNodes }) => fittingNodes > 0)
+    .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone))[0];
+  if (best === undefined)
+    return { kind: 'refused', message: `no zone has a node that can run the pods; ${describeZones(fits)}` };
+  const count = `${plural(best.fittingNodes, 'node')} there can run the pods`;
+  if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning: null };
+  const why = there === undefined ? 'it has no nodes' : there.reasons.join(', ');
+  return {
+    kind: 'chosen',
+    zone: best.zone,
+    reason: `${count}, none in ${original}: ${why}`,
+    moved: true,
+    warning: null,
+  };
+}
+
+/** An existing volume cannot change its zone. Pure. */
+export function keepVolumeZone(
+  fits: readonly ZoneFit[],
+  zone: string,
+  requested: string | null,
+): ZoneChoice & { kind: 'chosen' } {
+  const elsewhere =
+    requested !== null && requested !== zone
+      ? `the existing volume stays in ${zone} and cannot move to ${requested}`
+      : null;
+  const warning = elsewhere ?? warnIfNoNodes(fits, zone);
+  return { kind: 'chosen', zone, reason: 'the zone of the existing volume', moved: false, warning };
+}
+
+function warnIfNoNodes(fits: readonly ZoneFit[], wanted: string): string | null {
+  const fit = fits.find(({ zone }) => zone === wanted);
+  if (fit !== undefined && fit.fittingAlone > 0) return null;
+  const why = fit === undefined ? 'it has no nodes' : fit.reasons.join(', ');
+  return `no node in ${wanted} can run the pods now (${why}); they stay Pending until one can`;
+}
+
+/** Describes why no zone can run the pods. */
+function describeZones(fits: readonly ZoneFit[]): string {
+  if (fits.length === 0) return 'the cluster has no node with a zone label';
+  return fits
+    .map(({ zone, nodes, reasons }) => `${zone}: 0 of ${plural(nodes, 'node')} (${reasons.join(', ')})`)
+    .join('; ');
+}
