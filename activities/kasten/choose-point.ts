@@ -1,3 +1,6 @@
+import { epoch, timeOf } from '../../contracts/restore-points/lineage.ts';
+import type { Candidate } from '../../contracts/restore-points/select.ts';
+import { listLater, rankRestorePoints } from '../../contracts/restore-points/select.ts';
 import { isRefusal } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ownValue } from '../../lib/objects.ts';
@@ -15,8 +18,8 @@ export interface Search {
   readonly cluster: KubernetesPort;
   readonly signal: AbortSignal;
   readonly input: Pick<KastenSurveyInput, 'backup' | 'profile' | 'namespaceMapping' | 'asOf'>;
-  /** Filters and reorders the restore points, which are given best first. Default: all of them. */
-  arrange?(points: readonly KastenPoint[]): readonly KastenPoint[];
+  /** Finds the first restore point after `asOf` instead. */
+  readonly isAfter?: boolean;
   /** Selects artifacts of a restore point. Throws a refusal if none match. */
   select(artifacts: readonly Artifact[]): readonly Artifact[];
 }
@@ -50,16 +53,15 @@ export async function choosePoint(
       why: vendorMessage(why),
     }),
   );
-  wanted.sort(bestFirst);
-  const ordered = search.arrange?.(wanted) ?? wanted;
-  const isLater = ({ takenAt }: KastenPoint) => Date.parse(takenAt ?? '') > Date.parse(input.asOf ?? '');
-  const listNeighbours = (chosen?: KastenPoint): NeighbourPoint[] => {
-    const previous = ordered.find(({ takenAt }) => Date.parse(takenAt ?? '') < Date.parse(chosen?.takenAt ?? ''));
-    return [ordered.findLast(isLater), previous].flatMap((one) =>
+  const candidates = wanted.toSorted(exportFirst).map(toCandidate);
+  const ordered = search.isAfter ? listLater(candidates, input.asOf) : rankRestorePoints({ candidates }, input);
+  const listNeighbours = (chosen?: Candidate): NeighbourPoint[] => {
+    const previous = chosen && ordered.find((one) => !one.isUndated && timeOf(one) < timeOf(chosen));
+    return [listLater(candidates, input.asOf)[0], previous].flatMap((one) =>
       one ? { name: one.name, takenAt: one.takenAt } : [],
     );
   };
-  for (const point of ordered.filter((one) => !isLater(one)).slice(0, maxCandidates)) {
+  for (const point of ordered.slice(0, maxCandidates)) {
     const marks = contents.find(({ metadata }) => metadata.name === point.content)?.metadata.labels ?? {};
     try {
       if (latest) assertEligibleAsLatest(marks);
@@ -77,10 +79,14 @@ export async function choosePoint(
   return { chosen: null, passedOver, neighbours: listNeighbours() };
 }
 
-/** Prefers a backup's export to its snapshot, which may have been lost in the same incident. */
-function bestFirst(one: KastenPoint, other: KastenPoint): number {
-  const time = ({ takenAt }: KastenPoint) => (takenAt === null ? 0 : Date.parse(takenAt));
-  return time(other) - time(one) || Number(other.exported) - Number(one.exported) || one.name.localeCompare(other.name);
+/** Of one backup, prefers the export to the snapshot, which may have been lost in the same incident. */
+function exportFirst(one: KastenPoint, other: KastenPoint): number {
+  return Number(other.exported) - Number(one.exported) || one.name.localeCompare(other.name);
+}
+
+function toCandidate(point: KastenPoint): KastenPoint & Candidate {
+  const { name: id, takenAt } = point;
+  return { ...point, id, volume: null, backup: null, time: takenAt ?? epoch, isUndated: takenAt === null };
 }
 
 /** Imported and partial restore points are restored only by name. */

@@ -5,8 +5,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../lib/objects.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
 import { type Artifact, claims } from '../kasten/artifacts.ts';
-import { choosePoint, type Search } from '../kasten/choose-point.ts';
-import type { KastenPoint } from '../kasten/contract.ts';
+import { choosePoint } from '../kasten/choose-point.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
 import { explainGroupFailure } from '../kubernetes/api/discovery.ts';
 import type { KubernetesObject } from '../kubernetes/api/port.ts';
@@ -56,18 +55,21 @@ async function findKastenCopies(
     if (all.some(({ resource, name }) => resource === claims && name === claim)) return [];
     throw new RekindleError('nothing-selected', 'it does not contain the PVC');
   };
-  const input = { backup: backup ?? 'latest', profile: null, namespaceMapping: {} };
-  const find = async (arrange: NonNullable<Search['arrange']>): Promise<Found[]> => {
-    const { chosen, passedOver } = await choosePoint({ cluster, signal, input, select, arrange }, namespace);
+  const input = {
+    backup: backup ?? 'latest',
+    profile: null,
+    namespaceMapping: {},
+    ...(asOf !== undefined && { asOf }),
+  };
+  const find = async (isAfter: boolean): Promise<Found[]> => {
+    const { chosen, passedOver } = await choosePoint({ cluster, signal, input, select, isAfter }, namespace);
     const unusable = passedOver.filter(({ code }) => code !== 'nothing-selected');
     if (chosen === null) return unusable;
     const { name, takenAt, content, digest, profile } = chosen.point;
     return [...unusable, { name, takenAt, claimUid: null, from: { kind: 'kasten', content, digest, profile } }];
   };
-  if (asOf === undefined) return find((points) => points);
-  const isLater = ({ takenAt }: KastenPoint) => Date.parse(takenAt ?? '') > Date.parse(asOf);
-  const next = await find((points) => points.filter(isLater).toReversed());
-  return [...next.filter((one) => 'from' in one), ...(await find((points) => points.filter((one) => !isLater(one))))];
+  const next = asOf === undefined ? [] : await find(true);
+  return [...next.filter((one) => 'from' in one), ...(await find(false))];
 }
 
 /** A PodVolumeBackup or DataUpload that has completed. */

@@ -6,6 +6,9 @@ import {
   describeUnreadPolicy,
   type ResourcePolicies,
 } from '../../../contracts/backup-scope.ts';
+import { epoch } from '../../../contracts/restore-points/lineage.ts';
+import type { Candidate } from '../../../contracts/restore-points/select.ts';
+import { listEligible, rankRestorePoints, sortNewestFirst } from '../../../contracts/restore-points/select.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { BackupObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
@@ -45,14 +48,11 @@ export async function findBackup(
   return chooseBackup(backups, { ...wanted, policies });
 }
 
-interface Candidate {
+/** `obstacle` is its phase, or a missing namespace. */
+interface BackupPoint extends Candidate {
   readonly object: BackupObject;
-  /** Why it is unusable: its phase, or a missing namespace. */
-  readonly unfit: string | null;
   /** What it lacks of the selection, or null. */
   readonly lacks: string | null;
-  /** True if it has volume data, or if no PVCs are selected. */
-  readonly volumes: boolean;
 }
 
 /**
@@ -60,48 +60,39 @@ interface Candidate {
  * `olderHoldsMore` is set if an older one covers something else.
  */
 export function chooseBackup(backups: readonly BackupObject[], wanted: BackupQuery): FoundBackup {
-  const all = [...backups].sort(newestFirst);
+  const candidates = sortNewestFirst(backups.map((object) => toBackupPoint(object, wanted)));
+  const { asOf, tooNew = {}, policies } = wanted;
+  const describe = ({ object, lacks }: BackupPoint): Pick<FoundBackup, 'backup' | 'lacks'> => ({
+    backup: backupSummary(object),
+    lacks: lacks ?? describeUnreadPolicy(object.spec, policies),
+  });
   if (wanted.backup !== 'latest') {
-    const named = all.find(({ metadata }) => metadata.name === wanted.backup);
-    if (named === undefined)
-      return { backup: null, others: all.slice(0, maxOthers).map(({ metadata }) => metadata.name) };
-    return {
-      backup: backupSummary(named),
-      others: [],
-      lacks:
-        describeMissingScope(backupScope(named.spec, wanted.policies), wanted) ??
-        describeUnreadPolicy(named.spec, wanted.policies),
-    };
+    const named = candidates.find(({ id }) => id === wanted.backup);
+    const others = named === undefined ? candidates.slice(0, maxOthers).map(({ id }) => id) : [];
+    return { backup: null, ...(named && describe(named)), others };
   }
-  const candidates = all.map((object) => candidateOf(object, wanted));
-  const found =
-    wanted.asOf === undefined ? chooseLatest(candidates) : chooseAsOf(candidates, wanted.asOf, wanted.tooNew);
-  const chosen = all.find(({ metadata }) => metadata.name === found.backup?.name);
-  return chosen === undefined
-    ? found
-    : { ...found, lacks: found.lacks ?? describeUnreadPolicy(chosen.spec, wanted.policies) };
-}
-
-/** Chooses among the backups that started in time, and names the usable ones on either side. */
-function chooseAsOf(candidates: readonly Candidate[], asOf: string, tooNew: BackupQuery['tooNew'] = {}): FoundBackup {
-  const hasStarted = ({ object }: Candidate) => Date.parse(getStartTime(object)) <= Date.parse(asOf);
-  const getLateTime = ({ object }: Candidate) => ownValue(tooNew, object.metadata.name);
-  const found = chooseLatest(
-    candidates.filter(hasStarted).map((one) => {
-      const late = getLateTime(one);
-      return late === undefined ? one : { ...one, unfit: `it started before asOf, but has data from ${late}` };
-    }),
-  );
-  const index = candidates.findIndex(({ object }) => object.metadata.name === found.backup?.name);
-  const isLater = (one: Candidate) => !hasStarted(one) || getLateTime(one) !== undefined;
-  const next = candidates.findLast((one) => one.unfit === null && isLater(one));
-  const previous = candidates.find((one, at) => index >= 0 && at > index && one.unfit === null && !isLater(one));
-  const describe = ({ object }: Candidate, dataAt: string) => ({ name: object.metadata.name, dataAt });
+  const started = listEligible({ candidates }, { asOf }).map((one) => {
+    const late = ownValue(tooNew, one.id);
+    return late === undefined ? one : { ...one, obstacle: `it started before asOf, but has data from ${late}` };
+  });
+  const [chosen] = rankRestorePoints({ candidates: started });
+  const index = chosen === undefined ? started.length : started.indexOf(chosen);
+  const usable = (points: readonly BackupPoint[]): BackupPoint[] => points.filter(({ obstacle }) => !obstacle);
+  const next = usable(candidates).findLast((one) => !one.isUndated && !started.includes(one));
+  const [previous] = usable(started.slice(index + 1));
   const neighbours = [
-    ...(next === undefined ? [] : [describe(next, getLateTime(next) ?? getEndTime(next.object))]),
-    ...(previous === undefined ? [] : [describe(previous, getStartTime(previous.object))]),
+    ...(next === undefined ? [] : [{ name: next.id, dataAt: ownValue(tooNew, next.id) ?? getEndTime(next.object) }]),
+    ...(previous === undefined ? [] : [{ name: previous.id, dataAt: previous.time }]),
   ];
-  return { ...found, neighbours };
+  return {
+    backup: null,
+    others: started.slice(0, Math.min(index, maxOthers)).map(describeSkipped),
+    ...(chosen && {
+      ...describe(chosen),
+      olderHoldsMore: chosen.lacks !== null && usable(started).some(({ lacks }) => lacks !== chosen.lacks),
+    }),
+    ...(asOf !== undefined && { neighbours }),
+  };
 }
 
 /** Velero truncates its times to seconds. An `asOf` of the result selects this backup. */
@@ -114,29 +105,21 @@ function getStartTime({ status, metadata }: BackupObject): string {
   return status?.startTimestamp ?? metadata.creationTimestamp ?? '';
 }
 
-function chooseLatest(candidates: readonly Candidate[]): FoundBackup {
-  const fit = candidates.filter(({ unfit }) => unfit === null);
-  const whole = fit.filter(({ lacks }) => lacks === null);
-  const chosen = whole.find(({ volumes }) => volumes) ?? whole[0] ?? fit[0];
-  const newer = chosen === undefined ? candidates : candidates.slice(0, candidates.indexOf(chosen));
-  const others = newer.slice(0, maxOthers).map(describeSkipped);
-  if (chosen === undefined) return { backup: null, others };
-  const olderHoldsMore = chosen.lacks !== null && fit.some(({ lacks }) => lacks !== chosen.lacks);
-  return { backup: backupSummary(chosen.object), others, lacks: chosen.lacks, olderHoldsMore };
-}
-
-function candidateOf(object: BackupObject, wanted: BackupQuery): Candidate {
+function toBackupPoint(object: BackupObject, wanted: BackupQuery): BackupPoint {
   const scope = backupScope(object.spec, wanted.policies);
   const phase = object.status?.phase ?? 'New';
   const empty = wanted.empty?.includes(object.metadata.name) ? 'it has no objects in a requested namespace' : null;
   // If no namespaces are named, a missing one makes the backup partial, not unusable.
   const absent = wanted.namespaces === null ? null : describeMissingNamespaces(scope, wantedScope(wanted));
   const isJudged = phase === 'PartiallyFailed' && wanted.flawed?.includes(object.metadata.name) === false;
-  const unfit =
+  const obstacle =
     phase === 'Completed' || isJudged
       ? (ownValue(wanted.unreadable ?? {}, object.metadata.name) ?? empty ?? absent)
       : phase;
-  return { object, unfit, lacks: describeMissingScope(scope, wanted), volumes: scope.volumes || !wantsClaims(wanted) };
+  const lacks = describeMissingScope(scope, wanted);
+  const grade = lacks !== null ? 2 : Number(!scope.volumes && wantsClaims(wanted));
+  const [id, time] = [object.metadata.name, getStartTime(object)];
+  return { id, volume: null, backup: id, time: time || epoch, isUndated: !time, object, obstacle, lacks, grade };
 }
 
 function wantsClaims({ resources = null }: BackupQuery): boolean {
@@ -156,11 +139,6 @@ function describeMissingScope(scope: BackupScope, wanted: BackupQuery): string |
   );
 }
 
-function describeSkipped({ object, unfit, lacks }: Candidate): string {
-  return `${object.metadata.name}: ${unfit ?? lacks ?? 'it has no volume data'}`;
-}
-
-function newestFirst(left: BackupObject, right: BackupObject): number {
-  const [one, other] = [getStartTime(left), getStartTime(right)];
-  return one < other ? 1 : one > other ? -1 : 0;
+function describeSkipped({ id, obstacle, lacks }: BackupPoint): string {
+  return `${id}: ${obstacle ?? lacks ?? 'it has no volume data'}`;
 }
