@@ -68,7 +68,7 @@ function chooseRemedy(
   const { controlPlane } = facts;
   const outOfReach = findUnreachableReason(cluster, facts);
   if (outOfReach !== null && admitted.input.fallback === 'velero')
-    return planVeleroFallback(cluster, outOfReach, facts, now);
+    return planVeleroFallback(admitted.input, outOfReach, facts, now);
   if (controlPlane.kind === 'eks') return refuse('etcd-out-of-reach', outOfReach ?? '');
   const silent = classifyUnreachableHosts(admitted.input, facts);
   if ('kind' in silent) return silent;
@@ -188,8 +188,9 @@ function findEmptiedEtcd({ etcd, snapshots, hosts }: RestoreFacts): string | nul
 export function identifyPlan(work: RestorePlanData, { hosts, snapshot, backups }: RestoreFacts): unknown {
   if (work.remedy === 'replace-members') return work;
   if (work.remedy === 'velero') {
+    const { isLatest: _isLatest, ...identity } = work;
     return {
-      ...work,
+      ...identity,
       backups: backups.map(({ found: { backup, lacks, others } }) => ({
         uid: backup?.uid,
         startedAt: backup?.startedAt,

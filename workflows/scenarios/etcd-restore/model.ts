@@ -152,6 +152,8 @@ export interface VeleroPlanData {
   readonly waves: readonly VeleroWave[];
   /** Critical namespaces that are in no backup. */
   readonly missing: readonly string[];
+  /** No backup was named, so the wave with the PVCs chooses their data as any restore of `latest` does. */
+  readonly isLatest?: boolean;
 }
 
 export interface VeleroWave {

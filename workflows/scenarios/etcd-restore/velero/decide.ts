@@ -3,10 +3,11 @@
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
+import type { EtcdRestoreInput } from '../contract.ts';
 import type { PriorityBackup, RestoreFacts, RestorePlanData, VeleroPlanData, VeleroWave } from '../model.ts';
 
 export function planVeleroFallback(
-  cluster: string,
+  { cluster, backup = 'latest' }: EtcdRestoreInput,
   reason: string,
   { controlPlane, backups }: RestoreFacts,
   now: number,
@@ -22,7 +23,7 @@ export function planVeleroFallback(
     const there = others.length === 0 ? 'no other backup exists' : `other backups: ${others.join('; ')}`;
     return refuse('no-backup', `${cluster} has no matching backup that contains ${missing.join(', ')}; ${there}`);
   }
-  const work: VeleroPlanData = { remedy: 'velero', cluster, waves, missing };
+  const work: VeleroPlanData = { remedy: 'velero', cluster, waves, missing, isLatest: backup === 'latest' };
   return { kind: 'proceed', reason, work, draft: veleroDraft(work, backups, now) };
 }
 

@@ -43,13 +43,13 @@ export function veleroSteps(work: VeleroPlanData, memory: RestoreStepState, cont
 }
 
 async function restoreWave(
-  { cluster }: VeleroPlanData,
+  { cluster, isLatest }: VeleroPlanData,
   { namespaces, backup, resources }: VeleroWave,
   { workflowId: parent, requester, partBegun, partEnded }: ScenarioContext,
 ): Promise<{ result: RecoveryResult; detail: string }> {
   const input: NamespaceRestoreInput = {
     cluster,
-    backup,
+    backup: isLatest && resources !== null ? 'latest' : backup,
     namespaces,
     ...(resources !== null && { resources }),
     // The parent's approved plan already lists the namespaces and the backup.
@@ -141,7 +141,9 @@ export async function findBackupsByPriority(
   return Promise.all(
     priorities.map(async (priority) => {
       const namespaces = criticalNamespaces.filter((one) => one.priority === priority).map(({ name }) => name);
-      return { priority, namespaces, found: await findBackup({ cluster, veleroNamespace, backup, namespaces }) };
+      // Each restore judges the errors of a PartiallyFailed backup by its own selection.
+      const found = await findBackup({ cluster, veleroNamespace, backup, namespaces, flawed: [] });
+      return { priority, namespaces, found };
     }),
   );
 }
