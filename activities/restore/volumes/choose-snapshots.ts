@@ -20,6 +20,8 @@ export interface PvcInBackup extends VolumeHistory {
   readonly saved: RestorePoint | null;
   /** Why the PVC cannot get a volume from another snapshot. */
   readonly obstacle: string | null;
+  /** The saved definitions could not be listed. */
+  readonly isBucketUnread?: boolean;
 }
 
 export interface SnapshotChoice {
@@ -69,48 +71,52 @@ function chooseForSet(
     };
   });
   const { choices, skewMs } = selectRestorePoints(histories);
-  return set.map(({ path, saved, abandoned, laterVolumes = [], isUnread, isUnconfirmed }, index) => {
-    const history = histories[index] ?? { candidates: [], abandoned: [] };
-    const point = (prefersNewest ? choices[index]?.chosen : null) ?? saved;
-    const isOther = point !== saved;
-    const passedOver = listPassedOver<Candidate>(history, point);
-    const newer = passedOver.filter(({ cause }) => cause !== 'abandoned').map((one) => one.point);
-    const lines = prefersNewest
-      ? describePassedOver(passedOver.filter((one) => one.point.obstacle !== 'it is pending'))
-      : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
-    const isGivenUp = point !== null && isAbandoned(point, history.abandoned);
-    const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
-    const doubts = [
-      ...(prefersNewest ? givenUp : []),
-      ...(prefersNewest && isUnconfirmed && history.abandoned.length > 0
-        ? ['only saved definitions record the last recovery that replaced its volume, so check that it was completed']
-        : []),
-      ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
-      ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
-        ? [
-            `${point?.id} was not taken together with the snapshots of the pod's other PVCs, so their data may be inconsistent`,
-          ]
-        : []),
-    ];
-    const warnings = [
-      ...lines.warnings,
-      ...(prefersNewest ? doubts : givenUp),
-      ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
-    ];
-    const newerVolumes = newer.flatMap(({ volume }) => volume ?? []);
-    return [
-      path,
-      {
-        point,
-        isOther,
-        reason: point && isOther ? explainOther(point, saved) : null,
-        abandoned,
-        newerVolumes: [...newerVolumes, ...laterVolumes],
-        warnings,
-        doubts: [...lines.doubts, ...doubts],
-      },
-    ];
-  });
+  return set.map(
+    ({ path, saved, abandoned, laterVolumes = [], isUnread, isUnconfirmed, problem, isBucketUnread }, index) => {
+      const history = histories[index] ?? { candidates: [], abandoned: [] };
+      const point = (prefersNewest ? choices[index]?.chosen : null) ?? saved;
+      const isOther = point !== saved;
+      const passedOver = listPassedOver<Candidate>(history, point);
+      const newer = passedOver.filter(({ cause }) => cause !== 'abandoned').map((one) => one.point);
+      const lines = prefersNewest
+        ? describePassedOver(passedOver)
+        : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
+      const isGivenUp = point !== null && isAbandoned(point, history.abandoned);
+      const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
+      const doubts = [
+        ...(prefersNewest ? givenUp : []),
+        ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
+        ...(prefersNewest && isUnconfirmed && history.abandoned.length > 0
+          ? ['only saved definitions record the last recovery that replaced its volume, so check that it was completed']
+          : []),
+        ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
+        ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
+          ? [
+              `${point?.id} was not taken together with the snapshots of the pod's other PVCs, so their data may be inconsistent`,
+            ]
+          : []),
+      ];
+      const warnings = [
+        ...lines.warnings,
+        ...(prefersNewest ? doubts : givenUp),
+        ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
+        ...(isBucketUnread && prefersNewest ? ['the artefact bucket could not be checked for earlier rollbacks'] : []),
+      ];
+      const newerVolumes = newer.flatMap(({ volume }) => volume ?? []);
+      return [
+        path,
+        {
+          point,
+          isOther,
+          reason: point && isOther ? explainOther(point, saved) : null,
+          abandoned,
+          newerVolumes: [...newerVolumes, ...laterVolumes],
+          warnings,
+          doubts: [...lines.doubts, ...doubts],
+        },
+      ];
+    },
+  );
 }
 
 function describeUnused({ id, time }: RestorePoint): string {

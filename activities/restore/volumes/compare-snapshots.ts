@@ -9,7 +9,7 @@ import { getHandle } from './lineage.ts';
 import { findReservationObstacle } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
 import { findSavedRecords } from './saved-lineage.ts';
-import { readVolumeHistories, withSavedLineage } from './volume-history.ts';
+import { readVolumeHistories, useAnyway, withSavedLineage } from './volume-history.ts';
 import type { ClaimSources } from './wanted-claims.ts';
 
 /** Lets each PVC take the best of the backup's data and its other snapshots. */
@@ -35,16 +35,16 @@ export async function compareSnapshots(
   const pvcs = savedClaims.map((saved, index): PvcInBackup => {
     const { claim, volume, method } = saved;
     const known = histories[index] ?? { candidates: [], abandoned: [] };
-    const history = withSavedLineage(known, records[index] ?? [], saved, savedAt);
+    const history = withSavedLineage(known, records?.[index] ?? { abandoned: [] }, saved, savedAt);
     const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? '')) ?? backup;
     const time = history.candidates.find((one) => one.id === id)?.time ?? savedAt ?? epoch;
     const why = method === 'file-system' ? "Velero would write the backup's files over it" : obstacle;
     return {
       ...history,
+      isBucketUnread: records === null,
       path: `${claim.metadata.namespace}/${claim.metadata.name}`,
       saved: method === 'none' ? null : { id, volume: volume ? getHandle(volume) : null, time, backup },
-      obstacle:
-        why === undefined ? null : `${why}. To use it, run volume-rebind with \`snapshotId\` and \`force\` afterwards`,
+      obstacle: why === undefined ? null : `${why}; ${useAnyway}`,
     };
   });
   const prefersNewest = input.isLatest === true && input.volumeSource !== 'backup';

@@ -5,47 +5,55 @@ import { findNewestRecord } from '../../../contracts/restore-points/lineage.ts';
 import { type AbandonedData, readSavedLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { definitionsPrefix } from '../../aws/s3/keys.ts';
+import { clusterDefinitionsPrefix, getPvcOfKey } from '../../aws/s3/keys.ts';
 import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { findDefinitions } from '../../storage/reports/activities.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
 import type { SavedClaim } from './lineage.ts';
+import { catchFailure } from './undelete.ts';
 
 const readsAtOnce = 8;
+const evacuationFolder = 'kube-system/persistentvolumes.';
 
-/** In the order of `claims`. Empty if the artefact bucket cannot be read: a restore must work without it. */
+export interface SavedRecord {
+  readonly abandoned: readonly AbandonedData[];
+  /** A save of this PVC exists, but cannot be read. */
+  readonly problem?: string | undefined;
+}
+
+/** In the order of `claims`. Null if the artefact bucket cannot be listed: a restore must work without it. */
 export async function findSavedRecords(
   { regions, sealing, pace }: RestoreDependencies,
   { cluster, lists }: SurveyInput,
   claims: readonly SavedClaim[],
-): Promise<readonly (readonly AbandonedData[])[]> {
+): Promise<readonly SavedRecord[] | null> {
+  const prefix = clusterDefinitionsPrefix(cluster);
+  const objects = await catchFailure(regions.region(lists.region).list(lists.bucket, prefix, pace.signal()));
+  if (objects instanceof RekindleError) return null;
+  const folders = new Set(objects.map(({ key }) => getPvcOfKey(key)));
   const limited = pLimit(readsAtOnce);
-  try {
-    const prefix = `definitions/${encodeURIComponent(cluster)}/`;
-    const objects = await regions.region(lists.region).list(lists.bucket, prefix, pace.signal());
-    const folders = new Set(objects.map(({ key }) => `${key.split('/', 4).join('/')}/`));
-    const read = async (namespace: string, name: string): Promise<readonly PersistentVolume[]> => {
-      const input = { ...lists, cluster, claim: { namespace, name } };
-      if (!folders.has(definitionsPrefix(input))) return [];
-      const { found } = await limited(() => findDefinitions(regions, sealing(), input, pace));
-      return (found?.definitions ?? []) as readonly never[];
-    };
-    // An evacuation saves the PVs of a zone together.
-    const zones = [...folders].flatMap(
-      (folder) => /\/kube-system\/(persistentvolumes\.[\w-]+)\/$/.exec(folder)?.[1] ?? [],
-    );
-    const evacuated = (await Promise.all(zones.map((name) => read('kube-system', name)))).flat();
-    const byPvc = groupBy(evacuated, ({ spec }) => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`);
-    return await Promise.all(
-      claims.map(async ({ claim }) => {
-        const { namespace = '', name } = claim.metadata;
-        const saves = [await read(namespace, name), ...(byPvc.get(`${namespace}/${name}`) ?? []).map((pv) => [pv])];
-        return findNewestRecord(saves.map((save) => readSavedLineage(save).lineage?.abandoned ?? []));
-      }),
-    );
-  } catch (error) {
-    if (error instanceof RekindleError) return [];
-    throw error;
-  }
+  const read = async (path: string): Promise<{ saved: readonly PersistentVolume[]; problem?: string | undefined }> => {
+    if (!folders.has(path)) return { saved: [] };
+    const [namespace = '', name = ''] = path.split('/');
+    const input = { ...lists, cluster, claim: { namespace, name } };
+    const result = await catchFailure(limited(() => findDefinitions(regions, sealing(), input, pace)));
+    if (result instanceof RekindleError) return { saved: [], problem: result.message };
+    return { saved: (result.found?.definitions ?? []) as readonly never[], problem: result.skipped?.[0] };
+  };
+  // An evacuation saves the PVs of a zone together.
+  const zones = await Promise.all([...folders].filter((path) => path.startsWith(evacuationFolder)).map(read));
+  const evacuated = zones.flatMap(({ saved }) => saved);
+  const byPvc = groupBy(evacuated, ({ spec }) => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`);
+  return Promise.all(
+    claims.map(async ({ claim: { metadata } }) => {
+      const path = `${metadata.namespace}/${metadata.name}`;
+      const { saved, problem } = await read(path);
+      const records = [saved, ...(byPvc.get(path) ?? []).map((pv) => [pv])].map(readSavedLineage);
+      return {
+        abandoned: findNewestRecord(records.map(({ lineage }) => lineage?.abandoned ?? [])),
+        problem: problem ?? records.find((one) => one.problem)?.problem,
+      };
+    }),
+  );
 }

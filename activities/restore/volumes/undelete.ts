@@ -47,7 +47,7 @@ export class BinContents {
   }
 }
 
-function catchFailure<Result>(read: Promise<Result>): Promise<Result | RekindleError> {
+export function catchFailure<Result>(read: Promise<Result>): Promise<Result | RekindleError> {
   return read.catch((error: unknown) => {
     if (error instanceof RekindleError) return error;
     throw error;

@@ -1,21 +1,31 @@
 /** Reads what EC2 and the cluster know of the saved PVCs since the backup: their lineage, and the snapshots of every tool. */
+
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { marks } from '../../../contracts/marks.ts';
-import { findNewestRecord, listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import type { CurrentVolume } from '../../../contracts/restore-points/lineage.ts';
+import {
+  findNewestRecord,
+  inferLineage,
+  isAbandoned,
+  listAncestors,
+} from '../../../contracts/restore-points/lineage.ts';
 import { type AbandonedData, parseLineageTags, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { type Candidate, sortNewestFirst, toEbsCandidate } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import type { Ec2Snapshot } from '../../aws/ec2/port.ts';
+import type { Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
 import { claimTags } from '../../aws/ec2/tags.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import { getHandle, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
+import type { SavedRecord } from './saved-lineage.ts';
 
 /** A PVC may have hundreds of snapshots. Only those of one batch are in memory with their tags. */
 const pvcsPerSearch = 50;
 /** Enough to pair hourly snapshots with the daily ones of another PVC. */
 const snapshotsPerPvc = 50;
+
+export const useAnyway = 'to use it, run volume-rebind with `snapshotId` and `force` afterwards';
 
 export interface VolumeHistory {
   /** The snapshots of the saved volume, and of the other volumes that the PVC had. */
@@ -27,6 +37,8 @@ export interface VolumeHistory {
   readonly isUnconfirmed?: true;
   /** EC2 did not answer, so newer snapshots may exist. */
   readonly isUnread?: true;
+  /** A record that cannot be read, so abandoned data may not be known as such. */
+  readonly problem?: string | undefined;
 }
 
 /** The cluster that took the backup. */
@@ -55,7 +67,7 @@ export async function readVolumeHistories(
 /** Adds a record that the cluster and EC2 no longer have. */
 export function withSavedLineage(
   history: VolumeHistory,
-  saved: readonly AbandonedData[],
+  { abandoned: saved, problem }: SavedRecord,
   { volume }: SavedClaim,
   backupTime: string | null,
 ): VolumeHistory {
@@ -64,7 +76,8 @@ export function withSavedLineage(
     (entry) => volume && entry.volume === getHandle(volume) && Date.parse(entry.until) < Date.parse(backupTime ?? ''),
   );
   const isNewest = findNewestRecord([history.abandoned, saved]) === saved;
-  return isNewest && !isCancelled ? { ...history, abandoned: saved, isUnconfirmed: true } : history;
+  const isUsed = isNewest && !isCancelled && saved.length > 0;
+  return { ...history, problem: history.problem ?? problem, ...(isUsed && { abandoned: saved, isUnconfirmed: true }) };
 }
 
 async function readBatch(
@@ -90,8 +103,8 @@ async function readBatch(
   const ofPvc = groupBy(snapshots ?? [], ({ tags }) => getTaggedPvc(tags));
 
   return claims.map((saved, index): VolumeHistory => {
-    const { volumeIds: own = [], records = [] } = known[index] ?? {};
-    if (!onEbs.includes(saved)) return { candidates: [], abandoned: findNewestRecord(records) };
+    const { volumeIds: own = [], records = [], problem } = known[index] ?? {};
+    if (!onEbs.includes(saved)) return { candidates: [], abandoned: findNewestRecord(records), problem };
     const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
     const ofOwn = own.flatMap((id) => ofVolume.get(id) ?? []);
     const names = new Set(ofOwn.flatMap(({ tags }) => clustersOf(tags)));
@@ -103,28 +116,54 @@ async function readBatch(
       ...(ofPvc.get(path) ?? []).filter(isOurs),
     ]);
     const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
-    const abandoned = findNewestRecord([...records, ...tagged]);
+    const recorded = findNewestRecord([...records, ...tagged]);
     // Rekindle tags a volume with the PVC that it created it for. Velero leaves the tags of the original on a copy.
     const restored = [...others, ...all].filter(
       ({ tags }) => tags[marks.recovery] !== undefined && tags['velero.io/pv'] === undefined,
     );
     const certain = new Set([
       ...own,
-      ...abandoned.map(({ volume }) => volume),
+      ...recorded.map(({ volume }) => volume),
       ...restored.map(({ volumeId }) => volumeId),
     ]);
-    const candidates = [...all]
+    const found = [...all]
       .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
       .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
+    const current = findUnrecordedVolume(restored, found, live.volumesByHandle);
+    const { certain: inferred = [], presumed = [] } = current ? inferLineage(current, found, recorded) : {};
+    const abandoned = [...recorded, ...inferred];
+    const doubt = `it was taken of another volume while the PVC had ${current?.id}; ${useAnyway}`;
+    const candidates = found.map((one) => (isAbandoned(one, presumed) ? { ...one, doubt } : one));
     const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
     const later = candidates.flatMap((one) => (isLater(one) && one.volume) || []);
     return {
       candidates: sortNewestFirst(candidates.filter((one) => !isLater(one))).slice(0, snapshotsPerPvc),
       laterVolumes: [...new Set(later)],
-      abandoned,
+      ...{ abandoned, problem },
       ...((volumes === undefined || snapshots === undefined) && { isUnread: true }),
     };
   });
+}
+
+/**
+ * The last volume that a recovery restored for the PVC. Release 0.2.0 left no record of that. Its source counts only if a
+ * PV shows that it was used, because a recovery that was terminated leaves an unused volume behind.
+ */
+function findUnrecordedVolume(
+  restored: readonly (Ec2Volume | Ec2Snapshot)[],
+  points: readonly Candidate[],
+  pvs: LiveStorage['volumesByHandle'],
+): CurrentVolume | undefined {
+  const since = (one: Ec2Volume | Ec2Snapshot): string => ('snapshotId' in one ? one.startedAt : one.createdAt) ?? '';
+  const firstSeen = [...groupBy(restored, ({ volumeId }) => volumeId ?? '').values()].flatMap((seen) =>
+    seen.toSorted((one, other) => since(one).localeCompare(since(other))).slice(0, 1),
+  );
+  const last = firstSeen.sort((one, other) => since(one).localeCompare(since(other))).at(-1);
+  const id = last?.volumeId;
+  if (last === undefined || !id) return undefined;
+  if ('snapshotId' in last || !pvs.get(id)?.some(({ spec }) => spec.claimRef?.uid))
+    return points.some(({ volume }) => volume === id) ? { id, boundAt: null } : undefined;
+  return { id, boundAt: last.createdAt, createdAt: last.createdAt, sourceSnapshotId: last.sourceSnapshotId };
 }
 
 /** The records on the saved objects, and on the PVs that the PVC has had in its own cluster. */
@@ -132,10 +171,15 @@ function readObjects(
   { claim, volume }: SavedClaim,
   { volumesByClaim }: LiveStorage,
   { isTarget }: BackupOrigin,
-): { readonly volumeIds: readonly string[]; readonly records: readonly (readonly AbandonedData[])[] } {
+): {
+  readonly volumeIds: readonly string[];
+  readonly records: readonly (readonly AbandonedData[])[];
+  readonly problem: string | undefined;
+} {
   const { namespace, name } = claim.metadata;
   const pvs = isTarget ? (volumesByClaim.get(`${namespace}/${name}`) ?? []) : [];
-  const lineages = [...pvs.map((pv) => readLineage([pv])), readLineage([volume, claim])].map(({ lineage }) => lineage);
+  const parsed = [...pvs.map((pv) => readLineage([pv])), readLineage([volume, claim])];
+  const lineages = parsed.map(({ lineage }) => lineage);
   const restoredPvs = pvs.filter(
     (pv, index) => lineages[index]?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
   );
@@ -143,6 +187,7 @@ function readObjects(
   return {
     volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],
     records: lineages.map((lineage) => lineage?.abandoned ?? []),
+    problem: parsed.find(({ problem }) => problem)?.problem,
   };
 }
 
@@ -166,8 +211,6 @@ function toCandidate(snapshot: Ec2Snapshot, isCertain: boolean): Candidate {
   return {
     ...toEbsCandidate(snapshot),
     obstacle: state !== 'completed' ? `it is ${state}` : storageTier === 'archive' ? 'it is in the archive tier' : null,
-    doubt: isCertain
-      ? null
-      : `only tags link its volume ${volumeId} to the PVC; to use it, run volume-rebind with \`snapshotId\` and \`force\` afterwards`,
+    doubt: isCertain ? null : `only tags link its volume ${volumeId} to the PVC; ${useAnyway}`,
   };
 }
