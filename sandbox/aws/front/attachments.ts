@@ -42,7 +42,8 @@ export function listAttachments({ layout, attached }: IamSettings): readonly Att
     regions: [
       ...attachToRole(prod, 'offsite-source'),
       ...attachToRole(standby, 'chaos-drills'),
-      ...attach(copiesRole().arn, copies, 'offsite-destination'),
+      // A policy's `copies` may name a role of its own, or that of the standby.
+      ...[copiesRole(), clusterRole(standby)].flatMap(({ arn }) => attach(arn, copies, 'offsite-destination')),
       ...attach('standby-velero', copies, 'offsite-reader'),
     ],
   };
