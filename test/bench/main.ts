@@ -49,7 +49,7 @@ zone-evacuation:
 readiness:
   --sizes N,...      critical namespaces (default 10,100,500); it needs no sandbox
 
-restore-points:      plans for 100 and 1,000 PVCs; it needs no sandbox
+restore-points:      plans for 100 and 1,000 PVCs
 
 server:
   --recoveries N     that Temporal holds (default 500; 0 measures only the console); it needs no sandbox
@@ -112,6 +112,7 @@ function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: 
 
 const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> = {
   'volume-rebind': onGround((ground) => benchVolumeRebind(ground, rounds)),
+  'restore-points': (sandbox) => benchRestorePoints(sandbox, [100, 1_000]),
   soak: (sandbox) => benchSoak(sandbox, Number(values.minutes)),
   scale: (sandbox) =>
     benchScale(sandbox, {
@@ -153,10 +154,6 @@ async function main(): Promise<number> {
   }
   if (slug === 'readiness') {
     publish(slug, await benchReadiness(values.sizes.split(',').map(Number), new Date()));
-    return 0;
-  }
-  if (slug === 'restore-points') {
-    publish(slug, await benchRestorePoints([100, 1_000]));
     return 0;
   }
   if (slug === 'server') {

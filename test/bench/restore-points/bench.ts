@@ -1,126 +1,83 @@
+import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
-import { readZoneVolumes } from '../../../activities/kubernetes/zones/snapshots.ts';
-import { maxPvcsPerRun } from '../../../activities/kubernetes/zones/survey.ts';
-import { surveyRestore } from '../../../activities/restore/survey.ts';
-import { decide } from '../../../workflows/scenarios/zone-evacuation/decide.ts';
-import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
-import { admit, createFacts, now } from '../../unit/workflows/scenarios/zone-evacuation/zone-facts.ts';
-import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';
+import { reportQuery } from '../../../contracts/recovery/messages.ts';
+import { accountId } from '../../../sandbox/aws/account.ts';
+import type { Sandbox } from '../../../sandbox/sandbox.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/namespace-restore/contract.ts';
+import { resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { SavedBackup } from '../../worlds/restores/saved-backup.ts';
+import { storedFiles } from '../../worlds/restores/tarball.ts';
+import { openBenchGround } from '../bench-ground.ts';
+import { peakResidentBytes } from '../etcd-restore/memory.ts';
+import { usedByAll } from '../processor-time.ts';
 import { renderHeading, renderTable } from '../sections.ts';
+import { getSnapshotId, getVolumeId, serveEc2Listings, snapshotsPerPvc } from './ec2-listings.ts';
 
-const snapshotsPerPvc = 100;
-/** Of DescribeSnapshots. */
-const pageSize = 1_000;
+/** In hours. */
+const backupAge = 12;
 
-/** PVC `data-N` had `vol-N`, with hourly snapshots. They are built for each request, so they take no memory in between. */
-class CountingEc2 extends FakeEc2Region {
-  calls = 0;
-  readonly #template = this.addSnapshot({});
+async function storeBackup(sandbox: Sandbox, count: number, now: number) {
+  const saved = new SavedBackup();
+  const shared = { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3' };
+  saved.save(kinds.namespace, { metadata: { name: 'shop' } });
+  const infos = Array.from({ length: count }, (_, pvc) => {
+    const [pvName, pvcName] = [`pv-${pvc}`, `data-${pvc}`];
+    const spec = { ...shared, volumeName: pvName, resources: { requests: { storage: '1Gi' } } };
+    saved.save(kinds.claim, { metadata: { namespace: 'shop', name: pvcName }, spec, status: { phase: 'Bound' } });
+    const csi = { driver: 'ebs.csi.aws.com', volumeHandle: getVolumeId(pvc) };
+    saved.save(kinds.volume, {
+      metadata: { name: pvName },
+      spec: { ...shared, csi, capacity: { storage: '1Gi' }, persistentVolumeReclaimPolicy: 'Delete' },
+    });
+    const snapshotHandle = getSnapshotId(pvc, backupAge);
+    const nativeSnapshotInfo = { snapshotHandle, volumeType: 'gp3', volumeAZ: 'us-east-1a' };
+    return { pvName, pvcName, pvcNamespace: 'shop', backupMethod: 'NativeSnapshot', nativeSnapshotInfo };
+  });
+  const members = Object.entries(saved.files).map(([path, content]) => ({ path, content }));
+  const startedAt = new Date(now - backupAge * 3_600_000).toISOString();
+  const { files } = storedFiles('nightly', members, { volumes: JSON.stringify(infos), startedAt });
+  const { AWS_ENDPOINT_URL: endpoint, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY } = sandbox.env;
+  const credentials = { accessKeyId: AWS_ACCESS_KEY_ID, secretAccessKey: AWS_SECRET_ACCESS_KEY };
+  const s3 = new S3Client({ endpoint, credentials, region: 'us-east-1', forcePathStyle: true });
+  for (const [name, Body] of files)
+    await s3.send(new PutObjectCommand({ Bucket: 'rekindle-velero', Key: `backups/nightly/${name}`, Body }));
+  s3.destroy();
+}
 
-  override async volume(volumeId: string) {
-    this.calls += 1;
-    return super.volume(volumeId);
-  }
-
-  override async volumesLike(query) {
-    this.calls += 1;
-    return super.volumesLike(query);
-  }
-
-  override async snapshots({ filters }) {
-    const ids: string[] | undefined = filters['snapshot-id'];
-    const owners: string[] = ids ?? filters['volume-id'] ?? filters['tag:kubernetes.io/created-for/pvc/name'] ?? [];
-    const found = [...new Set(owners.map((name) => name.split('-')[1]))]
-      .flatMap((pvc) => Array.from({ length: snapshotsPerPvc }, (_, age) => this.#describe(pvc, age)))
-      .filter(({ snapshotId }) => ids?.includes(snapshotId) ?? true);
-    this.calls += Math.max(1, Math.ceil(found.length / pageSize));
-    return found;
-  }
-
-  #describe(pvc: string, age: number) {
-    const tags = {
-      'kubernetes.io/created-for/pvc/namespace': 'shop',
-      'kubernetes.io/created-for/pvc/name': `data-${pvc}`,
-    };
-    const startedAt = new Date(now - age * 3_600_000).toISOString();
-    return { ...this.#template, snapshotId: `snap-${pvc}-${age}`, volumeId: `vol-${pvc}`, startedAt, tags };
+/** A new worker for each size, because peak memory never falls. */
+async function measure(sandbox: Sandbox, count: number) {
+  const now = Date.now();
+  await storeBackup(sandbox, count, now);
+  const ec2 = await serveEc2Listings(accountId, now);
+  const ground = await openBenchGround(sandbox, { AWS_ENDPOINT_URL_EC2: ec2.url });
+  try {
+    const { pid } = ground.worker();
+    const [began, cpuBefore] = [performance.now(), usedByAll([pid])];
+    const input = { cluster: 'prod', namespaces: ['shop'], backup: 'latest', dryRun: true };
+    const handle = await ground.start(workflowType, workflowId(input), input);
+    const result = await resultOf(handle, 900_000);
+    const [ms, cpu] = [performance.now() - began, usedByAll([pid]) - cpuBefore];
+    const { plan } = await handle.query(reportQuery);
+    if (!JSON.stringify(plan ?? '').includes(getSnapshotId(0, 0)))
+      throw new Error(`the plan for ${count} PVCs lacks the newest snapshot: ${JSON.stringify(result)}`);
+    return { count, ms, cpu, calls: ec2.countCalls(), peak: peakResidentBytes(pid) };
+  } finally {
+    await ground.close();
+    ec2.close();
   }
 }
 
-/** Each sets up a cluster, and returns the planning to measure. That returns whether it found the newest snapshots. */
-const planners = {
-  'namespace-restore'(count: number, ec2: CountingEc2) {
-    const world = new SavedBackup();
-    for (const kind of [kinds.claim, kinds.volume, kinds.namespace])
-      world.cluster.add(kind, {
-        metadata: { name: 'other', ...(kind.namespaced && { namespace: 'other' }) },
-        spec: {},
-      });
-    const infos = Array.from({ length: count }, (_, pvc) => {
-      const [pvName, pvcName] = [`pv-${pvc}`, `data-${pvc}`];
-      world.save(kinds.claim, {
-        metadata: { namespace: 'shop', name: pvcName },
-        spec: { volumeName: pvName },
-        status: { phase: 'Bound' },
-      });
-      const csi = { driver: 'ebs.csi.aws.com', volumeHandle: `vol-${pvc}` };
-      world.save(kinds.volume, { metadata: { name: pvName }, spec: { csi, persistentVolumeReclaimPolicy: 'Delete' } });
-      const nativeSnapshotInfo = { snapshotHandle: `snap-${pvc}-12` };
-      return { pvName, pvcName, pvcNamespace: 'shop', backupMethod: 'NativeSnapshot', nativeSnapshotInfo };
-    });
-    world.volumes = JSON.stringify(infos);
-    const selection = { namespaces: ['shop'], resources: null, selector: null, namespaceMapping: {}, modifiers: [] };
-    const input = {
-      ...place,
-      ...selection,
-      lists,
-      backup: 'nightly',
-      existing: 'keep',
-      engine: 'auto',
-      isLatest: true,
-    };
-    return async () => {
-      const { claimData } = await surveyRestore({ ...world.deps, ec2: ec2.regions }, input);
-      // The plan lists at most 50 of them.
-      return claimData?.doubts.filter((line) => /snap-\d+-0 .* is newer/.test(line)).length === 50;
-    };
-  },
-  'zone-evacuation'(count: number, ec2: CountingEc2) {
-    const facts = createFacts(
-      Array.from({ length: count / 2 }, (_, app) => ({ name: `a${app}`, templates: ['data', 'wal'] })),
-    );
-    const wanted = facts.volumes.map(({ volumeId }) => ({ volumeId, sourceSnapshotId: null }));
-    return async () => {
-      const volumes = await readZoneVolumes(ec2, { region: ec2.region, volumes: wanted }, new AbortController().signal);
-      const { work } = decide(admit(), { ...facts, volumes }, now);
-      return work.moves.filter(({ snapshot }) => snapshot.snapshotId.endsWith('-0')).length === count;
-    };
-  },
-};
-
-export async function benchRestorePoints(sizes: readonly number[]): Promise<string> {
-  const rows = [['Planner', 'PVCs', 'CPU time, relative', 'EC2 calls', 'RSS growth, MiB']];
-  const rssAtStart = process.memoryUsage.rss() / 1024;
-  for (const [name, prepare] of Object.entries(planners)) {
-    // The first run compiles the code.
-    await prepare(sizes[0], new CountingEc2())();
-    let base: number | undefined;
-    for (const size of sizes.map((one) => (name === 'zone-evacuation' ? Math.min(one, maxPvcsPerRun) : one))) {
-      const ec2 = new CountingEc2();
-      const plan = prepare(size, ec2);
-      const began = process.cpuUsage();
-      const found = await plan();
-      const elapsed = process.cpuUsage(began).user;
-      if (!found) throw new Error(`${name} missed the newest snapshots of ${size} PVCs`);
-      base ??= elapsed;
-      const peak = Math.round((process.resourceUsage().maxRSS - rssAtStart) / 1024);
-      rows.push([name, size, (elapsed / base).toFixed(1), ec2.calls, peak].map(String));
-    }
-  }
+export async function benchRestorePoints(sandbox: Sandbox, sizes: readonly number[]): Promise<string> {
+  const measured = [];
+  for (const size of sizes) measured.push(await measure(sandbox, size));
+  const [base] = measured;
+  const rows = measured.map(({ count, ms, cpu, calls, peak }) =>
+    [count, (ms / base.ms).toFixed(1), (cpu / base.cpu).toFixed(1), calls, Math.round(peak / 1024 ** 2)].map(String),
+  );
   return [
     ...renderHeading('restore-points'),
-    `Choosing among ${snapshotsPerPvc} snapshots per PVC, against in-memory fakes. An evacuation moves at most ${maxPvcsPerRun} PVCs per run. RSS growth is the peak so far above the start of the benchmark's process, which runs no Temporal worker.`,
+    `A worker plans the restore of a deleted namespace whose PVCs have ${snapshotsPerPvc} snapshots each. A loopback server generates EC2's listings.`,
     '',
-    ...renderTable(rows),
+    ...renderTable([['PVCs', 'Time, relative', 'Worker CPU, relative', 'EC2 calls', 'Worker peak, MiB'], ...rows]),
   ].join('\n');
 }
