@@ -30,7 +30,9 @@ interface SituationShape {
   readonly make?: (access: ClusterAccess, namespace: string) => Promise<ClaimWorld>;
   /** Default `light-000`: the one of the light workload. */
   readonly claim?: string;
-  readonly lost?: Loss;
+  /** Null: the volume stays intact. */
+  readonly lost?: Loss | null;
+  readonly changesZone?: true;
   readonly expectation?: Expectation;
   /** Beside cluster, namespace and claim. */
   readonly input?: Partial<VolumeRebindInput>;
@@ -46,9 +48,16 @@ function situation(shape: SituationShape): Situation {
     ...(cancelledIn === undefined ? {} : { cancelledIn }),
     async prepare({ sandbox, access }, namespace) {
       const world = await make(access, namespace);
-      await lose(sandbox, world, lost);
+      if (lost !== null) await lose(sandbox, world, lost);
+      const { AvailabilityZone: zone } = shape.changesZone
+        ? await access.cloud.volume((await whenBound(access.api, namespace, claim)).handle)
+        : {};
       return {
-        input: { ...inputOf(world), ...input },
+        input: {
+          ...inputOf(world),
+          ...input,
+          ...(zone && { zone: zone === 'us-east-1a' ? 'us-east-1b' : 'us-east-1a' }),
+        },
         async problems(result, recoveryId) {
           const wrong = wrongEnd(result, end);
           if (wrong.length > 0) return wrong;
@@ -207,6 +216,7 @@ const situations = {
     // Nobody but the driver could prove that an image is gone.
     input: { force: true },
   }),
+  'zone-changed': situation({ lost: null, input: { force: true }, changesZone: true }),
   'cancelled-late': situation({ cancelledIn: 'waitClaimBound' }),
   'claim-deleted-cancelled': situation({ lost: 'claim-deleted', cancelledIn: 'waitClaimBound' }),
 };
@@ -245,6 +255,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     endedHolders: [{ situation: 'stale-lease' }],
     saveDefinitions: everyTime,
     retainVolume: everyTime,
+    snapshotZoneVolumes: [{ situation: 'zone-changed' }],
     createVolumeFromSnapshot: everyTime,
     waitVolumeAvailable: everyTime,
     holdWorkload: [...everyTime, { situation: 'member' }],

@@ -66,11 +66,9 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
     current === null || bound === undefined ? null : await judgeBoundVolume(wanted, current, bound, live);
   if (bound !== undefined && standing !== null && standing !== 'other')
     return keepOrRollBack(wanted, bound, live, standing);
-  const abandoned = wanted.history?.abandoned ?? [];
-  const search = isInPlace ? await findRetainedVolume(claim, saved, live, abandoned) : noRetained;
+  const search = isInPlace ? await findRetainedVolume(claim, saved, live, wanted.history) : noRetained;
   const retained = wantsBackup ? null : search.volume;
-  const inBin: BinSearch =
-    isInPlace && !wantsBackup && retained === null ? await findBinnedVolume(saved, live, abandoned) : {};
+  const inBin: BinSearch = isInPlace && !wantsBackup && retained === null ? await findBinnedVolume(wanted, live) : {};
   const choice = inBin.volume
     ? chooseBinned(wanted, inBin.volume, bound, live)
     : current === null || (bound === undefined && canBind(current, saved, retained, live))

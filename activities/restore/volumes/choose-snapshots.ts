@@ -34,6 +34,8 @@ export interface SnapshotChoice {
   readonly abandoned: readonly AbandonedData[];
   /** The volumes with snapshots that are newer than `point`. */
   readonly newerVolumes: readonly string[];
+  /** All that are known of the PVC. */
+  readonly snapshotIds: readonly string[];
   readonly warnings: readonly string[];
   readonly doubts: readonly string[];
 }
@@ -110,6 +112,7 @@ function chooseForSet(
           isOther,
           reason: point && isOther ? explainOther(point, saved) : null,
           abandoned,
+          snapshotIds: history.candidates.map(({ id }) => id),
           newerVolumes: [...newerVolumes, ...laterVolumes],
           warnings,
           doubts: [...lines.doubts, ...doubts],

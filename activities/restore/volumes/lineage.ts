@@ -54,7 +54,7 @@ export class EbsVolumes {
   /** Null if the PV is not an EBS volume. */
   async get(volume: PersistentVolume): Promise<Ec2Volume | 'missing' | 'unknown' | null> {
     const volumeId = getEbsVolumeId(volume);
-    return volumeId === null ? null : this.#getById(volumeId);
+    return volumeId === null ? null : this.getById(volumeId);
   }
 
   async getSourceSnapshot(volume: PersistentVolume): Promise<string | null | undefined> {
@@ -96,12 +96,12 @@ export class EbsVolumes {
       const id: string = current.sourceSnapshotId;
       const snapshot: Ec2Snapshot | undefined = (await this.listSnapshots([id])).get(id);
       sources.push({ id, snapshot, volumeTags: current.tags });
-      current = snapshot?.volumeId ? await this.#getById(snapshot.volumeId) : null;
+      current = snapshot?.volumeId ? await this.getById(snapshot.volumeId) : null;
     }
     return sources;
   }
 
-  #getById(volumeId: string) {
+  getById(volumeId: string): Promise<Ec2Volume | 'missing' | 'unknown'> {
     const found =
       this.#volumes.get(volumeId) ??
       this.#call((ec2) => ec2.volume(volumeId, this.#signal)).then((answer) =>

@@ -1,8 +1,12 @@
 /** Finds the PV that outlived a PVC and still holds its data. */
-import { type AbandonedData, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+
+import { timeOf } from '../../../contracts/restore-points/lineage.ts';
+import type { RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
+import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
+import type { SnapshotChoice } from './choose-snapshots.ts';
 import { descendsFrom, type EbsVolumes, getHandle, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
 
 /** On a retained PV whose claimRef this recovery has reset: the recovery's id. The PV is Available until its PVC exists. */
@@ -34,7 +38,7 @@ export async function findRetainedVolume(
   claim: string,
   saved: SavedClaim,
   live: LiveStorage,
-  abandoned: readonly AbandonedData[] = [],
+  { abandoned = [], point = null }: Partial<Pick<SnapshotChoice, 'abandoned' | 'point'>> = {},
 ): Promise<RetainedSearch> {
   const named = live.volumes.get(saved.claim.spec.volumeName ?? '');
   const unclaimed = named !== undefined && named.spec.claimRef === undefined ? [named] : [];
@@ -45,7 +49,9 @@ export async function findRetainedVolume(
   const rejected: string[] = [];
   for (const volume of candidates) {
     const isGivenUp = abandoned.some((entry) => entry.volume === getHandle(volume));
-    const reason = isGivenUp ? 'an earlier recovery abandoned its data' : await findObstacle(volume, saved, live);
+    const reason = isGivenUp
+      ? 'an earlier recovery abandoned its data'
+      : await findObstacle(volume, saved, point, live);
     if (reason === null) usable.push(volume);
     else rejected.push(`retained PV ${volume.metadata.name} is not used: ${reason}`);
   }
@@ -54,15 +60,17 @@ export async function findRetainedVolume(
   const { name } = volume.metadata;
   const ebs = await live.ebs.get(volume);
   const instances = ebs === null || typeof ebs === 'string' ? [] : ebs.attachments.map(({ instanceId }) => instanceId);
-  const foreign = instances.filter(
-    (id) => !live.nodes.some(({ spec }) => String(fieldsOf(spec).providerID).endsWith(id)),
-  );
+  const foreign = instances.filter((id) => !isNodeOf(live, id));
   const doubts = [
     ...older.map(({ metadata }) => `PV ${metadata.name} also holds its data, but was released before PV ${name}`),
     ...(ebs === 'unknown' || ebs === 'missing' ? [`EC2 did not confirm that ${getHandle(volume)} still exists`] : []),
     ...foreign.map((id) => `${getHandle(volume)} is attached to ${id}, which is not a node of this cluster`),
   ];
   return { volume, doubts, rejected };
+}
+
+export function isNodeOf({ nodes }: LiveStorage, instanceId: string): boolean {
+  return nodes.some(({ spec }) => String(fieldsOf(spec).providerID).endsWith(instanceId));
 }
 
 /** Why the volume behind a PV no longer exists; null if it does or may. */
@@ -89,15 +97,22 @@ function hasOutlivedClaim(volume: PersistentVolume, saved: SavedClaim): boolean 
   return status?.phase === 'Available' && wasUsed;
 }
 
-async function findObstacle(volume: PersistentVolume, saved: SavedClaim, live: LiveStorage): Promise<string | null> {
+async function findObstacle(
+  volume: PersistentVolume,
+  saved: SavedClaim,
+  point: RestorePoint | null,
+  live: LiveStorage,
+): Promise<string | null> {
   const isRestored = Boolean(readLineage([volume]).lineage?.restoredFrom);
   if (!isRestored && !(await descendsFrom(volume, saved, live.ebs)))
     return 'it was released by another PVC of the same name';
   const isStale = Date.parse(getReleaseTime(volume)) < Date.parse(live.savedAt ?? '');
   if (isStale && !isSameVolume(volume, saved)) return 'it was released before the backup was taken';
+  const handle = getHandle(volume);
+  if (point?.volume && point.volume !== handle && Date.parse(getReleaseTime(volume)) < timeOf(point))
+    return `${point.id} shows that the PVC had ${point.volume} afterwards`;
   const loss = await findLoss(volume, live);
   if (loss !== null) return loss;
-  const handle = getHandle(volume);
   const user = live.volumesByHandle.get(handle)?.find((other) => other !== volume && other.status?.phase === 'Bound');
   // Several PVs of one file share are normal.
   const isExclusive = (await live.ebs.get(volume)) !== null;

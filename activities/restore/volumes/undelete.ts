@@ -1,5 +1,5 @@
 /** Finds the saved volumes and snapshots of a backup in the EBS Recycle Bin. */
-import type { AbandonedData } from '../../../contracts/restore-points/lineage-record.ts';
+
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
@@ -7,8 +7,10 @@ import type { RecycleBin } from '../../aws/recycle-bin/port.ts';
 import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { isRetained, type SavedClaim } from './lineage.ts';
+import type { WantedClaim } from './choose-data.ts';
+import { isRetained } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
+import { isNodeOf } from './retained.ts';
 
 /** EC2 appends thousands of encoded characters to an authorization error. */
 const maxErrorLength = 200;
@@ -72,25 +74,37 @@ export interface BinSearch {
   readonly warnings?: readonly string[];
 }
 
-/** Searches by ID, because the Recycle Bin lists no tags. */
+/**
+ * Searches by ID, because the Recycle Bin lists no tags. `history` links later volumes to the PVC. A volume that exists
+ * without a PV is not bound, because it may belong to another cluster that shares the backup's bucket.
+ */
 export async function findBinnedVolume(
-  saved: SavedClaim,
+  { saved, history, isNamed }: WantedClaim,
   live: StorageWithBin,
-  abandoned: readonly AbandonedData[],
 ): Promise<BinSearch> {
   const { bin, ebs, volumesByHandle } = live;
-  const volumeId = saved.volume && getEbsVolumeId(saved.volume);
-  if (bin === undefined || saved.volume === undefined || !volumeId) return {};
-  if (abandoned.some(({ volume }) => volume === volumeId)) return {};
-  const users = volumesByHandle.get(volumeId) ?? [];
+  const { abandoned = [], point = null, snapshotIds = [] } = history ?? {};
+  const isCurrent = (id: string): boolean => !abandoned.some(({ volume }) => volume === id);
+  const savedId = saved.volume && getEbsVolumeId(saved.volume);
+  if (bin === undefined || !savedId) return {};
+  const volumeId = (history?.isOther && point?.volume) || savedId;
+  const users = isCurrent(volumeId) ? (volumesByHandle.get(volumeId) ?? []) : [];
   if (users.some(({ status }) => status?.phase === 'Bound')) return {};
   const deleter = users.find((one) => !isRetained(one));
-  const found = await ebs.get(saved.volume);
-  const state = found === null || typeof found === 'string' ? found : found.state;
-  if (state === 'available' && users.length === 0)
-    return {
-      warnings: [`its saved volume ${volumeId} still exists without a PV and may hold newer data; it is not used`],
-    };
+  const ask = (lines: readonly string[]): BinSearch =>
+    isNamed ? { warnings: lines } : { warnings: lines, doubts: lines };
+  const found = isCurrent(volumeId) ? await ebs.getById(volumeId) : 'missing';
+  const state = typeof found === 'string' ? found : found.state;
+  const isOnNode = ({ instanceId }: { readonly instanceId: string }): boolean => isNodeOf(live, instanceId);
+  if (
+    users.length === 0 &&
+    typeof found === 'object' &&
+    /^(available|in-use)$/.test(state) &&
+    found.attachments.every(isOnNode)
+  )
+    return ask([
+      `its volume ${volumeId} still exists without a PV and may hold newer data; to use it, run volume-rebind with \`volumeId\` and \`force\` afterwards`,
+    ]);
   if (state === 'available' || state === 'in-use')
     return isReleased(deleter) && (await bin.retainsVolumes()) ? { isLeaving: true } : {};
   const binned = await bin.listVolumes();
@@ -101,17 +115,19 @@ export async function findBinnedVolume(
       ? { doubts: unread }
       : { warnings: unread };
   }
-  const volume = binned.find((one) => one.volumeId === volumeId);
+  const volume = binned.find((one) => one.volumeId === volumeId && isCurrent(volumeId));
   // A namespace copy creates such volumes too, so only an operator can tell whose data they hold.
   const successors = binned
-    .filter((one) => one.sourceSnapshotId === saved.snapshotId && one.deletedAt > (volume?.deletedAt ?? ''))
+    .filter(({ sourceSnapshotId: id }) => id !== null && (id === saved.snapshotId || snapshotIds.includes(id)))
+    .filter((one) => isCurrent(one.volumeId) && one.deletedAt > (volume?.deletedAt ?? point?.time ?? ''))
+    .sort((one, other) => other.deletedAt.localeCompare(one.deletedAt))
     .slice(0, 3)
     .map(
       (one) =>
-        `${one.volumeId} in the Recycle Bin was restored from this backup and deleted at ${formatTime(one.deletedAt)}, so it may hold newer data; it is not used`,
+        `${one.volumeId} in the Recycle Bin was restored from ${one.sourceSnapshotId} and deleted at ${formatTime(one.deletedAt)}, so it may hold newer data; it is not used`,
     );
   if (volume === undefined)
-    return { warnings: successors, ...(state === 'deleting' && (await bin.retainsVolumes()) && { isLeaving: true }) };
+    return { ...ask(successors), ...(state === 'deleting' && (await bin.retainsVolumes()) && { isLeaving: true }) };
   if (deleter === undefined) return { volume, doubts: successors };
   const obstacle = `${volumeId} is in the Recycle Bin, but PV ${deleter.metadata.name} would delete it again. Delete that PV, or set \`volumeSource: backup\``;
   return { obstacle, isLeaving: true };

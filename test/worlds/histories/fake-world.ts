@@ -2,6 +2,7 @@
  * The product's planners, steps and activities on clusters and an EC2 in memory. The parts of Kubernetes' volume
  * controllers and of Velero's AWS plugin are played here. The caller fakes `Date`.
  */
+
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
@@ -17,6 +18,7 @@ import { createRestoreActivities } from '../../../activities/restore/activities.
 import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
 import { veleroKinds } from '../../../activities/velero/api/objects.ts';
 import { readOnlyContext } from '../../../workflows/engine/scenario.ts';
+import { listRecycleBinSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
 import * as restore from '../../../workflows/scenarios/namespace-restore/part.ts';
 import { scenario as rebind } from '../../../workflows/scenarios/volume-rebind/part.ts';
@@ -45,6 +47,8 @@ export class FakeWorld implements World {
   /** By volume or snapshot ID. */
   readonly #rows = new Map<string, readonly number[]>();
   readonly #backups = new Map<string, { claim: object; volume: object; snapshotId: string; tarball: Buffer }>();
+  readonly #bin = new Map();
+  #omitsLineage = false;
   readonly #activities;
 
   static async create() {
@@ -67,6 +71,7 @@ export class FakeWorld implements World {
   }
 
   now = () => Date.now();
+  getVolumeId = () => this.#volumeId();
 
   async write(row: number) {
     tick();
@@ -100,16 +105,22 @@ export class FakeWorld implements World {
     return snapshotId;
   }
 
-  rollBack(by: Scenario, asOf: number) {
-    return by === 'volume-rebind' ? this.#rebind({ asOf: iso(asOf) }) : this.#restore('prod', { asOf: iso(asOf) });
+  async rollBack(by: Scenario, asOf: number, isUnrecorded = false) {
+    const options = { asOf: iso(asOf) };
+    this.#omitsLineage = isUnrecorded;
+    const recovery = await (by === 'volume-rebind' ? this.#rebind(options) : this.#restore('prod', options));
+    this.#omitsLineage = false;
+    return recovery;
   }
 
-  async survive(event: Parameters<World['survive']>[0]) {
+  async survive(event: Parameters<World['survive']>[0], isBinned = false) {
     tick();
     if (event === 'evacuate') return this.#evacuate();
     if (event === 'restore-standby') return this.#restore('standby');
     const { volume } = await this.#bound();
-    this.ec2.volumes.delete(volume.spec.csi.volumeHandle);
+    const { volumeHandle: id } = volume.spec.csi;
+    if (isBinned) this.#bin.set(id, { volume: this.ec2.volumes.get(id), deletedAt: iso() });
+    this.ec2.volumes.delete(id);
     if (event === 'lose-volume') return this.#rebind({});
     await this.clusters.prod.remove(kinds.claim, pvc);
     await this.clusters.prod.remove(kinds.volume, volume.metadata);
@@ -162,11 +173,14 @@ export class FakeWorld implements World {
     const cluster = this.clusters[name];
     const claim = await cluster.read(kinds.claim, pvc);
     if (claim !== null) cluster.edit(kinds.claim, pvc, { status: { phase: 'Bound', capacity: { storage: '1Gi' } } });
-    for (const { metadata, spec } of await cluster.list(kinds.volume)) {
+    for (const { metadata, spec, status } of await cluster.list(kinds.volume)) {
       if (metadata.name === claim?.spec.volumeName) {
         const claimRef = { ...pvc, uid: claim.metadata.uid };
         cluster.edit(kinds.volume, metadata, { spec: { claimRef }, status: { phase: 'Bound' } });
-      } else cluster.edit(kinds.volume, metadata, { status: { phase: spec.claimRef?.uid ? 'Released' : 'Available' } });
+      } else if (status?.phase !== 'Released' || !spec.claimRef?.uid) {
+        const phase = spec.claimRef?.uid ? 'Released' : 'Available';
+        cluster.edit(kinds.volume, metadata, { status: { phase, lastPhaseTransitionTime: kubernetesTime() } });
+      }
     }
   }
 
@@ -240,7 +254,22 @@ export class FakeWorld implements World {
       return volume;
     };
     ec2.createSnapshot = async (volumeId, tags) => this.#snapshotVolume(volumeId, tags);
-    const bins = { region: () => ({ listVolumes: async () => [], listSnapshots: async () => [] }) };
+    const bin = {
+      listRules: async () => [],
+      listSnapshots: async () => [],
+      listVolumes: async () =>
+        [...this.#bin.values()].map(
+          ({ volume: { volumeId, zone, createdAt, sourceSnapshotId, shape }, deletedAt }) => ({
+            ...{ ...shape, volumeId, zone, createdAt, sourceSnapshotId, deletedAt },
+            expiresAt: iso(Date.parse(deletedAt) + 7 * 86_400_000),
+          }),
+        ),
+      restoreVolume: async (id: string) => {
+        ec2.volumes.set(id, this.#bin.get(id).volume);
+        this.#bin.delete(id);
+      },
+    };
+    const bins = { region: () => bin };
     const files = { open: async (url: string) => Readable.from([this.#download(url)]) };
     const [location] = health.locations;
     const putVolume = async (cluster: string, desired) => {
@@ -253,7 +282,15 @@ export class FakeWorld implements World {
       ...createRecycleBinActivities({ bins, ec2: ec2.regions, pace }),
       ...createClaimActivities({ clusters, pace }),
       ...createS3Activities({ regions: deps.regions, pace }),
-      ...createRestoreActivities({ ...deps, clusters, files, pace, ec2: ec2.regions, awsClusterName: (name) => name }),
+      ...createRestoreActivities({
+        ...deps,
+        clusters,
+        files,
+        pace,
+        ec2: ec2.regions,
+        recycleBins: bins,
+        awsClusterName: (name) => name,
+      }),
       readVeleroSettings: async () => ({ veleroNamespace: 'velero', priorities: [], criticalNamespaces: [] }),
       readVeleroHealth: async () => ({ ...health, locations: [location, { ...location, name: 'rekindle-from-prod' }] }),
       listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
@@ -298,6 +335,7 @@ export class FakeWorld implements World {
       const unmet = preconditions.filter(({ blocking, met }) => blocking && !met);
       if (unmet.length > 0) return { status: JSON.stringify(unmet), approval, dataAt: null, verdict };
       const dataAt = recoveryPoint.seconds === null ? null : Date.now() - recoveryPoint.seconds * 1000;
+      if (this.#omitsLineage) for (const volume of verdict.work.claimData.newVolumes) delete volume.lineage;
       for (const step of listSteps(verdict.work, context, facts)) await step.run();
       return { status, approval, dataAt, verdict };
     });
@@ -319,6 +357,7 @@ export class FakeWorld implements World {
   async #restore(cluster: string, options: object = {}): Promise<Recovery> {
     const input = { cluster, namespaces: [pvc.namespace], backup: 'latest', ...options };
     const recovery = await this.#recover(restore, input, (work, context) => [
+      ...listRecycleBinSteps(work, context),
       ...listClaimDataSteps(work, restore.scenario.memory(work), context),
       { run: () => this.#restoreWithVelero(cluster, work.backup) },
     ]);

@@ -9,9 +9,11 @@ export type Scenario = 'volume-rebind' | 'namespace-restore';
 export type Event =
   | { readonly kind: 'write' }
   | { readonly kind: 'snapshot'; readonly tool: Tool }
-  /** To the time after the `back`-th newest snapshot. */
-  | { readonly kind: 'rollback'; readonly by: Scenario; readonly back: number }
-  | { readonly kind: 'lose-volume' | 'lose-namespace' | 'evacuate' | 'restore-standby' }
+  /** To the time after the `back`-th newest snapshot. `isUnrecorded`: as in release 0.2.0, which wrote no lineage. */
+  | { readonly kind: 'rollback'; readonly by: Scenario; readonly back: number; readonly isUnrecorded?: boolean }
+  /** `isBinned`: a retention rule keeps the deleted volume. */
+  | { readonly kind: 'lose-volume' | 'lose-namespace'; readonly isBinned?: boolean }
+  | { readonly kind: 'evacuate' | 'restore-standby' }
   /** The PVC and its volume are deleted, and a new, empty one takes the name. */
   | { readonly kind: 'reinstall' };
 
@@ -30,9 +32,13 @@ export interface World {
   read(cluster?: 'standby'): Promise<readonly number[]>;
   /** Returns the ID of the live volume's snapshot. */
   snapshot(tool: Tool): Promise<string>;
-  rollBack(by: Scenario, asOf: number): Promise<Recovery>;
+  rollBack(by: Scenario, asOf: number, isUnrecorded?: boolean): Promise<Recovery>;
   /** Each causes the event, and recovers as the product advises. */
-  survive(event: 'lose-volume' | 'lose-namespace' | 'evacuate' | 'restore-standby' | 'reinstall'): Promise<Recovery>;
+  survive(
+    event: 'lose-volume' | 'lose-namespace' | 'evacuate' | 'restore-standby' | 'reinstall',
+    isBinned?: boolean,
+  ): Promise<Recovery>;
+  getVolumeId(): Promise<string>;
 }
 
 interface Copy {
@@ -50,6 +56,7 @@ const event: fc.Arbitrary<Event> = fc.oneof(
   { weight: 4, arbitrary: tools.map((tool) => ({ kind: 'snapshot' as const, tool })) },
   { weight: 2, arbitrary: fc.record({ kind: fc.constant('rollback' as const), by: scenarios, back: fc.nat(3) }) },
   { weight: 3, arbitrary: losses.map((kind) => ({ kind })) },
+  { weight: 1, arbitrary: fc.constantFrom('lose-volume', 'lose-namespace').map((kind) => ({ kind, isBinned: true })) },
 );
 
 export const histories = (maxLength: number) => fc.array(event, { minLength: 4, maxLength, size: 'max' });
@@ -88,12 +95,17 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     } else if (one.kind === 'rollback') {
       const known = one.by === 'volume-rebind' ? tagged : copies.filter(({ tool }) => tool === 'velero');
       const target = known.at(-1 - (one.back % known.length)) as Copy;
-      rows = await check(await world.rollBack(one.by, target.doneAt), target.rows, [target]);
+      rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
     } else if (one.kind === 'restore-standby') {
       await check(await world.survive(one.kind), rows, tagged, 'standby');
     } else {
-      const live = { id: 'the live volume', tool: 'dlm', rows, doneAt: 0 } as const;
-      rows = await check(await world.survive(one.kind), rows, one.kind === 'evacuate' ? [live] : tagged);
+      const live = { id: await world.getVolumeId(), tool: 'dlm', rows, doneAt: 0 } as const;
+      const isBinned = 'isBinned' in one;
+      rows = await check(
+        await world.survive(one.kind, isBinned),
+        rows,
+        one.kind === 'evacuate' || isBinned ? [live] : tagged,
+      );
     }
   }
   return rows;
@@ -111,6 +123,11 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
     [`${by} discarded data that has a backup`, [write, snapshot('velero'), rollback(by, 1)], [0]],
     [`DLM still snapshots the volume that ${by} replaced`, [write, rollback(by, 0), write, snapshot('dlm')], [0, 2]],
   ]),
+  [
+    'DLM still snapshots the volume that release 0.2.0 replaced',
+    [write, { ...rollback('namespace-restore', 0), isUnrecorded: true }, write, snapshot('dlm')],
+    [0, 2],
+  ],
   [
     'a rollback was itself rolled back',
     [write, snapshot('velero'), rollback('namespace-restore', 1), write, snapshot('dlm'), rollback('volume-rebind', 1)],

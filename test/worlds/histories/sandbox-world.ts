@@ -16,6 +16,7 @@ import type { restoreGround } from '../../sandbox/namespace-restore/restore-grou
 import { resultOf } from '../recovery-in-namespace.ts';
 import { listVolumesOf, loseNamespace } from '../restores/claim-volumes.ts';
 import { takeBackup } from '../restores/restore-world.ts';
+import { retainDeleted } from '../restores/retention-rules.ts';
 import type { Recovery, Scenario, Tool, World } from './oracle.ts';
 
 const pvc = 'data-db-0';
@@ -91,6 +92,7 @@ export async function createSandboxWorld(
   await install();
   return {
     now: Date.now,
+    getVolumeId: async () => (await findLiveVolume()).VolumeId,
     write: async (row) => void (await sql(`INSERT INTO writes VALUES (${row})`)),
     read: async (cluster) => (await sql('SELECT n FROM writes ORDER BY n', cluster && 'dr')).map(([n]) => Number(n)),
     async snapshot(tool) {
@@ -102,21 +104,26 @@ export async function createSandboxWorld(
       const asOf = new Date(time).toISOString();
       return by === 'volume-rebind' ? recover(rebind, { namespace, pvc, asOf }) : recover(restore, { ...latest, asOf });
     },
-    async survive(event) {
-      if (event === 'restore-standby')
-        return recover(crossCluster, { ...latest, cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' });
-      if (event === 'evacuate') {
-        // An evacuation would fence a zone of the shared sandbox, so only this volume leaves its zone.
-        const zone = (await findLiveVolume()).AvailabilityZone === 'us-east-1a' ? 'us-east-1b' : 'us-east-1a';
-        return recover(rebind, { namespace, pvc, zone, force: true });
-      }
-      if (event === 'lose-volume') {
-        await sandbox.break('volume-deleted', { namespace, pvc });
-        return recover(rebind, { namespace, pvc });
-      }
-      await loseNamespace(port, namespace);
-      if (event === 'reinstall') await install();
-      return recover(restore, latest);
+    async survive(event, isBinned) {
+      const deleteRule = isBinned ? await retainDeleted(sandbox, namespace, 'EBS_VOLUME') : undefined;
+      return survive(event).finally(deleteRule);
     },
   };
+
+  async function survive(event: Parameters<World['survive']>[0]) {
+    if (event === 'restore-standby')
+      return recover(crossCluster, { ...latest, cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' });
+    if (event === 'evacuate') {
+      // An evacuation would fence a zone of the shared sandbox, so only this volume leaves its zone.
+      const zone = (await findLiveVolume()).AvailabilityZone === 'us-east-1a' ? 'us-east-1b' : 'us-east-1a';
+      return recover(rebind, { namespace, pvc, zone, force: true });
+    }
+    if (event === 'lose-volume') {
+      await sandbox.break('volume-deleted', { namespace, pvc });
+      return recover(rebind, { namespace, pvc });
+    }
+    await loseNamespace(port, namespace);
+    if (event === 'reinstall') await install();
+    return recover(restore, latest);
+  }
 }

@@ -14,6 +14,14 @@ describe.each(['lose-volume', 'lose-namespace', 'reinstall', 'evacuate', 'restor
   });
 });
 
+it.each(cases.flatMap((one) => (['lose-volume', 'lose-namespace'] as const).map((kind) => [kind, ...one] as const)))(
+  '%s with a retention rule keeps every row if %s',
+  async (kind, _title, events, rows) => {
+    const world = await FakeWorld.create();
+    expect(await runHistory(world, [...events, { kind, isBinned: true }])).toEqual(rows);
+  },
+);
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {
