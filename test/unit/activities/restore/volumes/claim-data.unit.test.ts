@@ -191,6 +191,21 @@ describe('with asOf', () => {
   });
 });
 
+describe('the lineage in saved definitions', () => {
+  it('requires approval if a save of the PVC is damaged', async () => {
+    world.s3.place(`${lists.bucket}/definitions/prod/shop/data/r-0/0.yaml`, 'damaged');
+    expect((await plan({ isLatest: true })).doubts).toEqual([
+      expect.stringContaining('data that a rollback abandoned may be restored'),
+    ]);
+  });
+
+  it('is named as unchecked if the bucket cannot be listed', async () => {
+    world.s3.list = () => Promise.reject(new RekindleError('unavailable', 'S3 is down'));
+    const { doubts, warnings } = await plan({ isLatest: true });
+    expect([doubts, warnings]).toEqual([[], [expect.stringContaining('could not be checked for earlier rollbacks')]]);
+  });
+});
+
 describe('a volume in the Recycle Bin', () => {
   const [none, unexpected] = [async () => [], () => Promise.reject(new Error('a plan changes nothing'))];
   const empty: RecycleBin = {
@@ -200,6 +215,14 @@ describe('a volume in the Recycle Bin', () => {
     restoreVolume: unexpected,
     restoreSnapshot: unexpected,
   };
+
+  it('is not needed if the volume still exists without a PV, which `latest` passes over only with approval', async () => {
+    bin = empty;
+    const named = expect.stringContaining(`${savedId} still exists without a PV`);
+    expect(await plan({ isLatest: true })).toMatchObject({ data: { source: 'snapshot' }, doubts: [named] });
+    expect(await plan()).toMatchObject({ doubts: [], warnings: [named] });
+  });
+
   const retention = { deletedAt: '2026-01-01T12:00:00.000Z', expiresAt: '2999-01-01T00:00:00.000Z' };
   const put = (change: Partial<BinnedVolume> = {}) => {
     const shape = { zone: 'us-east-1a', type: 'gp3', sizeGiB: 8, iops: null, throughputMiBps: null };
