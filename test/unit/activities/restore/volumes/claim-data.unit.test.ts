@@ -218,6 +218,7 @@ describe('a volume in the Recycle Bin', () => {
 
   it('is not needed if the volume still exists without a PV, which `latest` passes over only with approval', async () => {
     bin = empty;
+    ec2.addVolume({ volumeId: savedId });
     const named = expect.stringContaining(`${savedId} still exists without a PV`);
     expect(await plan({ isLatest: true })).toMatchObject({ data: { source: 'snapshot' }, doubts: [named] });
     expect(await plan()).toMatchObject({ doubts: [], warnings: [named] });
