@@ -34,3 +34,11 @@ export class RekindleError extends Error {
     return entryOf(this.code).retryable;
   }
 }
+
+/** For a read whose failure is part of the result. Any other error is a bug, and is thrown. */
+export function catchFailure<Result>(read: Promise<Result>): Promise<Result | RekindleError> {
+  return read.catch((error: unknown) => {
+    if (error instanceof RekindleError) return error;
+    throw error;
+  });
+}

@@ -1,12 +1,11 @@
 /** Finds the PV that outlived a PVC and still holds its data. */
 
 import { timeOf } from '../../../contracts/restore-points/lineage.ts';
-import type { RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
+import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
-import type { SnapshotChoice } from './choose-snapshots.ts';
 import { descendsFrom, type EbsVolumes, getHandle, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
 
 /** On a retained PV whose claimRef this recovery has reset: the recovery's id. The PV is Available until its PVC exists. */
@@ -38,7 +37,10 @@ export async function findRetainedVolume(
   claim: string,
   saved: SavedClaim,
   live: LiveStorage,
-  { abandoned = [], point = null }: Partial<Pick<SnapshotChoice, 'abandoned' | 'point'>> = {},
+  {
+    abandoned = [],
+    point = null,
+  }: { readonly abandoned?: readonly AbandonedData[]; readonly point?: RestorePoint | null } = {},
 ): Promise<RetainedSearch> {
   const named = live.volumes.get(saved.claim.spec.volumeName ?? '');
   const unclaimed = named !== undefined && named.spec.claimRef === undefined ? [named] : [];

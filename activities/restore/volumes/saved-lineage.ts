@@ -3,7 +3,7 @@
 import pLimit from 'p-limit';
 import { findNewestRecord } from '../../../contracts/restore-points/lineage.ts';
 import { type AbandonedData, readSavedLineage } from '../../../contracts/restore-points/lineage-record.ts';
-import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { clusterDefinitionsPrefix, getPvcOfKey } from '../../aws/s3/keys.ts';
 import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
@@ -11,7 +11,6 @@ import { findDefinitions } from '../../storage/reports/activities.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
 import type { SavedClaim } from './lineage.ts';
-import { catchFailure } from './undelete.ts';
 
 const readsAtOnce = 8;
 const evacuationFolder = 'kube-system/persistentvolumes.';

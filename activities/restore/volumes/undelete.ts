@@ -1,6 +1,6 @@
 /** Finds the saved volumes and snapshots of a backup in the EBS Recycle Bin. */
 
-import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { RecycleBin } from '../../aws/recycle-bin/port.ts';
@@ -47,13 +47,6 @@ export class BinContents {
   #listRetained<Item extends { readonly expiresAt: string }>(listed: Promise<readonly Item[]>) {
     return catchFailure(listed.then((all) => all.filter(({ expiresAt }) => Date.parse(expiresAt) > this.#pace.now())));
   }
-}
-
-export function catchFailure<Result>(read: Promise<Result>): Promise<Result | RekindleError> {
-  return read.catch((error: unknown) => {
-    if (error instanceof RekindleError) return error;
-    throw error;
-  });
 }
 
 export function describeUnread({ message }: RekindleError, subject: string): string {
