@@ -62,7 +62,9 @@ describe.concurrent('a database', { timeout: 1_500_000 }, () => {
       metadata: { namespace: other, name: 'forgotten' },
       spec: { ...shared, volumeName: other, resources: { requests: { storage: '1Gi' } } },
     });
-    const isBound = async () => (await port.read(kinds.volume, { name: other }))?.status?.phase === 'Bound';
+    // Velero includes a PV only if its PVC is Bound, which happens after the PV is.
+    const isBound = async () =>
+      (await port.read(kinds.claim, { namespace: other, name: 'forgotten' }))?.status?.phase === 'Bound';
     await waitFor('the forgotten PVC', isBound, { timeoutMs: 60_000 });
     expect((await takeBackup(port, namespace, [namespace, other], {}, 300)).phase).toBe('PartiallyFailed');
     await loseNamespace(port, namespace);
