@@ -7,7 +7,8 @@ import type { RecycleBin } from '../../aws/recycle-bin/port.ts';
 import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import type { WantedClaim } from './choose-data.ts';
+import type { SnapshotChoice } from './choose-snapshots.ts';
+import type { SavedClaim } from './lineage.ts';
 import { isRetained } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
 import { isNodeOf } from './retained.ts';
@@ -72,7 +73,11 @@ export interface BinSearch {
  * without a PV is not bound, because it may belong to another cluster that shares the backup's bucket.
  */
 export async function findBinnedVolume(
-  { saved, history, isNamed }: WantedClaim,
+  {
+    saved,
+    history,
+    isNamed,
+  }: { readonly saved: SavedClaim; readonly history?: SnapshotChoice; readonly isNamed: boolean },
   live: StorageWithBin,
 ): Promise<BinSearch> {
   const { bin, ebs, volumesByHandle } = live;
