@@ -1,12 +1,14 @@
 import type { VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
+import { epoch } from '../../../contracts/restore-points/lineage.ts';
+import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { previewWithFacts } from '../../engine/preview-plan.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/part.ts';
 import type { CopyFacts, PointFacts } from '../../shared/restore-points/found-point.ts';
-import { newestFirst } from '../../shared/restore-points/found-point.ts';
 import { isUsablePoint } from '../../shared/restore-points/kasten-points.ts';
 import { listVolumeCopies } from '../../shared/restore-points/list-volume-copies.ts';
 import { snapshotPoints } from '../../shared/restore-points/snapshot-points.ts';
@@ -81,17 +83,23 @@ async function readOtherTools(
 
 /** The best snapshot of each PVC. The backups' own copies are evaluated separately. */
 function snapshotsOf(facts: PointFacts): ClaimSnapshot[] {
-  const worth = ({ inRegion, takenAt }: ClaimSnapshot) => (inRegion ? 2 : 0) + (takenAt === null ? 0 : 1);
-  const best = new Map<string, ClaimSnapshot>();
-  for (const { claim, name, takenAt, isCopy, domain, usable, certain } of snapshotPoints(facts, []).toSorted(
-    newestFirst,
-  )) {
-    if (claim === null || !usable || !certain) continue;
-    const found = { claim, name, takenAt: isCopy === true ? null : takenAt, inRegion: domain !== 'elsewhere' };
-    const known = best.get(claim);
-    if (known === undefined || worth(found) > worth(known)) best.set(claim, found);
-  }
-  return [...best.values()];
+  const candidates = snapshotPoints(facts, []).map(
+    ({ claim, name, takenAt, isCopy, domain, usable, certain, because }) => ({
+      ...{
+        id: name,
+        volume: null,
+        backup: null,
+        time: takenAt ?? epoch,
+        isUndated: isCopy === true || takenAt === null,
+      },
+      ...{ claim, obstacle: usable && certain ? null : (because ?? 'unusable'), grade: Number(domain === 'elsewhere') },
+    }),
+  );
+  return [...groupBy(candidates, ({ claim }) => claim)].flatMap(([claim, own]) => {
+    const [best] = rankRestorePoints({ candidates: own });
+    if (claim === null || best === undefined) return [];
+    return { claim, name: best.id, takenAt: best.isUndated ? null : best.time, inRegion: best.grade === 0 };
+  });
 }
 
 /** The stand-in namespace is a copy, which may not use the original's retained PVs. A real restore may, so that is no obstacle here. */
