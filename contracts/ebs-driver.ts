@@ -60,3 +60,13 @@ export const zoneLabels = [
 export function isZoneLabel(key: string): boolean {
   return zoneLabels.some((label) => label === key);
 }
+
+/** Parameter names are case-insensitive, as in the driver. */
+export function parameterOf(
+  storageClass: { readonly parameters: Readonly<Record<string, string>> } | null,
+  name: string,
+): string | null {
+  const wanted = name.toLowerCase();
+  const found = Object.entries(storageClass?.parameters ?? {}).find(([key]) => key.toLowerCase() === wanted);
+  return found === undefined || found[1] === '' ? null : found[1];
+}

@@ -8,11 +8,13 @@ export const marks = {
   workflow: 'rekindle.io/workflow-id',
   /**
    * On a paused object: the holder and the previous state. Also the finalizer that keeps a stopped pod from being
-   * replaced.
+   * replaced, and the key of the node affinity that keeps every pod off a PV.
    */
   hold: 'rekindle.io/hold',
   /** On a restored PV or PVC: where its data comes from, and which data earlier rollbacks gave up. */
   lineage: 'rekindle.io/lineage',
+  /** On a PV that an evacuation moved back: the node that its volume may still be attached to. */
+  lastNode: 'rekindle.io/last-node',
   /** On an EBS volume or snapshot: the PV that it was created for. */
   persistentVolume: 'rekindle.io/pv',
   /** Set by users to `ignore` on an object or namespace whose state must not affect a recovery's result. */

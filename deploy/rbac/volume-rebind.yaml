@@ -67,10 +67,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csidrivers, volumeattachments, volumeattributesclasses]
     verbs: [list]
-  # Only after EC2 reports the instance as terminated.
+  # Deletes those of a terminated instance. Creates and deletes one to detach a volume that has none.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
-    verbs: [delete]
+    verbs: [create, delete]
   - apiGroups: [""]
     resources: [pods/status]
     verbs: [patch]

@@ -20,6 +20,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, volumeattachments, volumeattributesclasses]
     verbs: [list]
+  # Makes the CSI driver detach a volume that was moved back from the node that it had before.
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [create, delete]
   # Finds the workloads of the PVCs, and checks that they are available again.
   - apiGroups: [""]
     resources: [replicationcontrollers]

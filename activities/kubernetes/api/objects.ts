@@ -1,4 +1,5 @@
 /** The fields of Kubernetes objects that recoveries read. Other fields are passed through. */
+import type { LabelSelector } from './label-selector.ts';
 
 export interface OwnerReference {
   readonly apiVersion: string;
@@ -66,6 +67,16 @@ export interface PodSpec {
       readonly requiredDuringSchedulingIgnoredDuringExecution?: {
         readonly nodeSelectorTerms: readonly NodeSelectorTerm[];
       };
+    };
+    readonly podAntiAffinity?: {
+      readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly {
+        readonly topologyKey: string;
+        readonly labelSelector?: LabelSelector;
+        readonly namespaces?: readonly string[];
+        readonly namespaceSelector?: LabelSelector;
+        readonly matchLabelKeys?: readonly string[];
+        readonly mismatchLabelKeys?: readonly string[];
+      }[];
     };
   };
   readonly tolerations?: readonly Toleration[];

@@ -6,9 +6,10 @@ import type { PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
 import { instanceIdOf, type Node } from '../nodes/node-objects.ts';
 import { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
-import { holdWorkload, releaseWorkload } from '../workloads/hold-pod.ts';
+import { findRevertedHolds, holdWorkload, releaseWorkload } from '../workloads/hold-pod.ts';
 import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } from '../workloads/pause-reconcilers.ts';
 import type { ClaimActivities, ReadVolumeUsersInput, VolumeUser, VolumeUsers } from './contract.ts';
+import { detachStrayVolumes } from './detach-volumes.ts';
 import { dryRunChanges } from './dry-run.ts';
 import { readClaimFacts } from './read-claim-facts.ts';
 import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
@@ -62,6 +63,12 @@ export function createClaimActivities({
       const resumed = await findResumed(open(input), input.reconcilers, pace.signal());
       return describeResumed(resumed.filter(({ isExpected }) => !isExpected)) || null;
     },
+
+    /** Safe to retry: reads only. */
+    findRevertedHolds: async (input) => findRevertedHolds(open(input), input.workloads, pace.signal()),
+
+    /** Safe to retry: finds the VolumeAttachment that it created. @throws RekindleError `not-yet` on timeout */
+    detachStrayVolumes: async (input) => detachStrayVolumes(open(input), input, pace),
 
     /** Safe to retry, as `releaseWorkload`. */
     resumeReconcilers: async (input) => resumeReconcilers(open(input), input, pace),

@@ -131,6 +131,8 @@ export interface ClaimActivities {
   pauseReconcilers(input: PauseInput): Promise<readonly string[]>;
   /** Which of them are no longer paused, and by which field manager; null if all are paused. */
   findRevertedPauses(input: PauseInput): Promise<string | null>;
+  /** One message for each workload whose stop another client has reverted. */
+  findRevertedHolds(input: Input<typeof claimInputs.findRevertedHolds>): Promise<readonly string[]>;
   resumeReconcilers(input: PauseInput): Promise<ResumedReconcilers>;
   waitWorkloadQuiet(input: WaitQuietInput): Promise<string>;
   retainVolume(input: RetainVolumeInput): Promise<{ readonly former: string }>;
@@ -139,6 +141,7 @@ export interface ClaimActivities {
   restorePersistentVolume(input: RestoreVolumeInput): Promise<string>;
   recreateClaim(input: RecreateClaimInput): Promise<RecreatedClaim>;
   restoreClaim(input: RestoreClaimInput): Promise<string>;
+  detachStrayVolumes(input: DetachStrayVolumesInput): Promise<string>;
   waitClaimBound(input: WaitBoundInput): Promise<ClaimBinding>;
   waitWorkloadReady(input: WaitReadyInput): Promise<WorkloadReadiness>;
 }
@@ -284,6 +287,7 @@ export const claimInputs = {
   releaseWorkload: holdWorkload.extend({ unlessReverted: z.exactOptional(z.literal(true)) }),
   pauseReconcilers: pause,
   findRevertedPauses: pause,
+  findRevertedHolds: z.strictObject({ ...ofCluster, workloads: z.array(z.object(held)) }),
   resumeReconcilers: pause,
   waitWorkloadQuiet: z.strictObject({
     ...ofClaim,
@@ -303,6 +307,12 @@ export const claimInputs = {
   restorePersistentVolume: restoreVolume,
   recreateClaim,
   restoreClaim,
+  detachStrayVolumes: z.strictObject({
+    ...ofCluster,
+    ...identity,
+    volumes: z.array(z.strictObject({ pvName: objectName, node: objectName })),
+    limitSeconds: seconds,
+  }),
   waitClaimBound: z.strictObject({
     ...ofClaim,
     /** Null: any PV that the driver provisions. */
@@ -331,6 +341,7 @@ export type RecreateClaimInput = Input<typeof recreateClaim>;
 export type RestoreClaimInput = Input<typeof restoreClaim>;
 export type SwapVolumeInput = Input<typeof swapVolume>;
 export type RestoreVolumeInput = Input<typeof restoreVolume>;
+export type DetachStrayVolumesInput = Input<typeof claimInputs.detachStrayVolumes>;
 export type WaitQuietInput = Input<typeof claimInputs.waitWorkloadQuiet>;
 export type WaitBoundInput = Input<typeof claimInputs.waitClaimBound>;
 export type AwaitedWorkload = Input<typeof awaited.element>;

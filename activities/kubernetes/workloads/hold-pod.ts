@@ -137,3 +137,17 @@ async function findRevertedHold(
   if (workload === null || !isHeldBy(holdRecordOf(workload), recoveryId)) return null;
   return findReverted(port, ref, workload, reconcilers, signal);
 }
+
+/** One message for each workload whose stop another client has reverted. */
+export async function findRevertedHolds(
+  port: KubernetesPort,
+  workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[],
+  signal: AbortSignal,
+): Promise<string[]> {
+  const messages: (string | null)[] = [];
+  for (const { workload: ref, reconcilers } of workloads) {
+    const workload = await port.read<Workload>(holdMethodOf(ref.kind).kind, ref, signal);
+    messages.push(workload && (await findReverted(port, ref, workload, reconcilers, signal)));
+  }
+  return messages.filter((message) => message !== null);
+}

@@ -7,6 +7,7 @@ import { readGroupHold } from '../node-groups/group-hold.ts';
 import { findBusyNodeGroup } from '../node-groups/hold-groups.ts';
 import type { ZoneActivities, ZoneGroup } from './contract.ts';
 import { fenceZone, unfenceZone } from './fence.ts';
+import { holdZoneVolumes, releaseZoneVolumes, returnZoneVolumes } from './hold-volumes.ts';
 import { moveZoneVolumes, stopZonePods, waitZoneEvacuated } from './move.ts';
 import { readZoneVolumes, snapshotZoneVolumes } from './snapshots.ts';
 import { surveyZone } from './survey.ts';
@@ -20,7 +21,7 @@ export function createZoneActivities(dependencies: ZoneDependencies): ZoneActivi
   const open = ({ cluster }: { readonly cluster: string }) => clusters.cluster(cluster);
   return {
     /** Safe to retry: reads only. */
-    surveyZone: async (input) => surveyZone(open(input), input.zone, pace.signal()),
+    surveyZone: async (input) => surveyZone(open(input), input.zone, input.groups ?? [], pace.signal()),
 
     /** Safe to retry: reads only. */
     readZoneVolumes: async (input) => readZoneVolumes(ec2.region(input.region), input, pace.signal()),
@@ -39,6 +40,15 @@ export function createZoneActivities(dependencies: ZoneDependencies): ZoneActivi
     /** Safe to retry: changes only nodes that an evacuation has annotated or tainted. */
     unfenceZone: async (input) => unfenceZone(open(input), input, pace.signal()),
 
+    /** Safe to retry: finds the PVs that it created, and the input suffices to create one after a crash. */
+    holdZoneVolumes: async (input) => holdZoneVolumes(open(input), input, pace),
+
+    /** Safe to retry, as `holdZoneVolumes`. */
+    releaseZoneVolumes: async (input) => releaseZoneVolumes(open(input), input, pace),
+
+    /** Safe to retry: finishes a set that it has begun. */
+    returnZoneVolumes: async (input) => returnZoneVolumes(open(input), input, pace),
+
     /** Safe to retry: deletes only pods in the zone, by uid. */
     stopZonePods: async (input) => stopZonePods(open(input), input, pace),
 
@@ -53,6 +63,8 @@ export function createZoneActivities(dependencies: ZoneDependencies): ZoneActivi
   };
 }
 
+const nodeTemplatePrefix = 'k8s.io/cluster-autoscaler/node-template/';
+
 function toZoneGroup(group: Group, zone: string, nodeGroups: readonly ManagedNodeGroup[]): ZoneGroup {
   const { name, min, max, desired, zones, suspended } = group;
   const members = group.members.filter(isCounted);
@@ -63,6 +75,11 @@ function toZoneGroup(group: Group, zone: string, nodeGroups: readonly ManagedNod
     ...{ name, min, max, desired, zones },
     memberIds: members.map(({ instanceId }) => instanceId),
     zoneMemberIds: members.filter((member) => member.zone === zone).map(({ instanceId }) => instanceId),
+    nodeTemplate: Object.fromEntries(
+      Object.entries(group.tags).flatMap(([key, value]) =>
+        key.startsWith(nodeTemplatePrefix) ? [[key.slice(nodeTemplatePrefix.length), value]] : [],
+      ),
+    ),
     heldBy: hold?.recoveryId ?? null,
     desiredBeforeHold: hold?.former.desired ?? null,
     obstacle: busy === undefined ? suspension : `EKS managed node group ${busy.name} is ${busy.status}`,

@@ -39,6 +39,10 @@ export interface MovableVolume {
   readonly pvUid: string;
   readonly pv: PersistentVolume;
   readonly targetZone: string;
+  /** No existing node can run its pod. Sets that can share a new node have the same `index`. */
+  readonly newNode?: { readonly group: string; readonly index: number };
+  /** The node of its pod. */
+  readonly lastNode?: string;
   readonly requestBytes: number | null;
   readonly attributes?: VolumeAttributes;
   readonly attributesClassName?: string;
@@ -77,6 +81,13 @@ export interface ZoneSurvey {
   readonly owners: readonly string[];
   /** Up to 20 of them that are never force-deleted, as `namespace/name (reason)`. */
   readonly protectedPods: readonly string[];
+  /** What earlier evacuations left for `end`. Absent in reads that release 0.2.0 recorded. */
+  readonly leftovers?: {
+    /** PVs that still keep their pods from being scheduled. */
+    readonly held: readonly HeldPvc[];
+    /** PVs that were moved back, with the node that their volume may be attached to. */
+    readonly attached: readonly { readonly pvName: string; readonly node: string }[];
+  };
 }
 
 export type ZoneSnapshot = Pick<SnapshotFacts, 'snapshotId' | 'sizeGiB' | 'encrypted' | 'kmsKeyId'> & {
@@ -112,11 +123,15 @@ export interface ZoneGroup {
   readonly desiredBeforeHold: number | null;
   /** Why the group cannot launch instances now. */
   readonly obstacle: string | null;
+  /** Its tags for the Cluster Autoscaler that describe a new node, without their prefix. */
+  readonly nodeTemplate?: Readonly<Record<string, string>>;
 }
 
 export interface FreshSnapshots {
   /** By volume ID. */
   readonly completed: Readonly<Record<string, ZoneSnapshot>>;
+  /** The progress in percent, by volume ID. Absent in results of release 0.2.0. */
+  readonly pending?: Readonly<Record<string, number>>;
   /** The last error of CreateSnapshot. */
   readonly error: string | null;
 }
@@ -151,8 +166,27 @@ export interface EvacuationStatus {
 const ofZone = { ...ofCluster, zone } as const;
 const pvc = { namespace: name, name: objectName } as const;
 
+/** `pv` is the original, so that a crash after its deletion loses nothing. */
+const heldPvc = z.strictObject({
+  ...{ ...pvc, set: text, claimUid: text, pvUid: text },
+  pv: definition<PersistentVolume>(),
+  lastNode: z.exactOptional(objectName),
+});
+const heldPvcs = z.strictObject({ ...ofZone, ...identity, pvcs: z.array(heldPvc) });
+export type HeldPvc = Input<typeof heldPvc>;
+export type HeldPvcsInput = Input<typeof heldPvcs>;
+
+const nodeGroup = z.strictObject({
+  ...{ name: text, zones: texts, memberIds: texts, canLaunch: z.boolean() },
+  nodeTemplate: z.record(z.string(), z.string()),
+});
+export type NodeGroup = Input<typeof nodeGroup>;
+
 export const zoneInputs = {
-  surveyZone: z.strictObject(ofZone),
+  surveyZone: z.strictObject({ ...ofZone, groups: z.exactOptional(z.array(nodeGroup)) }),
+  holdZoneVolumes: heldPvcs,
+  releaseZoneVolumes: heldPvcs,
+  returnZoneVolumes: heldPvcs,
   readZoneVolumes: z.strictObject({
     region,
     /** `sourceSnapshotId`: the source according to the PV's lineage, for a volume that EC2 omits. */
@@ -170,6 +204,8 @@ export const zoneInputs = {
     volumes: z.array(z.strictObject({ ...pvc, volumeId: awsId, pvName: objectName })),
     /** The cluster's name in tags. */
     clusterName: text,
+    /** The pods still run, so a later call takes other snapshots. */
+    isEarly: z.exactOptional(z.boolean()),
     limitSeconds: seconds,
   }),
   moveZoneVolumes: z.strictObject({
@@ -211,6 +247,12 @@ export interface ZoneActivities {
   readZoneGroups(input: InputOf<'readZoneGroups'>): Promise<readonly ZoneGroup[]>;
   fenceZone(input: FenceZoneInput): Promise<string>;
   unfenceZone(input: UnfenceZoneInput): Promise<string>;
+  /** Returns the PVCs that no new pod can use. */
+  holdZoneVolumes(input: HeldPvcsInput): Promise<readonly string[]>;
+  /** Returns the number of PVs that were held. */
+  releaseZoneVolumes(input: HeldPvcsInput): Promise<number>;
+  /** Returns the sets that have their old volumes again. */
+  returnZoneVolumes(input: HeldPvcsInput): Promise<readonly DriftedSet[]>;
   /** Returns the PVCs that certainly have no writer any more. */
   stopZonePods(input: StopZonePodsInput): Promise<readonly string[]>;
   snapshotZoneVolumes(input: SnapshotZoneVolumesInput): Promise<FreshSnapshots>;

@@ -2,8 +2,9 @@
  * Stops the zone's pods and binds their PVCs to new volumes. No volume ever has two writers, because:
  * 1. A pod that may still be running is force-deleted only when its PVCs are about to get other volumes.
  * 2. That pod can reach only the old volume, which no PV references afterwards: EBS does not attach across zones.
- * 3. Its replacement cannot be scheduled before the PV is replaced, because the zone is fenced.
+ * 3. Its replacement cannot be scheduled before the PV is replaced, because the zone is fenced and the PV is held.
  */
+
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
@@ -28,6 +29,7 @@ import type {
   WaitZoneEvacuatedInput,
 } from './contract.ts';
 import { fenceZone } from './fence.ts';
+import { isVolumeHeld } from './hold-volumes.ts';
 import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
 
 const concurrency = 10;
@@ -114,7 +116,11 @@ export async function moveZoneVolumes(
     const [{ set }, key, volume] = [move, keyOf(move), state.getVolume(keyOf(move))];
     if (isSwapped(volume)) return [];
     const claim = state.getClaim(key)?.metadata;
-    if (claim?.uid !== move.claimUid || claim.deletionTimestamp || (volume && volume.metadata.uid !== move.oldUid))
+    if (
+      claim?.uid !== move.claimUid ||
+      claim.deletionTimestamp ||
+      (volume && volume.metadata.uid !== move.oldUid && !isVolumeHeld(volume, recoveryId))
+    )
       return [{ set, cause: `PVC ${key} or its PV was deleted or recreated after planning` }];
     const elsewhere = attachments.find(
       ({ spec, status }) =>
@@ -135,8 +141,9 @@ export async function moveZoneVolumes(
   // First, or the attach-detach controller would try to attach the new volume to the old pod's node.
   await deleteOldPods(state.zonePods);
   let moved = 0;
-  await forEachLimited(moves, concurrency, async ({ namespace, name, claimUid, oldUid, formerPolicy, desired }) => {
+  await forEachLimited(moves, concurrency, async ({ namespace, name, claimUid, formerPolicy, desired }) => {
     const volume = state.getVolume(keyOf({ namespace, name }));
+    const oldUid = volume?.metadata.uid ?? '';
     if (volume !== undefined && !isSwapped(volume))
       await retainVolume(port, { ...holder, name: volume.metadata.name, uid: oldUid });
     const claim = { namespace, name, uid: claimUid };

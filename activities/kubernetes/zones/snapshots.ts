@@ -25,6 +25,8 @@ const snapshotsPerVolume = 50;
 const concurrency = 10;
 /** A volume whose snapshot EC2 refuses this often is unreachable, and waiting for the deadline would not help. */
 const maxAttempts = 2;
+/** Tells the snapshot of a volume that was still in use from the one to restore. */
+const earlyTag = 'rekindle.io/early';
 const pauses = { firstMs: 500, longestMs: 5_000 } as const;
 
 /** Snapshots are regional, so their search works while the zone is down. The volumes themselves are optional. */
@@ -96,7 +98,8 @@ export async function snapshotZoneVolumes(
   input: SnapshotZoneVolumesInput,
   pace: ActivityRuntime,
 ): Promise<FreshSnapshots> {
-  const { recoveryId, volumes } = input;
+  const { recoveryId, volumes, isEarly = false } = input;
+  const wanted = new Set(volumes.map(({ volumeId }) => volumeId));
   const deadline = getWaitDeadline(pace, pace.began(), input.limitSeconds);
   const query = { owner: 'self', filters: { [`tag:${recoveryTags.recovery}`]: [recoveryId] } } as const;
   // By volume ID. EC2 may not list a new snapshot at once.
@@ -105,6 +108,7 @@ export async function snapshotZoneVolumes(
   let error: string | null = null;
   for (let pause: number = pauses.firstMs; ; pause = Math.min(pauses.longestMs, pause * 1.5)) {
     for (const snapshot of await region.snapshots(query, pace.signal())) {
+      if (!wanted.has(snapshot.volumeId ?? '') || earlyTag in snapshot.tags !== isEarly) continue;
       if (started.get(snapshot.volumeId)?.state !== 'completed') started.set(snapshot.volumeId, snapshot);
     }
     const listUnstarted = () =>
@@ -116,6 +120,7 @@ export async function snapshotZoneVolumes(
         ...clusterTags(input.clusterName),
         ...recoveryResourceTags(recoveryId, pvName),
         ...{ [claimTags.namespace]: namespace, [claimTags.name]: name },
+        ...(isEarly && { [earlyTag]: 'true' }),
       };
       try {
         started.set(volumeId, await region.createSnapshot(volumeId, tags));
@@ -126,10 +131,15 @@ export async function snapshotZoneVolumes(
       }
     });
     const snapshots = [...started.values()];
-    const open = listUnstarted().length + snapshots.filter(({ state }) => state === 'pending').length;
+    const pending = snapshots.filter(({ state }) => state === 'pending');
+    const open = listUnstarted().length + pending.length;
     const completed = snapshots.filter(isRestorable);
     if (open === 0 || pace.now() >= deadline) {
-      return { completed: Object.fromEntries(completed.map((one) => [one.volumeId, toZoneSnapshot(one)])), error };
+      return {
+        completed: Object.fromEntries(completed.map((one) => [one.volumeId, toZoneSnapshot(one)])),
+        pending: Object.fromEntries(pending.map((one) => [one.volumeId, one.progressPercent ?? 0])),
+        error,
+      };
     }
     pace.report(`${completed.length} of ${plural(volumes.length, 'snapshot')} completed`);
     await pace.sleep(Math.min(pause, Math.max(0, deadline - pace.now())));

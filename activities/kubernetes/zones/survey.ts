@@ -1,10 +1,10 @@
-import { isZoneLabel } from '../../../contracts/ebs-driver.ts';
 import {
   type AttributesClasses,
   findVolumeAttributes,
   getAttributesClassName,
 } from '../../../contracts/ebs-volume-types.ts';
 import { listBlockingPvFinalizers } from '../../../contracts/finalizers.ts';
+import { marks } from '../../../contracts/marks.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { explainSelfReplication } from '../../../contracts/self-replicating.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -12,14 +12,17 @@ import { cleanDefinition, withoutAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, PodSpec, StorageClass, Workload } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { instanceIdOf, isEvacuated, isReady, type Node, nodePoolLabel, readyCondition } from '../nodes/node-objects.ts';
+import { instanceIdOf, isEvacuated, isReady, nodePoolLabel, readyCondition } from '../nodes/node-objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../nodes/pods-of-nodes.ts';
-import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
+import { zoneOf } from '../nodes/scheduling.ts';
 import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../volumes/volume-state.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
 import { templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
-import type { ZonePvc, ZoneSurvey } from './contract.ts';
-import { asSchedulable, keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
+import type { NodeGroup, ZonePvc, ZoneSurvey } from './contract.ts';
+import { isVolumeHeld, withoutVolumeHold } from './hold-volumes.ts';
+import type { DisplacedPod, Place } from './placement.ts';
+import { Placement } from './placement.ts';
+import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
 
 /** The plan data of this many PVCs is about 1 MB, half of Temporal's payload limit. */
 export const maxPvcsPerRun = 400;
@@ -33,6 +36,7 @@ export interface SurveyedObjects {
   readonly workloads: readonly Workload[];
   readonly storageClasses: readonly StorageClass[];
   readonly attributesClasses: AttributesClasses;
+  readonly groups?: readonly NodeGroup[];
 }
 
 /** A PVC in the zone, with everything that uses it. */
@@ -45,7 +49,12 @@ interface Usage {
   readonly workload: Workload | undefined;
 }
 
-export async function surveyZone(port: KubernetesPort, zone: string, signal: AbortSignal): Promise<ZoneSurvey> {
+export async function surveyZone(
+  port: KubernetesPort,
+  zone: string,
+  groups: readonly NodeGroup[],
+  signal: AbortSignal,
+): Promise<ZoneSurvey> {
   const [state, statefulSets, deployments, storageClasses, attributesClasses] = await Promise.all([
     ZoneState.read(port, zone, signal),
     port.list<Workload>(kinds.statefulSet, {}, signal),
@@ -54,27 +63,28 @@ export async function surveyZone(port: KubernetesPort, zone: string, signal: Abo
     listAttributesClasses(port, signal),
   ]);
   const workloads = [...statefulSets.map((one) => ({ ...one, kind: 'StatefulSet' })), ...deployments];
-  return summarizeZone(state, { workloads, storageClasses, attributesClasses });
+  return summarizeZone(state, { workloads, storageClasses, attributesClasses, groups });
 }
 
 /** Pure. */
 export function summarizeZone(state: ZoneState, objects: SurveyedObjects): ZoneSurvey {
   const nodes = [...state.zoneNodes.values()];
-  const placement = new Placement(state);
+  const placement = new Placement(state, objects.groups ?? []);
   const pvcs: ZonePvc[] = [];
   let movable = 0;
-  for (const set of groupIntoSets(listUsages(state, objects.workloads))) {
-    const targetZone = placement.chooseZone(set);
+  const usages = listUsages(state, objects.workloads);
+  for (const set of groupIntoSets(usages)) {
+    const place = placement.place(describePod(set));
     const obstacle =
       set.map((usage) => findObstacle(state, usage)).find((one) => one !== null) ??
-      (targetZone === null ? pinned : movable + set.length > maxPvcsPerRun ? overLimit : null);
+      ('cause' in place ? place : movable + set.length > maxPvcsPerRun ? overLimit : null);
     if (obstacle === null) movable += set.length;
     for (const usage of set) {
       const { namespace = '', name } = usage.claim.metadata;
       pvcs.push({
         ...{ namespace, name, set: set[0]?.key ?? usage.key },
         ...describeReplication(state, usage),
-        ...(obstacle === null ? { volume: describeVolume(usage, targetZone ?? '', objects) } : { obstacle }),
+        ...(obstacle === null ? { volume: describeVolume(state, usage, place as Place, objects) } : { obstacle }),
       });
     }
   }
@@ -103,6 +113,36 @@ export function summarizeZone(state: ZoneState, objects: SurveyedObjects): ZoneS
         return reason === null ? [] : `${keyOf(pod.metadata)} (${reason})`;
       })
       .slice(0, maxListed),
+    leftovers: {
+      held: usages
+        .filter(({ volume }) => isVolumeHeld(volume))
+        .map(({ key, claim, volume }) => ({
+          ...{ namespace: claim.metadata.namespace ?? '', name: claim.metadata.name, set: key },
+          ...{ claimUid: claim.metadata.uid ?? '', pvUid: volume.metadata.uid ?? '', pv: toDefinition(volume, state) },
+        })),
+      attached: usages.flatMap(({ volume: { metadata } }) => {
+        const node = metadata.annotations?.[marks.lastNode];
+        return node === undefined ? [] : { pvName: metadata.name, node };
+      }),
+    },
+  };
+}
+
+function toDefinition(volume: PersistentVolume, { zone }: ZoneState): PersistentVolume {
+  const pv = withoutAnnotations(cleanDefinition(volume), [
+    'kubectl.kubernetes.io/last-applied-configuration',
+    marks.lastNode,
+  ]);
+  return withoutVolumeHold({ ...pv, apiVersion: 'v1', kind: 'PersistentVolume' } as PersistentVolume, zone);
+}
+
+function describePod(set: readonly Usage[]): DisplacedPod {
+  const [pod] = set.flatMap(({ pods }) => pods);
+  const [{ key = '', claim, workload } = {}] = set;
+  return {
+    ...{ namespace: claim?.metadata.namespace ?? '', specs: set.flatMap(listPodSpecs) },
+    labels: (pod ?? workload?.spec.template)?.metadata?.labels ?? {},
+    owner: (pod && controllerOf(pod)?.uid) ?? workload?.metadata.uid ?? key,
   };
 }
 
@@ -140,10 +180,6 @@ function groupIntoSets(usages: readonly Usage[]): readonly (readonly Usage[])[] 
   return [...groupBy(usages, ({ key }) => findRoot(key)).values()];
 }
 
-const pinned: Obstacle = {
-  cause: 'its pod cannot be scheduled in any other zone',
-  next: 'Remove the zone from the node selector or affinity of the workload, then re-run.',
-};
 const overLimit: Obstacle = {
   cause: `one run moves at most ${maxPvcsPerRun} PVCs`,
   next: 'Re-run to move the remaining PVCs.',
@@ -195,8 +231,9 @@ function describeReplication(state: ZoneState, usage: Usage): Pick<ZonePvc, 'sel
 }
 
 function describeVolume(
+  state: ZoneState,
   usage: Usage,
-  targetZone: string,
+  place: Place,
   { attributesClasses }: SurveyedObjects,
 ): NonNullable<ZonePvc['volume']> {
   const { claim, volume, pods, workload } = usage;
@@ -208,78 +245,19 @@ function describeVolume(
   const { labels, annotations } = pods[0]?.metadata ?? workload?.spec.template?.metadata ?? {};
   const containers = listPodSpecs(usage)[0]?.containers ?? [];
   const pod = { name: '', containers, ...(labels && { labels }), ...(annotations && { annotations }) };
-  const pv = withoutAnnotations(cleanDefinition(volume), ['kubectl.kubernetes.io/last-applied-configuration']);
+  const lastNode =
+    pods.find((one) => state.isInZone(one))?.spec.nodeName ?? volume.metadata.annotations?.[marks.lastNode];
   return {
     volumeId: getEbsVolumeId(volume) ?? '',
     claimUid: claim.metadata.uid ?? '',
     pvUid: volume.metadata.uid ?? '',
-    pv: { ...pv, apiVersion: 'v1', kind: 'PersistentVolume' } as PersistentVolume,
-    targetZone,
+    pv: toDefinition(volume, state),
+    ...place,
+    ...(lastNode && { lastNode }),
     requestBytes: quantityBytes(claim.spec.resources?.requests?.storage),
     ...(attributes && { attributes }),
     ...(attributesClassName && { attributesClassName }),
     isInUse: isWanted || pods.some((one) => controllerOf(one)?.kind !== 'Job'),
     isDatabase: detectDatabase({ pod }) !== null,
   };
-}
-
-/** Spreads sets of PVCs over the healthy zones: replicas of one workload apart, and otherwise by the number of nodes. */
-class Placement {
-  readonly zones: readonly string[];
-  readonly #state: ZoneState;
-  readonly #nodes: ReadonlyMap<string | null, readonly Node[]>;
-  /** By zone, and by `zone controller-uid`. */
-  readonly #counts = new Map<string, number>();
-
-  constructor(state: ZoneState) {
-    const { nodes, pods } = state.objects;
-    const usable = nodes.filter(
-      (node) =>
-        isReady(node) &&
-        node.spec.unschedulable !== true &&
-        !isEvacuated(node) &&
-        !node.spec.taints?.some(({ key }) => key === 'node-role.kubernetes.io/control-plane'),
-    );
-    this.#state = state;
-    this.#nodes = groupBy(usable, zoneOf);
-    this.zones = [...this.#nodes.keys()].flatMap((zone) => (zone === null || zone === state.zone ? [] : zone)).sort();
-    const zoneOfNode = new Map(nodes.map((node) => [node.metadata.name, zoneOf(node)]));
-    for (const pod of pods) this.#count(`${zoneOfNode.get(pod.spec.nodeName ?? '')} ${controllerOf(pod)?.uid}`);
-  }
-
-  /** Null if the pods of the set fit nowhere else. */
-  chooseZone(set: readonly Usage[]): string | null {
-    const specs = set.flatMap(listPodSpecs);
-    const fits = (node: Node) => specs.every((spec) => explainUnschedulable(node, spec, []) === null);
-    const existing = this.zones.map((zone) => ({ zone, nodes: this.#nodes.get(zone)?.filter(fits).length ?? 0 }));
-    // Without a fitting node, an Auto Scaling group or Karpenter may still launch one like those that were lost.
-    const candidates = existing.some(({ nodes }) => nodes > 0)
-      ? existing.filter(({ nodes }) => nodes > 0)
-      : this.zones
-          .filter((zone) => [...this.#state.zoneNodes.values()].some((node) => fits(relocate(node, zone))))
-          .map((zone) => ({ zone, nodes: 1 }));
-    const [pod] = set.flatMap(({ pods }) => pods);
-    const owner = (pod && controllerOf(pod)?.uid) ?? set[0]?.workload?.metadata.uid ?? set[0]?.key;
-    const peers = (zone: string) => this.#counts.get(`${zone} ${owner}`) ?? 0;
-    const load = ({ zone, nodes }: (typeof candidates)[number]) => ((this.#counts.get(zone) ?? 0) + 1) / nodes;
-    const [best] = candidates.toSorted(
-      (left, right) => peers(left.zone) - peers(right.zone) || load(left) - load(right),
-    );
-    if (best === undefined) return null;
-    this.#count(best.zone);
-    this.#count(`${best.zone} ${owner}`);
-    return best.zone;
-  }
-
-  #count(key: string): void {
-    this.#counts.set(key, (this.#counts.get(key) ?? 0) + 1);
-  }
-}
-
-/** A new node like this one in another zone. It has neither the hostname nor the zone ID of the original. */
-function relocate(node: Node, zone: string): Node {
-  const labels = Object.entries(node.metadata.labels ?? {})
-    .filter(([key]) => key !== 'kubernetes.io/hostname' && key !== 'topology.k8s.aws/zone-id')
-    .map(([key, value]) => [key, isZoneLabel(key) ? zone : value]);
-  return asSchedulable({ ...node, metadata: { name: '', labels: Object.fromEntries(labels) } });
 }

@@ -4,6 +4,7 @@ import type { Lineage } from '../../../contracts/restore-points/lineage-record.t
 import type { Code } from '../../../errors/codes.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import type { Reconciler } from '../../kubernetes/workloads/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
@@ -242,6 +243,8 @@ export interface SnapshotVolume {
   readonly iops: number | null;
   /** What the PVC requests beyond that type and IOPS. */
   readonly attributes?: VolumeAttributes;
+  /** The live StorageClass of the restored PVC. */
+  readonly storageClass?: StorageClassState;
   /** The target cluster's name in tags; default: its inventory name. */
   readonly awsClusterName?: string;
   /** The record for a volume that gets a reserved PV. */
@@ -541,6 +544,8 @@ export const selection = {
   holdBack: z.exactOptional(z.boolean()),
   /** The snapshots may belong to another AWS account, which does not share their tags. */
   isOtherAccount: z.exactOptional(z.boolean()),
+  /** Saved StorageClasses that are mapped only because the target lacks them, so their volumes keep their type. */
+  defaultedClasses: z.exactOptional(z.array(text)),
   /** Every PVC that gets a volume from a snapshot gets a reserved PV, because no engine could create it. */
   reserveAll: z.exactOptional(z.boolean()),
 } as const;

@@ -79,6 +79,8 @@ export interface ClaimDataSurvey<NewVolume> {
   readonly binnedVolumes?: readonly BinnedClaimVolume[];
   /** The backup's snapshots that must be restored from the Recycle Bin first. */
   readonly binnedSnapshots?: readonly string[];
+  /** Existing objects may be overwritten, which must happen before any pod starts on a replaced volume. */
+  readonly revertsObjects?: true;
   /** PVCs whose volume is being deleted and may then be in the Recycle Bin. */
   readonly leaving?: readonly string[];
   /** Why the restore cannot start. */

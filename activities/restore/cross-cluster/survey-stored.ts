@@ -78,6 +78,9 @@ export async function surveyStoredBackup(deps: RestoreDependencies, given: Surve
       holdBack: outward,
       zones: input.neutralising.zones,
       reserveAll,
+      defaultedClasses: Object.keys(storageClasses).filter(
+        (name) => ownValue(given.neutralising.storageClasses, name) === undefined,
+      ),
       isOtherAccount: input.listSnapshots ?? false,
       isOffsite: offsite !== undefined,
     },

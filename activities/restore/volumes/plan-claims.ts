@@ -25,6 +25,7 @@ import { describeUnread, type StorageWithBin } from './undelete.ts';
 import {
   findRestoredAttributes,
   findTaggedName,
+  listEncryptionShortfalls,
   listForeignTags,
   listPluginShortfalls,
   readVolumeClasses,
@@ -44,7 +45,7 @@ const claimsAtOnce = 8;
 interface PlannedClaim extends WantedClaim, RecordedChoice {
   readonly savedVolumeName: string;
   /** What a volume from its snapshot needs. */
-  readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName'>;
+  readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName' | 'storageClass'>;
 }
 
 /** Findings that concern the selection as a whole. */
@@ -196,6 +197,7 @@ export class ClaimPlan {
       ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxUndeleted) }),
       ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
       ...(leaving.length > 0 && { leaving }),
+      ...(this.#input.existing !== 'keep' && reserved.some(({ data }) => data.replacesUid) && { revertsObjects: true }),
       obstacles: obstacles.slice(0, maxListed),
       doubts: [...doubts, ...describeMixedAges(all), ...prefix(all, (one) => one.doubts ?? [])],
       warnings: [
@@ -360,19 +362,28 @@ async function planVolumeSettings(
   const described = await storage.ebs.listSnapshots(restored.map(({ snapshot }) => snapshot.snapshotId));
   const eksName = deps.awsClusterName?.(input.cluster);
   const assessed = restored.map(({ one, snapshot }) => {
-    const attributes = findRestoredAttributes(one.saved, snapshot, classes, sources.storageClasses);
+    const savedClass = one.saved.claim.spec.storageClassName ?? '';
+    const className = ownValue(sources.storageClasses, savedClass) ?? savedClass;
+    const storageClass = classes.live.find(({ name }) => name === className);
+    const isChosen = className !== savedClass && !input.defaultedClasses?.includes(savedClass);
+    const attributes = findRestoredAttributes(one.saved, snapshot, classes, sources.storageClasses, isChosen);
     const inherited = described.get(snapshot.snapshotId)?.tags ?? {};
     const awsClusterName = eksName ?? (sources.isOwnBackup ? findTaggedName(inherited) : undefined);
     const isMoved = (ownValue(input.zones, snapshot.zone ?? '') ?? snapshot.zone) !== snapshot.zone;
     const isByVelero = one.data.volumeName === undefined && !isMoved && (!input.ownVolumes || one.isCopy);
     const defects = [
       ...listPluginShortfalls(one.saved, snapshot, attributes),
+      ...listEncryptionShortfalls(storageClass, described.get(snapshot.snapshotId), sources.isOwnBackup),
       ...(input.isOtherAccount && Object.keys(inherited).length === 0
         ? ["none of the tags that the EBS driver's IAM policy requires"]
         : []),
       ...listForeignTags(inherited, awsClusterName ?? (sources.isOwnBackup ? undefined : input.cluster)),
     ];
-    const settings = { ...(attributes && { attributes }), ...(awsClusterName && { awsClusterName }) };
+    const settings = {
+      ...(attributes && { attributes }),
+      ...(awsClusterName && { awsClusterName }),
+      ...(storageClass && { storageClass }),
+    };
     return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
   const reservesAll = assessed.some(({ one, defects }) => defects.length > 0 || one.needsRecord);

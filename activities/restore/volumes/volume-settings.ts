@@ -2,8 +2,9 @@
  * The type, performance and tags that restored EBS volumes need. Velero's AWS plugin restores only the type, and the IOPS of io1 and io2. It copies
  * the cluster tags that the drivers' IAM policies check from the snapshot, even with `AWS_CLUSTER_NAME`.
  */
+
 import { clustersOf } from '../../../contracts/cluster-tags.ts';
-import { autoModeClusterTag, driverClusterTag } from '../../../contracts/ebs-driver.ts';
+import { autoModeClusterTag, driverClusterTag, parameterOf } from '../../../contracts/ebs-driver.ts';
 import {
   type AttributesClasses,
   findVolumeAttributes,
@@ -18,9 +19,12 @@ import {
 } from '../../../contracts/ebs-volume-types.ts';
 import { gibibytes, quantityBytes } from '../../../contracts/quantity.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import type { Ec2Snapshot } from '../../aws/ec2/port.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { StorageClass } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import { indexParameters, listAttributesClasses } from '../../kubernetes/volumes/volume-state.ts';
+import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
+import { indexParameters, listAttributesClasses, storageClassState } from '../../kubernetes/volumes/volume-state.ts';
 import type { NativeSnapshot } from '../../velero/api/volume-infos.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
@@ -30,6 +34,8 @@ import type { SavedClaim } from './lineage.ts';
 export interface VolumeClasses {
   readonly attributes: AttributesClasses;
   readonly storage: AttributesClasses;
+  /** The cluster's own. A saved class may name a key of another account or region. */
+  readonly live: readonly StorageClassState[];
 }
 
 export async function readVolumeClasses(
@@ -43,19 +49,25 @@ export async function readVolumeClasses(
     );
   const hasClass = claims.some(({ claim, volume }) => getAttributesClassName(claim) ?? getAttributesClassName(volume));
   const attributes = hasClass ? await listAttributesClasses(port, signal) : { parameters: {} };
-  const storage = indexParameters(claims.length === 0 ? [] : await live.list(kinds.storageClass, {}));
+  const listed = claims.length === 0 ? [] : ((await live.list(kinds.storageClass, {})) as readonly StorageClass[]);
+  const storage = indexParameters(listed);
   return {
+    live: listed.map(storageClassState),
     attributes: { ...attributes, parameters: { ...getSaved('volumeattributesclasses'), ...attributes.parameters } },
     storage: { parameters: { ...getSaved('storageclasses'), ...storage } },
   };
 }
 
-/** What a saved PVC requests beyond the type and IOPS that the backup records. Undefined if that is nothing. */
+/**
+ * What a saved PVC requests beyond the type and IOPS that the backup records. Undefined if that is nothing. A class that
+ * the operator chose also decides the type.
+ */
 export function findRestoredAttributes(
   { claim, volume }: Pick<SavedClaim, 'claim' | 'volume'>,
   { type, iops }: Pick<NativeSnapshot, 'type' | 'iops'>,
   classes: VolumeClasses,
   classMapping: Readonly<Record<string, string>>,
+  isClassChosen = false,
 ): VolumeAttributes | undefined {
   const savedName = claim.spec.storageClassName ?? '';
   const ofClass = [ownValue(classMapping, savedName), savedName]
@@ -64,10 +76,10 @@ export function findRestoredAttributes(
       return parameters === undefined ? [] : parseAttributes(`StorageClass ${name}`, parameters);
     })
     // The values of a class are for its own type, and the volume may have been modified since.
-    .find((one) => (one.type ?? 'gp3') === type);
+    .find((one) => isClassChosen || (one.type ?? 'gp3') === type);
   const addsValues =
     ofClass !== undefined &&
-    iops === null &&
+    (iops === null || isClassChosen) &&
     listShortfalls(ofClass, { ...getDefaultPerformance(type), sizeGiB: getSizeGiB(volume) }).length > 0;
   const merged = mergeAttributes([
     addsValues ? ofClass : undefined,
@@ -89,6 +101,22 @@ export function listPluginShortfalls(
   if (requiresIops(type) && iops === null) return [`no IOPS, which EC2 requires for ${type}`];
   const created = { ...getDefaultPerformance(type), ...(iops !== null && { iops }), sizeGiB: getSizeGiB(volume) };
   return attributes === undefined ? [] : listShortfalls(attributes, created);
+}
+
+/** Velero's plugin gives a volume the key of its snapshot. An alias cannot be compared with a snapshot's key. */
+export function listEncryptionShortfalls(
+  storageClass: StorageClassState | undefined,
+  snapshot: Pick<Ec2Snapshot, 'encrypted' | 'kmsKeyId'> | undefined,
+  isOwnClass: boolean,
+): string[] {
+  if (storageClass === undefined || snapshot === undefined) return [];
+  const key = parameterOf(storageClass, 'kmsKeyId');
+  if (!snapshot.encrypted)
+    return key === null && parameterOf(storageClass, 'encrypted') !== 'true'
+      ? []
+      : [`no encryption, which StorageClass ${storageClass.name} requires`];
+  const isSame = key === null || snapshot.kmsKeyId?.endsWith(key) || (isOwnClass && key.includes('alias/'));
+  return isSame ? [] : [`another KMS key than that of StorageClass ${storageClass.name}`];
 }
 
 type Tags = Readonly<Record<string, string>>;

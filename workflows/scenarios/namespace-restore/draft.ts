@@ -9,11 +9,11 @@ import { formatTime, plural } from '../../../lib/text.ts';
 import { listVersionWarnings } from '../../shared/velero/health.ts';
 import {
   checkSnapshots,
-  type PlannedVolume,
   planVolumeFromSnapshot,
   snapshotsFix,
   usableSnapshot,
 } from '../../shared/volumes/snapshot-volume.ts';
+import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import { summarizeClaimData } from './claim-data/plan.ts';
 import { listHeldBackWarnings, listWithRest } from './held-back.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';

@@ -16,7 +16,7 @@ import type { TimedPoint } from '../../../contracts/restore-points/as-of.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
-import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
+import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import type { ClaimVolumesPlanData, MismatchProblem } from './claim-data/model.ts';
 
 /** Each list is in the order of the survey's `claimData`, and absent if it would be empty. */

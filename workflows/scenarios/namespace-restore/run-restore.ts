@@ -8,8 +8,8 @@ import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createRestore, limits, watchRestore } from '../../shared/velero/proxies.ts';
 import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
 import { deleteRecoveryVolume, removeStaging } from '../../shared/volumes/proxies.ts';
-import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
 import { stageOrRefuse, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
+import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { listVeleroModifiers, restoreName, restoreSpec } from './restore-object.ts';
 

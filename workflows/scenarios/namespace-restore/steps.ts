@@ -37,9 +37,7 @@ export function steps(work: RestorePlanData, memory: RestoreStepState, context: 
 }
 
 function listWritingSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
-  return [
-    ...listRecycleBinSteps(work, context),
-    ...listClaimDataSteps(work, memory, context),
+  const objectSteps = [
     ...(work.recreated > 0 ? replaceSteps(work, memory, context) : []),
     ...work.waves.map((wave, index) => restoreStep(work, memory, context, index, wave)),
     ...(work.direct?.volumes === undefined ? [] : [volumesStep(work, work.direct.volumes, memory, context)]),
@@ -47,6 +45,7 @@ function listWritingSteps(work: RestorePlanData, memory: RestoreStepState, conte
     ...laterWaves(work).map((wave, index) => restoreStep(work, memory, context, work.waves.length + index, wave)),
     ...(work.direct === undefined || work.direct.owned === 0 ? [] : [ownersStep(work, work.direct, context)]),
   ];
+  return [...listRecycleBinSteps(work, context), ...listClaimDataSteps(work, memory, context, objectSteps)];
 }
 
 export function needsVelero(work: RestorePlanData): boolean {

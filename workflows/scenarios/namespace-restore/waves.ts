@@ -1,5 +1,5 @@
 import type { EngineSplit, NamespaceState } from '../../../activities/restore/core/contract.ts';
-import type { PlannedVolume } from '../../shared/volumes/snapshot-volume.ts';
+import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import type { DirectPlanData, RestorePlanData, RestoreWave } from './model.ts';
 import { definitionKind, volumeKinds } from './restore-object.ts';
 

@@ -203,6 +203,8 @@ export interface EbsPlanData extends CommonPlanData {
   /** Null if the PVC is kept. */
   readonly newClaim: NewClaim | null;
   readonly volumeObject: VolumeObjectPlan;
+  /** The nodes that a volume which replaces the PVC's current one is still attached to. */
+  readonly attachedTo?: readonly string[];
   readonly source: Extract<DataSource, { kind: 'ebs-snapshot' | 'ebs-volume' }>;
 }
 

@@ -2,6 +2,7 @@ import { withLineage } from '../../../contracts/restore-points/lineage-record.ts
 import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import {
   limits,
   restoreReclaimPolicy,
@@ -10,7 +11,7 @@ import {
   waitClaimBound,
 } from '../../shared/volumes/proxies.ts';
 import { importSnapshot, replaceClaim } from './csi/steps.ts';
-import { takeFreshSnapshot, unlessRestarted } from './ebs/move-zone.ts';
+import { listFreshSnapshotSteps, unlessRestarted } from './ebs/move-zone.ts';
 import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
 import { retainInput } from './effects.ts';
 import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
@@ -56,12 +57,13 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
   const create = source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : [];
   const swap = thenWaitDetached(guard(swapVolumeObject(work, memory, context)), work, memory, context);
   if (source.kind === 'ebs-snapshot' && source.fresh !== undefined) {
-    const snapshot = guard(takeFreshSnapshot(work, memory, context, source.fresh));
+    const [early, final] = listFreshSnapshotSteps(work, memory, context, source.fresh);
     const exchange = [...claimSteps(work, memory, context).map(guard), swap].map((step) =>
       unlessRestarted(step, work, memory),
     );
-    return [...before, ...stop, snapshot, ...create, ...exchange, bound, ...start, ...ready];
+    return [early, ...before, ...stop, guard(final), ...create, ...exchange, bound, ...start, ...ready];
   }
+  const strays = (work.attachedTo ?? []).map((node) => ({ pvName: work.volumeObject.name, node }));
   const prepare = [...before, ...fetch, ...create];
   return [
     ...undeleteSnapshots(work, memory),
@@ -70,6 +72,7 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
     ...stop,
     ...claimSteps(work, memory, context).map(guard),
     swap,
+    ...(strays.length === 0 ? [] : [guard(createDetachStep(work.cluster, strays, context))]),
     bound,
     ...start,
     ...ready,

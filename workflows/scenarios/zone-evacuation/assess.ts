@@ -7,18 +7,21 @@ import { readZoneGroups, readZoneStatus, readZoneVolumes, surveyZone } from './p
 
 export async function assess({ input, settings: { region } }: Admitted<ZoneEvacuationInput>): Promise<ZoneFacts> {
   const { cluster, zone } = input;
-  const [survey, status] = await Promise.all([surveyZone({ cluster, zone }), readZoneStatus({ cluster })]);
+  const addsNodes = input.end !== true && input.addCapacity !== false;
+  const capacity = addsNodes ? await tryReadGroups({ cluster, region, zone }) : { groups: [] };
+  const groups = capacity.groups.map(({ name, zones, memberIds, nodeTemplate = {}, obstacle, heldBy }) => ({
+    ...{ name, zones, memberIds, nodeTemplate },
+    canLaunch: (obstacle ?? heldBy) === null,
+  }));
+  const [survey, status] = await Promise.all([surveyZone({ cluster, zone, groups }), readZoneStatus({ cluster })]);
   if (input.end === true) return { survey, status, volumes: [], groups: [] };
   const wanted = survey.pvcs.flatMap(({ volume }) => {
     if (volume === undefined) return [];
     const source = readLineage([volume.pv]).lineage?.restoredFrom?.id ?? '';
     return { volumeId: volume.volumeId, sourceSnapshotId: /^snap-[0-9a-f]+$/.test(source) ? source : null };
   });
-  const [volumes, groups] = await Promise.all([
-    wanted.length === 0 ? [] : readZoneVolumes({ region, volumes: wanted }),
-    input.addCapacity === false ? { groups: [] } : tryReadGroups({ cluster, region, zone }),
-  ]);
-  return { survey, status, volumes, ...groups };
+  const volumes = wanted.length === 0 ? [] : await readZoneVolumes({ region, volumes: wanted });
+  return { survey, status, volumes, ...capacity };
 }
 
 /** The volumes can move without new capacity. */

@@ -18,7 +18,12 @@ import {
   type ZonePlanData,
 } from './model.ts';
 
-const defaults = { snapshotTimeoutSeconds: 180, readyTimeoutSeconds: 600, zonalShiftHours: 24 } as const;
+const defaults = {
+  snapshotTimeoutSeconds: 180,
+  plannedSnapshotSeconds: 1_800,
+  readyTimeoutSeconds: 600,
+  zonalShiftHours: 24,
+} as const;
 
 export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts, now: number): Verdict<ZonePlanData> {
   const { input, settings } = admitted;
@@ -39,16 +44,21 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     return refuse('invalid-input', `skipPvcs: no PVC with a volume in ${zone} is named ${formatNames(unknown)}`);
 
   const { zonalShift } = status;
-  const isShifted = zonalShift.kind === 'enabled' && zonalShift.shifts.some((shift) => shift.zone === zone);
+  // AWS ends an autoshift or a practice run by itself.
+  const isShifted =
+    zonalShift.kind === 'enabled' &&
+    zonalShift.shifts.some((shift) => shift.zone === zone && shift.type === 'ZONAL_SHIFT');
   const startsShift = zonalShift.kind === 'enabled' && !isShifted;
   const isFenced = survey.nodes.every((node) => node.isFenced);
   if (isFenced && !startsShift && survey.pvcs.length === 0 && survey.podCount === 0) {
     return { kind: 'nothing-to-do', code: 'zone-evacuated', message: `${zone} is already evacuated` };
   }
-  const snapshotTimeoutSeconds = input.snapshotTimeoutSeconds ?? defaults.snapshotTimeoutSeconds;
-  const capacity = planCapacity(facts, zone);
   const outage = describeOutage(zone, facts);
+  const guardsPvcs = survey.leftovers !== undefined;
+  const patience = guardsPvcs && outage === null ? defaults.plannedSnapshotSeconds : defaults.snapshotTimeoutSeconds;
+  const snapshotTimeoutSeconds = input.snapshotTimeoutSeconds ?? patience;
   const { moves, left, doubts } = planMoves(input, facts, snapshotTimeoutSeconds > 0);
+  const capacity = planCapacity(facts, zone, moves);
   const work: EvacuationPlanData = {
     ...{ kind: 'evacuate', cluster, zone, region: settings.region, clusterName: settings.awsClusterName ?? cluster },
     plannedAt: new Date(now).toISOString(),
@@ -61,6 +71,7 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     owners: survey.owners,
     snapshotTimeoutSeconds,
     readyTimeoutSeconds: input.readyTimeoutSeconds ?? defaults.readyTimeoutSeconds,
+    ...(guardsPvcs && moves.length > 0 && { guardsPvcs }),
   };
   const absent = movePvcs.filter((pvc) => !known.has(pvc));
   const warnings = [
@@ -148,10 +159,10 @@ function planSet(
 }
 
 /**
- * Adds one instance for each member in the zone: to its own group if that spans other zones, and otherwise to the
- * groups of the healthy zones in turn. Members that an earlier run has fenced were replaced by that run.
+ * Adds the nodes that the moved PVCs need, and then one for each further member in the zone: to its own group if that
+ * spans other zones, and otherwise to the groups of the healthy zones in turn. Members that an earlier run has fenced were replaced by that run.
  */
-function planCapacity({ survey, groups, groupsUnread }: ZoneFacts, zone: string) {
+function planCapacity({ survey, groups, groupsUnread }: ZoneFacts, zone: string, moves: readonly PlannedMove[]) {
   const fenced = new Set(survey.nodes.filter(({ isFenced }) => isFenced).map(({ instanceId }) => instanceId));
   const explainUnusable = ({ obstacle, heldBy }: (typeof groups)[number]) =>
     obstacle ?? (heldBy === null ? null : `recovery ${heldBy} has paused it`);
@@ -159,12 +170,18 @@ function planCapacity({ survey, groups, groupsUnread }: ZoneFacts, zone: string)
     zones.some((one) => one !== zone && survey.healthyZones.includes(one)),
   );
   const usable = elsewhere.filter((group) => explainUnusable(group) === null);
-  const counts = new Map<string, number>();
+  const needed = new Map(moves.flatMap(({ newNode }) => (newNode ? [[newNode.index, newNode.group] as const] : [])));
+  const counts = new Map(
+    [...groupBy([...needed.values()], (name) => name)].map(([name, { length }]) => [name, length]),
+  );
+  let surplus = needed.size;
   const warnings =
     groupsUnread === undefined ? [] : [`no nodes are added, because the groups cannot be read: ${groupsUnread}`];
   let turn = 0;
   for (const group of groups) {
-    const lost = group.zoneMemberIds.filter((id) => !fenced.has(id));
+    const members = group.zoneMemberIds.filter((id) => !fenced.has(id));
+    const lost = members.slice(surplus);
+    surplus -= members.length - lost.length;
     if (lost.length === 0) continue;
     const targets = usable.includes(group) ? [group] : findSimilarGroups(group.name, usable);
     if (targets.length === 0)
@@ -211,7 +228,9 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
     zonalShift.kind === 'unread'
       ? [`no zonal shift is cancelled, because none could be read: ${zonalShift.because}`]
       : [];
-  if (fenced.length === 0 && !cancelsShift) {
+  const { leftovers } = survey;
+  const hasLeftovers = leftovers !== undefined && leftovers.held.length + leftovers.attached.length > 0;
+  if (fenced.length === 0 && !cancelsShift && !hasLeftovers) {
     const isKnown = survey.nodes.length > 0 || status.zones.some(({ name }) => name === zone);
     if (!isKnown) return refuseUnknownZone(input, facts);
     return {
@@ -235,7 +254,7 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
     ...(down.length > 0 && { approvalBecause: `the zone may still be impaired: ${formatNames(down)} not Ready` }),
   };
   const reason = `${zone} is evacuated, with ${plural(fenced.length, 'fenced node')}`;
-  const work = { kind: 'end', cluster, zone, cancelsShift } as const;
+  const work = { kind: 'end', cluster, zone, cancelsShift, ...(hasLeftovers && { leftovers }) } as const;
   const ignored = 'the evacuation is ended';
   return warnOfIneffectiveOptions({ kind: 'proceed', reason, work, draft }, input, {
     ...{ selfReplicating: ignored, movePvcs: ignored, skipPvcs: ignored, addCapacity: ignored },

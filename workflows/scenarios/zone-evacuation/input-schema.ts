@@ -33,7 +33,9 @@ export const inputSchema = z
     skipPvcs: pvcs.optional().describe('PVCs to leave in the zone, as namespace/name. Default: none.'),
     snapshotTimeoutSeconds: whole(0, 7_200)
       .optional()
-      .describe('How long to wait for fresh snapshots. 0 takes none. Default: 180.'),
+      .describe(
+        'How long to wait for fresh snapshots that make no progress. 0 takes none. Default: 180, or 1800 in a healthy zone.',
+      ),
     readyTimeoutSeconds: whole(5, 7_200)
       .optional()
       .describe('How long new nodes, and then the moved workloads, get to become Ready. Default: 600.'),

@@ -58,6 +58,8 @@ export interface EvacuationPlanData {
   readonly owners: readonly string[];
   readonly snapshotTimeoutSeconds: number;
   readonly readyTimeoutSeconds: number;
+  /** PVs are held until they move, and moved back if their pods cannot be scheduled. Plans of release 0.2.0 do neither. */
+  readonly guardsPvcs?: true;
 }
 
 export interface EndPlanData {
@@ -65,20 +67,27 @@ export interface EndPlanData {
   readonly cluster: string;
   readonly zone: string;
   readonly cancelsShift: boolean;
+  readonly leftovers?: ZoneSurvey['leftovers'];
 }
 
 export type ZonePlanData = EvacuationPlanData | EndPlanData;
 
 /** The progress of one PVC. */
 export interface MoveState {
+  /** No new pod can use it. */
+  isHeld?: boolean;
+  /** Its pod was not Ready in time. */
+  isUnready?: boolean;
   /** It certainly had no writer when its fresh snapshot began. */
   isStopped?: boolean;
   fresh?: ZoneSnapshot;
   /** The attempt to create its volume; absent before the first. */
   creation?: { attempt: number };
   volumeId?: string;
-  /** Why its volume could not be created. */
+  /** Why it was not moved. */
   failure?: string;
+  /** It has its old volume again, because its pod could not be scheduled. */
+  isReturned?: boolean;
   /** Epoch milliseconds. */
   movedAt?: number;
 }

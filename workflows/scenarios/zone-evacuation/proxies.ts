@@ -31,7 +31,13 @@ export const { readZoneGroups } = proxyReads<ZoneActivities>(shortReadOptions);
 export const { fenceZone } = proxyActivities<ZoneActivities>(changing);
 export const { unfenceZone } = proxyActivities<ZoneActivities>(undoing);
 export const { stopZonePods } = proxyActivities<ZoneActivities>(waiting(limits.stop + margin));
-export const { moveZoneVolumes } = proxyActivities<ZoneActivities>(waiting(limits.move));
+export const { releaseZoneVolumes } = proxyActivities<ZoneActivities>({
+  ...undoing,
+  startToCloseTimeout: limits.move * 1000,
+});
+export const { moveZoneVolumes, holdZoneVolumes, returnZoneVolumes } = proxyActivities<ZoneActivities>(
+  waiting(limits.move),
+);
 export const { waitZoneEvacuated } = proxyActivities<ZoneActivities>(waiting(longest + margin));
 
 export const { readZoneStatus } = proxyReads<ZonalShiftActivities>(reading);

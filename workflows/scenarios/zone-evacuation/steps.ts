@@ -2,6 +2,8 @@ import { isCancellation } from '@temporalio/workflow';
 import { formatTime, plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { createDetachStep } from '../../shared/volumes/detach-step.ts';
+import { createReturnStep, listGuardSteps } from './guard-steps.ts';
 import {
   type EndPlanData,
   type EvacuationPlanData,
@@ -18,6 +20,7 @@ import {
   raiseCapacity,
   readZoneGroups,
   releaseGroups,
+  releaseZoneVolumes,
   startZonalShift,
   stopZonePods,
   unfenceZone,
@@ -31,15 +34,17 @@ import { createVolumeSteps, listMoved } from './volume-steps.ts';
  * reachable volume loses nothing. New nodes launch while the volumes move.
  */
 export function steps(work: ZonePlanData, memory: ZoneStepState, context: ScenarioContext): readonly Step[] {
-  if (work.kind === 'end') return createEndSteps(work);
+  if (work.kind === 'end') return createEndSteps(work, context);
   const addsNodes = work.additions.length > 0;
   return [
     ...(work.shiftMinutes === null ? [] : [createShiftStep(work, work.shiftMinutes, memory, context)]),
     createFenceStep(work, context),
     ...(addsNodes ? [createCapacityStep(work, memory, context)] : []),
+    ...listGuardSteps(work, memory, context),
     createStopStep(work, memory),
     ...createVolumeSteps(work, memory, context),
     createWaitStep(work, memory, context),
+    ...(work.guardsPvcs ? [createReturnStep(work, memory, context)] : []),
   ];
 }
 
@@ -174,7 +179,7 @@ async function waitForNodes(
   }
 }
 
-function createStopStep({ cluster, zone, moves }: EvacuationPlanData, memory: ZoneStepState): Step {
+function createStopStep({ cluster, zone, moves, guardsPvcs }: EvacuationPlanData, memory: ZoneStepState): Step {
   return {
     id: 'stop-pods',
     title: 'Delete the pods, bypassing PodDisruptionBudgets',
@@ -185,7 +190,11 @@ function createStopStep({ cluster, zone, moves }: EvacuationPlanData, memory: Zo
     undo: null,
     run: async () => {
       const stopped = new Set(await stopZonePods({ cluster, zone, pvcs: moves.map(keyOf), limitSeconds: limits.stop }));
-      for (const move of moves) stateOf(memory, move).isStopped = stopped.has(keyOf(move));
+      for (const move of moves) {
+        const state = stateOf(memory, move);
+        // A pod may start again on a PVC that is not held.
+        state.isStopped = stopped.has(keyOf(move)) && (state.isHeld ?? !guardsPvcs);
+      }
       if (moves.length === 0) return 'the pods are deleted';
       return `${stopped.size} of ${plural(moves.length, 'PVC')} confirmed to have no writer`;
     },
@@ -207,6 +216,8 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
       const nodes = memory.groups.length === 0 ? [] : [await waitForNodes(work, memory, context)];
       const pvcs = listMoved(work, memory);
       const status = await waitZoneEvacuated({ cluster, zone, pvcs, owners, limitSeconds });
+      const unready = new Set(status.pvcs.map(({ pvc }) => pvc));
+      for (const move of work.moves) if (unready.has(keyOf(move))) stateOf(memory, move).isUnready = true;
       return [
         `${pvcs.length - status.pvcs.length} of ${plural(pvcs.length, 'moved PVC')} in use`,
         ...(status.pendingPods.length === 0 ? [] : [`${plural(status.pendingPods.length, 'pod')} still Pending`]),
@@ -216,10 +227,21 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
   };
 }
 
-function createEndSteps({ cluster, zone, cancelsShift }: EndPlanData): readonly Step[] {
+function createEndSteps(
+  { cluster, zone, cancelsShift, leftovers }: EndPlanData,
+  context: ScenarioContext,
+): readonly Step[] {
+  const { recoveryId, workflowId } = context;
+  const { held = [], attached = [] } = leftovers ?? {};
+  const release = async (): Promise<string> =>
+    `released ${plural(await releaseZoneVolumes({ cluster, zone, recoveryId, workflowId, pvcs: held }), 'PV')}`;
   const input = { cluster, zone, recoveryId: null };
   const common = { target: `zone ${zone}`, effect: 'change', expectedSeconds: 2, skippable: true, undo: null } as const;
   return [
+    ...(attached.length === 0 ? [] : [createDetachStep(cluster, attached, context)]),
+    ...(held.length === 0
+      ? []
+      : [{ ...common, id: 'release-pvs', title: 'Recreate the PVs that are still held', run: release }]),
     ...(cancelsShift
       ? [{ ...common, id: 'cancel-zonal-shift', title: 'Cancel the zonal shift', run: () => cancelShift(input) }]
       : []),

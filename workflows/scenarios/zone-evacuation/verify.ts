@@ -108,8 +108,9 @@ function listLeft(work: EvacuationPlanData, memory: ZoneStepState): readonly Lef
       bare === undefined
         ? (set.map((move) => stateOf(memory, move).failure).find((one) => one !== undefined) ?? 'a step was skipped')
         : `PVC ${keyOf(bare)} has no snapshot, and no fresh one completed${error}`;
-    const next =
-      'The old volume is unchanged. Re-run to try again, restore the PVC from a backup with volume-rebind, or end the evacuation when the zone returns.';
+    const next = set.some((move) => stateOf(memory, move).isReturned)
+      ? 'It has its old volume again. Add nodes or relax the constraint that the scheduler names, and re-run; or end the evacuation when the zone returns.'
+      : 'The old volume is unchanged. Re-run to try again, restore the PVC from a backup with volume-rebind, or end the evacuation when the zone returns.';
     return set.map((move) => ({ pvc: keyOf(move), cause, next }));
   });
   return [...work.left, ...failed];

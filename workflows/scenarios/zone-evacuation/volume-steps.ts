@@ -1,13 +1,14 @@
-import { isCancellation } from '@temporalio/workflow';
+import { ApplicationFailure, isCancellation } from '@temporalio/workflow';
 import type { CreateVolumeInput } from '../../../activities/aws/ec2/contract.ts';
-import type { KubernetesDefinition } from '../../../activities/kubernetes/api/objects.ts';
+import type { KubernetesDefinition, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type {
   MoveZoneVolumesInput,
+  SnapshotZoneVolumesInput,
   WaitZoneEvacuatedInput,
   ZoneSnapshot,
 } from '../../../activities/kubernetes/zones/contract.ts';
-import { clustersOf, clusterTags } from '../../../contracts/cluster-tags.ts';
-import { autoModeClusterTag, autoModeDriver } from '../../../contracts/ebs-driver.ts';
+import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { autoModeClusterTag, ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import {
@@ -16,18 +17,28 @@ import {
   toLineageTags,
   withLineage,
 } from '../../../contracts/restore-points/lineage-record.ts';
+import { failureDetails } from '../../../errors/advice.ts';
+import type { Code } from '../../../errors/codes.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { classTags, parameterOf } from '../../shared/volumes/class-parameters.ts';
 import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
-import { deleteRecoveryVolume, proxySnapshots, saveDefinitions } from '../../shared/volumes/proxies.ts';
+import { takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
+import { deleteRecoveryVolume, saveDefinitions } from '../../shared/volumes/proxies.ts';
 import { planVolumeObject, volumeObject } from '../../shared/volumes/volume-object.ts';
-import { planVolumeShape } from '../../shared/volumes/volume-shape.ts';
-import { type EvacuationPlanData, type PlannedMove, stateOf, toRestorePoint, type ZoneStepState } from './model.ts';
+import { planNewVolume } from '../../shared/volumes/volume-request.ts';
+import {
+  type EvacuationPlanData,
+  formatNames,
+  keyOf,
+  type PlannedMove,
+  stateOf,
+  toRestorePoint,
+  type ZoneStepState,
+} from './model.ts';
 import { moveZoneVolumes } from './proxies.ts';
 
 /** Volumes in creation at one time, well below EC2's burst limit for CreateVolume. */
@@ -49,40 +60,53 @@ export function createVolumeSteps(
   ];
 }
 
-function createSnapshotStep(
+export function toSnapshotInput(
   work: EvacuationPlanData,
-  memory: ZoneStepState,
   { recoveryId, workflowId }: ScenarioContext,
-): Step {
+): SnapshotZoneVolumesInput {
   const { region, clusterName, moves, snapshotTimeoutSeconds: limitSeconds } = work;
+  const volumes = moves.map(({ namespace, name, volumeId, pv }) => ({
+    namespace,
+    name,
+    volumeId,
+    pvName: pv.metadata.name,
+  }));
+  return { region, recoveryId, workflowId, clusterName, volumes, limitSeconds };
+}
+
+function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
+  const { moves, snapshotTimeoutSeconds: limitSeconds, guardsPvcs = false } = work;
   return {
     id: 'snapshot-volumes',
-    title: `Take fresh snapshots, waiting up to ${duration(limitSeconds)}`,
+    title: `Take fresh snapshots, waiting up to ${duration(limitSeconds)}${guardsPvcs ? ' for progress' : ''}`,
     target: plural(moves.length, 'EBS volume'),
     effect: 'create',
-    expectedSeconds: limitSeconds,
-    skippable: false,
+    expectedSeconds: Math.min(limitSeconds, guardsPvcs ? 180 : Infinity),
+    skippable: guardsPvcs,
     undo: null,
     run: async () => {
-      const volumes = moves.map(({ namespace, name, volumeId, pv }) => ({
-        namespace,
-        name,
-        volumeId,
-        pvName: pv.metadata.name,
-      }));
-      const input = { region, recoveryId, workflowId, clusterName, volumes, limitSeconds };
-      const { completed, error } = await proxySnapshots(limitSeconds)
-        .snapshotZoneVolumes(input)
-        .catch((cause: unknown) => {
-          if (isCancellation(cause)) throw cause;
-          return { completed: {} as Record<string, ZoneSnapshot>, error: failureFacts(cause).message };
-        });
+      const { completed, pending = {}, error } = await takeSnapshots(toSnapshotInput(work, context), context);
       for (const move of moves) {
         const fresh = completed[move.volumeId];
         if (fresh !== undefined) stateOf(memory, move).fresh = fresh;
       }
       if (error !== null) memory.snapshotError = error;
-      return `${Object.keys(completed).length} of ${moves.length} completed${error === null ? '' : `; ${error}`}`;
+      const done = `${Object.keys(completed).length} of ${moves.length} completed${error === null ? '' : `; ${error}`}`;
+      // The plan accepts an older snapshot for a volume that is out of reach, but these volumes can still be read.
+      const readable = moves.filter((move) => {
+        const { fresh, isStopped } = stateOf(memory, move);
+        return fresh === undefined && (work.looksHealthy || (isStopped && (pending[move.volumeId] ?? 0) > 0));
+      });
+      if (!guardsPvcs || readable.length === 0) return done;
+      throw ApplicationFailure.create({
+        type: 'snapshot-not-completed' satisfies Code,
+        message: `${done}; no fresh snapshot yet for PVC ${formatNames(readable.map(keyOf))}`,
+        nonRetryable: true,
+        details: failureDetails(
+          {},
+          'Decide `retry` to keep waiting, or `skip` to use the older snapshots of the plan and lose the writes since.',
+        ),
+      });
     },
   };
 }
@@ -122,19 +146,25 @@ export function listMoved({ moves }: EvacuationPlanData, memory: ZoneStepState):
   });
 }
 
+export async function deleteVolumes(
+  work: EvacuationPlanData,
+  moves: readonly PlannedMove[],
+  memory: ZoneStepState,
+  { recoveryId, workflowId }: ScenarioContext,
+): Promise<string> {
+  let count = 0;
+  await runLimited(moves, concurrency, async (move) => {
+    const state = stateOf(memory, move);
+    const ours = { region: work.region, recoveryId, workflowId, pvName: move.pv.metadata.name };
+    const { deleted } = await deleteRecoveryVolume({ ...ours, volumeId: state.volumeId ?? null });
+    delete state.volumeId;
+    count += deleted.length;
+  });
+  return `deleted ${plural(count, 'EBS volume')}`;
+}
+
 function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
   const { recoveryId, workflowId } = context;
-  const deleteVolumes = async (moves: readonly PlannedMove[]) => {
-    let count = 0;
-    await runLimited(moves, concurrency, async (move) => {
-      const state = stateOf(memory, move);
-      const ours = { region: work.region, recoveryId, workflowId, pvName: move.pv.metadata.name };
-      const { deleted } = await deleteRecoveryVolume({ ...ours, volumeId: state.volumeId ?? null });
-      delete state.volumeId;
-      count += deleted.length;
-    });
-    return `deleted ${plural(count, 'EBS volume')}`;
-  };
   const create = async (restore: Restore) => {
     const state = stateOf(memory, restore.move);
     if (state.volumeId !== undefined || state.failure !== undefined) return;
@@ -159,13 +189,24 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
     undo: {
       kind: 'revert',
       title: 'Delete the new EBS volumes',
-      run: () => deleteVolumes(listRestorableSets(work, memory).flatMap((set) => set.map(({ move }) => move))),
+      run: () =>
+        deleteVolumes(
+          work,
+          listRestorableSets(work, memory).flatMap((set) => set.map(({ move }) => move)),
+          memory,
+          context,
+        ),
     },
     run: async () => {
       const sets = listRestorableSets(work, memory);
       await runLimited(sets.flat(), concurrency, create);
       const failed = sets.filter((set) => !hasVolumes(set, memory)).flatMap((set) => set.map(({ move }) => move));
-      await deleteVolumes(failed.filter((move) => stateOf(memory, move).volumeId !== undefined));
+      await deleteVolumes(
+        work,
+        failed.filter((move) => stateOf(memory, move).volumeId !== undefined),
+        memory,
+        context,
+      );
       const created = sets.filter((set) => hasVolumes(set, memory)).flat();
       const fresh = created.filter(({ isFresh }) => isFresh).length;
       return `${created.length} of ${work.moves.length} created, ${fresh} from fresh snapshots`;
@@ -185,42 +226,16 @@ export function planVolume(
   restore: Restore,
 ): Omit<CreateVolumeInput, 'attempt' | 'recoveryId' | 'workflowId'> {
   const { move, snapshot } = restore;
-  const { pv, namespace, name, tags } = move;
-  const { name: pvName } = pv.metadata;
-  const storageClass = work.storageClasses.find((one) => one.name === pv.spec.storageClassName) ?? null;
-  const {
-    basis: _basis,
-    warnings: _warnings,
-    ...shape
-  } = planVolumeShape({
-    ...{ snapshot, storageClass, old: move.shape, attributes: move.attributes, requestBytes: move.requestBytes },
+  const { pv, namespace, name: claimName, tags, shape, attributes, requestBytes, targetZone: zone } = move;
+  const awsClusterName = tags[autoModeClusterTag] ?? work.clusterName;
+  const { volume } = planNewVolume({
+    ...{ cluster: work.cluster, clusterNames: [...clustersOf(tags), awsClusterName], awsClusterName },
+    ...{ namespace, claimName, volumeName: pv.metadata.name, zone, attributes, requestBytes, claim: pv.spec },
+    ...{ driver: pv.spec.csi?.driver ?? ebsDriver, snapshot: { ...snapshot, tags }, old: { shape, tags } },
+    storageClass: work.storageClasses.find((one) => one.name === pv.spec.storageClassName) ?? null,
     capacityBytes: quantityBytes(pv.spec.capacity?.storage),
-    claim: {
-      accessModes: pv.spec.accessModes ?? [],
-      volumeMode: pv.spec.volumeMode === 'Block' ? 'Block' : 'Filesystem',
-    },
   });
-  return {
-    ...shape,
-    ...{
-      region: work.region,
-      pvName,
-      snapshotId: snapshot.snapshotId,
-      zone: move.targetZone,
-      name: `${work.cluster}-${pvName}`,
-    },
-    initializationRateMiBps: Number(parameterOf(storageClass, 'volumeInitializationRate')) || null,
-    tags: {
-      ...classTags(storageClass, { namespace, claim: name, volumeName: pvName }),
-      ...(clustersOf(tags).length === 0 && clusterTags(work.clusterName)),
-      ...(pv.spec.csi?.driver === autoModeDriver && { [autoModeClusterTag]: work.clusterName }),
-      ...tags,
-      'kubernetes.io/created-for/pvc/namespace': namespace,
-      'kubernetes.io/created-for/pvc/name': name,
-      'kubernetes.io/created-for/pv/name': pvName,
-    },
-    lineageTags: toLineageTags(recordLineage(work, restore).abandoned),
-  };
+  return { ...volume, region: work.region, lineageTags: toLineageTags(recordLineage(work, restore).abandoned) };
 }
 
 /** Marks the old volume's later writes as abandoned, so that no later recovery prefers them to the new volume's. */
@@ -230,33 +245,55 @@ function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Re
   return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }
 
+/** Each PV with the record that its successor gets. */
+export function listSavedPvs(work: EvacuationPlanData, memory: ZoneStepState): readonly PersistentVolume[] {
+  const restores = listRestorableSets(work, memory)
+    .filter((set) => hasVolumes(set, memory))
+    .flat();
+  const moving = restores.filter(({ move }) => !stateOf(memory, move).isReturned);
+  const records = new Map(moving.map((restore) => [restore.move, recordLineage(work, restore)]));
+  return work.moves.map((move) => withLineage(move.pv, records.get(move)));
+}
+
+export async function savePvs(
+  { cluster, region, zone }: EvacuationPlanData,
+  pvs: readonly PersistentVolume[],
+  { recoveryId, workflowId, settings, bucketOutage }: ScenarioContext,
+): Promise<string> {
+  // Saved definitions are stored by namespace and name. PVs are cluster-scoped, so a zone's PVs share one folder.
+  const claim = { namespace: 'kube-system', name: `persistentvolumes.${zone}` };
+  const objects = pvs as readonly KubernetesDefinition[];
+  const input = { cluster, region, recoveryId, workflowId, bucket: settings.artefactBucket, claim, objects };
+  const saved = await saveToBucket(bucketOutage, 'keep the definitions in the workflow history', (isOutageKnown) =>
+    saveDefinitions(input, isOutageKnown),
+  );
+  if (saved !== null) return `${plural(saved.objects, 'PV')} in ${saved.uri}`;
+  const location = `${describeHistory()}, as the result of the surveyZone activity`;
+  bucketOutage.record(`The definitions of the replaced PVs are in ${location}.`);
+  return `${plural(objects.length, 'PV')} in ${location}`;
+}
+
 function createSaveStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
-  const { cluster, region, zone, moves } = work;
-  const { recoveryId, workflowId, settings, bucketOutage } = context;
   return {
     id: 'save-definitions',
     title: 'Save the PV definitions',
-    target: plural(moves.length, 'PV'),
+    target: plural(work.moves.length, 'PV'),
     effect: 'create',
     expectedSeconds: 1,
     skippable: false,
     undo: null,
-    run: async () => {
-      // Saved definitions are stored by namespace and name. PVs are cluster-scoped, so a zone's PVs share one folder.
-      const claim = { namespace: 'kube-system', name: `persistentvolumes.${zone}` };
-      const restores = listRestorableSets(work, memory).filter((set) => hasVolumes(set, memory));
-      const records = new Map(restores.flat().map((restore) => [restore.move, recordLineage(work, restore)]));
-      const objects = moves.map((move) => withLineage(move.pv, records.get(move)) as KubernetesDefinition);
-      const input = { cluster, region, recoveryId, workflowId, bucket: settings.artefactBucket, claim, objects };
-      const saved = await saveToBucket(bucketOutage, 'keep the definitions in the workflow history', (isOutageKnown) =>
-        saveDefinitions(input, isOutageKnown),
-      );
-      if (saved !== null) return `${plural(saved.objects, 'PV')} in ${saved.uri}`;
-      const location = `${describeHistory()}, as the result of the surveyZone activity`;
-      bucketOutage.record(`The definitions of the replaced PVs are in ${location}.`);
-      return `${plural(objects.length, 'PV')} in ${location}`;
-    },
+    run: () => savePvs(work, listSavedPvs(work, memory), context),
   };
+}
+
+/** Never splits a set. */
+export function toBatches<Item>(sets: readonly (readonly Item[])[]): Item[][] {
+  const batches: Item[][] = [];
+  for (const set of sets) {
+    if ((batches.at(-1)?.length ?? batchSize) >= batchSize) batches.push([]);
+    batches.at(-1)?.push(...set);
+  }
+  return batches;
 }
 
 function createMoveStep(
@@ -301,9 +338,7 @@ function createMoveStep(
       const open = listRestorableSets(work, memory).filter(
         (set) => hasVolumes(set, memory) && set.some(({ move }) => stateOf(memory, move).movedAt === undefined),
       );
-      while (open.length > 0) {
-        const batch: Restore[] = [];
-        while (batch.length < batchSize && open.length > 0) batch.push(...(open.shift() ?? []));
+      for (const batch of toBatches(open)) {
         const drifted = await moveZoneVolumes({ cluster, zone, recoveryId, workflowId, moves: batch.map(toMove) });
         for (const { move } of batch) {
           const failure = drifted.find(({ set }) => set === move.set)?.cause;

@@ -1,4 +1,5 @@
 import type { StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
+import { parameterOf } from '../../../contracts/ebs-driver.ts';
 
 /**
  * How a StorageClass parameter applies to a volume that is restored from a snapshot.
@@ -54,13 +55,6 @@ const ratioTag = 'ebs.csi.aws.com/IOPSPerGb';
 const keepRatioTag = 'ebs.csi.aws.com/AllowAutoIOPSIncreaseOnModify';
 
 type WithParameters = Pick<StorageClassState, 'parameters'>;
-
-/** Parameter names are case-insensitive, as in the driver. */
-export function parameterOf(storageClass: WithParameters | null, name: string): string | null {
-  const wanted = name.toLowerCase();
-  const found = Object.entries(storageClass?.parameters ?? {}).find(([key]) => key.toLowerCase() === wanted);
-  return found === undefined || found[1] === '' ? null : found[1];
-}
 
 /** `ext4` is the driver's default. */
 export function fileSystemOf(storageClass: StorageClassState | null): string {

@@ -9,7 +9,6 @@ import type { BackupToolActivities } from '../../../activities/backup-tools/cont
 import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
 import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ClaimActivities } from '../../../activities/kubernetes/volumes/contract.ts';
-import type { ZoneActivities } from '../../../activities/kubernetes/zones/contract.ts';
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import type { StagingActivities } from '../../../activities/volume-staging/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
@@ -28,7 +27,7 @@ export const limits = {
   ready: 1_800,
   /** A driver may copy the snapshot. */
   snapshot: 900,
-  /** The first snapshot of a large volume takes hours. */
+  /** Without progress. The first snapshot of a large volume takes hours, and can stay at one percentage for long. */
   freshSnapshot: 12 * 3_600,
   database: 180,
   /** A restore from the archive tier takes up to 72 hours. */
@@ -46,7 +45,7 @@ export const heldLimitSeconds = 45;
 const margin = 30;
 const wait = (seconds: number) => waiting(seconds + margin);
 
-export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges, findRevertedPauses } =
+export const { readClaimFacts, readVolumeUsers, readClaimUse, dryRunChanges, findRevertedPauses, findRevertedHolds } =
   proxyReads<ClaimActivities>(reading);
 export const { readVolume, findVolumes, findSnapshots, rehearseCreateVolume, rehearseSnapshotFetch } =
   proxyReads<Ec2Activities>(reading);
@@ -71,6 +70,7 @@ export const { importClusterSnapshot } = proxyActivities<SnapshotActivities>(cha
 
 export const { endedHolders } = proxyActivities<CoordinationActivities>(waiting(120));
 export const { waitWorkloadQuiet } = proxyActivities<ClaimActivities>(wait(limits.quiet));
+export const { detachStrayVolumes } = proxyActivities<ClaimActivities>(wait(limits.quiet));
 export const { waitClaimBound } = proxyActivities<ClaimActivities>(wait(limits.bound));
 export const { waitWorkloadReady } = proxyActivities<ClaimActivities>(wait(limits.ready));
 export const { waitVolumeAvailable } = proxyActivities<Ec2Activities>(wait(limits.volume));
@@ -97,8 +97,3 @@ export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivit
 export const watchStaging: StagingActivities['watchStaging'] = (input) =>
   proxyActivities<StagingActivities>(waiting(input.limitSeconds + 4 * limits.stagingLook)).watchStaging(input);
 export const { removeStaging } = proxyActivities<StagingActivities>(undoing);
-
-/** Gives up soon after the deadline, even if EC2 does not respond. */
-export function proxySnapshots(limitSeconds: number): Pick<ZoneActivities, 'snapshotZoneVolumes'> {
-  return proxyActivities<ZoneActivities>(waiting(limitSeconds + 90));
-}

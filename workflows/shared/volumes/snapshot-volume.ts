@@ -1,21 +1,17 @@
 import type {
   AwsCallerContext,
-  CreateVolumeInput,
   SnapshotCandidate,
   SnapshotFacts,
   SnapshotSearchResult,
 } from '../../../activities/aws/ec2/contract.ts';
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
-import { clusterTags, withoutCluster } from '../../../contracts/cluster-tags.ts';
-import { autoModeClusterTag, autoModeDriver } from '../../../contracts/ebs-driver.ts';
+import { ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import { plural } from '../../../lib/text.ts';
-import { planVolumeShape } from './volume-shape.ts';
-
-/** A volume to create from a backup, without the identity of the recovery. */
-export type PlannedVolume = Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
+import type { PlannedVolume } from './volume-request.ts';
+import { planNewVolume } from './volume-request.ts';
 
 /** The snapshot, if a volume can be created from it now. Pure. */
 export function usableSnapshot(
@@ -51,49 +47,23 @@ export function checkSnapshots(
   return { met: false, detail };
 }
 
-/**
- * Copies the former volume's shape, with the size and performance that its PVC requests and the EBS driver tags of
- * `cluster`. Pure.
- */
+/** The request for a volume that a backup describes. Pure. */
 export function planVolumeFromSnapshot(
   cluster: string,
   one: SnapshotVolume,
   snapshot: SnapshotCandidate,
 ): PlannedVolume {
-  const { volume, claim, zone, type, iops, attributes, awsClusterName = cluster } = one;
-  const { name } = volume.metadata;
+  const { volume, claim, zone, type, iops, attributes, storageClass = null, awsClusterName = cluster } = one;
   const { name: claimName, namespace = '' } = claim.metadata;
-  const shape = planVolumeShape({
-    snapshot,
-    old: {
-      ...{ type, iops, throughputMiBps: null },
-      ...{ sizeGiB: snapshot.sizeGiB, encrypted: snapshot.encrypted, kmsKeyId: snapshot.kmsKeyId },
-    },
-    storageClass: null,
-    attributes,
+  const { initializationRateMiBps, ...request } = planNewVolume({
+    ...{ cluster, clusterNames: [awsClusterName], awsClusterName, namespace, claimName, zone, snapshot },
+    ...{ volumeName: volume.metadata.name, driver: volume.spec.csi?.driver ?? ebsDriver, storageClass, attributes },
+    old: { shape: { type, iops, throughputMiBps: null, sizeGiB: snapshot.sizeGiB }, tags: {} },
     requestBytes: quantityBytes(claim.spec.resources?.requests?.storage),
     capacityBytes: quantityBytes(volume.spec.capacity?.storage),
-    claim: {
-      accessModes: claim.spec.accessModes ?? [],
-      volumeMode: claim.spec.volumeMode === 'Block' ? 'Block' : 'Filesystem',
-    },
-  });
-  const { basis: _basis, warnings: _warnings, ...sized } = shape;
-  return {
-    ...sized,
-    pvName: name,
-    snapshotId: snapshot.snapshotId,
-    zone,
-    name: `${cluster}-${name}`,
-    tags: {
-      ...withoutCluster({ ...snapshot.tags }),
-      ...clusterTags(awsClusterName),
-      ...(volume.spec.csi?.driver === autoModeDriver && { [autoModeClusterTag]: awsClusterName }),
-      'kubernetes.io/created-for/pvc/namespace': namespace,
-      'kubernetes.io/created-for/pvc/name': claimName,
-      'kubernetes.io/created-for/pv/name': name,
-    },
-  };
+    claim: claim.spec,
+  }).volume;
+  return { ...request, ...(initializationRateMiBps && { initializationRateMiBps }) };
 }
 
 type SnapshotStatus = Pick<

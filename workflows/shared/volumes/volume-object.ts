@@ -1,6 +1,7 @@
 import type { NodeSelectorTerm, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimState, StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
 import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
+import { marks } from '../../../contracts/marks.ts';
 import { fileSystemOf, volumeAttributesOf } from './class-parameters.ts';
 
 /** Set by the volume controller when it binds a PV itself. The new PV is pre-bound through its claimRef. */
@@ -139,9 +140,11 @@ function movedTerms(old: PersistentVolume, zone: string): readonly NodeSelectorT
   return terms.map((term) => ({
     ...term,
     ...(term.matchExpressions && {
-      matchExpressions: term.matchExpressions.map((expression) =>
-        isZoneLabel(expression.key) ? { ...expression, operator: 'In', values: [zone] } : expression,
-      ),
+      matchExpressions: term.matchExpressions
+        .filter(({ key }) => key !== marks.hold)
+        .map((expression) =>
+          isZoneLabel(expression.key) ? { ...expression, operator: 'In', values: [zone] } : expression,
+        ),
     }),
   }));
 }

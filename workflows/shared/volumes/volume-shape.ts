@@ -1,5 +1,6 @@
 import type { SnapshotCandidate, VolumeShape } from '../../../activities/aws/ec2/contract.ts';
-import type { ClaimState, StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
+import type { StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
+import { parameterOf } from '../../../contracts/ebs-driver.ts';
 import {
   acceptedIops,
   acceptedThroughput,
@@ -12,7 +13,6 @@ import {
   type VolumeAttributes,
 } from '../../../contracts/ebs-volume-types.ts';
 import { gibibytes } from '../../../contracts/quantity.ts';
-import { parameterOf } from './class-parameters.ts';
 
 export interface PlannedShape extends VolumeShape {
   readonly multiAttach: boolean;
@@ -23,13 +23,14 @@ export interface PlannedShape extends VolumeShape {
 
 export interface ShapeFacts {
   readonly snapshot: Pick<SnapshotCandidate, 'sizeGiB' | 'encrypted' | 'kmsKeyId'>;
-  readonly old: VolumeShape | null;
+  /** Without `encrypted`, as in a backup, the StorageClass decides the encryption. */
+  readonly old: (Omit<VolumeShape, 'encrypted' | 'kmsKeyId'> & Partial<VolumeShape>) | null;
   readonly storageClass: StorageClassState | null;
   /** What the PVC requests with a VolumeAttributesClass or annotations. */
   readonly attributes?: VolumeAttributes | undefined;
   readonly requestBytes: number | null;
   readonly capacityBytes: number | null;
-  readonly claim: Pick<ClaimState, 'accessModes' | 'volumeMode'>;
+  readonly claim: { readonly accessModes?: readonly string[] | undefined; readonly volumeMode?: string | undefined };
 }
 
 /**
@@ -117,7 +118,7 @@ function chooseThroughput(facts: ShapeFacts, type: string, baseType: string, iop
 /** The driver enables Multi-Attach for ReadWriteMany block PVCs, on io2 types only. */
 function multiAttach({ old, claim }: ShapeFacts, type: string): { enabled: boolean; warnings: readonly string[] } {
   if (old?.multiAttach !== undefined) return { enabled: old.multiAttach, warnings: [] };
-  const asked = claim.volumeMode === 'Block' && claim.accessModes.includes('ReadWriteMany');
+  const asked = claim.volumeMode === 'Block' && (claim.accessModes?.includes('ReadWriteMany') ?? false);
   if (!asked || type === 'io2' || type === 'io2a') return { enabled: asked, warnings: [] };
   return {
     enabled: false,

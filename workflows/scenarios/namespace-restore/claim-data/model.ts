@@ -1,8 +1,8 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
 import type { Lineage } from '../../../../contracts/restore-points/lineage-record.ts';
-import type { PlannedVolume } from '../../../shared/volumes/snapshot-volume.ts';
 import type { VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
+import type { PlannedVolume } from '../../../shared/volumes/volume-request.ts';
 
 /** The PVs that this recovery reserves for PVCs before either engine starts. */
 export interface ClaimVolumesPlanData {
@@ -15,6 +15,8 @@ export interface ClaimVolumesPlanData {
   readonly replacements: readonly Replacement[];
   /** The workloads that use the replaced PVCs, each once. */
   readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
+  /** They stay stopped until the objects are restored. */
+  readonly startsLast?: true;
 }
 
 export interface NewVolume {

@@ -76,6 +76,7 @@ export function planClaimData(
         newVolumes,
         replacements,
         workloads: [...workloads.values()],
+        ...(claimData.revertsObjects && workloads.size > 0 && { startsLast: true }),
         ...(undeleted.length > 0 && { undeleted }),
       },
     }),

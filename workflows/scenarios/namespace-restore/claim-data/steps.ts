@@ -11,14 +11,16 @@ import { failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { reserveVolumes } from '../../../shared/velero/proxies.ts';
 import { createAvailableVolume } from '../../../shared/volumes/create-volume.ts';
-import { omitShared, startWorkload } from '../../../shared/volumes/paused-workloads.ts';
+import { omitShared, recordRevert, startWorkload } from '../../../shared/volumes/paused-workloads.ts';
 import {
   deleteRecoveryVolume,
+  findRevertedHolds,
   holdWorkload,
   limits,
   putWorkloadBack,
   readClaimUse,
   recreateClaim,
+  releaseWorkload,
   restorePersistentVolume,
   retainVolume,
   saveDefinitions,
@@ -39,20 +41,31 @@ interface Run {
   readonly identity: { readonly cluster: string; readonly recoveryId: string; readonly workflowId: string };
 }
 
-/** All PVCs are replaced while all their workloads are stopped, so no pod starts on a mix of old and new volumes. */
-export function listClaimDataSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): Step[] {
+/**
+ * All PVCs are replaced while all their workloads are stopped, so no pod starts on a mix of old and new volumes. If
+ * `objectSteps` revert objects, they come first too, so that no pod of a later release starts on the restored data.
+ */
+export function listClaimDataSteps(
+  work: RestorePlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+  objectSteps: readonly Step[] = [],
+): readonly Step[] {
   const { claimData, cluster } = work;
-  if (claimData === undefined) return [];
+  if (claimData === undefined) return objectSteps;
   const { newVolumes, replacements, workloads } = claimData;
   const { recoveryId, workflowId } = context;
   const run = { work, memory, context, identity: { cluster, recoveryId, workflowId } };
+  const start = workloads.length === 0 ? [] : [startWorkloadsStep(run, claimData)];
   return [
     ...newVolumes.map((volume, index) => createVolumeStep(run, volume, index)),
     ...workloads.map((held, index) => stopWorkloadStep(run, held, index)),
     ...(replacements.length === 0 ? [] : [waitUnusedStep(run, claimData)]),
     reserveStep(run, claimData),
     ...replacements.map((replacement, index) => replaceClaimStep(run, replacement, index)),
-    ...(workloads.length === 0 ? [] : [startWorkloadsStep(run, claimData)]),
+    ...(claimData.startsLast
+      ? [checkStoppedStep(run, claimData), ...objectSteps, ...start]
+      : [...start, ...objectSteps]),
   ];
 }
 
@@ -228,7 +241,25 @@ function replaceClaimStep({ identity }: Run, replacement: Replacement, index: nu
   };
 }
 
-function startWorkloadsStep(run: Run, { workloads }: ClaimVolumesPlanData): Step {
+/** Restoring a workload's object also restores its replicas, after which a revert of its stop can no longer be seen. */
+function checkStoppedStep({ work: { cluster }, memory }: Run, { workloads }: ClaimVolumesPlanData): Step {
+  return {
+    id: 'check-stopped',
+    title: 'Check that the workloads are still stopped',
+    target: plural(workloads.length, 'workload'),
+    effect: 'read',
+    expectedSeconds: 1,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      const reverted = await findRevertedHolds({ cluster, workloads });
+      for (const message of reverted) recordRevert(memory, message);
+      return reverted.join('; ') || 'all are stopped';
+    },
+  };
+}
+
+function startWorkloadsStep(run: Run, { workloads, startsLast }: ClaimVolumesPlanData): Step {
   return {
     id: 'start-workloads',
     title: 'Start the workloads on the new volumes',
@@ -239,8 +270,10 @@ function startWorkloadsStep(run: Run, { workloads }: ClaimVolumesPlanData): Step
     undo: null,
     run: async () => {
       const summaries: string[] = [];
-      for (const [index, held] of [...workloads.entries()].toReversed())
-        summaries.push((await startWorkload(getReleaseInput(run, held, index), run.memory)).summary);
+      for (const [index, held] of [...workloads.entries()].toReversed()) {
+        const input = getReleaseInput(run, held, index);
+        summaries.push((await (startsLast ? releaseWorkload(input) : startWorkload(input, run.memory))).summary);
+      }
       return summaries.join('; ');
     },
   };

@@ -1,8 +1,5 @@
-import type { SnapshotCandidate, VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
+import type { SnapshotCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
-import type { ClaimState, StorageClassState } from '../../../../activities/kubernetes/volumes/contract.ts';
-import { clusterTags, withoutCluster } from '../../../../contracts/cluster-tags.ts';
-import { autoModeClusterTag, autoModeDriver } from '../../../../contracts/ebs-driver.ts';
 import {
   findVolumeAttributes,
   getAttributesClassName,
@@ -10,10 +7,9 @@ import {
   type VolumeAttributes,
 } from '../../../../contracts/ebs-volume-types.ts';
 import { gibibytes, quantityBytes } from '../../../../contracts/quantity.ts';
-import { classTags, classWarnings, parameterOf } from '../../../shared/volumes/class-parameters.ts';
 import { newVolumeObject, planVolumeObject, type VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
-import { planVolumeShape } from '../../../shared/volumes/volume-shape.ts';
-import type { DataSource, EbsPlanData, RebindFacts } from '../model.ts';
+import { planNewVolume } from '../../../shared/volumes/volume-request.ts';
+import type { EbsPlanData, RebindFacts } from '../model.ts';
 import { savedVolume } from '../storage.ts';
 
 export interface VolumeParts {
@@ -103,94 +99,4 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
     attributes: made === null ? undefined : attributes,
     warnings: made?.warnings ?? [],
   };
-}
-
-export interface NewVolumeFacts {
-  readonly cluster: string;
-  /** The cluster's names in tags. New tags use the first. */
-  readonly clusterNames: readonly string[];
-  /** Its EKS name, if the inventory has it. */
-  readonly awsClusterName?: string | undefined;
-  readonly namespace: string;
-  readonly claimName: string;
-  /** Name of its PV. */
-  readonly volumeName: string;
-  readonly zone: string;
-  /** CSI driver that will attach it. */
-  readonly driver: string;
-  readonly snapshot: SnapshotCandidate;
-  /** The lost volume, if EC2 still describes it. */
-  readonly old: VolumeFacts | null;
-  readonly storageClass: StorageClassState | null;
-  readonly attributes?: VolumeAttributes | undefined;
-  /** The parameters of the PVC's VolumeAttributesClass. */
-  readonly attributesClass?: Readonly<Record<string, string>> | undefined;
-  readonly claim: Pick<ClaimState, 'accessModes' | 'volumeMode'>;
-  readonly requestBytes: number | null;
-  readonly capacityBytes: number | null;
-  /** Whether Fast Snapshot Restore is enabled for the snapshot in the zone. */
-  readonly fastRestore?: boolean;
-  readonly initializationRateMiBps: number | null;
-}
-
-export interface NewVolume {
-  readonly volume: Extract<DataSource, { kind: 'ebs-snapshot' }>['volume'];
-  /** The origin of its type and performance, for display. */
-  readonly basis: string;
-  readonly warnings: readonly string[];
-}
-
-/** The EBS volume to create from the snapshot, as its driver would have provisioned it. Pure. */
-export function planNewVolume(facts: NewVolumeFacts): NewVolume {
-  const { cluster, clusterNames, namespace, claimName, volumeName, zone, snapshot, old, storageClass } = facts;
-  const { basis, warnings, ...shape } = planVolumeShape({ ...facts, old: old?.shape ?? null });
-  const made = { namespace, claim: claimName, volumeName };
-  const inherited = old === null || Object.keys(old.tags).length === 0 ? snapshot.tags : old.tags;
-  const attachable = getAutoModeTag(facts);
-  const rate = facts.initializationRateMiBps ?? (Number(parameterOf(storageClass, 'volumeInitializationRate')) || null);
-  return {
-    volume: {
-      ...shape,
-      pvName: volumeName,
-      snapshotId: snapshot.snapshotId,
-      zone,
-      initializationRateMiBps: rate,
-      name: `${cluster}-${volumeName}`,
-      tags: {
-        ...classTags(storageClass, made),
-        ...classTags({ parameters: facts.attributesClass ?? {} }, made),
-        // The snapshot may carry another cluster's tags.
-        ...withoutCluster(inherited),
-        ...clusterTags(clusterNames[0] ?? cluster),
-        ...attachable.tags,
-        'kubernetes.io/created-for/pvc/namespace': namespace,
-        'kubernetes.io/created-for/pvc/name': claimName,
-        'kubernetes.io/created-for/pv/name': volumeName,
-      },
-    },
-    basis,
-    warnings: [
-      ...warnings,
-      ...classWarnings(storageClass, made),
-      ...attachable.warnings,
-      ...(rate === null && !facts.fastRestore
-        ? ['first reads from the new volume are slow until its blocks are fetched from the snapshot']
-        : []),
-    ],
-  };
-}
-
-/** EKS Auto Mode attaches only volumes that are tagged with its cluster name. */
-function getAutoModeTag({ driver, cluster, clusterNames, awsClusterName, old, snapshot }: NewVolumeFacts): {
-  readonly tags: Readonly<Record<string, string>>;
-  readonly warnings: readonly string[];
-} {
-  if (driver !== autoModeDriver) return { tags: {}, warnings: [] };
-  const known = awsClusterName ?? old?.tags[autoModeClusterTag] ?? snapshot.tags[autoModeClusterTag];
-  if (known !== undefined && clusterNames.includes(known))
-    return { tags: { [autoModeClusterTag]: known }, warnings: [] };
-  const warning =
-    `EKS Auto Mode attaches only volumes whose tag ${autoModeClusterTag} names its cluster. Neither the old volume nor its ` +
-    `snapshot has that tag, so it is set to ${cluster}. Set \`eks.name\` in the inventory if the EKS cluster has another name`;
-  return { tags: { [autoModeClusterTag]: cluster }, warnings: [warning] };
 }

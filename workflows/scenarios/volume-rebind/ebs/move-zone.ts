@@ -3,7 +3,8 @@
 import { formatTime } from '../../../../lib/text.ts';
 import { EndedByStep } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
-import { limits, proxySnapshots } from '../../../shared/volumes/proxies.ts';
+import { createEarlySnapshotStep, takeSnapshots } from '../../../shared/volumes/fresh-snapshots.ts';
+import { limits } from '../../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindRequest } from '../model.ts';
 import { claimTarget, type EbsPlanData, type FreshSnapshot, type RebindFacts, type RebindStepState } from '../model.ts';
@@ -45,20 +46,24 @@ export function chooseFreshSnapshot({ input, settings }: RebindRequest, facts: R
     fresh: { volumeId, clusterName: settings.awsClusterName ?? input.cluster },
     reason: `${volumeId} is intact, and is to move to ${input.zone}`,
     warnings: [
-      `the pods stay stopped until the snapshot completes, which can take hours for a large volume; ${volumeId} is kept`,
+      `the pods run during a first snapshot, and stay stopped until a second, incremental one completes; ${volumeId} is kept`,
       ...(cluster.siblings ?? []).map((name) => `PVC ${name} of the same pod must move too before the pod can start`),
     ],
   };
 }
 
-export function takeFreshSnapshot(
+/** The early snapshot, and the one to restore. */
+export function listFreshSnapshotSteps(
   work: EbsPlanData,
   memory: RebindStepState,
-  { recoveryId, workflowId }: ScenarioContext,
+  context: ScenarioContext,
   { volumeId, clusterName }: FreshSnapshot,
-): Step {
+): readonly [Step, Step] {
   const { region, namespace, claim: name, volumeObject } = work;
-  return {
+  const { recoveryId, workflowId } = context;
+  const volumes = [{ namespace, name, volumeId, pvName: volumeObject.name }];
+  const input = { region, recoveryId, workflowId, clusterName, volumes, limitSeconds: limits.freshSnapshot };
+  const final: Step = {
     id: 'snapshot-volume',
     title: 'Take a fresh snapshot of the EBS volume',
     target: `volume ${volumeId}`,
@@ -67,10 +72,7 @@ export function takeFreshSnapshot(
     skippable: false,
     undo: null,
     run: async () => {
-      const volumes = [{ namespace, name, volumeId, pvName: volumeObject.name }];
-      const limitSeconds = limits.freshSnapshot;
-      const input = { region, recoveryId, workflowId, clusterName, volumes, limitSeconds };
-      const { completed, error } = await proxySnapshots(limitSeconds).snapshotZoneVolumes(input);
+      const { completed, error } = await takeSnapshots(input, context);
       const fresh = completed[volumeId];
       if (fresh === undefined) {
         const message = `the snapshot of ${volumeId} did not complete${error === null ? '' : `: ${error}`}`;
@@ -82,6 +84,7 @@ export function takeFreshSnapshot(
       return `${point.id}, started at ${formatTime(point.time)}`;
     },
   };
+  return [createEarlySnapshotStep(input, context), final];
 }
 
 /** A pod that has run since the snapshot may have written to the old volume, so the recovery rolls back. */

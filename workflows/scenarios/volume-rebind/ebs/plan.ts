@@ -3,7 +3,7 @@ import { subdomain } from '../../../../contracts/names.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { formatAge } from '../../../shared/velero/coverage.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import type { PlannedVolume } from '../../../shared/volumes/snapshot-volume.ts';
+import type { PlannedVolume } from '../../../shared/volumes/volume-request.ts';
 import { getClaimLifecycle, preparePlan, warnOfDroppedOwners } from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import type { DataSource, EbsPlanData, RebindFacts, RebindPlanData, RebindRequest } from '../model.ts';
@@ -63,6 +63,11 @@ export function planEbs(
   const source = completeSource(assembled.source, chosen);
   const isLossless = snapshot === null || 'fresh' in source;
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
+  const isAttached = ({ instanceId }: { readonly instanceId: string }): boolean =>
+    own?.attachments.some((one) => one.instanceId === instanceId) ?? false;
+  // Reads of earlier releases lack the time of the PV, and their runs detached nothing.
+  const isOther = snapshot === null && volume?.createdAt !== undefined && own?.volumeId !== facts.ec2Volume?.volumeId;
+  const attachedTo = isOther ? (facts.volumeUsers?.nodes ?? []).filter(isAttached).map((node) => node.name) : [];
   const work: EbsPlanData = {
     ...found.work,
     claimUid: keeps ? (claim?.uid ?? null) : null,
@@ -78,6 +83,7 @@ export function planEbs(
     undoClaim: null,
     volumeObject,
     source,
+    ...(attachedTo.length > 0 && { attachedTo }),
     ...(attributes !== undefined && { attributes }),
     dataFrom: isLossless ? 'now' : (dataTime(snapshot) ?? 'unknown'),
   };

@@ -1,0 +1,56 @@
+/** Snapshots of intact volumes that are about to move. */
+
+import { isCancellation, proxyActivities } from '@temporalio/workflow';
+import type {
+  FreshSnapshots,
+  SnapshotZoneVolumesInput,
+  ZoneActivities,
+} from '../../../activities/kubernetes/zones/contract.ts';
+import { plural } from '../../../lib/text.ts';
+import { failureFacts } from '../../engine/failure.ts';
+import { waiting } from '../../engine/retries.ts';
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+
+/** The activity gives up soon after its deadline, even if EC2 does not respond. */
+const graceSeconds = 90;
+
+/**
+ * Waits for as long as a pending snapshot makes progress within `limitSeconds`. A failure is part of the result.
+ * Idempotent: a second call waits for the same snapshots.
+ */
+export async function takeSnapshots(
+  input: SnapshotZoneVolumesInput,
+  { report }: Pick<ScenarioContext, 'report'>,
+): Promise<FreshSnapshots> {
+  const { snapshotZoneVolumes } = proxyActivities<ZoneActivities>(waiting(input.limitSeconds + graceSeconds));
+  let result: FreshSnapshots = { completed: {}, error: null };
+  for (let { volumes } = input; ; ) {
+    const before = result;
+    const found = await snapshotZoneVolumes({ ...input, volumes }).catch((cause: unknown): FreshSnapshots => {
+      if (isCancellation(cause)) throw cause;
+      return { ...before, error: failureFacts(cause).message };
+    });
+    result = { ...found, completed: { ...before.completed, ...found.completed }, error: found.error ?? before.error };
+    const { pending = {} } = found;
+    volumes = volumes.filter(({ volumeId }) => volumeId in pending);
+    if (!volumes.some(({ volumeId }) => (pending[volumeId] ?? 0) > (before.pending?.[volumeId] ?? 0))) return result;
+    report(`${plural(volumes.length, 'snapshot')} in progress, the slowest at ${Math.min(...Object.values(pending))}%`);
+  }
+}
+
+/** The snapshot that follows the stop then copies only the blocks that have changed since. */
+export function createEarlySnapshotStep(input: SnapshotZoneVolumesInput, context: ScenarioContext): Step {
+  return {
+    id: 'snapshot-early',
+    title: 'Take snapshots while the pods still run, to shorten their downtime',
+    target: plural(input.volumes.length, 'EBS volume'),
+    effect: 'create',
+    expectedSeconds: 120,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      const { completed, error } = await takeSnapshots({ ...input, isEarly: true }, context);
+      return `${Object.keys(completed).length} of ${input.volumes.length} completed${error === null ? '' : `; ${error}`}`;
+    },
+  };
+}
