@@ -15,6 +15,7 @@ import {
   webNamespace,
 } from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { badRelease } from './situations/bad-release.ts';
 import { restoredDirectly } from './situations/direct-restore.ts';
 import { fileSituations } from './situations/file-restore.ts';
 import { underGitOps } from './situations/gitops-restore.ts';
@@ -172,6 +173,7 @@ const situations = {
     cancelledIn: 'watchRestore',
   }),
   'retained-volume': retainedVolume,
+  'bad-release': badRelease,
   'binned-volume': inRecycleBin('EBS_VOLUME'),
   'binned-snapshot': inRecycleBin('EBS_SNAPSHOT'),
   gitops: underGitOps(),
@@ -223,6 +225,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     waitRestoredReady: gone,
     applyObjects: [{ situation: 'directly', writes: eachWave }],
     reserveVolumes: [{ situation: 'retained-volume', writes: ['PATCH .*/persistentvolumes/'] }],
+    findRevertedHolds: [{ situation: 'bad-release', points: ['effect'] }],
     restoreBinnedVolume: [{ situation: 'binned-volume' }],
     restoreBinnedSnapshot: [{ situation: 'binned-snapshot' }],
     linkOwners: [{ situation: 'directly', writes: ['PATCH .*/secrets/'] }],

@@ -1,20 +1,27 @@
 import { ARCZonalShift } from '@aws-sdk/client-arc-zonal-shift';
+import type { V1Node, V1PersistentVolume } from '@kubernetes/client-node';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { homeRegion } from '../../sandbox/aws/account.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import { fault as zoneDown } from '../../sandbox/faults/nodes/zone-down.ts';
+import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
+import { podsOf } from '../../sandbox/seed/wait-for-workload.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/zone-evacuation/contract.ts';
+import { instanceOf } from '../worlds/nodes/node-world.ts';
 import { skipGracePeriod } from '../worlds/nodes/terminated-node.ts';
 import {
+  anchorInZone,
   deployZoneWorkloads,
   listEvacuationProblems,
   listZoneNodes,
   waitForZoneNodes,
+  type ZoneWorkload,
 } from '../worlds/nodes/zone-workloads.ts';
+import { approveWhenAsked } from './approve.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const cluster = 'prod';
@@ -46,20 +53,87 @@ async function cancelShifts(sandbox: Sandbox): Promise<void> {
   arc.destroy();
 }
 
-/** The zone becomes unreachable with two StatefulSets in it. Its volumes can still be snapshotted. */
-function situation(cancelledIn?: string): Situation {
-  const end = cancelledIn === undefined ? 'recovered' : 'cancelled';
+interface Variant {
+  readonly cancelledIn?: string;
+  /** The zone works, so the run needs approval. */
+  readonly isPlanned?: true;
+  /** Prepares the workloads further, and returns the input and the checks that differ. */
+  readonly change?: (access: ClusterAccess, workloads: readonly ZoneWorkload[]) => Promise<Change>;
+}
+
+interface Change {
+  readonly input: object;
+  readonly end: RecoveryResult['status'];
+  problems(): Promise<string[]>;
+}
+
+/** What differs from a workload that was never evacuated. */
+async function listChanged({ api }: ClusterAccess, { namespace, claim, volumeId }: ZoneWorkload): Promise<string[]> {
+  const { items } = await api.list<V1PersistentVolume>(resources.volumes);
+  const own = items.filter(({ spec }) => spec?.claimRef?.namespace === namespace && spec.claimRef.name === claim);
+  const found = own.map(({ spec }) => [
+    spec?.csi?.volumeHandle,
+    spec?.persistentVolumeReclaimPolicy,
+    JSON.stringify(spec).includes('rekindle.io/hold'),
+  ]);
+  return found.join() === [volumeId, 'Delete', false].join()
+    ? []
+    : [`the PVs of ${claim} are ${JSON.stringify(found)}`];
+}
+
+/** The first pod cannot be scheduled in another zone. */
+const anchored: Variant['change'] = async (access, [first, ...others]) => {
+  await anchorInZone(access, first.namespace, first.name, zone);
   return {
-    workflowId: (name) => `${workflowId({ cluster, zone })}/${name}`,
+    ...{ input: { readyTimeoutSeconds: 30 }, end: 'partial' },
+    problems: async () => [
+      ...(await listChanged(access, first)),
+      ...(await listEvacuationProblems(access, others, zone)),
+    ],
+  };
+};
+
+/** The first volume is as an evacuation moves it back: attached to a node, without a VolumeAttachment. */
+const strayAttachment: Variant['change'] = async ({ api, cloud }, [{ namespace, name, claim, volumeId }]) => {
+  const node = (await podsOf(api, namespace, name))[0]?.spec?.nodeName ?? '';
+  const stateOf = async () => (await cloud.volume(volumeId))?.State;
+  await api.patch(resources.statefulSets, { namespace, name }, { spec: { replicas: 0 } });
+  const { items: volumes } = await api.list<V1PersistentVolume>(resources.volumes);
+  const pvName = volumes.find(({ spec }) => spec?.csi?.volumeHandle === volumeId)?.metadata?.name ?? claim;
+  const isDetached = async () => !JSON.stringify((await api.list(resources.attachments)).items).includes(pvName);
+  await waitFor(`${volumeId} to be detached`, isDetached, { timeoutMs: 120_000 });
+  const { items: nodes } = await api.list<V1Node>(resources.nodes);
+  await cloud.attachVolume(volumeId, instanceOf(nodes.find(({ metadata }) => metadata?.name === node)), '/dev/xvdcz');
+  await api.patch(
+    resources.volumes,
+    { name: pvName },
+    { metadata: { annotations: { 'rekindle.io/last-node': node } } },
+  );
+  return {
+    ...{ input: { end: true }, end: 'recovered' },
+    problems: async () => [
+      ...((await stateOf()) === 'available' ? [] : [`${volumeId} is still attached`]),
+      ...((await isDetached()) ? [] : [`a VolumeAttachment of ${pvName} is left`]),
+    ],
+  };
+};
+
+/** By default the zone becomes unreachable with two StatefulSets in it. Its volumes can still be snapshotted. */
+function situation({ cancelledIn, isPlanned, change }: Variant = {}): Situation {
+  const idOf = (name: string) => `${workflowId({ cluster, zone })}/${name}`;
+  return {
+    workflowId: idOf,
     ...(cancelledIn !== undefined && { cancelledIn }),
-    async prepare({ sandbox, access }, name) {
+    async prepare({ sandbox, access, temporal }, name) {
       const earlier = lastRemoval;
       let endTurn = (): void => {};
       lastRemoval = new Promise((resolve) => {
         endTurn = resolve;
       });
       await earlier;
+      let isOver = false;
       const remove = async () => {
+        isOver = true;
         await zoneDown.heal?.(sandbox, { cluster, zone });
         await cancelShifts(sandbox);
         await waitForZoneNodes(access, zone, true);
@@ -69,18 +143,28 @@ function situation(cancelledIn?: string): Situation {
       try {
         await access.front.setEksCluster('Shop_Prod', { zonalShift: true });
         const workloads = await deployZoneWorkloads(access, name, 2, zone);
-        await zoneDown.break(sandbox, { cluster, zone, snapshots: 'complete', lists: 'omit', announced: 'false' });
-        for (const { metadata } of await listZoneNodes(access, zone))
-          await skipGracePeriod(access, metadata?.name ?? '');
+        const changed = await change?.(access, workloads);
+        const end = changed?.end ?? (cancelledIn === undefined ? 'recovered' : 'cancelled');
+        if (isPlanned) {
+          approveWhenAsked(temporal.client.workflow.getHandle(idOf(name)), 900_000, () => isOver).catch(() => {});
+        } else {
+          await zoneDown.break(sandbox, { cluster, zone, snapshots: 'complete', lists: 'omit', announced: 'false' });
+          for (const { metadata } of await listZoneNodes(access, zone))
+            await skipGracePeriod(access, metadata?.name ?? '');
+        }
         const problems = async (result: RecoveryResult) => {
           if (result.status !== end) return [`the run ended ${JSON.stringify(result)} instead of ${end}`];
+          if (changed !== undefined) return changed.problems();
           if (end === 'recovered') return listEvacuationProblems(access, workloads, zone);
-          return (await listFenced(access, zone)).map(({ metadata }) => `node ${metadata?.name} is still fenced`);
+          return [
+            ...(await listFenced(access, zone)).map(({ metadata }) => `node ${metadata?.name} is still fenced`),
+            ...(await Promise.all(workloads.map((one) => listChanged(access, one)))).flat(),
+          ];
         };
         // Added nodes outlive a run, so only the first one adds any.
         const addCapacity = (await access.api.list(resources.nodes)).items.length <= seededNodes;
         return {
-          input: { cluster, zone, addCapacity, approval: 'automatic' },
+          input: { cluster, zone, addCapacity, approval: 'automatic', ...changed?.input },
           problems,
           remove: () => remove().finally(endTurn),
         };
@@ -92,8 +176,16 @@ function situation(cancelledIn?: string): Situation {
   };
 }
 
-const situations = { 'zone-down': situation(), 'zone-cancelled': situation('stopZonePods') };
+const situations = {
+  'zone-down': situation(),
+  'zone-cancelled': situation({ cancelledIn: 'stopZonePods' }),
+  'zone-planned': situation({ isPlanned: true }),
+  'zone-planned-cancelled': situation({ isPlanned: true, cancelledIn: 'stopZonePods' }),
+  'zone-unschedulable': situation({ change: anchored }),
+  'zone-returned': situation({ isPlanned: true, change: strayAttachment }),
+};
 
+const pvDeletion = ['DELETE .+/persistentvolumes/.+'];
 const everyTime = [{ situation: 'zone-down' }] as const;
 const once = [{ situation: 'zone-down', points: ['before'] }] as const;
 const inRollback = [{ situation: 'zone-cancelled' }] as const;
@@ -115,10 +207,14 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readZoneVolumes: once,
     startZonalShift: everyTime,
     fenceZone: everyTime,
+    holdZoneVolumes: [{ situation: 'zone-planned', writes: pvDeletion }],
     stopZonePods: everyTime,
     snapshotZoneVolumes: everyTime,
-    moveZoneVolumes: [{ situation: 'zone-down', writes: ['DELETE .+/persistentvolumes/.+'] }],
+    moveZoneVolumes: [{ situation: 'zone-down', writes: pvDeletion }],
     waitZoneEvacuated: once,
+    returnZoneVolumes: [{ situation: 'zone-unschedulable', writes: pvDeletion }],
+    releaseZoneVolumes: [{ situation: 'zone-planned-cancelled', writes: pvDeletion }],
+    detachStrayVolumes: [{ situation: 'zone-returned', writes: ['POST .+/volumeattachments'] }],
     unfenceZone: inRollback,
     cancelZonalShift: inRollback,
   },

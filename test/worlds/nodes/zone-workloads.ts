@@ -100,6 +100,41 @@ async function deployOne(access: ClusterAccess, namespace: string, name: string)
   return { namespace, name, claim, volumeId, snapshotId, mark };
 }
 
+/**
+ * Makes the next pod of the StatefulSet require a neighbour that stays in the zone. The planner does not evaluate pod
+ * affinity, so only the scheduler finds out.
+ */
+export async function anchorInZone(
+  { api }: ClusterAccess,
+  namespace: string,
+  name: string,
+  zone: string,
+): Promise<void> {
+  const labels = { app: 'anchor' };
+  await api.create(resources.pods, {
+    metadata: { namespace, name: 'anchor', labels, annotations: { [startupSecondsAnnotation]: '0' } },
+    spec: {
+      nodeSelector: { [zoneLabel]: zone },
+      tolerations: [{ operator: 'Exists', effect: 'NoExecute' }],
+      containers: [{ name: 'app', image: 'busybox:1' }],
+    },
+  });
+  await readyPods(api, namespace, 'anchor');
+  const terms = [{ topologyKey: zoneLabel, labelSelector: { matchLabels: labels } }];
+  const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
+  const spec = { updateStrategy: { type: 'OnDelete', rollingUpdate: null }, template: { spec: { affinity } } };
+  await api.patch(resources.statefulSets, { namespace, name }, { spec });
+}
+
+/** Merges `spec` into the pod template of StatefulSet `db`, and waits until its new pod is Ready. */
+export async function changeDatabasePod({ api }: ClusterAccess, namespace: string, spec: object): Promise<void> {
+  const [before] = await podsOf(api, namespace, 'db');
+  await api.patch(resources.statefulSets, { namespace, name: 'db' }, { spec: { template: { spec } } });
+  const isReplaced = async () =>
+    (await podsOf(api, namespace, 'db')).some((pod) => pod.metadata?.uid !== before?.metadata?.uid && isReadyPod(pod));
+  await waitFor(`the new pod in ${namespace}`, isReplaced, { timeoutMs: 300_000, intervalMs: 500 });
+}
+
 /** Kubernetes marks a silent node NotReady after about 50 s. */
 export async function waitForZoneNodes(access: ClusterAccess, zone: string, ready: boolean): Promise<void> {
   const reached = async () => (await listZoneNodes(access, zone)).every((node) => isReady(node) === ready);

@@ -1,13 +1,9 @@
 /** What a StorageClass says of a volume that is made in place of its driver. */
+
 import { describe, expect, it } from 'vitest';
 import type { StorageClassState } from '../../../../../activities/kubernetes/volumes/contract.ts';
-import { ebsDriver } from '../../../../../contracts/ebs-driver.ts';
-import {
-  classTags,
-  classWarnings,
-  fileSystemOf,
-  parameterOf,
-} from '../../../../../workflows/shared/volumes/class-parameters.ts';
+import { ebsDriver, parameterOf } from '../../../../../contracts/ebs-driver.ts';
+import { classTags, classWarnings, fileSystemOf } from '../../../../../workflows/shared/volumes/class-parameters.ts';
 
 const made = { namespace: 'shop', claim: 'data', volumeName: 'pvc-1' };
 const classOf = (parameters: Record<string, string>): StorageClassState => {

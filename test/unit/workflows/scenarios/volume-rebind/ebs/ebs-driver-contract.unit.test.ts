@@ -2,12 +2,10 @@ import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate, VolumeFacts } from '../../../../../../activities/aws/ec2/contract.ts';
 import { clustersOf } from '../../../../../../contracts/cluster-tags.ts';
 import { autoModeDriver, ebsDriver } from '../../../../../../contracts/ebs-driver.ts';
-import {
-  type NewVolumeFacts,
-  planNewVolume,
-} from '../../../../../../workflows/scenarios/volume-rebind/ebs/assemble-volume.ts';
 import { classParameters } from '../../../../../../workflows/shared/volumes/class-parameters.ts';
 import { newVolumeObject } from '../../../../../../workflows/shared/volumes/volume-object.ts';
+import type { NewVolumeFacts } from '../../../../../../workflows/shared/volumes/volume-request.ts';
+import { planNewVolume } from '../../../../../../workflows/shared/volumes/volume-request.ts';
 
 const GiB = 1024 ** 3;
 

@@ -1,0 +1,133 @@
+/** Evacuations that must neither strand a pod nor lose a write, with PostgreSQL and the real scheduler and Karpenter. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { query } from '../../../sandbox/controllers/postgres/wire.ts';
+import { fault as zoneDown } from '../../../sandbox/faults/nodes/zone-down.ts';
+import { createNodePool, karpenterResources } from '../../../sandbox/karpenter/karpenter-objects.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
+import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
+import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
+import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
+import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
+import { podsOf } from '../../../sandbox/seed/wait-for-workload.ts';
+import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/zone-evacuation/contract.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
+import { worldKey } from '../../worlds/nodes/node-world.ts';
+import { skipGracePeriod } from '../../worlds/nodes/terminated-node.ts';
+import {
+  anchorInZone,
+  changeDatabasePod,
+  deployInZone,
+  listZoneNodes,
+  waitForZoneNodes,
+} from '../../worlds/nodes/zone-workloads.ts';
+import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { ownSandbox } from '../own-sandbox.ts';
+
+const { sandbox, dispose } = ownSandbox();
+const zone = 'us-east-1a';
+const timeout = 900_000;
+let access: ClusterAccess;
+let ground: RecoveryGround;
+
+beforeAll(async () => {
+  await sandbox.up({ extras: ['eks', 'karpenter'] });
+  access = await openCluster(sandbox.context);
+  ground = await openRecoveryGround(sandbox, 'zone-placement');
+}, 1_800_000);
+
+afterAll(async () => {
+  await ground?.close();
+  await dispose();
+});
+
+const database = (namespace: string) => podDatabase(sandbox.context, { cluster: 'prod', namespace, name: 'db-0' });
+const volumeOf = async (namespace: string) => (await boundVolume(access.api, namespace, 'data-db-0'))?.handle;
+
+async function run(options: object) {
+  const input = { cluster: 'prod', zone, approval: 'automatic', ...options } as const;
+  const handle = await ground.start(workflowType, workflowId(input), input);
+  await approveWhenAsked(handle, timeout);
+  return resultOf(handle, timeout);
+}
+
+it('keeps every acknowledged row while snapshots are slow and Karpenter can launch nodes in the zone', {
+  timeout,
+}, async () => {
+  const namespace = 'writing';
+  await access.api.create(karpenterResources.nodePools, createNodePool(namespace, worldKey));
+  await deployInZone(access, zone, () => deployDatabase(access, { namespace }));
+  await changeDatabasePod(access, namespace, {
+    nodeSelector: { [worldKey]: namespace },
+    tolerations: [{ key: worldKey, value: namespace }],
+  });
+  const old = await volumeOf(namespace);
+  await query(database(namespace), 'CREATE TABLE beats (id integer PRIMARY KEY)');
+  await access.front.slowSnapshots(40_000);
+
+  const acknowledged: string[] = [];
+  let isOver = false;
+  const writer = (async () => {
+    for (let id = 0; !isOver; id += 1) {
+      try {
+        await query(database(namespace), `INSERT INTO beats VALUES (${id})`);
+        acknowledged.push(String(id));
+      } catch {
+        // The database is down.
+      }
+      await sleep(100);
+    }
+  })();
+  const result = await run({ snapshotTimeoutSeconds: 15 }).finally(() => {
+    isOver = true;
+  });
+  await writer;
+  await access.front.finishSnapshots();
+
+  expect(result).toEqual({ status: 'recovered', summary: expect.any(String) });
+  expect(await volumeOf(namespace)).not.toBe(old);
+  // The pod ran through the first snapshot.
+  expect(acknowledged.length).toBeGreaterThan(100);
+  const stored = new Set((await query(database(namespace), 'SELECT id FROM beats')).flat());
+  expect(acknowledged.filter((id) => !stored.has(id))).toEqual([]);
+  expect(await run({ end: true })).toMatchObject({ status: 'recovered' });
+});
+
+it('leaves PVCs their volumes if their pods cannot run elsewhere, so they lose nothing when the zone returns', {
+  timeout,
+}, async () => {
+  const namespaces = ['one-group', 'anchored'];
+  const deployed = await deployInZone(access, zone, () =>
+    Promise.all(namespaces.map((namespace) => deployDatabase(access, { namespace }))),
+  );
+  const [pod] = await podsOf(access.api, 'one-group', 'db');
+  await access.api.patch(
+    resources.nodes,
+    { name: pod?.spec?.nodeName ?? '' },
+    { metadata: { labels: { pool: 'db' } } },
+  );
+  await changeDatabasePod(access, 'one-group', { nodeSelector: { pool: 'db' } });
+  await anchorInZone(access, 'anchored', 'db', zone);
+  const newer = await Promise.all(namespaces.map((namespace) => writeOrders(database(namespace), 150)));
+  await zoneDown.break(sandbox, { cluster: 'prod', zone, snapshots: 'fail', lists: 'omit', announced: 'true' });
+  for (const { metadata } of await listZoneNodes(access, zone)) await skipGracePeriod(access, metadata?.name ?? '');
+
+  const result = await run({ readyTimeoutSeconds: 30 });
+
+  expect(result).toMatchObject({ status: 'partial' });
+  expect(JSON.stringify(result)).toMatch(/one-group.*no node group there can launch/);
+  expect(JSON.stringify(result)).toMatch(/anchored.*cannot be scheduled in the target zone/);
+  expect(await Promise.all(namespaces.map(volumeOf))).toEqual(deployed.map(({ claims }) => claims[0].handle));
+
+  await zoneDown.heal?.(sandbox, { cluster: 'prod', zone });
+  await waitForZoneNodes(access, zone, true);
+  expect(await run({ end: true })).toMatchObject({ status: 'recovered' });
+  for (const [index, namespace] of namespaces.entries()) {
+    const orders = await waitFor(`the database in ${namespace}`, () => readOrders(database(namespace)), {
+      timeoutMs: 240_000,
+    });
+    expect(orders).toEqual(newer[index]);
+  }
+});
