@@ -17,6 +17,7 @@ export interface App {
   readonly image?: string;
   readonly replicas?: number;
   readonly nodeSelector?: Readonly<Record<string, string>>;
+  readonly affinity?: object;
 }
 
 function createNode(letter: string): Node {
@@ -30,9 +31,10 @@ function createNode(letter: string): Node {
 /** Each app is a StatefulSet whose first pod is in the zone. */
 export function createObjects(apps: readonly App[], letters = 'abc'): ZoneObjects & { workloads: readonly Workload[] } {
   const listClaims = ({ name, templates = ['data'] }: App) => templates.map((template) => `${template}-${name}-0`);
-  const specOf = ({ image = 'busybox:1', nodeSelector = {} }: App) => ({
+  const specOf = ({ image = 'busybox:1', nodeSelector = {}, affinity = {} }: App) => ({
     containers: [{ name: 'app', image }],
     nodeSelector,
+    affinity,
   });
   const names = apps.flatMap(listClaims);
   const nodeSelectorTerms = [{ matchExpressions: [{ key: zoneLabel, operator: 'In', values: [zone] }] }];
@@ -50,7 +52,13 @@ export function createObjects(apps: readonly App[], letters = 'abc'): ZoneObject
     pods: apps.map((app): Pod => {
       const owner = { apiVersion: 'apps/v1', kind: 'StatefulSet', name: app.name, uid: app.name, controller: true };
       const volumes = listClaims(app).map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } }));
-      const metadata = { namespace: 'shop', name: `${app.name}-0`, uid: `${app.name}-0`, ownerReferences: [owner] };
+      const metadata = {
+        namespace: 'shop',
+        name: `${app.name}-0`,
+        uid: `${app.name}-0`,
+        labels: { app: 'store' },
+        ownerReferences: [owner],
+      };
       return { metadata, spec: { ...specOf(app), nodeName: 'a', volumes }, status: { phase: 'Running' } };
     }),
     claims: names.map((name) => ({
