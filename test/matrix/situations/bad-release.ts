@@ -13,6 +13,13 @@ import { approveWhenAsked } from '../approve.ts';
 import type { Situation } from '../scenario-matrix.ts';
 
 const cluster = 'prod';
+const rbac = 'rbac.authorization.k8s.io';
+const bindingKind = {
+  apiVersion: `${rbac}/v1`,
+  kind: 'ClusterRoleBinding',
+  plural: 'clusterrolebindings',
+  namespaced: false,
+};
 const idOf = (name: string) => workflowId({ cluster, namespaces: [name] });
 
 /** A release whose init container has dropped a table. No pod of it may exist once the volume is restored. */
@@ -26,6 +33,13 @@ export const badRelease: Situation = {
     const asOf = new Date().toISOString();
     await changeDatabasePod(access, namespace, { initContainers: [{ name: 'migrate', image: 'busybox:2' }] });
     await waitFor('the dropped table', () => query(database(), 'DROP TABLE orders'), { timeoutMs: 60_000 });
+
+    // Replacing a PVC also needs this role.
+    await port.create(bindingKind, {
+      metadata: { name: namespace },
+      roleRef: { apiGroup: rbac, kind: 'ClusterRole', name: 'rekindle-volume-rebind' },
+      subjects: [{ apiGroup: rbac, kind: 'Group', name: 'rekindle:namespace-restore' }],
+    });
 
     let isOver = false;
     const badPods = new Set<string | undefined>();
@@ -48,9 +62,10 @@ export const badRelease: Situation = {
           ...(JSON.stringify(await readOrders(database())) === JSON.stringify(table) ? [] : ['the rows differ']),
         ];
       },
-      remove() {
+      async remove() {
         isOver = true;
-        return removeWithVolumes(port, namespace);
+        await port.remove(bindingKind, { name: namespace });
+        await removeWithVolumes(port, namespace);
       },
     };
   },

@@ -1,6 +1,7 @@
 /** Evacuations that must neither strand a pod nor lose a write, with PostgreSQL and the real scheduler and Karpenter. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { cancelUpdate } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
 import { fault as zoneDown } from '../../../sandbox/faults/nodes/zone-down.ts';
@@ -12,6 +13,7 @@ import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { podsOf } from '../../../sandbox/seed/wait-for-workload.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
+import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/zone-evacuation/contract.ts';
 import { approveWhenAsked } from '../../matrix/approve.ts';
 import { worldKey } from '../../worlds/nodes/node-world.ts';
@@ -23,7 +25,12 @@ import {
   listZoneNodes,
   waitForZoneNodes,
 } from '../../worlds/nodes/zone-workloads.ts';
-import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import {
+  openRecoveryGround,
+  progressAtRest,
+  type RecoveryGround,
+  resultOf,
+} from '../../worlds/recovery-in-namespace.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 
 const { sandbox, dispose } = ownSandbox();
@@ -46,12 +53,43 @@ afterAll(async () => {
 const database = (namespace: string) => podDatabase(sandbox.context, { cluster: 'prod', namespace, name: 'db-0' });
 const volumeOf = async (namespace: string) => (await boundVolume(access.api, namespace, 'data-db-0'))?.handle;
 
-async function run(options: object) {
+async function start(options: object) {
   const input = { cluster: 'prod', zone, approval: 'automatic', ...options } as const;
   const handle = await ground.start(workflowType, workflowId(input), input);
   await approveWhenAsked(handle, timeout);
-  return resultOf(handle, timeout);
+  return handle;
 }
+
+const run = async (options: object) => resultOf(await start(options), timeout);
+const waitForOrders = (namespace: string) =>
+  waitFor(`the database in ${namespace}`, () => readOrders(database(namespace)), { timeoutMs: 240_000 });
+
+it('asks before it uses an older snapshot of a volume that works, and a cancel loses nothing', {
+  timeout,
+}, async () => {
+  const namespace = 'stalled';
+  const { claims } = await deployInZone(access, zone, () => deployDatabase(access, { namespace }));
+  const newer = await writeOrders(database(namespace), 150);
+  await access.front.slowSnapshots(3 * 3_600_000);
+  const handle = await start({ snapshotTimeoutSeconds: 3, addCapacity: false });
+
+  const { operatorRequest } = await progressAtRest(
+    handle,
+    'the question',
+    (progress) => progress.operatorRequest !== null,
+    timeout,
+  );
+  expect(operatorRequest).toMatchObject({
+    code: 'snapshot-not-completed',
+    allowed: expect.arrayContaining(['retry', 'skip']),
+  });
+  await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'test' }] });
+
+  expect(await resultOf(handle, timeout)).toMatchObject({ status: 'cancelled' });
+  await access.front.finishSnapshots();
+  expect(await volumeOf(namespace)).toBe(claims[0].handle);
+  expect(await waitForOrders(namespace)).toEqual(newer);
+});
 
 it('keeps every acknowledged row while snapshots are slow and Karpenter can launch nodes in the zone', {
   timeout,
@@ -98,7 +136,7 @@ it('keeps every acknowledged row while snapshots are slow and Karpenter can laun
 it('leaves PVCs their volumes if their pods cannot run elsewhere, so they lose nothing when the zone returns', {
   timeout,
 }, async () => {
-  const namespaces = ['one-group', 'anchored'];
+  const namespaces = ['one-group', 'anchored', 'moved'];
   const deployed = await deployInZone(access, zone, () =>
     Promise.all(namespaces.map((namespace) => deployDatabase(access, { namespace }))),
   );
@@ -119,15 +157,16 @@ it('leaves PVCs their volumes if their pods cannot run elsewhere, so they lose n
   expect(result).toMatchObject({ status: 'partial' });
   expect(JSON.stringify(result)).toMatch(/one-group.*no node group there can launch/);
   expect(JSON.stringify(result)).toMatch(/anchored.*cannot be scheduled in the target zone/);
-  expect(await Promise.all(namespaces.map(volumeOf))).toEqual(deployed.map(({ claims }) => claims[0].handle));
+  const old = deployed.map(({ claims }) => claims[0].handle);
+  expect(await Promise.all(namespaces.map(volumeOf))).toEqual([old[0], old[1], expect.not.stringContaining(old[2])]);
 
   await zoneDown.heal?.(sandbox, { cluster: 'prod', zone });
   await waitForZoneNodes(access, zone, true);
   expect(await run({ end: true })).toMatchObject({ status: 'recovered' });
-  for (const [index, namespace] of namespaces.entries()) {
-    const orders = await waitFor(`the database in ${namespace}`, () => readOrders(database(namespace)), {
-      timeoutMs: 240_000,
-    });
-    expect(orders).toEqual(newer[index]);
-  }
+  // The PVC that moved lost its newest rows, which its old volume still has.
+  const back = { cluster: 'prod', namespace: 'moved', pvc: 'data-db-0', volumeId: old[2], force: true };
+  const handle = await ground.start(rebind.workflowType, rebind.workflowId(back), back);
+  await approveWhenAsked(handle, timeout);
+  expect(await resultOf(handle, timeout)).toEqual({ status: 'recovered', summary: expect.any(String) });
+  expect(await Promise.all(namespaces.map(waitForOrders))).toEqual(newer);
 });
