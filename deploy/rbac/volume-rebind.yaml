@@ -7,7 +7,10 @@ rules:
     resources: [namespaces]
     verbs: [get]
   - apiGroups: [""]
-    resources: [nodes, events]
+    resources: [nodes]
+    verbs: [get, list]
+  - apiGroups: [""]
+    resources: [events]
     verbs: [list]
   # Keeps or recreates the PVC, and replaces its PV.
   - apiGroups: [""]

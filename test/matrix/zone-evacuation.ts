@@ -84,6 +84,9 @@ async function listChanged({ api }: ClusterAccess, { namespace, claim, volumeId 
 /** The first pod cannot be scheduled in another zone. */
 const anchored: Variant['change'] = async (access, [first, ...others]) => {
   await anchorInZone(access, first.namespace, first.name, zone);
+  // The outcome check would wait for that pod in every case.
+  const annotations = { 'rekindle.io/outcome-check': 'ignore' };
+  await access.api.patch(resources.namespaces, { name: first.namespace }, { metadata: { annotations } });
   return {
     ...{ input: { readyTimeoutSeconds: 30 }, end: 'partial' },
     problems: async () => [

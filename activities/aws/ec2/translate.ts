@@ -29,6 +29,7 @@ export const ec2ErrorCodes: Readonly<Record<string, Code>> = {
   VolumeIOPSLimit: 'quota-exceeded',
   ConcurrentCreateVolumeLimitExceeded: 'throttled',
   ConcurrentTagAccess: 'throttled',
+  SnapshotCreationPerVolumeRateExceeded: 'throttled',
   TagLimitExceeded: 'rejected-by-api',
   InsufficientVolumeCapacity: 'no-capacity',
   InsufficientCapacity: 'no-capacity',

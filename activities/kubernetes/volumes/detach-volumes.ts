@@ -22,7 +22,7 @@ import { getEbsVolumeId } from './volume-state.ts';
 
 const concurrency = 10;
 
-/** The caller must keep pods from starting on these PVs. Returns a summary. */
+/** The caller must keep pods from starting on these PVs on those nodes. Returns a summary. */
 export async function detachStrayVolumes(
   port: KubernetesPort,
   { volumes, limitSeconds, recoveryId, workflowId }: DetachStrayVolumesInput,
@@ -38,17 +38,20 @@ export async function detachStrayVolumes(
     let isCreated = false;
     await poll(pace, limitSeconds, 'not-yet', async () => {
       const all = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
-      const [attachment] = all.filter(({ spec }) => spec.source.persistentVolumeName === pvName);
+      const own = all.filter(({ spec }) => spec.source.persistentVolumeName === pvName);
+      const attachment = own.find(({ spec }) => spec.nodeName === nodeName);
       const node = await port.read<Node>(kinds.node, { name: nodeName }, pace.signal());
-      if (attachment !== undefined && getRecoveryId(attachment) === recoveryId) {
+      // It may be from an earlier run that was interrupted.
+      if (attachment !== undefined && getRecoveryId(attachment)) {
         isCreated = true;
         const { attached, attachError } = fieldsOf(attachment.status);
         if (attached || attachError)
-          await port.remove(kinds.attachment, { name }, { uid: attachment.metadata.uid ?? '' });
+          await port.remove(kinds.attachment, attachment.metadata, { uid: attachment.metadata.uid ?? '' });
         return { missing: `${volumeId} is being detached from ${nodeName}` };
       }
       // Kubernetes detaches a volume that has a VolumeAttachment.
-      if (isCreated || attachment !== undefined || node === null) return { done: true };
+      if (isCreated || attachment !== undefined || node === null || own.some(({ status }) => status?.attached))
+        return { done: true };
       if (!isReady(node) || JSON.stringify(fieldsOf(node.status).volumesInUse ?? []).includes(volumeId))
         return { missing: `the kubelet of ${nodeName} has not confirmed that ${volumeId} is unmounted` };
       const metadata = { name, annotations: recoveryAnnotations({ recoveryId, workflowId }) };

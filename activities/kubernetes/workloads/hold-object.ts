@@ -89,11 +89,14 @@ export async function releaseObject(
   const method = holdMethodOf(ref.kind);
   for (let round = 1; ; round++) {
     const object = await port.read(method.kind, ref, pace.signal());
-    // An object with another uid was recreated and never held.
-    if (object === null || (ref.uid !== undefined && object.metadata.uid !== ref.uid)) {
+    const record = object && holdRecordOf(object);
+    // A recreated object is held only if a rollback recreated it as it was saved, with its hold.
+    if (
+      object === null ||
+      (ref.uid !== undefined && object.metadata.uid !== ref.uid && !isHeldBy(record, recoveryId))
+    ) {
       return { restored: false, stillHeldBy: [], state: 'no longer exists' };
     }
-    const record = holdRecordOf(object);
     if (record === null || !isHeldBy(record, recoveryId)) {
       const others = record?.holders ?? [];
       return { restored: others.length === 0, stillHeldBy: others, state: describeHolders(others) ?? 'is not paused' };

@@ -5,6 +5,7 @@
  * 3. Its replacement cannot be scheduled before the PV is replaced, because the zone is fenced and the PV is held.
  */
 
+import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
@@ -70,15 +71,17 @@ export async function stopZonePods(
   const state = await poll(pace, limitSeconds + pollMarginSeconds, 'not-yet', check, pace.now(), pauses);
   // A pod that was force-deleted earlier may still be running. Its volume is then still attached to its node.
   const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
+  const isSilent = (name: string | undefined): boolean => {
+    const node = state.zoneNodes.get(name ?? '');
+    return name !== undefined && (node === undefined || !isReady(node));
+  };
   const doubtful = new Set(
-    attachments.flatMap(({ spec }) => {
-      const node = state.zoneNodes.get(spec.nodeName);
-      return node !== undefined && isReady(node) ? [] : spec.source.persistentVolumeName;
-    }),
+    attachments.flatMap(({ spec }) => (isSilent(spec.nodeName) ? spec.source.persistentVolumeName : [])),
   );
   return pvcs.filter(
     (key) =>
       !doubtful.has(state.getVolume(key)?.metadata.name) &&
+      !isSilent(state.getVolume(key)?.metadata.annotations?.[marks.lastNode]) &&
       state.listUsers(key).every((pod) => hasPodFinished(pod) || (pod.spec.nodeName ?? '') === ''),
   );
 }

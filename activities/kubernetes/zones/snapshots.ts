@@ -105,10 +105,19 @@ export async function snapshotZoneVolumes(
   // By volume ID. EC2 may not list a new snapshot at once.
   const started = new Map<string | null, Ec2Snapshot>();
   const failures = new Map<string, number>();
+  // Snapshots that failed before this call are taken again.
+  let failed: ReadonlySet<string> | undefined;
   let error: string | null = null;
   for (let pause: number = pauses.firstMs; ; pause = Math.min(pauses.longestMs, pause * 1.5)) {
-    for (const snapshot of await region.snapshots(query, pace.signal())) {
-      if (!wanted.has(snapshot.volumeId ?? '') || earlyTag in snapshot.tags !== isEarly) continue;
+    const listed = await region.snapshots(query, pace.signal());
+    failed ??= new Set(listed.flatMap(({ state, snapshotId }) => (state === 'error' ? snapshotId : [])));
+    for (const snapshot of listed) {
+      if (
+        failed.has(snapshot.snapshotId) ||
+        !wanted.has(snapshot.volumeId ?? '') ||
+        earlyTag in snapshot.tags !== isEarly
+      )
+        continue;
       if (started.get(snapshot.volumeId)?.state !== 'completed') started.set(snapshot.volumeId, snapshot);
     }
     const listUnstarted = () =>

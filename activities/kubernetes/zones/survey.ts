@@ -129,10 +129,7 @@ export function summarizeZone(state: ZoneState, objects: SurveyedObjects): ZoneS
 }
 
 function toDefinition(volume: PersistentVolume, { zone }: ZoneState): PersistentVolume {
-  const pv = withoutAnnotations(cleanDefinition(volume), [
-    'kubectl.kubernetes.io/last-applied-configuration',
-    marks.lastNode,
-  ]);
+  const pv = withoutAnnotations(cleanDefinition(volume), ['kubectl.kubernetes.io/last-applied-configuration']);
   return withoutVolumeHold({ ...pv, apiVersion: 'v1', kind: 'PersistentVolume' } as PersistentVolume, zone);
 }
 

@@ -1,7 +1,7 @@
 /** Evacuations that must neither strand a pod nor lose a write, with PostgreSQL and the real scheduler and Karpenter. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { cancelUpdate } from '../../../contracts/recovery/messages.ts';
+import { cancelUpdate, decideUpdate } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
 import { fault as zoneDown } from '../../../sandbox/faults/nodes/zone-down.ts';
@@ -73,13 +73,13 @@ it('asks before it uses an older snapshot of a volume that works, and a cancel l
   await access.front.slowSnapshots(3 * 3_600_000);
   const handle = await start({ snapshotTimeoutSeconds: 3, addCapacity: false });
 
-  const { operatorRequest } = await progressAtRest(
-    handle,
-    'the question',
-    (progress) => progress.operatorRequest !== null,
-    timeout,
-  );
-  expect(operatorRequest).toMatchObject({
+  const question = async (stepId: string) =>
+    (await progressAtRest(handle, stepId, ({ operatorRequest }) => operatorRequest?.stepId === stepId, timeout))
+      .operatorRequest;
+  await question('snapshot-early');
+  expect(await readOrders(database(namespace))).toEqual(newer);
+  await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId: 'snapshot-early', decision: 'skip' }] });
+  expect(await question('snapshot-volumes')).toMatchObject({
     code: 'snapshot-not-completed',
     allowed: expect.arrayContaining(['retry', 'skip']),
   });

@@ -20,7 +20,7 @@ import {
 
 const defaults = {
   snapshotTimeoutSeconds: 180,
-  plannedSnapshotSeconds: 1_800,
+  plannedSnapshotSeconds: 600,
   readyTimeoutSeconds: 600,
   zonalShiftHours: 24,
 } as const;
@@ -228,8 +228,11 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
     zonalShift.kind === 'unread'
       ? [`no zonal shift is cancelled, because none could be read: ${zonalShift.because}`]
       : [];
-  const { leftovers } = survey;
-  const hasLeftovers = leftovers !== undefined && leftovers.held.length + leftovers.attached.length > 0;
+  const down = survey.nodes.filter(({ isReady }) => !isReady).map(({ name }) => name);
+  const { held = [], attached = [] } = survey.leftovers ?? {};
+  const leftovers = { held, attached: attached.filter(({ node }) => !down.includes(node)) };
+  const stuck = attached.flatMap(({ pvName, node }) => (down.includes(node) ? `PV ${pvName} on ${node}` : []));
+  const hasLeftovers = held.length + leftovers.attached.length > 0;
   if (fenced.length === 0 && !cancelsShift && !hasLeftovers) {
     const isKnown = survey.nodes.length > 0 || status.zones.some(({ name }) => name === zone);
     if (!isKnown) return refuseUnknownZone(input, facts);
@@ -239,7 +242,6 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
       message: [`${zone} is not evacuated`, ...unread].join('; '),
     };
   }
-  const down = survey.nodes.filter(({ isReady }) => !isReady).map(({ name }) => name);
   const draft = {
     summary: `End the evacuation of ${zone}, so that pods can be scheduled there again`,
     recoveryPoint: { seconds: 0, basis: 'no data is changed' },
@@ -249,6 +251,9 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
       ...(shifts.some(({ recoveryId }) => recoveryId === null)
         ? ['a zonal shift that Rekindle did not start stays active']
         : []),
+      ...(stuck.length === 0
+        ? []
+        : [`these volumes may stay attached, so run \`end\` again when their nodes are Ready: ${formatNames(stuck)}`]),
       'moved PVCs stay in their new zones; the added nodes and the old EBS volumes are kept',
     ],
     ...(down.length > 0 && { approvalBecause: `the zone may still be impaired: ${formatNames(down)} not Ready` }),

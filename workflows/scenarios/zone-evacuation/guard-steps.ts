@@ -1,6 +1,6 @@
 /** The steps that keep an evacuation from losing writes or stranding a pod (`activities/kubernetes/zones/hold-volumes.ts`). */
 
-import type { HeldPvcsInput } from '../../../activities/kubernetes/zones/contract.ts';
+import type { FreshSnapshots, HeldPvcsInput } from '../../../activities/kubernetes/zones/contract.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
@@ -46,6 +46,12 @@ export function listGuardSteps(
       'PV',
     )}`;
   };
+  const recordEarly = (completed: FreshSnapshots['completed']): void => {
+    for (const move of work.moves) {
+      const early = completed[move.volumeId];
+      if (early !== undefined) stateOf(memory, move).early = early;
+    }
+  };
   const hold: Step = {
     id: 'hold-pvs',
     title: 'Recreate the PVs of reachable pods with a node affinity that keeps new pods off them',
@@ -65,7 +71,10 @@ export function listGuardSteps(
       return `${held.size} of ${plural(work.moves.length, 'PV')} held`;
     },
   };
-  return [...(work.looksHealthy ? [createEarlySnapshotStep(toSnapshotInput(work, context), context)] : []), hold];
+  return [
+    ...(work.looksHealthy ? [createEarlySnapshotStep(toSnapshotInput(work, context), context, recordEarly)] : []),
+    hold,
+  ];
 }
 
 export function createReturnStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
@@ -80,7 +89,12 @@ export function createReturnStep(work: EvacuationPlanData, memory: ZoneStepState
     run: async () => {
       const unready = new Set(work.moves.flatMap((move) => (stateOf(memory, move).isUnready ? move.set : [])));
       const waiting = work.moves.filter(({ set }) => unready.has(set));
-      for (const { set, cause } of (await callInBatches(returnZoneVolumes, work, waiting, context)).flat()) {
+      // Kubernetes has detached the volume of a pod that stopped.
+      const pvcs = waiting.map((move): PlannedMove => {
+        const { lastNode: _node, ...detached } = move;
+        return stateOf(memory, move).isStopped ? detached : move;
+      });
+      for (const { set, cause } of (await callInBatches(returnZoneVolumes, work, pvcs, context)).flat()) {
         for (const state of waiting.flatMap((move) => (move.set === set ? stateOf(memory, move) : []))) {
           Object.assign(state, { isReturned: true, failure: cause });
           delete state.movedAt;

@@ -34,7 +34,7 @@ export const inputSchema = z
     snapshotTimeoutSeconds: whole(0, 7_200)
       .optional()
       .describe(
-        'How long to wait for fresh snapshots that make no progress. 0 takes none. Default: 180, or 1800 in a healthy zone.',
+        'How long to wait for fresh snapshots that make no progress. 0 takes none. Default: 180, or 600 in a healthy zone.',
       ),
     readyTimeoutSeconds: whole(5, 7_200)
       .optional()

@@ -80,6 +80,8 @@ export interface MoveState {
   isUnready?: boolean;
   /** It certainly had no writer when its fresh snapshot began. */
   isStopped?: boolean;
+  /** Taken while its pod still ran. */
+  early?: ZoneSnapshot;
   fresh?: ZoneSnapshot;
   /** The attempt to create its volume; absent before the first. */
   creation?: { attempt: number };

@@ -1,4 +1,4 @@
-import { ApplicationFailure, isCancellation } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { CreateVolumeInput } from '../../../activities/aws/ec2/contract.ts';
 import type { KubernetesDefinition, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type {
@@ -17,8 +17,6 @@ import {
   toLineageTags,
   withLineage,
 } from '../../../contracts/restore-points/lineage-record.ts';
-import { failureDetails } from '../../../errors/advice.ts';
-import type { Code } from '../../../errors/codes.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
@@ -26,7 +24,7 @@ import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
-import { takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
+import { createSnapshotFailure, takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
 import { deleteRecoveryVolume, saveDefinitions } from '../../shared/volumes/proxies.ts';
 import { planVolumeObject, volumeObject } from '../../shared/volumes/volume-object.ts';
 import { planNewVolume } from '../../shared/volumes/volume-request.ts';
@@ -74,6 +72,9 @@ export function toSnapshotInput(
   return { region, recoveryId, workflowId, clusterName, volumes, limitSeconds };
 }
 
+/** All stopped workloads wait for the slowest snapshot, so in an outage an operator then decides whether that is worth it. */
+const maxWaitsInOutage = 5;
+
 function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
   const { moves, snapshotTimeoutSeconds: limitSeconds, guardsPvcs = false } = work;
   return {
@@ -85,7 +86,8 @@ function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepState, con
     skippable: guardsPvcs,
     undo: null,
     run: async () => {
-      const { completed, pending = {}, error } = await takeSnapshots(toSnapshotInput(work, context), context);
+      const maxWaits = work.looksHealthy ? Infinity : maxWaitsInOutage;
+      const { completed, pending = {}, error } = await takeSnapshots(toSnapshotInput(work, context), context, maxWaits);
       for (const move of moves) {
         const fresh = completed[move.volumeId];
         if (fresh !== undefined) stateOf(memory, move).fresh = fresh;
@@ -95,18 +97,14 @@ function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepState, con
       // The plan accepts an older snapshot for a volume that is out of reach, but these volumes can still be read.
       const readable = moves.filter((move) => {
         const { fresh, isStopped } = stateOf(memory, move);
-        return fresh === undefined && (work.looksHealthy || (isStopped && (pending[move.volumeId] ?? 0) > 0));
+        const isReachable = work.looksHealthy || (isStopped && move.lastNode !== undefined);
+        return fresh === undefined && (isReachable || (pending[move.volumeId] ?? 0) > 0);
       });
       if (!guardsPvcs || readable.length === 0) return done;
-      throw ApplicationFailure.create({
-        type: 'snapshot-not-completed' satisfies Code,
-        message: `${done}; no fresh snapshot yet for PVC ${formatNames(readable.map(keyOf))}`,
-        nonRetryable: true,
-        details: failureDetails(
-          {},
-          'Decide `retry` to keep waiting, or `skip` to use the older snapshots of the plan and lose the writes since.',
-        ),
-      });
+      throw createSnapshotFailure(
+        `${done}; no fresh snapshot yet for PVC ${formatNames(readable.map(keyOf))}`,
+        'Decide `retry` to keep waiting, or `skip` to use older snapshots and lose the writes since.',
+      );
     },
   };
 }
@@ -127,11 +125,13 @@ export function listRestorableSets(
   memory: ZoneStepState,
 ): readonly (readonly Restore[])[] {
   return [...groupBy(moves, ({ set }) => set).values()].flatMap((set) => {
-    const usesOld =
-      set.some((move) => stateOf(memory, move).fresh === undefined) && set.every(({ snapshot }) => snapshot !== null);
+    const hasEarly = set.every((move) => stateOf(memory, move).early !== undefined);
+    const getOld = (move: PlannedMove): ZoneSnapshot | null =>
+      hasEarly ? (stateOf(memory, move).early ?? null) : move.snapshot;
+    const usesOld = set.some((move) => stateOf(memory, move).fresh === undefined) && set.every(getOld);
     const restores = set.flatMap((move) => {
       const fresh = usesOld ? undefined : stateOf(memory, move).fresh;
-      const snapshot = fresh ?? move.snapshot;
+      const snapshot = fresh ?? getOld(move);
       return snapshot === null ? [] : { move, snapshot, isFresh: fresh !== undefined };
     });
     return restores.length === set.length ? [restores] : [];

@@ -1,11 +1,13 @@
 /** Snapshots of intact volumes that are about to move. */
 
-import { isCancellation, proxyActivities } from '@temporalio/workflow';
+import { ApplicationFailure, isCancellation, proxyActivities } from '@temporalio/workflow';
 import type {
   FreshSnapshots,
   SnapshotZoneVolumesInput,
   ZoneActivities,
 } from '../../../activities/kubernetes/zones/contract.ts';
+import { failureDetails } from '../../../errors/advice.ts';
+import type { Code } from '../../../errors/codes.ts';
 import { plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { waiting } from '../../engine/retries.ts';
@@ -15,16 +17,17 @@ import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 const graceSeconds = 90;
 
 /**
- * Waits for as long as a pending snapshot makes progress within `limitSeconds`. A failure is part of the result.
+ * Waits for as long as a pending snapshot makes progress within `limitSeconds`, at most `maxWaits` times. A failure is part of the result.
  * Idempotent: a second call waits for the same snapshots.
  */
 export async function takeSnapshots(
   input: SnapshotZoneVolumesInput,
   { report }: Pick<ScenarioContext, 'report'>,
+  maxWaits = Infinity,
 ): Promise<FreshSnapshots> {
   const { snapshotZoneVolumes } = proxyActivities<ZoneActivities>(waiting(input.limitSeconds + graceSeconds));
   let result: FreshSnapshots = { completed: {}, error: null };
-  for (let { volumes } = input; ; ) {
+  for (let [{ volumes }, waits] = [input, 1]; ; waits += 1) {
     const before = result;
     const found = await snapshotZoneVolumes({ ...input, volumes }).catch((cause: unknown): FreshSnapshots => {
       if (isCancellation(cause)) throw cause;
@@ -33,13 +36,21 @@ export async function takeSnapshots(
     result = { ...found, completed: { ...before.completed, ...found.completed }, error: found.error ?? before.error };
     const { pending = {} } = found;
     volumes = volumes.filter(({ volumeId }) => volumeId in pending);
-    if (!volumes.some(({ volumeId }) => (pending[volumeId] ?? 0) > (before.pending?.[volumeId] ?? 0))) return result;
+    if (
+      waits >= maxWaits ||
+      !volumes.some(({ volumeId }) => (pending[volumeId] ?? 0) > (before.pending?.[volumeId] ?? 0))
+    )
+      return result;
     report(`${plural(volumes.length, 'snapshot')} in progress, the slowest at ${Math.min(...Object.values(pending))}%`);
   }
 }
 
 /** The snapshot that follows the stop then copies only the blocks that have changed since. */
-export function createEarlySnapshotStep(input: SnapshotZoneVolumesInput, context: ScenarioContext): Step {
+export function createEarlySnapshotStep(
+  input: SnapshotZoneVolumesInput,
+  context: ScenarioContext,
+  record?: (completed: FreshSnapshots['completed']) => void,
+): Step {
   return {
     id: 'snapshot-early',
     title: 'Take snapshots while the pods still run, to shorten their downtime',
@@ -50,7 +61,19 @@ export function createEarlySnapshotStep(input: SnapshotZoneVolumesInput, context
     undo: null,
     run: async () => {
       const { completed, error } = await takeSnapshots({ ...input, isEarly: true }, context);
-      return `${Object.keys(completed).length} of ${input.volumes.length} completed${error === null ? '' : `; ${error}`}`;
+      record?.(completed);
+      const { length } = Object.keys(completed);
+      const done = `${length} of ${input.volumes.length} completed${error === null ? '' : `; ${error}`}`;
+      if (length === input.volumes.length) return done;
+      throw createSnapshotFailure(
+        done,
+        'The pods still run. Decide `retry` to keep waiting, or `skip` to stop them and take the final snapshots.',
+      );
     },
   };
+}
+
+export function createSnapshotFailure(message: string, advice: string): ApplicationFailure {
+  const type: Code = 'snapshot-not-completed';
+  return ApplicationFailure.create({ type, message, nonRetryable: true, details: failureDetails({}, advice) });
 }

@@ -37,7 +37,7 @@ export function planVolumeObject(old: PersistentVolume, wanted: NewVolume): Volu
       : awsElasticBlockStore.volumeID.startsWith('aws://')
         ? 'in-tree-with-zone'
         : 'in-tree';
-  const { [boundByController]: _bound, ...annotations } = old.metadata.annotations ?? {};
+  const { [boundByController]: _bound, [marks.lastNode]: _node, ...annotations } = old.metadata.annotations ?? {};
   const labels = inZone(old.metadata.labels ?? {}, wanted.zone);
   return {
     name: wanted.name,

@@ -32,6 +32,7 @@ import { volumeObject } from '../../../shared/volumes/volume-object.ts';
 import { directInput } from '../direct-steps.ts';
 import type { RestorePlanData, RestoreStepState } from '../model.ts';
 import { directName } from '../restore-object.ts';
+import { failure } from '../run-restore.ts';
 import type { ClaimVolumesPlanData, NewVolume, Replacement } from './model.ts';
 
 interface Run {
@@ -64,7 +65,7 @@ export function listClaimDataSteps(
     reserveStep(run, claimData),
     ...replacements.map((replacement, index) => replaceClaimStep(run, replacement, index)),
     ...(claimData.startsLast
-      ? [checkStoppedStep(run, claimData), ...objectSteps, ...start]
+      ? [checkStoppedStep(run, claimData), ...objectSteps, checkRevertedStep(run), ...start]
       : [...start, ...objectSteps]),
   ];
 }
@@ -255,6 +256,28 @@ function checkStoppedStep({ work: { cluster }, memory }: Run, { workloads }: Cla
       const reverted = await findRevertedHolds({ cluster, workloads });
       for (const message of reverted) recordRevert(memory, message);
       return reverted.join('; ') || 'all are stopped';
+    },
+  };
+}
+
+/** A workload whose update was rejected would start its later release on the restored data. */
+function checkRevertedStep({ memory }: Run): Step {
+  return {
+    id: 'check-reverted',
+    title: 'Check that no object was rejected',
+    target: 'the restored objects',
+    effect: 'read',
+    expectedSeconds: 0,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      const failed = memory.applied?.failed ?? 0;
+      if (failed === 0) return 'no rejection is known';
+      throw failure(
+        'restore-failed',
+        `${plural(failed, 'object')} could not be restored, so a stopped workload may still have its later release`,
+        'Check the stopped workloads, and revert them by hand if needed. Then decide `skip` to start them.',
+      );
     },
   };
 }

@@ -67,6 +67,30 @@ it('does not mix fresh and old snapshots of one pod', () => {
   expect(listFreshness()).toEqual([true, true]);
 });
 
+it('falls back to the early snapshots of a pod only if each of its PVCs has one', () => {
+  const { work } = plan(createFacts([{ name: 'db', templates: ['data', 'wal'] }]));
+  const memory = scenario.memory(work);
+  const listIds = () =>
+    listRestorableSets(work, memory).flatMap((set) => set.map(({ snapshot }) => snapshot.snapshotId));
+  stateOf(memory, work.moves[0]).early = fresh;
+  expect(listIds()).toEqual(['snap-0', 'snap-1']);
+  stateOf(memory, work.moves[1]).early = fresh;
+  expect(listIds()).toEqual(['snap-f', 'snap-f']);
+});
+
+it('ends an evacuation without waiting for a volume on a node that is still down', () => {
+  const facts = createFacts([]);
+  const nodes = facts.survey.nodes.map((node) => ({ ...node, isFenced: true }));
+  const leftovers = { held: [], attached: [{ pvName: 'pv-1', node: 'a' }] };
+  const { work, draft } = decide(
+    admit({ end: true }),
+    { ...facts, survey: { ...facts.survey, nodes, leftovers } },
+    now,
+  );
+  expect(work.leftovers).toBeUndefined();
+  expect(draft.warnings).toContainEqual(expect.stringContaining('PV pv-1 on a'));
+});
+
 it('reports no loss only for a stopped pod with a fresh snapshot, and names a PVC without a snapshot', () => {
   const { work } = plan(createFacts([{ name: 'a' }, { name: 'b' }, { name: 'c' }], { unsaved: ['data-c-0'] }));
   const memory = scenario.memory(work);
