@@ -44,7 +44,7 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     return refuse('invalid-input', `skipPvcs: no PVC with a volume in ${zone} is named ${formatNames(unknown)}`);
 
   const { zonalShift } = status;
-  // AWS ends an autoshift or a practice run by itself.
+  // AWS can end an autoshift or a practice run at any time.
   const isShifted =
     zonalShift.kind === 'enabled' &&
     zonalShift.shifts.some((shift) => shift.zone === zone && shift.type === 'ZONAL_SHIFT');
