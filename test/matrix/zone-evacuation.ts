@@ -84,9 +84,11 @@ async function listChanged({ api }: ClusterAccess, { namespace, claim, volumeId 
 /** The first pod cannot be scheduled in another zone. */
 const anchored: Variant['change'] = async (access, [first, ...others]) => {
   await anchorInZone(access, first.namespace, first.name, zone);
-  // The outcome check would wait for that pod in every case.
+  // The outcome check would wait for these pods in every case.
   const annotations = { 'rekindle.io/outcome-check': 'ignore' };
-  await access.api.patch(resources.namespaces, { name: first.namespace }, { metadata: { annotations } });
+  const { namespace, name } = first;
+  await access.api.patch(resources.statefulSets, { namespace, name }, { metadata: { annotations } });
+  await access.api.patch(resources.pods, { namespace, name: 'anchor' }, { metadata: { annotations } });
   return {
     ...{ input: { readyTimeoutSeconds: 30 }, end: 'partial' },
     problems: async () => [
