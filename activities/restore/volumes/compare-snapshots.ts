@@ -23,12 +23,13 @@ export async function compareSnapshots(
   const { cluster, asOf, backup } = input;
   const savedClaims = wanted.map((one) => one.saved);
   const targetNames = [deps.awsClusterName?.(cluster) ?? [], cluster].flat();
+  const records = isOwnBackup ? await findSavedRecords(deps, input, savedClaims, savedAt) : [];
+  const replaced = new Map(savedClaims.map((saved, index) => [saved, records?.[index]?.replaced ?? []]));
   // The snapshots of another account or region are out of reach.
   const histories =
     input.isOtherAccount || input.isOffsite
       ? []
-      : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf });
-  const records = isOwnBackup ? await findSavedRecords(deps, input, savedClaims) : [];
+      : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf, replaced });
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
   const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;

@@ -1,7 +1,7 @@
 /** Reads the lineage in a PVC's saved definitions, which outlive its PVs, its volumes and its cluster. */
 
 import pLimit from 'p-limit';
-import { findNewestRecord } from '../../../contracts/restore-points/lineage.ts';
+import { findNewestRecord, listAncestors } from '../../../contracts/restore-points/lineage.ts';
 import { type AbandonedData, readSavedLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -17,6 +17,8 @@ const evacuationFolder = 'kube-system/persistentvolumes.';
 
 export interface SavedRecord {
   readonly abandoned: readonly AbandonedData[];
+  /** The earlier volumes of the PVC, if a recovery has replaced one since the backup. */
+  readonly replaced?: readonly string[];
   /** A save of this PVC exists, but cannot be read. */
   readonly problem?: string | undefined;
 }
@@ -26,6 +28,7 @@ export async function findSavedRecords(
   { regions, sealing, pace }: RestoreDependencies,
   { cluster, lists }: SurveyInput,
   claims: readonly SavedClaim[],
+  backupTime: string | null,
 ): Promise<readonly SavedRecord[] | null> {
   const prefix = clusterDefinitionsPrefix(cluster);
   const objects = await catchFailure(regions.region(lists.region).list(lists.bucket, prefix, pace.signal()));
@@ -51,6 +54,9 @@ export async function findSavedRecords(
       const records = [saved, ...(byPvc.get(path) ?? []).map((pv) => [pv])].map(readSavedLineage);
       return {
         abandoned: findNewestRecord(records.map(({ lineage }) => lineage?.abandoned ?? [])),
+        replaced: records.flatMap(({ lineage }) =>
+          Date.parse(lineage?.recordedAt ?? '') > Date.parse(backupTime ?? '') ? listAncestors(lineage) : [],
+        ),
         problem: problem ?? records.find((one) => one.problem)?.problem,
       };
     }),

@@ -48,6 +48,8 @@ export interface BackupOrigin {
   readonly isTarget: boolean;
   /** Which snapshots still count when there are too many. */
   readonly asOf: string | undefined;
+  /** The volumes that recoveries have replaced since the backup, according to the saved definitions. */
+  readonly replaced: ReadonlyMap<SavedClaim, readonly string[]>;
 }
 
 type Tags = Readonly<Record<string, string>>;
@@ -168,14 +170,15 @@ function findUnrecordedVolume(
 
 /** The records on the saved objects, and on the PVs that the PVC has had in its own cluster. */
 function readObjects(
-  { claim, volume }: SavedClaim,
+  saved: SavedClaim,
   { volumesByClaim }: LiveStorage,
-  { isTarget }: BackupOrigin,
+  { isTarget, replaced }: BackupOrigin,
 ): {
   readonly volumeIds: readonly string[];
   readonly records: readonly (readonly AbandonedData[])[];
   readonly problem: string | undefined;
 } {
+  const { claim, volume } = saved;
   const { namespace, name } = claim.metadata;
   const pvs = isTarget ? (volumesByClaim.get(`${namespace}/${name}`) ?? []) : [];
   const parsed = [...pvs.map((pv) => readLineage([pv])), readLineage([volume, claim])];
@@ -183,7 +186,11 @@ function readObjects(
   const restoredPvs = pvs.filter(
     (pv, index) => lineages[index]?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
   );
-  const ids = [...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId), ...lineages.flatMap(listAncestors)];
+  const ids = [
+    ...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId),
+    ...lineages.flatMap(listAncestors),
+    ...(replaced.get(saved) ?? []),
+  ];
   return {
     volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],
     records: lineages.map((lineage) => lineage?.abandoned ?? []),

@@ -11,7 +11,8 @@ import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { deployLightWorkloads, type LightWorkload, readMark } from '../../../sandbox/seed/light-workloads.ts';
 import { readyPods, whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
 import { snapshotVolume } from '../../../sandbox/seed/workloads.ts';
-import { progressUntil } from '../../worlds/recovery-in-namespace.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
+import { awaitsApproval, progressAtRest, progressUntil } from '../../worlds/recovery-in-namespace.ts';
 import { isHeld, rebindGround } from './rebind-ground.ts';
 
 const ground = rebindGround('rebind-placed');
@@ -57,7 +58,7 @@ function onTwoNodes(namespace: string): V1Deployment {
 }
 
 describe('the new volume', () => {
-  it('has the data of Data Lifecycle Manager where the newer snapshot of AWS Backup is archived, and the plan says so', async () => {
+  it('has the data of Data Lifecycle Manager where the newer snapshot of AWS Backup is archived, after an approval', async () => {
     const { cloud, front, context } = ground.access;
     const [app] = await deployLightWorkloads(ground.access, ground.namespace('policies'), 1);
     if (app === undefined) throw new Error('no workload was made');
@@ -73,7 +74,10 @@ describe('the new volume', () => {
     const archived = await take({ tags: { 'aws:backup:source-resource': source }, storageTier: 'archive' });
     await ground.loseVolume(app.namespace, app.name);
 
-    const { result, report } = await ground.recover({ namespace: app.namespace, pvc: app.name });
+    const run = await ground.start({ namespace: app.namespace, pvc: app.name });
+    await progressAtRest(run, 'the request for approval', awaitsApproval);
+    await approveWhenAsked(run, 120_000);
+    const { result, report } = await ground.ended(run);
 
     expect(report.plan?.summary).toContain(byPolicy);
     const passed = report.plan?.preconditions.find(({ name }) => name === 'no newer snapshot was skipped');

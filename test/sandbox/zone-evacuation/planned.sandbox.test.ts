@@ -1,6 +1,8 @@
 /** Only plans, because an evacuation would move the workloads of every other test. `test/sandbox/faults/` runs one. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/zone-evacuation/contract.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -21,7 +23,10 @@ async function plan(options) {
 }
 
 it('plans to fence the zone before it moves the database', async () => {
-  const result = await plan({});
+  const { api } = await openCluster(sandbox.context);
+  const pod = await api.get(resources.pods, { namespace: 'production', name: 'db-0' });
+  const node = await api.get(resources.nodes, { name: pod.spec.nodeName });
+  const result = await plan({ zone: node.metadata.labels['topology.kubernetes.io/zone'] });
   expect(result).toMatchObject({ status: 'planned' });
   const order = ['fence-zone', 'stop-pods', 'create-volumes', 'move-pvcs'];
   expect(result.plan.steps.map(({ id }) => id).filter((id) => order.includes(id))).toEqual(order);

@@ -22,6 +22,14 @@ it.each(cases.flatMap((one) => (['lose-volume', 'lose-namespace'] as const).map(
   },
 );
 
+it('finds the untagged snapshot of a volume that only the saved definitions name', async () => {
+  const events = [
+    { kind: 'rollback', by: 'volume-rebind', back: 0 },
+    ...[{ kind: 'write' }, { kind: 'snapshot', tool: 'untagged' }, { kind: 'lose-volume' }, { kind: 'lose-namespace' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {
