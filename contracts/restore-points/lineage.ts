@@ -58,6 +58,11 @@ export function recordRestore(
   return { recordedAt: until, restoredFrom: { id, volume, time, backup }, abandoned, pending: [] };
 }
 
+/** A rollback also gives up the later writes on the volume of `chosen`, which may have snapshots that are not known yet. */
+export function withSource(givenUp: readonly string[], chosen: RestorePoint): readonly string[] {
+  return givenUp.length === 0 || chosen.volume === null ? givenUp : [...givenUp, chosen.volume];
+}
+
 /** The volume that a PVC's PV names. */
 export interface CurrentVolume {
   readonly id: string;

@@ -1,4 +1,4 @@
-import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { epoch, recordRestore, withSource } from '../../../contracts/restore-points/lineage.ts';
 import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
@@ -85,7 +85,9 @@ export function withHistory(
   const replaced = bound === undefined ? [] : [getHandle(bound)];
   // A copy or a standby starts a history of its own, and the original keeps its volume.
   const earlier = isInPlace ? history.abandoned : (readLineage([bound]).lineage?.abandoned ?? []);
-  const givenUp = isInPlace ? [...history.newerVolumes, ...replaced, ...(choice.unusedVolumes ?? [])] : replaced;
+  const givenUp = isInPlace
+    ? withSource([...history.newerVolumes, ...replaced, ...(choice.unusedVolumes ?? [])], point)
+    : replaced;
   const lineage = recordRestore(earlier, point, givenUp, new Date(now).toISOString());
   return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && lineage.abandoned.length > 0) };
 }

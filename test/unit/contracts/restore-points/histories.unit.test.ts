@@ -30,6 +30,14 @@ it('finds the untagged snapshot of a volume that only the saved definitions name
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
 });
 
+it('abandons the untagged snapshots of an earlier volume that a rollback returns to', async () => {
+  const events = [
+    ...[{ kind: 'write' }, { kind: 'snapshot', tool: 'untagged' }, { kind: 'lose-volume' }, { kind: 'evacuate' }],
+    ...[{ kind: 'rollback', by: 'volume-rebind', back: 0 }, { kind: 'lose-volume' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {

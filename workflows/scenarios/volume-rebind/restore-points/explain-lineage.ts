@@ -6,6 +6,7 @@ import {
   listAbandonedAt,
   recordRestore,
   timeOf,
+  withSource,
 } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { listPassedOver } from '../../../../contracts/restore-points/select.ts';
@@ -131,7 +132,7 @@ function recordLineage(
     // A later recovery must not undelete a volume that this one has replaced.
     ...(facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId),
   ];
-  return recordRestore(earlier, { ...point, id: chosen?.label ?? point.id }, volumes, until);
+  return recordRestore(earlier, { ...point, id: chosen?.label ?? point.id }, withSource(volumes, point), until);
 }
 
 function describeRound({ own, others, skewMs }: Round): string {
