@@ -49,10 +49,17 @@ export function recordRestore(
 ): Lineage {
   // Abandoned data that the operator names is current again.
   const kept = earlier.filter((entry) => !covers(entry, chosen));
-  const revived = earlier.filter((entry) => covers(entry, chosen)).map(({ volume }) => volume);
-  const added = [...new Set([...revived, ...volumes])]
-    .filter((volume) => !kept.some((entry) => entry.volume === volume && Date.parse(entry.after) <= timeOf(chosen)))
-    .map((volume) => ({ volume, after: chosen.time, until }));
+  const revived = new Map(earlier.flatMap((entry) => (covers(entry, chosen) ? [[entry.volume, entry.until]] : [])));
+  const open = [...new Set([...revived.keys(), ...volumes])].filter(
+    (volume) => !kept.some((entry) => entry.volume === volume && Date.parse(entry.after) <= timeOf(chosen)),
+  );
+  // The rest of that data has been abandoned since the earlier recovery. One entry must date this record, though.
+  const isDated = open.some((volume) => !revived.has(volume));
+  const added = open.map((volume) => ({
+    volume,
+    after: chosen.time,
+    until: (isDated && revived.get(volume)) || until,
+  }));
   const { id, volume, time, backup } = chosen;
   const abandoned = [...kept, ...added].slice(-maxEntries);
   return { recordedAt: until, restoredFrom: { id, volume, time, backup }, abandoned, pending: [] };

@@ -134,6 +134,18 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
     [0, 1],
   ],
   [
+    'two rollbacks went back and forth while DLM snapshotted the first volume',
+    [
+      write,
+      snapshot('dlm'),
+      rollback('namespace-restore', 0),
+      snapshot('dlm'),
+      rollback('volume-rebind', 1),
+      rollback('volume-rebind', 0),
+    ],
+    [0],
+  ],
+  [
     'the standby has data that a rollback discarded',
     [write, snapshot('dlm'), { kind: 'restore-standby' }, rollback('volume-rebind', 1)],
     [0],
