@@ -1,6 +1,7 @@
 /** What a recovery records about the origin of a PVC's data, in an annotation and in EBS tags. Pure. */
+
 import { checkFormat, formats, isUnsupportedFormat } from '../../errors/formats.ts';
-import { fieldsOf } from '../../lib/objects.ts';
+import { fieldsOf, groupBy } from '../../lib/objects.ts';
 import { parseVolumeHandle } from '../ebs-driver.ts';
 import { marks } from '../marks.ts';
 
@@ -147,20 +148,31 @@ export function withLineage<T extends { readonly metadata: object; readonly spec
 const tagPrefix = 'rekindle.io/abandoned/';
 /** EC2 allows 50 tags, and the volume's own tags need room. */
 const maxTags = 10;
+/** Several rollbacks may abandon data of one volume. A tag's value has at most 256 characters, and begins with the last. */
+const entriesPerTag = 5;
 
-/** One tag for each EBS volume, with its last entry. Snapshots that copy the volume's tags carry them on. */
+/** One tag for each EBS volume. Snapshots that copy the volume's tags carry them on. */
 export function toLineageTags(abandoned: readonly AbandonedData[]): Record<string, string> {
   const entries = abandoned.filter(({ volume }) => /^vol-[0-9a-f]{1,32}$/.test(volume)).slice(-maxTags);
-  return Object.fromEntries(entries.map(({ volume, after, until }) => [`${tagPrefix}${volume}`, `${after}/${until}`]));
+  return Object.fromEntries(
+    [...groupBy(entries, ({ volume }) => volume)].map(([volume, own]) => [
+      `${tagPrefix}${volume}`,
+      own
+        .slice(-entriesPerTag)
+        .reverse()
+        .map(({ after, until }) => `${after}/${until}`)
+        .join('/'),
+    ]),
+  );
 }
 
 export function parseLineageTags(tags: Readonly<Record<string, string>>): AbandonedData[] {
   return Object.entries(tags)
     .filter(([key]) => key.startsWith(tagPrefix))
-    .map(([key, value]) => ({
-      volume: key.slice(tagPrefix.length),
-      after: value.split('/')[0],
-      until: value.split('/')[1],
-    }))
+    .flatMap(([key, value]) =>
+      [...value.matchAll(/([^/]+)\/([^/]+)/g)]
+        .reverse()
+        .map(([, after, until]) => ({ volume: key.slice(tagPrefix.length), after, until })),
+    )
     .filter(isAbandonedData);
 }

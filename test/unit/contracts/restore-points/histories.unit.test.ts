@@ -38,6 +38,15 @@ it('abandons the untagged snapshots of an earlier volume that a rollback returns
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
 });
 
+it('knows from tags alone since when a volume has been abandoned, if two recoveries recorded it', async () => {
+  const dlm = { kind: 'snapshot', tool: 'dlm' };
+  const events = [
+    ...[dlm, { kind: 'reinstall' }, dlm, { kind: 'rollback', by: 'namespace-restore', back: 0 }, dlm, dlm],
+    ...[{ kind: 'reinstall' }, { kind: 'rollback', by: 'volume-rebind', back: 2 }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {

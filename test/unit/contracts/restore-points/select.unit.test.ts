@@ -66,9 +66,10 @@ describe('lineage', () => {
   });
 
   it('makes abandoned data current again when it is restored', () => {
-    expect(recordRestore(abandoned, point('old', '09:30'), ['new'], at('12:00')).abandoned).toEqual(
-      ['old', 'new'].map((volume) => ({ volume, after: at('09:30'), until: at('12:00') })),
-    );
+    expect(recordRestore(abandoned, point('old', '09:30'), ['new'], at('12:00')).abandoned).toEqual([
+      { volume: 'old', after: at('09:30'), until: at('10:00') },
+      { volume: 'new', after: at('09:30'), until: at('12:00') },
+    ]);
   });
 
   it('does not abandon the volume of a saved PV that an operator has applied again', () => {
