@@ -64,8 +64,12 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
   if (wanted.isPointInTime) return choosePointInTime(wanted, bound, live);
   const standing =
     current === null || bound === undefined ? null : await judgeBoundVolume(wanted, current, bound, live);
-  if (bound !== undefined && standing !== null && standing !== 'other')
-    return keepOrRollBack(wanted, bound, live, standing);
+  if (bound !== undefined && standing !== null && standing !== 'other') {
+    const kept = await keepOrRollBack(wanted, bound, live, standing);
+    // A copy or a standby lacks the writes that a newer, unusable snapshot may have.
+    const newer = isInPlace || kept.data.source !== 'existing' ? [] : (wanted.history?.doubts ?? []);
+    return newer.length === 0 ? kept : { ...kept, warnings: [...(kept.warnings ?? []), ...newer] };
+  }
   const search = isInPlace ? await findRetainedVolume(claim, saved, live, wanted.history) : noRetained;
   const retained = wantsBackup ? null : search.volume;
   const inBin: BinSearch = isInPlace && !wantsBackup && retained === null ? await findBinnedVolume(wanted, live) : {};

@@ -1,5 +1,6 @@
 /** Whether a live volume holds the data that a backup saved. A PVC's name does not show it: GitOps recreates the name with an empty volume. */
 
+import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { timeOf } from '../../../contracts/restore-points/lineage.ts';
 import { type RestorePoint, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { toEbsCandidate } from '../../../contracts/restore-points/select.ts';
@@ -77,14 +78,16 @@ export class EbsVolumes {
     return this.#call((ec2) => ec2.volumesLike(filters, this.#signal));
   }
 
-  /** The account's snapshots of these volumes, and those that match the filters. Undefined if EC2 does not answer. */
+  /** The account's snapshots that match the filters, and all others of their volumes and of these. Undefined if EC2 does not answer. */
   findSnapshots(volumeIds: readonly string[], filters: VolumeQuery): Promise<readonly Ec2Snapshot[] | undefined> {
-    const queries = [...chunks([...new Set(volumeIds)]).map((ids) => ({ 'volume-id': ids })), filters];
     return this.#call(async (ec2) => {
-      const pages = await Promise.all(
-        queries.map((one) => ec2.snapshots({ owner: 'self', filters: one }, this.#signal)),
-      );
-      return [...new Map(pages.flat().map((snapshot) => [snapshot.snapshotId, snapshot])).values()];
+      const search = (one: VolumeQuery): Promise<readonly Ec2Snapshot[]> =>
+        ec2.snapshots({ owner: 'self', filters: one }, this.#signal);
+      const tagged = await search(filters);
+      const ids = new Set([...volumeIds, ...tagged.flatMap(({ volumeId }) => volumeId ?? [])]);
+      ids.delete(unrelatedVolume);
+      const pages = await Promise.all(chunks([...ids]).map((some) => search({ 'volume-id': some })));
+      return [...new Map([tagged, ...pages].flat().map((snapshot) => [snapshot.snapshotId, snapshot])).values()];
     });
   }
 

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
+import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
@@ -254,7 +255,14 @@ export class ClaimPlan {
     };
   }
 
-  #planUndelete({ claim: path, saved, binned, data, savedVolumeName }: PlannedClaim): BinnedClaimVolume | undefined {
+  #planUndelete({
+    claim: path,
+    saved,
+    binned,
+    data,
+    savedVolumeName,
+    history,
+  }: PlannedClaim): BinnedClaimVolume | undefined {
     if (binned === undefined || saved.volume === undefined) return undefined;
     const [namespace = '', claim = ''] = path.split('/');
     const { volumeId, zone, sizeGiB } = binned;
@@ -262,10 +270,17 @@ export class ClaimPlan {
     const { metadata, spec } = saved.volume;
     const annotations = { ...metadata.annotations, [originalNameAnnotation]: savedVolumeName };
     const attributesClassName = saved.claim.spec.volumeAttributesClassName;
+    // The saved PV does not know the rollbacks since the backup.
+    const abandoned = history?.abandoned ?? [];
+    const lineage =
+      abandoned.length === 0 ? undefined : { recordedAt: binned.deletedAt, restoredFrom: null, abandoned, pending: [] };
     return {
       ...{ volumeId, zone, sizeGiB, namespace, claim, hasPv: this.#live.has(name) },
       ...(attributesClassName && { attributesClassName }),
-      volume: { metadata: { name, annotations, ...(metadata.labels && { labels: metadata.labels }) }, spec },
+      volume: withLineage(
+        { metadata: { name, annotations, ...(metadata.labels && { labels: metadata.labels }) }, spec },
+        lineage,
+      ),
     };
   }
 

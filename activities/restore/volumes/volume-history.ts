@@ -112,10 +112,14 @@ async function readBatch(
     const names = new Set(ofOwn.flatMap(({ tags }) => clustersOf(tags)));
     const isOurs = ({ tags }: { readonly tags: Tags }) => isOfOrigin(clustersOf(tags), names, origin);
     const others = (taggedVolumes.get(path) ?? []).filter(isOurs);
+    const ours = (ofPvc.get(path) ?? []).filter(isOurs);
     const all = new Set([
       ...ofOwn,
       ...others.flatMap(({ volumeId }) => ofVolume.get(volumeId) ?? []),
-      ...(ofPvc.get(path) ?? []).filter(isOurs),
+      ...ours,
+      ...[...new Set(ours.map(({ volumeId }) => volumeId))].flatMap((id) =>
+        id === unrelatedVolume ? [] : (ofVolume.get(id) ?? []),
+      ),
     ]);
     const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
     const recorded = findNewestRecord([...records, ...tagged]);

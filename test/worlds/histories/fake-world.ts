@@ -330,7 +330,7 @@ export class FakeWorld implements World {
       const facts = await assess(admitted, context);
       const verdict = decide(admitted, facts, Date.now());
       const status = { proceed: 'recovered', refuse: JSON.stringify(verdict) }[verdict.kind] ?? verdict.kind;
-      if (verdict.kind !== 'proceed') return { status, approval: '', dataAt: null, verdict };
+      if (verdict.kind !== 'proceed') return { status, approval: verdict.message, dataAt: null, verdict };
       const { approvalBecause: approval = '', recoveryPoint, preconditions } = verdict.draft;
       const unmet = preconditions.filter(({ blocking, met }) => blocking && !met);
       if (unmet.length > 0) return { status: JSON.stringify(unmet), approval, dataAt: null, verdict };

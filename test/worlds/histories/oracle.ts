@@ -20,7 +20,7 @@ export type Event =
 export interface Recovery {
   /** `recovered`, `nothing-to-do`, or the refusal. */
   readonly status: string;
-  /** Why it asked for approval. */
+  /** Why it asked for approval, or the message of a run that changed nothing. */
   readonly approval: string;
   /** The time of the data according to the plan; null if it states none. */
   readonly dataAt: number | null;
@@ -74,8 +74,13 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     expect(recovery.status).toMatch(/^(recovered|nothing-to-do)$/);
     const found = await world.read(cluster);
     expect(wanted.slice(0, found.length), 'discarded writes returned').toEqual(found);
-    const newer = sources.filter((copy) => copy.rows.length > found.length && isPrefix(copy.rows, wanted));
-    const isNamed = newer.length === 0 || newer.some(({ id }) => recovery.approval.includes(id));
+    const isNewer = (copy: Copy) => copy.rows.length > found.length && isPrefix(copy.rows, wanted);
+    const newer = sources.filter(isNewer);
+    // It may name an untagged snapshot instead, if that is at least as new.
+    const untagged = copies.filter(
+      (copy) => isNewer(copy) && newer.every((one) => one.rows.length <= copy.rows.length) && copy.tool === 'untagged',
+    );
+    const isNamed = newer.length === 0 || [...newer, ...untagged].some(({ id }) => recovery.approval.includes(id));
     expect(isNamed, `has [${found}], and passed over ${JSON.stringify(newer)}`).toBe(true);
     const firstLost = wanted[found.length];
     if (firstLost !== undefined && recovery.dataAt !== null)
@@ -149,6 +154,18 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
     'the standby has data that a rollback discarded',
     [write, snapshot('dlm'), { kind: 'restore-standby' }, rollback('volume-rebind', 1)],
     [0],
+  ],
+  [
+    'a rollback was followed by the Recycle Bin and an evacuation',
+    [
+      rollback('volume-rebind', 0),
+      write,
+      snapshot('dlm'),
+      { kind: 'lose-namespace', isBinned: true },
+      { kind: 'evacuate' },
+      rollback('volume-rebind', 0),
+    ],
+    [0, 1],
   ],
   ['an evacuation was rolled back', [write, { kind: 'evacuate' }, rollback('namespace-restore', 0)], [0]],
   [

@@ -10,9 +10,10 @@ import type {
 import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
-import { recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { findNewestRecord, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import {
   type Lineage,
+  parseLineageTags,
   readLineage,
   toLineageTags,
   withLineage,
@@ -240,7 +241,8 @@ export function planVolume(
 
 /** Marks the old volume's later writes as abandoned, so that no later recovery prefers them to the new volume's. */
 function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Restore): Lineage {
-  const earlier = readLineage([move.pv]).lineage?.abandoned ?? [];
+  const tagged = parseLineageTags(move.tags).filter(({ volume }) => volume !== move.volumeId);
+  const earlier = findNewestRecord([readLineage([move.pv]).lineage?.abandoned ?? [], tagged]);
   const point = toRestorePoint(move.volumeId, snapshot);
   return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }

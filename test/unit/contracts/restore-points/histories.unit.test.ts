@@ -47,6 +47,21 @@ it('knows from tags alone since when a volume has been abandoned, if two recover
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
 });
 
+it('finds the untagged snapshot of a deleted volume that has a tagged one', async () => {
+  const events = [
+    ...[{ kind: 'rollback', by: 'volume-rebind', back: 0 }, { kind: 'snapshot', tool: 'dlm' }, { kind: 'write' }],
+    ...[{ kind: 'snapshot', tool: 'untagged' }, { kind: 'lose-namespace' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
+it('names a newer snapshot of doubtful origin if the standby already has the data of the backup', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, [{ kind: 'restore-standby' }, { kind: 'lose-namespace' }, { kind: 'write' }]);
+  const id = await world.snapshot('dlm');
+  expect(await world.survive('restore-standby')).toMatchObject({ approval: expect.stringContaining(id) });
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {
