@@ -70,6 +70,16 @@ export function withSource(givenUp: readonly string[], chosen: RestorePoint): re
   return givenUp.length === 0 || chosen.volume === null ? givenUp : [...givenUp, chosen.volume];
 }
 
+/** The volume that `lineage` was restored from, if the record after a restore from `chosen` would not name it any more. */
+export function listForgotten(
+  lineage: Pick<Lineage, 'restoredFrom'> | undefined,
+  earlier: readonly AbandonedData[],
+  chosen: RestorePoint,
+): readonly string[] {
+  const source = lineage?.restoredFrom?.volume;
+  return !source || source === chosen.volume || earlier.some(({ volume }) => volume === source) ? [] : [source];
+}
+
 /** The volume that a PVC's PV names. */
 export interface CurrentVolume {
   readonly id: string;

@@ -10,7 +10,7 @@ import type {
 import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
-import { findNewestRecord, recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { findNewestRecord, listForgotten, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import {
   type Lineage,
   parseLineageTags,
@@ -242,9 +242,15 @@ export function planVolume(
 /** Marks the old volume's later writes as abandoned, so that no later recovery prefers them to the new volume's. */
 function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Restore): Lineage {
   const tagged = parseLineageTags(move.tags).filter(({ volume }) => volume !== move.volumeId);
-  const earlier = findNewestRecord([readLineage([move.pv]).lineage?.abandoned ?? [], tagged]);
+  const { lineage } = readLineage([move.pv]);
+  const earlier = findNewestRecord([lineage?.abandoned ?? [], tagged]);
   const point = toRestorePoint(move.volumeId, snapshot);
-  return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
+  return recordRestore(
+    earlier,
+    point,
+    [...listForgotten(lineage, earlier, point), move.volumeId],
+    point.time > plannedAt ? point.time : plannedAt,
+  );
 }
 
 /** Each PV with the record that its successor gets. */

@@ -62,6 +62,21 @@ it('names a newer snapshot of doubtful origin if the standby already has the dat
   expect(await world.survive('restore-standby')).toMatchObject({ approval: expect.stringContaining(id) });
 });
 
+it('remembers a volume through two losses, so that a rollback abandons its untagged snapshot', async () => {
+  const [rollback, loss] = [{ kind: 'rollback', by: 'volume-rebind', back: 0 }, { kind: 'lose-volume' }];
+  const events = [
+    ...[
+      rollback,
+      { kind: 'write' },
+      { kind: 'snapshot', tool: 'untagged' },
+      loss,
+      { kind: 'snapshot', tool: 'velero' },
+    ],
+    ...[loss, { ...rollback, back: 1 }, { kind: 'reinstall' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {

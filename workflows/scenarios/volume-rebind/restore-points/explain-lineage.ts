@@ -4,6 +4,7 @@ import {
   epoch,
   isAbandoned,
   listAbandonedAt,
+  listForgotten,
   recordRestore,
   timeOf,
   withSource,
@@ -16,7 +17,7 @@ import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import { freshSnapshotId } from '../ebs/move-zone.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
-import { findCurrentVolume } from '../storage.ts';
+import { findCurrentVolume, readLiveLineage } from '../storage.ts';
 import type { PointChoice } from './choose.ts';
 import type { PvcLineage } from './list.ts';
 import { listIds } from './list.ts';
@@ -127,6 +128,7 @@ function recordLineage(
   const isLost = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
   const volumes = [
     ...newer.map(({ volume }) => volume ?? current ?? 'unknown'),
+    ...listForgotten(readLiveLineage(facts).lineage, earlier, point),
     // A volume that still exists may be snapshotted again.
     ...(current === null || isLost ? [] : [current]),
     // A later recovery must not undelete a volume that this one has replaced.
