@@ -64,7 +64,9 @@ export function readResults(path: string, exitCode: number | null, expected: rea
 /** The text ends with `N passed, M failed`. */
 export function summarize(results: readonly FileResult[]): { text: string; exitCode: number } {
   const sum = (field: 'passed' | 'failed') => results.reduce((total, result) => total + result[field], 0);
-  const failures = results.filter(({ failed }) => failed > 0).map(({ file, cause }) => `FAILED ${file}${cause ? ` > ${cause}` : ''}\n`);
+  const failures = results
+    .filter(({ failed }) => failed > 0)
+    .map(({ file, cause }) => `FAILED ${file}${cause ? ` > ${cause}` : ''}\n`);
   return {
     text: `${failures.join('')}${sum('passed')} passed, ${sum('failed')} failed`,
     exitCode: failures.length === 0 && sum('passed') > 0 ? 0 : 1,
