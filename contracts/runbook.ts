@@ -1,4 +1,3 @@
-import { quote } from '../lib/shell-quote.ts';
 /** A cluster's runbook as it is stored in the artefact bucket. */
 export interface RunbookFiles {
   readonly cluster: string;
@@ -20,10 +19,4 @@ export interface RunbookStatus {
   readonly state: 'current' | 'outdated' | 'altered' | 'missing' | 'unknown';
   /** Its location, or the problem and the fix. */
   readonly detail: string;
-}
-
-/** The command that a result advises. `rekindle run` takes the same arguments, and prints it with its own name. */
-export function formatStartCommand(scenario: string, cluster: string, input?: object): string {
-  const option = input === undefined ? '' : ` --input ${quote(JSON.stringify(input))}`;
-  return `rekindle start ${scenario} --cluster ${quote(cluster)}${option}`;
 }

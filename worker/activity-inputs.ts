@@ -22,6 +22,7 @@ import { notificationInputs } from '../activities/notifications/contract.ts';
 import { offsiteInputs } from '../activities/offsite/contract.ts';
 import { restoreInputs } from '../activities/restore/core/contract.ts';
 import { backupStoreInputs } from '../activities/restore/cross-cluster/contract.ts';
+import { finishInputs } from '../activities/restore/finish/contract.ts';
 import { type InputSchemas, withCheckedInputs } from '../activities/runtime/checked-inputs.ts';
 import { checkpointInputs } from '../activities/storage/checkpoints/contract.ts';
 import { configurationInputs } from '../activities/storage/config-archives/contract.ts';
@@ -62,7 +63,7 @@ export const activityInputs = {
   backups: backupInputs,
   backupStores: backupStoreInputs,
   velero: veleroInputs,
-  restores: restoreInputs,
+  restores: { ...restoreInputs, ...finishInputs },
   runbooks: runbookInputs,
   s3: s3Inputs,
 } as const;

@@ -113,6 +113,7 @@ export function createAllActivities(
     listNodeGroups: createNodeGroupLister(inventory),
   };
   const zonalShifts = createZonalShiftActivities({ clusters: connectZonalShifts(inventory) });
+  const zones = createZoneActivities({ ...nodeGroups, ec2: volumes });
   const systems = {
     inventory: createInventoryActivities({ inventory, inputSchemas, checkpoints: codecKeyFile !== null }),
     checkpoints: createCheckpointActivities({
@@ -132,8 +133,8 @@ export function createAllActivities(
     nodes: createNodeActivities({ clusters, regions: machines }),
     karpenter: createKarpenterActivities({ clusters, regions: machines }),
     autoscaling: createAutoscalingActivities(nodeGroups),
-    zones: createZoneActivities({ ...nodeGroups, ec2: volumes }),
-    losses: createLossActivities({ clusters, regions: volumes, machines, zones: zonalShifts }),
+    zones,
+    losses: createLossActivities({ clusters, regions: volumes, machines, zones: { ...zonalShifts, ...zones } }),
     outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
     offsite: createOffsiteActivities({

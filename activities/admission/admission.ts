@@ -100,6 +100,7 @@ function buildRunSettings(inventory: Inventory, cluster: Cluster, approvalTimeou
     }),
     ...(cluster.snapshotCopies !== undefined && { snapshotCopies: cluster.snapshotCopies }),
     checkedNamespaces: [...new Set(cluster.consistencyChecks.map(({ namespace }) => namespace))].sort(),
+    ...(cluster.requireDataChecks !== undefined && { requireDataChecks: cluster.requireDataChecks }),
   };
 }
 

@@ -69,6 +69,8 @@ export interface LocatedCheck {
 }
 
 export interface LocatedChecks {
+  /** More databases were detected than one run checks. */
+  readonly isTruncated?: true;
   readonly checks: readonly LocatedCheck[];
   /** PVCs that no check covers, with the reason. At most 50. */
   readonly unchecked: readonly { readonly claim: string; readonly why: string }[];

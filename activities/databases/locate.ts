@@ -6,11 +6,12 @@ import { plural } from '../../lib/text.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import { parseSelector, selects } from '../kubernetes/api/label-selector.ts';
 import type { Pod, Service } from '../kubernetes/api/objects.ts';
+import { hasPodFinished } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import { isPodReady } from '../kubernetes/health/pods.ts';
 import type { DatabaseKind } from '../kubernetes/workloads/contract.ts';
 
 import { detectDatabase } from '../kubernetes/workloads/database-detection.ts';
-import { isReady } from '../kubernetes/workloads/workload-status.ts';
 import type { LocateChecksInput, LocatedCheck, LocatedChecks } from './contract.ts';
 
 /** Further databases are listed as unchecked. */
@@ -48,7 +49,7 @@ export function assignChecks(
   recognised: boolean,
 ): LocatedChecks {
   const living = pods
-    .filter(({ metadata, status }) => !metadata.deletionTimestamp && !isFinished(status?.phase))
+    .filter((pod) => !pod.metadata.deletionTimestamp && !hasPodFinished(pod))
     .sort((left, right) => (left.metadata.name < right.metadata.name ? -1 : 1));
   const own = declared.map((check) =>
     check.kind === 'http' || check.kind === 'tcp'
@@ -71,7 +72,7 @@ export function assignChecks(
     ...open.flatMap(({ pod, why }) => pod.claims.map((claim) => ({ claim: `${pod.namespace}/${claim}`, why }))),
     ...listOtherVolumes(checks, living),
   ];
-  return { checks, unchecked: unchecked.slice(0, maxUnchecked) };
+  return { checks, unchecked: unchecked.slice(0, maxUnchecked), ...(found.length > room && { isTruncated: true }) };
 }
 
 /** PVCs that a checked pod mounts and that no check vouches for, such as uploads or dumps next to a database. */
@@ -89,10 +90,6 @@ function listOtherVolumes(checks: readonly LocatedCheck[], pods: readonly Pod[])
     .filter(({ claim }) => !vouched.has(claim));
 }
 
-function isFinished(phase: string | undefined): boolean {
-  return phase === 'Succeeded' || phase === 'Failed';
-}
-
 function describeUnknownWorkload({ metadata }: Pod): string {
   return `pod ${metadata.name} mounts it, but runs no supported database`;
 }
@@ -105,7 +102,7 @@ const placeOf = (pod: Pod) => ({
   namespace: pod.metadata.namespace ?? '',
   pod: pod.metadata.name,
   claims: claimsOf(pod),
-  because: isReady(pod) ? null : `pod ${pod.metadata.name} is not ready yet`,
+  because: isPodReady(pod) ? null : `pod ${pod.metadata.name} is not ready yet`,
 });
 
 /** The check for a detected database, named after its first PVC. A database without a PVC has no data to recover. */
@@ -136,7 +133,7 @@ function locatePodCheck(check: PodCheck, pods: readonly Pod[]): LocatedCheck {
   const selected = pods.filter(
     ({ metadata }) => metadata.namespace === namespace && labels !== null && selects(labels, metadata.labels),
   );
-  const pod = selected.find(isReady) ?? selected[0];
+  const pod = selected.find(isPodReady) ?? selected[0];
   const about = { name, kind, namespace, declared: true, port: null, tolerancePercent: toleranceOf(check) } as const;
   if (pod === undefined) {
     const because =
@@ -175,7 +172,7 @@ function locateServiceCheck(check: ServiceCheck, service: Service | null, pods: 
     ({ metadata }) =>
       metadata.namespace === namespace && selector.every(([key, value]) => metadata.labels?.[key] === value),
   );
-  const pod = behind.find(isReady);
+  const pod = behind.find(isPodReady);
   if (pod === undefined)
     return none(`Service ${check.service} has no ready pod (${plural(behind.length, 'pod')} in total)`);
   const target = wanted.targetPort ?? wanted.port;

@@ -22,11 +22,13 @@ export interface DetachedScript {
   readonly script: string;
   /** Names, numbers and queries; never a credential. */
   readonly args: readonly string[];
+  /** For a script that must not start twice. `mayAttach` tells whether the container still has the record of a start. */
+  readonly once?: { readonly isFirstAttempt: boolean; mayAttach(): Promise<boolean> };
 }
 
 export type DetachedResult =
   | { readonly kind: 'done'; readonly exitCode: number; readonly text: string }
-  | { readonly kind: 'unknown'; readonly why: string };
+  | { readonly kind: 'unknown'; readonly why: string; readonly lacksShell?: true };
 
 /** A short id that is safe in a path. */
 export function createExecutionId(recoveryId: string, ...parts: readonly string[]): string {
@@ -42,22 +44,30 @@ export function createExecutionId(recoveryId: string, ...parts: readonly string[
  */
 export async function runDetached(
   cluster: KubernetesPort,
-  { namespace, pod, container, id, script, args }: DetachedScript,
+  { namespace, pod, container, id, script, args, once }: DetachedScript,
   pace: ActivityRuntime,
   until: number,
 ): Promise<DetachedResult> {
-  const command = ['sh', '-c', runner, 'rekindle-check', id, String(waitSeconds), script, ...args];
   let lost = 0;
   let why = 'the connection closed without an exit status';
-  for (;;) {
+  for (let call = 0; ; call += 1) {
+    const mode = once === undefined ? 'check' : once.isFirstAttempt && call === 0 ? 'first' : 'again';
+    const command = ['sh', '-c', runner, `rekindle-${mode}`, id, String(waitSeconds), script, ...args];
     const left = Math.max(1, Math.ceil((until - pace.now()) / 1000));
     const limitSeconds = Math.min(left, execSeconds);
     try {
+      if (mode === 'again' && !(await once?.mayAttach()))
+        return { kind: 'unknown', why: 'the container was restarted' };
       const outcome = await cluster.exec({ namespace, pod, container, command, limitSeconds, signal: pace.signal() });
       if (outcome.status === 'failure')
-        return { kind: 'unknown', why: `the container has no shell (exit code ${outcome.exitCode})` };
+        return {
+          kind: 'unknown',
+          why: `the container has no shell (exit code ${outcome.exitCode})`,
+          ...(call === 0 && { lacksShell: true }),
+        };
       const answer = outcome.status === 'success' ? parseRunnerOutput(outcome.stdout) : 'silent';
       if (typeof answer === 'object') return answer;
+      if (answer === 'lost' && once !== undefined) return { kind: 'unknown', why: 'it ended without an exit status' };
       if (answer === 'lost') lost += 1;
       if (lost >= maxLostRuns) return { kind: 'unknown', why: 'the check exited twice without a result' };
       why = answer === 'running' ? 'the check is still running' : (outcome.reason ?? 'the output was truncated');

@@ -5,7 +5,7 @@ import { kinds } from '../kubernetes/api/kinds.ts';
 import type { Pod } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import { isLoginFailure } from '../kubernetes/client/credentials.ts';
-import { isReady } from '../kubernetes/workloads/workload-status.ts';
+import { isPodReady } from '../kubernetes/health/pods.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
 import type { ProbeAnswer, ProbeInput } from './contract.ts';
 import { apiAddresses, probePod } from './isolate.ts';
@@ -134,7 +134,7 @@ async function listRestoredPods(
 ): Promise<readonly string[]> {
   const pods = await drill.list<Pod>(kinds.pod, { namespace }, pace.signal());
   return pods
-    .filter((pod) => pod.metadata.name !== probePod && isReady(pod))
+    .filter((pod) => pod.metadata.name !== probePod && isPodReady(pod))
     .map(({ metadata }) => metadata.name)
     .sort()
     .slice(0, maxPods);

@@ -3,6 +3,7 @@
  * (`archive/`), plans (`plan/`, `volumes/`), rewrites objects (`transform/`), creates them (`apply/`) and checks the
  * result (`verify/`).
  */
+
 import { plural } from '../../lib/text.ts';
 import { activityRuntime } from '../runtime/activity-runtime.ts';
 import { applyObjects } from './apply/apply-objects.ts';
@@ -11,6 +12,9 @@ import { putBackReplaced, removeReplaced, saveReplaced } from './apply/replaced.
 import { takeBackCreated } from './apply/rollback.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
 import type { RestoreActivities } from './core/contract.ts';
+import type { FinishActivities } from './finish/contract.ts';
+import { findHookPod, runRestoreHook } from './finish/hooks.ts';
+import { findStalePods, restartStalePod } from './finish/restart-readers.ts';
 
 import { holdWebhooks, releaseWebhooks } from './plan/webhooks.ts';
 import { surveyRestore } from './survey.ts';
@@ -33,7 +37,8 @@ import type { PutModifiersInput } from './core/contract.ts';
 export function createRestoreActivities({
   pace = activityRuntime,
   ...rest
-}: Omit<RestoreDependencies, 'pace'> & Partial<Pick<RestoreDependencies, 'pace'>>): RestoreActivities {
+}: Omit<RestoreDependencies, 'pace'> & Partial<Pick<RestoreDependencies, 'pace'>>): RestoreActivities &
+  FinishActivities {
   const deps: RestoreDependencies = { ...rest, pace };
   const open = ({ cluster }: { readonly cluster: string }) => deps.clusters.cluster(cluster);
   return {
@@ -93,6 +98,11 @@ export function createRestoreActivities({
 
     /** Safe to retry: deletes only objects that this recovery created, by uid and resourceVersion. */
     takeBackCreated: (input) => takeBackCreated(deps, input),
+
+    findHookPod: (input) => findHookPod(deps, input),
+    runRestoreHook: (input) => runRestoreHook(deps, input),
+    findStalePods: (input) => findStalePods(open(input), input.reader, pace.signal()),
+    restartStalePod: (input) => restartStalePod(open(input), input, pace),
   };
 }
 

@@ -13,21 +13,25 @@ import type { PlannedObject, RestoreSurvey, SurveyInput } from './core/contract.
 import { LiveKinds } from './core/live-kinds.ts';
 import { indexSavedObjects, isCustomResource, type SavedObject, summarize } from './core/saved-objects.ts';
 import { storeList } from './core/stored-list.ts';
+import { listSavedHooks, planHooks } from './finish/hooks.ts';
+import { findConfigReaders } from './finish/restart-readers.ts';
 import { listCreateOnlyResources } from './plan/against-live.ts';
 import { listRelevantErrors } from './plan/backup-errors.ts';
 import { findClaimProblems } from './plan/claim-findings.ts';
 import { checkNodePorts } from './plan/created-object.ts';
 import { findMissingCrds } from './plan/definitions.ts';
 import { listExpectations } from './plan/expectations.ts';
+import { findSavedFailures } from './plan/failing-before.ts';
 import { surveyGitOps } from './plan/gitops.ts';
 import { findDependents, findSideEffects, isHeldBack, isHeldBackInCopy, summarizeHeldBack } from './plan/held-back.ts';
 import { changingActions, findEmptyNamespaces, readNamespaceStates } from './plan/namespaces.ts';
+import { getsData, OwnerIndex } from './plan/owner-index.ts';
 import { planObjects } from './plan/plan-objects.ts';
 import { buildExclusionRules, selectObjects } from './plan/select-objects.ts';
 import { findUnreachableWebhooks } from './plan/webhooks.ts';
 import { readModifiers } from './transform/modifiers.ts';
 import { type PrepareContext, wantsStatus } from './transform/prepare-object.ts';
-import { getVeleroSkipReason } from './transform/skipped-objects.ts';
+import { getVeleroSkipReason, onlyHooks } from './transform/skipped-objects.ts';
 import { classifyVolumes, type RestoredVolumes } from './transform/volumes.ts';
 import { findUnusedOptions, type GivenOptions } from './unused-options.ts';
 import {
@@ -39,7 +43,7 @@ import {
   movedVolumes,
 } from './velero/file-volumes.ts';
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
-import { countExpected, findMissingPods, getsData } from './verify/readiness.ts';
+import { countExpected, findMissingPods } from './verify/readiness.ts';
 import { ClaimPlan } from './volumes/plan-claims.ts';
 
 const maxErrors = 20;
@@ -106,11 +110,19 @@ export async function planSaved(
     isOwnBackup: location !== null && !location.startsWith('rekindle-from-'),
   });
   const volumes = claims.listMethods();
-  const { objects: byName, excludedResources: excludedKinds } = await planObjects(selected, {
-    ...{ cluster, live, volumes, saved, holdsBack, includesFinished, options: input },
-    returning: new Set(definitions.map(({ name }) => name)),
-  });
-  const planned = claims.apply(byName);
+  const planSelection = async (restoresPods: boolean) => {
+    const { objects: byName, excludedResources: excludedKinds } = await planObjects(selected, {
+      ...{ cluster, live, volumes, saved, holdsBack, includesFinished, restoresPods, options: input },
+      returning: new Set(definitions.map(({ name }) => name)),
+    });
+    return { planned: claims.apply(byName), excludedKinds };
+  };
+  const withoutPods = await planSelection(false);
+  // Velero adds an init container only to a pod that it creates, before the controller that then adopts the pod.
+  const hasInitHooks = listSavedHooks(saved, new OwnerIndex(saved, withoutPods.planned)).init.some(
+    (one) => one.isCreated,
+  );
+  const { planned, excludedKinds } = hasInitHooks ? await planSelection(true) : withoutPods;
   const ownVolumes = input.ownVolumes || (input.engine === 'auto' && location !== null && claims.conflictsWithVelero());
   const pause = createYielder();
   await pause();
@@ -118,7 +130,7 @@ export async function planSaved(
   assertUploaderSupported(planned, { infos, file: `BackupVolumeInfos of ${input.backup}`, version });
   const { objects, share } = await assignEngines(
     cluster,
-    { ...input, ownVolumes, ...(restoreStatus && { restoreStatus }) },
+    { ...input, ownVolumes, ...(restoreStatus && { restoreStatus }), ...(hasInitHooks && { onlyVelero: onlyHooks }) },
     planned,
     { saved, volumes },
     signal,
@@ -149,8 +161,13 @@ export async function planSaved(
   const { errors: allErrors } = parseResults(results, `BackupResults of ${input.backup}`);
   const errors = listRelevantErrors(allErrors, { listed, saved, selected, namespaces: input.namespaces });
   const heldBack = summarizeHeldBack(objects, findDependents(chosen, allowed, holdsBack));
-  const expectations = await listExpectations(objects, saved);
-  const missingPods = changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations) : undefined;
+  const index = new OwnerIndex(saved, objects);
+  const expectations = await listExpectations(saved, index);
+  const savedAt = Date.parse(backupSummary(backup).startedAt ?? '');
+  const { failingBefore, failingTargets } = await findSavedFailures(saved, index, savedAt);
+  const configReaders = await findConfigReaders(cluster, objects, signal);
+  const missingPods =
+    changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations, failingBefore) : undefined;
   const savedOf = indexSavedObjects(saved, input.namespaceMapping);
   const isCopied = ({ resource, from }: PlannedObject) => copied.includes(from ?? '') && isHeldBack(resource, allowed);
   const sideEffects = await findSideEffects(objects, savedOf, isCopied);
@@ -171,6 +188,10 @@ export async function planSaved(
     }),
     ...(missingPods !== undefined && { missingPods }),
     ...(sideEffects !== undefined && { sideEffects }),
+    ...(failingBefore.length > 0 && { failingBefore }),
+    ...(failingTargets.length > 0 && { failingTargets }),
+    ...(configReaders.length > 0 && { configReaders }),
+    ...(await planHooks(deps, input, listSavedHooks(saved, index))),
     ...(veleroExclusions.length > 0 && { veleroExclusions }),
     ...(createOnlyResources.length > 0 && { createOnlyResources }),
     backup: backupSummary(backup),

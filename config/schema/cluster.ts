@@ -143,6 +143,10 @@ const commonFields = {
     .array(consistencyCheckSchema)
     .default([])
     .describe('Data checks for verification, drills and consistency-check.'),
+  requireDataChecks: z
+    .array(label('the name of a namespace'))
+    .optional()
+    .describe('Namespaces in which every restored PVC needs a data check. Elsewhere, a PVC without one gets a note.'),
   drill: z
     .boolean()
     .default(false)

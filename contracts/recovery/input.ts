@@ -63,6 +63,8 @@ export interface RunSettings {
   readonly snapshotCopies?: { readonly regions: readonly string[]; readonly accounts: readonly string[] };
   /** Namespaces that have consistency checks in the inventory. Absent in runs of earlier releases. */
   readonly checkedNamespaces?: readonly string[];
+  /** Namespaces in which a restored PVC without a data check makes the result `partial`; absent: none. */
+  readonly requireDataChecks?: readonly string[];
   /**
    * The inventory and EKS names of the other clusters. Resources tagged with them belong to those clusters. Absent in
    * runs of earlier releases.

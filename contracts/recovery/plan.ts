@@ -1,4 +1,5 @@
 import type { NothingToDoCode, RefusalCode } from '../../errors/codes.ts';
+import type { NextAction } from './advice.ts';
 
 /** The kind of change that a step makes. `read` changes nothing. */
 export type Effect = 'read' | 'create' | 'change' | 'delete';
@@ -132,5 +133,6 @@ export type Verdict<Work> =
       readonly message: string;
       /** Advice for this state; absent if the code's general advice applies. */
       readonly next?: string;
+      readonly nextActions?: readonly NextAction[];
     }
   | { readonly kind: 'nothing-to-do'; readonly code: NothingToDoCode; readonly message: string };

@@ -18,13 +18,20 @@ const problem = z.object({
   next: text.describe('Advice for the operator.'),
 });
 
+export const remarks = {
+  notes: z.exactOptional(texts).describe('What is imperfect and does not count as a problem.'),
+  nextActions: z
+    .exactOptional(z.array(z.object({ scenario: text, input: z.looseObject({ cluster: text }) })))
+    .describe('The recoveries that the result advises. Each input can be started as it is.'),
+};
+
 const result = z.discriminatedUnion('status', [
-  z.object({ status: z.literal('recovered'), summary: text }),
-  z.object({ status: z.literal('planned'), planHash: text, summary: text }),
-  z.object({ status: z.literal('nothing-to-do'), reason: text, message: text, next: text }),
-  z.object({ status: z.literal('refused'), reason: text, message: text, next: text }),
-  z.object({ status: z.literal('partial'), problems: z.array(problem) }),
-  z.object({ status: z.literal('cancelled'), reason: text, undone: texts, left: texts }),
+  z.object({ status: z.literal('recovered'), summary: text, ...remarks }),
+  z.object({ status: z.literal('planned'), planHash: text, summary: text, ...remarks }),
+  z.object({ status: z.literal('nothing-to-do'), reason: text, message: text, next: text, ...remarks }),
+  z.object({ status: z.literal('refused'), reason: text, message: text, next: text, ...remarks }),
+  z.object({ status: z.literal('partial'), problems: z.array(problem), ...remarks }),
+  z.object({ status: z.literal('cancelled'), reason: text, undone: texts, left: texts, ...remarks }),
 ]);
 
 const consequences = z.array(z.object({ action: text, target: text }));

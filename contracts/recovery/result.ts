@@ -1,5 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import { ownValue } from '../../lib/objects.ts';
+import type { Advice } from './advice.ts';
 import type { Plan } from './plan.ts';
 
 /** A resource that needs attention, with advice. */
@@ -14,7 +15,15 @@ export interface Problem {
  * How a recovery ended. `planned` ends a dry run whose plan is executable. `nothing-to-do` ends a run whose complete
  * assessment found nothing wrong.
  */
-export type RecoveryResult =
+export type RecoveryResult = Remarks & Ending;
+
+/** Both fields are absent when they are empty. */
+export interface Remarks extends Pick<Advice, 'nextActions'> {
+  /** What is imperfect and does not count as a problem, such as a workload that was already failing before the loss. */
+  readonly notes?: readonly string[];
+}
+
+type Ending =
   | { readonly status: 'recovered'; readonly summary: string }
   | { readonly status: 'planned'; readonly planHash: string; readonly summary: string }
   | {
@@ -113,6 +122,9 @@ export interface Evidence {
 
 /** The outcome of a check, without its kind and target. */
 export type Judgement = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
+
+/** What a check returns. Without an outcome no check applies, and its notes say why. */
+export type Finding = Remarks & (Judgement | { readonly outcome?: undefined });
 
 /** The display label of a check's outcome. */
 export const outcomeLabels = { proved: 'passed', disproved: 'failed', unknown: 'inconclusive' } as const;

@@ -23,6 +23,10 @@ rules:
       - serviceaccounts
       - services
     verbs: [create, patch, delete]
+  # Restarts the pods that read a reverted Secret or ConfigMap.
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
   - apiGroups: [apps]
     resources: [controllerrevisions, daemonsets, deployments, replicasets, statefulsets]
     verbs: [create, patch, delete]

@@ -39,6 +39,10 @@ rules:
   - apiGroups: [karpenter.sh]
     resources: [nodeclaims]
     verbs: [list, patch, delete]
+  # Marks a force-deleted pod that has a finalizer as Failed, so that no volume is attached to its node again.
+  - apiGroups: [""]
+    resources: [pods/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

@@ -49,9 +49,10 @@ rules:
   - apiGroups: [batch]
     resources: [cronjobs]
     verbs: [get, list, patch]
+  # Suspends a Job whose pod waits for the volume, and deletes it if a CronJob created it.
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [list]
+    verbs: [get, list, patch, delete]
   - apiGroups: [autoscaling]
     resources: [horizontalpodautoscalers]
     verbs: [get, list, patch]

@@ -18,7 +18,7 @@ export const nodeCodes = {
     'Nothing was changed. The cause is probably shared by all nodes: check the API server and its network path to the nodes.',
   ),
   'nodes-partitioned': refusal(
-    'Nothing was terminated. EC2 reports the instances as healthy, and their pods may still be running. Fix the network or the kubelet.',
+    'Nothing was terminated. EC2 reports the instances as healthy, and their pods may still be running. Fix the network. To replace one of these nodes regardless, name it in `drainNodes`.',
   ),
   'nodes-settling': refusal(
     'Kubernetes and EC2 do not agree yet, and nothing was changed. Follow the advice in the message for each node, then re-run.',

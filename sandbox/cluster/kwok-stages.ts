@@ -10,6 +10,8 @@ export const kubeletLabel = { name: 'sandbox.rekindle.io/kubelet', value: 'kwok'
 export const databaseAnnotation = 'sandbox.rekindle.io/database';
 /** Ready so many seconds after its volumes were attached; such a pod, too, is played by the sandbox's own kubelet. */
 export const startupSecondsAnnotation = 'sandbox.rekindle.io/startup-seconds';
+/** Next to the startup annotation: the container is in CrashLoopBackOff, on any node. */
+export const crashesAnnotation = 'sandbox.rekindle.io/crashes';
 /** Its container is really run, as a process, by the sandbox's own kubelet. */
 export const processAnnotation = 'sandbox.rekindle.io/process';
 /** No kubelet acts on a pod with this annotation. The fault `kubelet-blind` sets it at admission. */

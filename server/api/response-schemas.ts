@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { remarks } from '../../contracts/recovery/report-schema.ts';
 import { unreadableCauses } from '../../contracts/recovery/unreadable.ts';
 import { ignoreReasons } from '../alerts/signal.ts';
 
@@ -35,6 +36,7 @@ export const controlResponse = z.object({
 const result = z
   .looseObject({
     status: z.enum(['recovered', 'planned', 'nothing-to-do', 'refused', 'partial', 'cancelled']),
+    ...remarks,
   })
   .nullable()
   .describe('The result. Null while the recovery is running, or if the run failed unexpectedly.');

@@ -11,7 +11,7 @@ import { operations } from '../api/routes/operations.ts';
 import { buildAuditEntries, runOperation } from '../api/serve-operation.ts';
 import type { AuditEntry } from '../auth/audit-log.ts';
 import { requireRole } from '../auth/authorize.ts';
-import { type Caller, canViewCluster } from '../auth/caller.ts';
+import { type Caller, canViewCluster, hasRole } from '../auth/caller.ts';
 import type { BrowserSession } from '../auth/sessions.ts';
 import type { ClusterMonitor } from './cluster-monitor.ts';
 import { clusterReports } from './cluster-reports.ts';
@@ -22,7 +22,7 @@ import { showOverview } from './pages/overview.ts';
 import { showReadiness } from './pages/readiness.ts';
 import { hasCommentField, recoveryPage } from './pages/recovery.ts';
 import { showRestorePoints } from './pages/restore-points.ts';
-import { confirmStartForm, formPage, startPage } from './pages/start.ts';
+import { confirmStartForm, formPage, nextActionForms, startPage } from './pages/start.ts';
 
 interface ConsoleRequest {
   readonly parts: ServerParts;
@@ -70,7 +70,9 @@ export const routes: readonly ConsoleRoute[] = [
     const { progress, status, trouble } = await parts.api.historyLooks.at(workflowId);
     if (progress === null) throw new RekindleError('unavailable', trouble ?? 'no worker is responding');
     const after =
-      progress.result?.status === 'planned' ? renderStartAfterDryRun(request, session, csrf, parts, progress) : '';
+      progress.result?.status === 'planned'
+        ? renderStartAfterDryRun(request, session, csrf, parts, progress)
+        : renderNextActions({ parts, session, csrf, caller }, progress);
     const shown = {
       progress,
       status,
@@ -128,15 +130,16 @@ export const routes: readonly ConsoleRoute[] = [
     async handle(asked) {
       const { parts, request, session, form } = asked;
       const { slug, schema } = getScenario(request);
-      const kept = parts.sessions.unseal(session, form.get('kept')) as DryRunInput | null;
-      if (form.has('kept') && kept?.slug !== slug)
+      const sealed = form.get('kept') ?? form.get('advised');
+      const kept = parts.sessions.unseal(session, sealed) as DryRunInput | null;
+      if (sealed !== null && kept?.slug !== slug)
         throw new RekindleError('form-foreign', 'this page belongs to another session');
       const input = kept?.input ?? {
         ...parseFormInput(listFormFields(schema, Object.keys(parts.api.inventory.clusters)), form),
         // A form can ask for an approval, but cannot waive one.
         ...(form.get('input.approval') === 'required' && { approval: 'required' }),
       };
-      const dryRun = kept === null;
+      const dryRun = !form.has('kept');
       const key = form.get('key') ?? '';
       const { workflowId = '' } = await callOperation(asked, `start-${slug}`, { body: { ...input, dryRun }, key });
       const then = dryRun ? `?then=${parts.sessions.seal(session, { slug, input } satisfies DryRunInput)}` : '';
@@ -182,6 +185,18 @@ function renderStartAfterDryRun(
     key: `console-${runId}`,
     kept: sessions.seal(session, { slug: kept.slug, input } satisfies DryRunInput),
   });
+}
+
+function renderNextActions(
+  { parts, session, csrf, caller }: Pick<ConsoleRequest, 'parts' | 'session' | 'csrf' | 'caller'>,
+  { workflowId, result }: Progress,
+): Shown {
+  if (result?.nextActions === undefined || !hasRole(caller, 'operator', subjectOf(workflowId, 'own'))) return '';
+  const actions = result.nextActions.map((action) => {
+    const advised = parts.sessions.seal(session, { slug: action.scenario, input: action.input } satisfies DryRunInput);
+    return { action, key: randomUUID(), advised };
+  });
+  return nextActionForms(actions, csrf);
 }
 
 interface CallOptions {

@@ -61,6 +61,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     findImpairedZones: [{ situation: 'volume-deleted' }],
     planRecovery: [{ situation: 'volume-deleted' }],
     previewLayer: [{ situation: 'each-layer' }],
+    findFailingWorkloads: [{ situation: 'volume-deleted' }],
     findLosses: [{ situation: 'volume-deleted' }],
     checkOutcome: [{ situation: 'volume-deleted' }],
   },

@@ -18,6 +18,7 @@ import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { badRelease } from './situations/bad-release.ts';
 import { restoredDirectly } from './situations/direct-restore.ts';
 import { fileSituations } from './situations/file-restore.ts';
+import { revertedSecret, withHooks } from './situations/finished-restores.ts';
 import { underGitOps } from './situations/gitops-restore.ts';
 import { kastenEntries, kastenSituations } from './situations/kasten-restore.ts';
 import { inRecycleBin } from './situations/recycle-bin.ts';
@@ -174,6 +175,8 @@ const situations = {
   }),
   'retained-volume': retainedVolume,
   'bad-release': badRelease,
+  hooks: withHooks,
+  'reverted-secret': revertedSecret,
   'binned-volume': inRecycleBin('EBS_VOLUME'),
   'binned-snapshot': inRecycleBin('EBS_SNAPSHOT'),
   gitops: underGitOps(),
@@ -223,6 +226,10 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     releaseWebhooks: gone,
     removeResourceModifiers: byVelero,
     waitRestoredReady: gone,
+    findHookPod: [{ situation: 'hooks', points: ['effect'] }],
+    runRestoreHook: [{ situation: 'hooks' }],
+    findStalePods: [{ situation: 'reverted-secret', points: ['effect'] }],
+    restartStalePod: [{ situation: 'reverted-secret', writes: ['POST .*/eviction'] }],
     applyObjects: [{ situation: 'directly', writes: eachWave }],
     reserveVolumes: [{ situation: 'retained-volume', writes: ['PATCH .*/persistentvolumes/'] }],
     findRevertedHolds: [{ situation: 'bad-release', points: ['effect'] }],

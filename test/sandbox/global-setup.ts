@@ -2,6 +2,8 @@ import type { TestProject } from 'vitest/node';
 import { standingTestSandbox } from '../../sandbox/environment.ts';
 import type { UpOptions } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
+import { openPort } from '../worlds/restores/restore-world.ts';
+import { seedUntidyCluster } from '../worlds/untidy.ts';
 
 declare module 'vitest' {
   export interface ProvidedContext {
@@ -19,6 +21,8 @@ export async function shareSandbox(project: TestProject, options: UpOptions): Pr
   const { sandbox, remove } = temporarySandbox('sandbox', report, standingTestSandbox());
   try {
     await sandbox.up(options);
+    if (process.env.REKINDLE_TEST_TIER === 'integration')
+      await seedUntidyCluster(openPort(sandbox), { hasVelero: options.extras !== undefined });
   } catch (error) {
     await remove();
     throw error;

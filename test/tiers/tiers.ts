@@ -36,6 +36,7 @@ export const tierPrefixes = {
     'test/sandbox/matrix/upgraded.',
     'test/sandbox/namespace-restore/earlier-data.',
     'test/sandbox/namespace-restore/restored.',
+    'test/sandbox/namespace-restore/untidy.',
     'test/sandbox/node-replacement/pods.',
     'test/sandbox/volume-rebind/go-back.',
   ],

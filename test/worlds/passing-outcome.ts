@@ -4,3 +4,7 @@ import type { Outcome } from '../../activities/kubernetes/outcome/contract.ts';
 export async function checkOutcome(): Promise<Outcome> {
   return { problems: [], problemCount: 0, ignored: [], checked: { workloads: 1, pods: 1, pvcs: 1, services: 0 } };
 }
+
+export async function findFailingWorkloads() {
+  return [];
+}

@@ -4,6 +4,7 @@ import type { AwsAccess } from '../../activities/aws/core/port.ts';
 import { awsEc2Regions } from '../../activities/aws/ec2/client.ts';
 import { connectEks, listTaggedGroups } from '../../activities/aws/eks/client.ts';
 import type { Kind } from '../../activities/kubernetes/api/kinds.ts';
+import { instanceIdOf, type Node, nodeKinds } from '../../activities/kubernetes/api/node-objects.ts';
 import type { KubernetesObject, KubernetesPort, ListSelection } from '../../activities/kubernetes/api/port.ts';
 import {
   type ClusterAddress,
@@ -12,7 +13,6 @@ import {
   kubeconfigContexts,
 } from '../../activities/kubernetes/client/client.ts';
 import type { EksAddress } from '../../activities/kubernetes/client/eks-login.ts';
-import { instanceIdOf, type Node, nodeKinds } from '../../activities/kubernetes/nodes/node-objects.ts';
 import type { StorageLocationObject } from '../../activities/velero/api/objects.ts';
 import { veleroKinds } from '../../activities/velero/api/objects.ts';
 import type { InventoryFile } from '../../config/schema.ts';

@@ -1,9 +1,12 @@
 import { isCancellation } from '@temporalio/workflow';
+import type { FailingObject } from '../../activities/kubernetes/health/contract.ts';
 import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
+import type { Advice } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { PlanDraft } from '../../contracts/recovery/plan.ts';
 import type { Code } from '../../errors/codes.ts';
+import { formatList } from '../../lib/text.ts';
 import { buildScenarioPlan, type Planned } from './build-plan.ts';
 import { failureFacts } from './failure.ts';
 import { callPlanner } from './planner.ts';
@@ -20,7 +23,7 @@ export interface PlanRequest<Input extends RecoveryInput, Facts> {
 
 /** Everything that the workflow needs from one assessment. JSON only. */
 export type PlanOutcome<Facts, Work> = { readonly outcomeScope?: OutcomeScope | null | undefined } & (
-  | { readonly kind: 'refuse'; readonly code: Code; readonly message: string; readonly next?: string }
+  | ({ readonly kind: 'refuse'; readonly code: Code; readonly message: string } & Partial<Advice>)
   | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
   | (Planned & {
       readonly kind: 'proceed';
@@ -63,7 +66,11 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
   const outcomeScope = scenario.outcomeScope?.(admitted.input, facts, verdict.kind === 'proceed' ? verdict.work : null);
   if (verdict.kind === 'nothing-to-do') return { ...verdict, outcomeScope };
   const { kind, work, reason } = verdict;
-  const draft = lostRunUnknown ? requireApprovalForUnknownRun(verdict.draft) : verdict.draft;
+  const warned = {
+    ...verdict.draft,
+    warnings: [...verdict.draft.warnings, ...warnOfFailing(outcomeScope?.failingBefore)],
+  };
+  const draft = lostRunUnknown ? requireApprovalForUnknownRun(warned) : warned;
   return {
     ...buildScenarioPlan(scenario, { work, draft, reason }, { ...admitted, facts }, context),
     ...{ kind, work, reason, outcomeScope, approvalBecause: draft.approvalBecause },
@@ -77,4 +84,10 @@ function requireApprovalForUnknownRun(draft: PlanDraft): PlanDraft {
     "the checkpoints in the artefact bucket could not be read: confirm that no earlier run for this target was lost with Temporal's store. While the bucket is unreachable, definitions are saved in the workflow history instead";
   const approvalBecause = draft.approvalBecause === undefined ? doubt : `${draft.approvalBecause}; ${doubt}`;
   return { ...draft, approvalBecause };
+}
+
+function warnOfFailing(failing: readonly FailingObject[] = []): string[] {
+  if (failing.length === 0) return [];
+  const names = formatList(failing.map(({ target, cause }) => `${target} (${cause})`));
+  return [`Already failing before the loss, so the result does not depend on them: ${names}`];
 }

@@ -11,7 +11,7 @@ import type {
   StepState,
   TimelineEntry,
 } from '../../contracts/recovery/progress.ts';
-import type { Evidence, Problem, RecoveryResult } from '../../contracts/recovery/result.ts';
+import type { Evidence, Problem, RecoveryResult, Remarks } from '../../contracts/recovery/result.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
 
 /**
@@ -62,6 +62,8 @@ export interface JournalState {
   savedElsewhere?: readonly string[];
   /** After a takeover: the recovery id on the changed resources. */
   effectsOf?: string;
+  /** Added to the result. */
+  remarks?: Remarks;
 }
 
 /** A large recovery logs waves, not nodes, so this limit should never be reached. */

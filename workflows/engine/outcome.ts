@@ -1,14 +1,18 @@
 import { isCancellation, patched, proxyActivities, workflowInfo } from '@temporalio/workflow';
 import type { Outcome, OutcomeActivities } from '../../activities/kubernetes/outcome/contract.ts';
+import { mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Evidence } from '../../contracts/recovery/result.ts';
 import { failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
+import { proxyReads } from './reads.ts';
 import type { RecoveryRun } from './recovery-run.ts';
-import { waiting } from './retries.ts';
+import { reading, waiting } from './retries.ts';
 import { problemsOf } from './verify.ts';
 
 /** A minute more than the longest wait of the activity. */
 const { checkOutcome } = proxyActivities<OutcomeActivities>(waiting(360));
+
+export const { findFailingWorkloads } = proxyReads<OutcomeActivities>(reading);
 
 /** The memo of a child recovery whose parent checks the outcome after all its children have finished. */
 export const parentChecksOutcome = { parentChecksOutcome: true } as const;
@@ -46,6 +50,7 @@ export async function verifyOutcome(run: RecoveryRun, state: 'after-change' | 'u
   try {
     const outcome = await checkOutcome({ cluster, region: settings.region, scope, startedAt, wait });
     for (const line of outcome.ignored) journal.note(`Not counted as a problem: ${line}`);
+    run.remark({ notes: outcome.ignored, ...mergeNextActions(outcome.problems) });
     journal.note(describeOutcome(outcome));
     evidence = listEvidence(outcome).filter((one) => !isReported(one, failed));
   } catch (error) {

@@ -1,4 +1,5 @@
 import { isCancellation } from '@temporalio/workflow';
+import { mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan, PlanDraft } from '../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
@@ -109,7 +110,10 @@ export async function endWithoutPlan(
   run: RecoveryRun,
 ): Promise<RecoveryResult> {
   const { code, message } = outcome;
-  if (outcome.kind === 'refuse') return run.ending(code, message, outcome.next);
+  if (outcome.kind === 'refuse') {
+    run.remark(mergeNextActions([outcome]));
+    return run.ending(code, message, outcome.next);
+  }
   await verifyOutcome(run, 'unchanged');
   const { problems } = run.journal.state;
   if (problems.length === 0) return run.ending(code, message);

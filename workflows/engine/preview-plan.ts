@@ -1,4 +1,5 @@
 import { isCancellation } from '@temporalio/workflow';
+import { type Advice, mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan, PlanDraft, UnplannedStep } from '../../contracts/recovery/plan.ts';
 import { listConsequences, type PlanConsequences } from '../../contracts/recovery/plan-summary.ts';
@@ -13,11 +14,10 @@ import type { Scenario, ScenarioContext } from './scenario.ts';
 export type PlanPreview =
   | { readonly kind: 'planned'; readonly plan: Omit<Plan, 'steps'>; readonly consequences?: PlanConsequences }
   | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
-  | { readonly kind: 'refused'; readonly code: Code; readonly message: string; readonly next: string };
+  | ({ readonly kind: 'refused'; readonly code: Code; readonly message: string } & Advice);
 
 /**
- * Assesses and plans a scenario inside another workflow, without changing anything. A plan that is only allowed with
- * approval, such as one for many dead nodes, says so in `approvalBecause`.
+ * Assesses and plans a scenario inside another workflow, without changing anything.
  */
 export function previewPlan<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
@@ -42,11 +42,7 @@ export async function previewWithFacts<Input extends RecoveryInput, Facts, Work,
     const own = { ...context, settings: admitted.settings };
     const facts = await scenario.assess(admitted, own);
     look(facts);
-    const found = previewFromFacts(scenario, admitted, facts, own);
-    if (found.kind !== 'refused' || found.code !== 'precondition-unmet') return found;
-    const approved = { ...admitted, input: { ...admitted.input, approval: 'required' as const } };
-    const asked = previewFromFacts(scenario, approved, facts, own);
-    return asked.kind === 'planned' ? { ...asked, plan: { approvalBecause: found.message, ...asked.plan } } : found;
+    return previewFromFacts(scenario, admitted, facts, own);
   } catch (error) {
     const { ends, code, message, next } = failureFacts(error);
     if (isCancellation(error) || !ends) throw error;
@@ -61,8 +57,9 @@ function previewFromFacts<Input extends RecoveryInput, Facts, Work, Memory>(
   context: ScenarioContext,
 ): PlanPreview {
   const verdict = scenario.decide(admitted, facts, Date.now());
-  if (verdict.kind !== 'proceed')
-    return toEndedPreview(verdict.code, verdict.message, 'next' in verdict ? verdict.next : undefined);
+  if (verdict.kind === 'nothing-to-do') return toEndedPreview(verdict.code, verdict.message);
+  if (verdict.kind === 'refuse')
+    return { ...toEndedPreview(verdict.code, verdict.message, verdict.next), ...mergeNextActions([verdict]) };
   const { plan: whole, unmet } = buildScenarioPlan(scenario, verdict, { input: admitted.input, facts }, context);
   if (unmet !== null) return toEndedPreview('precondition-unmet', unmet.message, unmet.next);
   const { steps: _steps, ...plan } = whole;

@@ -1,5 +1,6 @@
 import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
 import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
+import { mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import type { Acted } from '../../contracts/recovery/messages.ts';
@@ -8,7 +9,7 @@ import { type Progress, type Standstill, toChildProgress } from '../../contracts
 import type { FourEyes } from '../../contracts/recovery/questions.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { type PartResult, partReport } from '../../contracts/recovery/report.ts';
-import type { RecoveryResult } from '../../contracts/recovery/result.ts';
+import type { RecoveryResult, Remarks } from '../../contracts/recovery/result.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { duration } from '../../lib/text.ts';
 import { createBucketOutage } from './bucket-outage.ts';
@@ -31,6 +32,7 @@ import {
   setCurrentCluster,
 } from './journal.ts';
 import { Listing } from './listing.ts';
+import { findMigration } from './migration/migration.ts';
 import { type AnnouncementContext, Announcements } from './notifications/announcements.ts';
 import { renderDetails } from './render/details.ts';
 import type { ReportAddition, ScenarioContext } from './scenario.ts';
@@ -39,6 +41,8 @@ import { ActorAuthenticator, proofOf } from './steering/authenticate-actor.ts';
 import { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
 import { problemsOf } from './verify.ts';
+
+const maxNotes = 100;
 
 /** One running recovery: its journal, gate and cancellation scope, and the views of them that clients query. */
 export class RecoveryRun {
@@ -153,6 +157,15 @@ export class RecoveryRun {
     const status = entryOf(code).kind === 'nothing-to-do' ? 'nothing-to-do' : 'refused';
     this.journal.note(`${status === 'refused' ? 'Refused' : 'Nothing to do'}: ${code}: ${message}`);
     return { status, reason: code, message, next };
+  }
+
+  /** Adds notes and advised recoveries to the result. A run that an earlier release finished keeps the result that it had. */
+  remark(added: Remarks): void {
+    if (findMigration() !== null) return;
+    const { state } = this.journal;
+    const { remarks = {} } = state;
+    const notes = [...new Set([...(remarks.notes ?? []), ...(added.notes ?? [])])].slice(0, maxNotes);
+    state.remarks = { ...(notes.length > 0 && { notes }), ...mergeNextActions([remarks, added]) };
   }
 
   /** The result of a run that a step ended, after the rollback. */

@@ -143,7 +143,9 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   run.journal.enter('verifying');
   await run.gate.pass();
   setActivitySummary('Verify');
-  const evidence = await verifyAll(scenario.verify(work, memory, run.context(admitted.settings)), run.gate);
+  const checks = scenario.verify(work, memory, run.context(admitted.settings));
+  const { evidence, ...remarks } = await verifyAll(checks, run.gate);
+  run.remark(remarks);
   run.journal.state.evidence.push(...evidence);
   const { evidence: allEvidence, problems, plan } = run.journal.state;
   problems.push(...problemsOf(evidence));
@@ -226,7 +228,7 @@ async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryRes
 
 /** Releases the scopes, saves the report, and lets every handler finish. A report that cannot be saved stays readable in the history. */
 async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome: R): Promise<R> {
-  const result = withSavedLocations(outcome, run.journal.state);
+  const result = withSavedLocations(outcome && { ...outcome, ...run.journal.state.remarks }, run.journal.state);
   run.journal.state.result = result;
   run.journal.enter('reporting');
   run.announcements.ended(result);

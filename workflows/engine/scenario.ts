@@ -6,7 +6,7 @@ import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recov
 import type { Plan, PlanStep, RecoveryPoint, Verdict } from '../../contracts/recovery/plan.ts';
 import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
-import type { Claim, Evidence } from '../../contracts/recovery/result.ts';
+import type { Claim, Evidence, Finding } from '../../contracts/recovery/result.ts';
 import type { Code, RefusalCode } from '../../errors/codes.ts';
 import { type BucketOutage, noBucketOutage } from './bucket-outage.ts';
 
@@ -87,7 +87,13 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
 export interface Check {
   readonly claim: Claim;
   readonly target: string;
-  run(): Promise<Evidence>;
+  run(): Promise<Finding & Pick<Evidence, 'claim' | 'target' | 'source'>>;
+}
+
+/** Adds notes to the result without checking anything. */
+export function listNoteChecks(notes: readonly string[] = []): Check[] {
+  const about = { claim: 'restored', target: '', source: 'none' } as const;
+  return notes.length === 0 ? [] : [{ ...about, run: async () => ({ ...about, notes }) }];
 }
 
 /**

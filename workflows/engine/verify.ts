@@ -1,12 +1,17 @@
 import { isCancellation, patched } from '@temporalio/workflow';
-import type { Evidence, Problem } from '../../contracts/recovery/result.ts';
+import { mergeNextActions } from '../../contracts/recovery/advice.ts';
+import type { Evidence, Problem, Remarks } from '../../contracts/recovery/result.ts';
 import { failureFacts } from './failure.ts';
 import type { Check } from './scenario.ts';
 import type { Gate } from './steering/gate.ts';
 
+export interface Verification extends Remarks {
+  readonly evidence: readonly Evidence[];
+}
+
 interface Outcome {
   readonly check: Check;
-  readonly evidence: Evidence;
+  readonly found: Awaited<ReturnType<Check['run']>>;
   /** The error, if the check could not run because the worker's login needs an operator. */
   readonly loginFailure?: unknown;
 }
@@ -15,7 +20,7 @@ interface Outcome {
  * Runs all checks concurrently. A check that throws is `unknown`. With a gate, a failed login waits for an operator:
  * `retry` repeats the affected checks, and `skip` leaves them `unknown`.
  */
-export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<readonly Evidence[]> {
+export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<Verification> {
   let outcomes = await Promise.all(checks.map(verifyOne));
   while (gate !== undefined) {
     const failure = outcomes.find(({ loginFailure }) => loginFailure !== undefined)?.loginFailure;
@@ -24,19 +29,24 @@ export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<
     await gate.pass();
     outcomes = await Promise.all(outcomes.map((one) => (one.loginFailure === undefined ? one : verifyOne(one.check))));
   }
-  return outcomes.map(({ evidence }) => evidence);
+  const all = outcomes.map(({ found }) => found);
+  return {
+    evidence: all.flatMap(({ notes: _notes, nextActions: _actions, ...one }) => (one.outcome === undefined ? [] : one)),
+    notes: all.flatMap(({ notes = [] }) => notes),
+    ...mergeNextActions(all.filter(({ outcome }) => outcome !== 'proved')),
+  };
 }
 
 async function verifyOne(check: Check): Promise<Outcome> {
   try {
-    return { check, evidence: await check.run() };
+    return { check, found: await check.run() };
   } catch (error) {
     if (isCancellation(error)) throw error;
     const { code, message } = failureFacts(error);
     const { claim, target } = check;
     return {
       check,
-      evidence: { claim, target, outcome: 'unknown', detail: `${code}: ${message}`, source: 'none' },
+      found: { claim, target, outcome: 'unknown', detail: `${code}: ${message}`, source: 'none' },
       ...((code === 'unauthenticated' || code === 'kubeconfig-unusable') && { loginFailure: error }),
     };
   }

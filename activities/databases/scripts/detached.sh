@@ -4,6 +4,7 @@
 # 3. The files are readable only by this user, who can already read the database.
 #
 # Arguments: id, seconds to wait in this call, the script, its arguments.
+# $0 is `rekindle-check` for a script that may start again, and otherwise `rekindle-first` or `rekindle-again`.
 # Prints `running`, `lost`, or `done` and then the check's output.
 id=$1 wait=$2 script=$3
 shift 3
@@ -14,6 +15,10 @@ for base in "${TMPDIR:-/tmp}" /tmp /dev/shm /var/tmp /run; do
   base=
 done
 if [ -z "$base" ]; then
+  if [ "$0" = rekindle-again ]; then
+    echo lost
+    exit 0
+  fi
   # The container has no writable directory, so the result can only arrive over this connection.
   echo done
   sh -c "$script" rekindle-check "$@" </dev/null 2>/dev/null
@@ -43,7 +48,7 @@ while [ ! -e "$home/ended" ]; do
     gone=yes
   fi
   if [ -n "$gone" ] && [ ! -e "$home/ended" ]; then
-    rm -rf "$home"
+    [ "$0" != rekindle-check ] || rm -rf "$home"
     echo lost
     exit 0
   fi

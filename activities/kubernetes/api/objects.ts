@@ -122,12 +122,18 @@ export interface Pod extends KubernetesObject {
   };
 }
 
-interface ContainerStatus {
+export interface ContainerStatus {
+  readonly name?: string;
+  readonly ready?: boolean;
+  readonly restartCount?: number;
   readonly state?: {
+    readonly running?: { readonly startedAt?: string };
     readonly waiting?: { readonly reason?: string };
     readonly terminated?: { readonly reason?: string };
   };
-  readonly lastState?: { readonly terminated?: { readonly exitCode?: number; readonly finishedAt?: string } };
+  readonly lastState?: {
+    readonly terminated?: { readonly exitCode?: number; readonly startedAt?: string; readonly finishedAt?: string };
+  };
 }
 
 export interface Condition {
@@ -263,4 +269,19 @@ export function describePodState({ metadata, status }: Pod): string {
 
 export function listPvcNames({ spec }: Pick<Pod, 'spec'>): readonly string[] {
   return (spec.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
+}
+
+export function controllerOf({ metadata }: KubernetesObject): OwnerReference | undefined {
+  return metadata.ownerReferences?.find(({ controller }) => controller === true);
+}
+
+/** A DaemonSet pod or a mirror pod. */
+export function isNodeBoundPod(pod: Pod): boolean {
+  return (
+    controllerOf(pod)?.kind === 'DaemonSet' || pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined
+  );
+}
+
+export function hasPodFinished({ status }: Pod): boolean {
+  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }

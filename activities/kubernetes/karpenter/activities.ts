@@ -2,10 +2,10 @@ import { isDeepStrictEqual } from 'node:util';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { activityRuntime } from '../../runtime/activity-runtime.ts';
 import { cleanDefinition } from '../api/definitions.ts';
+import type { DisruptionBudget, NodePool } from '../api/node-objects.ts';
+import { karpenterKinds } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { NodeDependencies } from '../nodes/activities.ts';
-import type { DisruptionBudget, NodePool } from '../nodes/node-objects.ts';
-import { karpenterKinds } from '../nodes/node-objects.ts';
 import type { KarpenterActivities, PauseDisruptionInput } from './contract.ts';
 import { deleteNodeClaims, findNodeClaims, findRemainingNodeClaims, waitNodeClaimsRemoved } from './node-claims.ts';
 

@@ -35,7 +35,15 @@ export interface KarpenterActivities {
 
 /** Dead nodes, each with the NodeClaim that owned it at planning time. */
 const nodes = z.array(
-  z.object({ node: objectName, nodeUid: text, instanceId: awsId, nodeClaim: objectName, nodeClaimUid: text }),
+  z.object({
+    node: objectName,
+    nodeUid: text,
+    instanceId: awsId,
+    nodeClaim: objectName,
+    nodeClaimUid: text,
+    /** An operator approved its termination although its instance passes the status checks. */
+    isHung: z.exactOptional(z.literal(true)),
+  }),
 );
 const ofNodes = z.strictObject({ ...ofCluster, region, nodes });
 

@@ -9,9 +9,6 @@ import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/p
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
-import type { KubernetesPort } from '../api/port.ts';
-import { requireDead } from '../node-groups/retire.ts';
-import { fenceNodes } from '../nodes/fencing.ts';
 import {
   fencedByAnnotation,
   getConditionStatus,
@@ -19,7 +16,10 @@ import {
   listShiftedZones,
   type Node,
   type NodeClaim,
-} from '../nodes/node-objects.ts';
+} from '../api/node-objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import { requireDead } from '../node-groups/retire.ts';
+import { fenceNodes } from '../nodes/fencing.ts';
 import type { NodeClaimRef, RemainingNodeClaims, WaitNodeClaimsInput } from './contract.ts';
 
 /** Concurrent deletions. */

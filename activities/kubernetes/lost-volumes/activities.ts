@@ -3,10 +3,11 @@ import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import type { ZonalShiftActivities } from '../../aws/zonal-shift/contract.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { kinds } from '../api/kinds.ts';
+import type { Node } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
-import type { Node } from '../nodes/node-objects.ts';
 import { listClaimsAndVolumes } from '../volumes/volume-state.ts';
+import type { ZoneActivities } from '../zones/contract.ts';
 import type { LossActivities } from './contract.ts';
 import { detectImpairedZones, omitZones } from './impaired-zones.ts';
 import { findDeletedClaims, findRecreatedClaims, getStates, lostClaims, readEbsVolumes } from './lost-claims.ts';
@@ -17,7 +18,7 @@ export interface LossDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
   readonly regions: Ec2Regions;
   readonly machines: AutoScalingRegions;
-  readonly zones: Pick<ZonalShiftActivities, 'readZoneStatus'>;
+  readonly zones: Pick<ZonalShiftActivities, 'readZoneStatus'> & Pick<ZoneActivities, 'readZoneGroups'>;
   readonly pace?: ActivityRuntime;
 }
 
@@ -31,12 +32,19 @@ export function createLossActivities({
   return {
     async findImpairedZones({ cluster, region }) {
       const [port, signal] = [clusters.cluster(cluster), pace.signal()];
-      const [nodes, objects, status] = await Promise.all([
+      const [nodes, objects, status, pendingPods] = await Promise.all([
         port.list<Node>(kinds.node, {}, signal),
         listClaimsAndVolumes(port, {}, signal),
         zones.readZoneStatus({ cluster }),
+        port.list<Pod>(kinds.pod, { fieldSelector: 'status.phase=Pending' }, signal),
       ]);
-      return detectImpairedZones(nodes, objects, status, { machines: machines.region(region), signal });
+      return detectImpairedZones(nodes, objects, status, {
+        machines: machines.region(region),
+        readGroups: (zone) => zones.readZoneGroups({ cluster, region, zone }),
+        now: pace.now(),
+        pendingPods,
+        signal,
+      });
     },
 
     async findLosses({ cluster, region, namespaces, skipZones = [] }) {

@@ -1,43 +1,31 @@
 /** Distinguishes an impaired zone, whose instances and volumes still exist, from dead nodes and deleted volumes. */
+
+import { checkZone, isOutageShift } from '../../../contracts/zone-health.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { AutoScalingRegion } from '../../aws/autoscaling/port.ts';
 import type { ZoneStatus } from '../../aws/zonal-shift/contract.ts';
-import { instanceIdOf, isInShiftedZone, isReady, type Node, zoneOf } from '../nodes/node-objects.ts';
-import { controllerOf } from '../nodes/pods-of-nodes.ts';
+import { instanceIdOf, isControlPlane, isInShiftedZone, isReady, type Node, zoneOf } from '../api/node-objects.ts';
+import { controllerOf, listPvcNames, type Pod } from '../api/objects.ts';
 import { type ClaimsAndVolumes, getEbsVolumeId, zoneOfVolume } from '../volumes/volume-state.ts';
+import type { ZoneGroup } from '../zones/contract.ts';
 import type { ImpairedZone, ImpairedZones } from './contract.ts';
 
 /** An outage hides all instances of a zone, so a few are enough. */
 const instancesPerZone = 5;
 
-export interface ZoneEvidence {
-  readonly zone: string;
-  readonly nodes: number;
-  readonly readyNodes: number;
-  /** Whether EC2 returned the sampled instances. Null if there are none, or the query failed. */
-  readonly instances: 'returned' | 'omitted' | null;
-  /** From DescribeAvailabilityZones. Null if it could not be read. */
-  readonly state: string | null;
-  readonly isShifted: boolean;
-}
+/** Whether EC2 returned the sampled instances. Null if there are none, or the query failed. */
+type Sample = 'returned' | 'omitted' | null;
 
-/**
- * Why the zone counts as impaired, or null. NotReady nodes alone are no evidence: if EC2 still reports their instances,
- * replacing them loses no data. Pure.
- */
-export function explainImpairment(zone: ZoneEvidence, all: readonly ZoneEvidence[]): string | null {
-  const { nodes, readyNodes, instances, state, isShifted } = zone;
-  const others = all.filter((other) => other !== zone);
-  const isOmitted = instances === 'omitted' && others.some((other) => other.instances === 'returned');
-  const isAnnounced = (state === 'impaired' || state === 'unavailable') && (nodes === 0 || readyNodes < nodes);
-  const isAbandoned = isShifted && nodes > 0 && readyNodes === 0;
-  const reasons = [
-    ...(isOmitted ? ['EC2 does not return its instances'] : []),
-    ...(isAnnounced ? [`EC2 reports it as ${state}`] : []),
-    ...(isAbandoned ? ['a zonal shift is active'] : []),
-  ];
-  return reasons.length === 0 ? null : `${reasons.join(', ')}; ${readyNodes} of its ${nodes} nodes are Ready`;
+/** Without an Auto Scaling group to ask, this long a wait shows that no node is coming. */
+const launchPatienceMs = 300_000;
+
+export interface ZoneSources {
+  readonly machines: AutoScalingRegion;
+  readonly pendingPods: readonly Pod[];
+  readonly readGroups: (zone: string) => Promise<readonly ZoneGroup[]>;
+  readonly now: number;
+  readonly signal: AbortSignal;
 }
 
 /** The PVCs on EBS, by the zone of their volume. A generic ephemeral volume is left out: it is deleted with its pod. */
@@ -62,42 +50,57 @@ export async function detectImpairedZones(
   nodes: readonly Node[],
   objects: ClaimsAndVolumes,
   { zones, zonalShift }: ZoneStatus,
-  { machines, signal }: { readonly machines: AutoScalingRegion; readonly signal: AbortSignal },
+  sources: ZoneSources,
 ): Promise<ImpairedZones> {
   const [nodesByZone, claimsByZone] = [groupBy(nodes, zoneOf), groupClaimsByZone(objects)];
   const names = [...new Set([...nodesByZone.keys(), ...claimsByZone.keys()])].filter((name) => name !== '').sort();
-  // A practice run or an experiment shifts a healthy zone.
-  const shifts = zonalShift.kind === 'enabled' ? zonalShift.shifts : null;
-  const outages = shifts?.filter(({ type }) => type === 'ZONAL_SHIFT' || type === 'ZONAL_AUTOSHIFT');
-  const evidence = await Promise.all(
-    names.map(async (zone): Promise<ZoneEvidence> => {
-      const own = nodesByZone.get(zone) ?? [];
-      return {
-        zone,
-        nodes: own.length,
-        readyNodes: own.filter(isReady).length,
-        instances: await sampleInstances(own, machines, signal),
-        state: zones.find(({ name }) => name === zone)?.state ?? null,
-        isShifted: outages?.some((shift) => shift.zone === zone) ?? own.some(isInShiftedZone),
-      };
-    }),
-  );
-  const impaired = evidence.flatMap((one): ImpairedZone[] => {
-    const because = explainImpairment(one, evidence);
-    if (because === null) return [];
-    const claims = (claimsByZone.get(one.zone) ?? []).map(({ metadata }) => `${metadata.namespace}/${metadata.name}`);
-    return [{ zone: one.zone, because, claims: claims.sort(), hasVisibleInstances: one.instances === 'returned' }];
-  });
+  const outages = zonalShift.kind === 'enabled' ? zonalShift.shifts.filter(isOutageShift) : undefined;
+  const samples = await Promise.all(names.map((zone) => sampleInstances(nodesByZone.get(zone) ?? [], sources)));
+  const impaired: ImpairedZone[] = [];
+  for (const [index, zone] of names.entries()) {
+    const own = nodesByZone.get(zone) ?? [];
+    const { state, because } = checkZone({
+      nodes: own.length,
+      readyNodes: own.filter(isReady).length,
+      // If EC2 returns no instance at all, the account or region is wrong.
+      omitted: samples[index] === 'omitted' && samples.includes('returned') ? 'its instances' : null,
+      state: zones.find(({ name }) => name === zone)?.state ?? null,
+      isShifted: outages?.some((shift) => shift.zone === zone) ?? own.some(isInShiftedZone),
+    });
+    const claims = (claimsByZone.get(zone) ?? [])
+      .map(({ metadata }) => `${metadata.namespace}/${metadata.name}`)
+      .sort();
+    const found = { zone, claims, hasVisibleInstances: samples[index] === 'returned' };
+    if (state === 'impaired') impaired.push({ ...found, because });
+    else if (own.every(isControlPlane) && (await lacksCapacity(zone, claims, sources)))
+      impaired.push({ ...found, because: 'it has no worker node, none is launching, and pods wait for its volumes' });
+  }
   const isOutside = (node: Node) => !impaired.some(({ zone }) => zone === zoneOf(node));
   return { zones: impaired, notReadyElsewhere: nodes.filter((node) => isOutside(node) && !isReady(node)).length };
 }
 
+/** Whether pods wait for the volumes of a zone without nodes, and no node is on its way there. */
+async function lacksCapacity(
+  zone: string,
+  claims: readonly string[],
+  { pendingPods, readGroups, now }: ZoneSources,
+): Promise<boolean> {
+  const waiting = pendingPods.filter(
+    (pod) =>
+      pod.spec.nodeName === undefined &&
+      listPvcNames(pod).some((name) => claims.includes(`${pod.metadata.namespace}/${name}`)),
+  );
+  if (waiting.length === 0) return false;
+  const groups = (await readGroups(zone)).filter(({ zones }) => zones.includes(zone));
+  if (groups.some(({ zoneMemberIds }) => zoneMemberIds.length > 0)) return false;
+  const hasWaited = waiting.some(
+    ({ metadata }) => now - Date.parse(metadata.creationTimestamp ?? '') > launchPatienceMs,
+  );
+  return hasWaited || groups.some(({ desired }) => desired > 0);
+}
+
 /** One query per zone, because EC2 fails a whole query that names an instance of an impaired zone. */
-async function sampleInstances(
-  nodes: readonly Node[],
-  machines: AutoScalingRegion,
-  signal: AbortSignal,
-): Promise<ZoneEvidence['instances']> {
+async function sampleInstances(nodes: readonly Node[], { machines, signal }: ZoneSources): Promise<Sample> {
   const ids = nodes.flatMap((node) => instanceIdOf(node) ?? []).slice(0, instancesPerZone);
   if (ids.length === 0) return null;
   try {

@@ -67,7 +67,15 @@ const place = { ...ofCluster, region } as const;
 const held = { ...place, ...identity } as const;
 const instanceIds = z.array(awsId);
 const nodes = z.array(
-  z.object({ node: objectName, nodeUid: text, instanceId: awsId, group: autoScalingGroup, zone: text }),
+  z.object({
+    node: objectName,
+    nodeUid: text,
+    instanceId: awsId,
+    group: autoScalingGroup,
+    zone: text,
+    /** An operator approved its termination although its instance passes the status checks. */
+    isHung: z.exactOptional(z.literal(true)),
+  }),
 );
 const groups = <Fields extends z.core.$ZodLooseShape>(fields: Fields) =>
   z.array(z.object({ name: autoScalingGroup, ...fields }));

@@ -14,9 +14,9 @@ import {
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
+import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { explainUndrained } from '../nodes/drain.ts';
-import { instanceIdOf, type Node } from '../nodes/node-objects.ts';
 import { listLiveNodes } from '../nodes/terminated-instances.ts';
 import type { PlannedNode, RetireInput } from './contract.ts';
 import { getGroupsByName } from './hold-groups.ts';
@@ -24,7 +24,7 @@ import { HeldGroup } from './surge.ts';
 
 /**
  * Terminates dead or drained instances in batches and decrements the desired capacity. Rechecks each one first: a dead
- * instance must not pass its status checks or have a Ready node, and a drained one must have no evictable pods.
+ * instance must not have a Ready node or, unless its kubelet hangs, pass its status checks, and a drained one must have no evictable pods.
  * Removes only capacity that this recovery added. Refuses instances that an operator has since taken out of service:
  * they do not count toward capacity, so the decrement would terminate a healthy one.
  */
@@ -106,7 +106,7 @@ function describeMachineState({ instanceId, state }: Machine): string {
 export async function requireDead(
   port: KubernetesPort,
   region: AutoScalingRegion,
-  dead: readonly Pick<PlannedNode, 'instanceId'>[],
+  dead: readonly Pick<PlannedNode, 'instanceId' | 'isHung'>[],
   pace: ActivityRuntime,
 ): Promise<readonly Machine[]> {
   const [machines, nodes] = await Promise.all([
@@ -117,7 +117,9 @@ export async function requireDead(
     port.list<Node>(kinds.node, {}, pace.signal()),
   ]);
   const ready = new Set((await listLiveNodes(port, nodes, machines, pace)).map(instanceIdOf));
-  const alive = machines.filter((machine) => ready.has(machine.instanceId) || mayBeAlive(machine));
+  const isHung = ({ instanceId, state }: Machine): boolean =>
+    state === 'running' && dead.some((one) => one.instanceId === instanceId && one.isHung);
+  const alive = machines.filter((one) => ready.has(one.instanceId) || (mayBeAlive(one) && !isHung(one)));
   if (alive.length === 0) return machines;
   const description = alive
     .map(

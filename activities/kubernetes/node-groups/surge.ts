@@ -16,8 +16,8 @@ import {
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
+import { instanceIdOf, isReady, type Node } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { instanceIdOf, isReady, type Node } from '../nodes/node-objects.ts';
 import type { WaitReplacementsInput } from './contract.ts';
 import {
   type FormerGroup,

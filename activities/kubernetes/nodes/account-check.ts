@@ -7,8 +7,8 @@ import type { AutoScalingRegions } from '../../aws/autoscaling/port.ts';
 import { getAwsCluster } from '../../aws/core/cluster-scope.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import { kinds } from '../api/kinds.ts';
+import { instanceIdOf, type Node, readyCondition } from '../api/node-objects.ts';
 import type { KubernetesClusters } from '../api/port.ts';
-import { instanceIdOf, type Node, readyCondition } from './node-objects.ts';
 
 export interface AccountSystems {
   readonly clusters: KubernetesClusters;

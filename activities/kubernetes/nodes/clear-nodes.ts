@@ -6,14 +6,14 @@ import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/p
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
+import { fencedByAnnotation, isReady } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
+import { isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { ClearNodesInput } from './contract.ts';
-import { fencedByAnnotation, isReady } from './node-objects.ts';
 import {
   attachmentsOf,
   describePods,
-  isNodeBoundPod,
   type NodeContents,
   podsOf,
   readNodeContents,

@@ -1,4 +1,5 @@
 /** Reads, fences, drains and clears Kubernetes nodes. The activities also wait until displaced workloads run again. */
+
 import { z } from 'zod';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
@@ -13,6 +14,7 @@ import {
   seconds,
   text,
 } from '../../runtime/input-fields.ts';
+import { failingObjects } from '../health/contract.ts';
 export interface NodeView {
   readonly name: string;
   readonly uid: string;
@@ -169,6 +171,7 @@ export const nodeInputs = {
   waitPodsRescheduled: z.strictObject({
     ...ofCluster,
     nodes: z.array(z.object({ node: objectName, notReadySince: z.iso.datetime().nullable(), workloads })),
+    failingBefore: z.exactOptional(failingObjects),
     /** 0 checks once. */
     limitSeconds: seconds,
   }),

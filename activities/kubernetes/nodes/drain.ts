@@ -5,18 +5,12 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
+import { cordonedByAnnotation, isInShiftedZone, type Node, patchNode } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
+import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { DrainInput, NodeRef } from './contract.ts';
-import { cordonedByAnnotation, isInShiftedZone, type Node, patchNode } from './node-objects.ts';
-import {
-  controllerOf,
-  describePods,
-  hasPodFinished,
-  isNodeBoundPod,
-  podsOf,
-  readNodeContents,
-} from './pods-of-nodes.ts';
+import { describePods, podsOf, readNodeContents } from './pods-of-nodes.ts';
 
 /** Concurrent evictions. */
 const concurrency = 10;

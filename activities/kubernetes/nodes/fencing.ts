@@ -5,9 +5,9 @@ import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/p
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
+import { fencedByAnnotation, type Node, outOfService, patchNode } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { FenceInput } from './contract.ts';
-import { fencedByAnnotation, type Node, outOfService, patchNode } from './node-objects.ts';
 import { listLiveNodes } from './terminated-instances.ts';
 
 /** Small enough that the EC2 state is only seconds old when the last taint is set. */

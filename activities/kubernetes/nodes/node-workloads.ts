@@ -1,9 +1,10 @@
 import { groupBy } from '../../../lib/objects.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolumeClaim, Pod, VolumeAttachment } from '../api/objects.ts';
+import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
 import type { ControllerRef, DisplacedWorkload, NodeWorkloads } from './contract.ts';
-import { controllerOf, hasPodFinished, isNodeBoundPod, staysIndefinitely } from './pods-of-nodes.ts';
+import { staysIndefinitely } from './pods-of-nodes.ts';
 
 /** Lists the workloads that each node blocks: those with a pod on it, and those with a pod that waits for a volume attached to it. */
 export async function readNodeWorkloads(
@@ -60,6 +61,27 @@ export function createControllerFinder(replicaSets: readonly KubernetesObject[])
     const custom = direct.kind === kind && builtInKinds.has(kind) && !direct.apiVersion.startsWith('apps/');
     return { kind: custom ? `${kind}.${direct.apiVersion.split('/')[0]}` : kind, namespace, name };
   };
+}
+
+/** Its unfinished pods. With the kind `Pod`, that pod. */
+export async function listPodsOfController(
+  port: KubernetesPort,
+  controller: ControllerRef,
+  signal: AbortSignal,
+): Promise<readonly Pod[]> {
+  const { namespace } = controller;
+  const [pods, replicaSets] = await Promise.all([
+    port.list<Pod>(kinds.pod, { namespace }, signal),
+    port.list(kinds.replicaSet, { namespace }, signal),
+  ]);
+  const sets = new Map(replicaSets.map((one) => [one.metadata.uid, controllerOf(one)]));
+  const isOwn = (pod: Pod): boolean => {
+    const direct = controllerOf(pod) ?? { kind: 'Pod', name: pod.metadata.name, uid: '' };
+    return [direct, sets.get(direct.uid)].some(
+      (one) => one?.name === controller.name && one.kind === controller.kind.split('.')[0],
+    );
+  };
+  return pods.filter((pod) => !hasPodFinished(pod) && isOwn(pod));
 }
 
 const builtInKinds: ReadonlySet<string> = new Set(['Deployment', 'ReplicaSet', 'StatefulSet']);

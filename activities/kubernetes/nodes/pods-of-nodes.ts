@@ -1,20 +1,10 @@
 import { groupBy } from '../../../lib/objects.ts';
 import { kinds } from '../api/kinds.ts';
+import { type Node, outOfService } from '../api/node-objects.ts';
 import type { Pod, VolumeAttachment } from '../api/objects.ts';
-import type { KubernetesObject, KubernetesPort, OwnerReference } from '../api/port.ts';
+import { isNodeBoundPod } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
 import type { NodeRef } from './contract.ts';
-import { type Node, outOfService } from './node-objects.ts';
-
-export function controllerOf({ metadata }: KubernetesObject): OwnerReference | undefined {
-  return metadata.ownerReferences?.find(({ controller }) => controller === true);
-}
-
-/** A DaemonSet pod or a mirror pod. */
-export function isNodeBoundPod(pod: Pod): boolean {
-  return (
-    controllerOf(pod)?.kind === 'DaemonSet' || pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined
-  );
-}
 
 /**
  * Whether the pod stays despite the taint, until the Node is deleted. If deleted earlier it would return to the same
@@ -33,10 +23,6 @@ export function staysWithNode(pod: Pod): boolean {
 export function staysIndefinitely(pod: Pod): boolean {
   const tolerations = (pod.spec.tolerations ?? []).filter((one) => !('tolerationSeconds' in one));
   return staysWithNode({ ...pod, spec: { ...pod.spec, tolerations } });
-}
-
-export function hasPodFinished({ status }: Pod): boolean {
-  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
 /** The pods and VolumeAttachments on a set of nodes. */

@@ -3,9 +3,6 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { kinds } from '../api/kinds.ts';
-import type { Pod, VolumeAttachment, Workload } from '../api/objects.ts';
-import type { KubernetesPort } from '../api/port.ts';
-import type { NodeClaimView, NodesView, NodeView } from './contract.ts';
 import {
   getConditionStatus,
   instanceIdOf,
@@ -20,8 +17,11 @@ import {
   nodePoolLabel,
   readyCondition,
   zoneOf,
-} from './node-objects.ts';
-import { controllerOf } from './pods-of-nodes.ts';
+} from '../api/node-objects.ts';
+import type { Pod, VolumeAttachment, Workload } from '../api/objects.ts';
+import { controllerOf } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
+import type { NodeClaimView, NodesView, NodeView } from './contract.ts';
 import { sortPending } from './scheduling.ts';
 import { findAttachedInstance, readLeaseAges } from './terminated-instances.ts';
 

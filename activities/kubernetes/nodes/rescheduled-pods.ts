@@ -5,9 +5,13 @@ import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
+import { isReady, type Node } from '../api/node-objects.ts';
 import type { Pod, Workload } from '../api/objects.ts';
-import { describePodState } from '../api/objects.ts';
+import { controllerOf } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import type { FailingObject } from '../health/contract.ts';
+import { excuseFailure } from '../health/failing-before.ts';
+import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
 import type {
   DisplacedWorkload,
   RescheduledNode,
@@ -15,16 +19,15 @@ import type {
   WaitPodsStartedInput,
   WorkloadStatus,
 } from './contract.ts';
-import { isReady, type Node } from './node-objects.ts';
 import { createControllerFinder, formatController, isPinned } from './node-workloads.ts';
-import { controllerOf } from './pods-of-nodes.ts';
 import { imageReasons } from './scheduling.ts';
 
 /** Scheduler messages list a reason for every node; keep the start. */
 const maxMessageLength = 200;
 
 interface ClusterState {
-  readonly readyNodes: ReadonlySet<string>;
+  readonly now: number;
+  readonly readyNodes: ReadonlyMap<string, Node>;
   /** Both maps are keyed by `formatController`. */
   readonly pods: ReadonlyMap<string, readonly Pod[]>;
   readonly controllers: ReadonlyMap<string, Workload>;
@@ -36,7 +39,7 @@ interface ClusterState {
  */
 export async function waitPodsRescheduled(
   port: KubernetesPort,
-  { nodes, limitSeconds }: WaitPodsRescheduledInput,
+  { nodes, limitSeconds, failingBefore = [] }: WaitPodsRescheduledInput,
   pace: ActivityRuntime,
 ): Promise<readonly RescheduledNode[]> {
   // A controller may have lost pods on several nodes, and must replace all of them.
@@ -48,13 +51,13 @@ export async function waitPodsRescheduled(
   let latest: readonly RescheduledNode[] | null = null;
   const check = async () => {
     latest = null;
-    const state = await readClusterState(port, pace.signal());
+    const state = await readClusterState(port, pace);
     const result = nodes.map(({ node, workloads }) => ({
       node,
       ready: state.readyNodes.has(node),
       workloads: workloads.map((workload) => {
         const pods = (displaced.get(formatController(workload)) ?? []).flatMap((one) => one.pods);
-        return checkWorkload({ ...workload, pods }, since, state);
+        return checkWorkload({ ...workload, pods }, since, state, failingBefore);
       }),
     }));
     latest = result;
@@ -72,7 +75,8 @@ export async function waitPodsRescheduled(
   }
 }
 
-async function readClusterState(port: KubernetesPort, signal: AbortSignal): Promise<ClusterState> {
+async function readClusterState(port: KubernetesPort, pace: ActivityRuntime): Promise<ClusterState> {
+  const signal = pace.signal();
   const [nodes, pods, replicaSets, deployments, statefulSets] = await Promise.all([
     port.list<Node>(kinds.node, {}, signal),
     port.list<Pod>(kinds.pod, {}, signal),
@@ -89,7 +93,8 @@ async function readClusterState(port: KubernetesPort, signal: AbortSignal): Prom
     }),
   );
   return {
-    readyNodes: new Set(nodes.filter(isReady).map(({ metadata }) => metadata.name)),
+    now: pace.now(),
+    readyNodes: new Map(nodes.filter(isReady).map((node) => [node.metadata.name, node])),
     pods: groupBy(pods, (pod) => {
       const controller = findController(pod);
       return controller === null ? '' : formatController(controller);
@@ -98,18 +103,24 @@ async function readClusterState(port: KubernetesPort, signal: AbortSignal): Prom
   };
 }
 
-function checkWorkload(workload: DisplacedWorkload, since: number, state: ClusterState): WorkloadStatus {
+function checkWorkload(
+  workload: DisplacedWorkload,
+  since: number,
+  state: ClusterState,
+  failingBefore: readonly FailingObject[],
+): WorkloadStatus {
   const title = formatController(workload);
   const { wanted, pods } = findReplacements(workload, since, state);
   if (wanted === 0) return { state: 'available', detail: `${title}: deleted or scaled down, no replacement is needed` };
   const isOnReadyNode = ({ spec }: Pod): boolean => state.readyNodes.has(spec.nodeName ?? '');
-  // A pod on a dead node can keep a stale Ready condition, so the node must be Ready too.
-  const ready = pods.filter((pod) => hasSucceeded(pod) || (isPodReady(pod) && isOnReadyNode(pod)));
+  const ready = pods.filter((pod) => hasSucceeded(pod) || isPodHealthy(pod, state.now, state.readyNodes));
   if (ready.length >= wanted) {
     const places = ready.slice(0, 3).map(({ metadata, spec }) => `${metadata.name} on ${spec.nodeName}`);
     return { state: 'available', detail: `${title}: ${ready.length} of ${wanted} Ready (${places.join(', ')})` };
   }
   const count = `${title}: ${ready.length} of ${wanted} Ready`;
+  const excuse = excuseFailure(failingBefore, title, ready.length);
+  if (excuse !== null) return { state: 'available', detail: `${count} (${excuse})` };
   const unready = pods.filter((pod) => !ready.includes(pod));
   const pinned = unready.find((pod) => pod.spec.nodeName !== undefined && !isOnReadyNode(pod) && isPinned(pod));
   if (pinned !== undefined) {
@@ -149,11 +160,6 @@ function findReplacements(
   }
 }
 
-function isPodReady({ metadata, status }: Pod): boolean {
-  const ready = status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True');
-  return ready === true && metadata.deletionTimestamp === undefined;
-}
-
 /** Only a Job's pod is done when it exits; any other controller must run a new one. */
 function hasSucceeded(pod: Pod): boolean {
   return pod.status?.phase === 'Succeeded' && controllerOf(pod)?.kind === 'Job';
@@ -166,7 +172,7 @@ function describeUnreadyPod(pod: Pod): string {
     const message = status?.conditions?.find(({ type }) => type === 'PodScheduled')?.message;
     return `${metadata.name} is not scheduled${message ? `: ${vendorMessage(message, maxMessageLength)}` : ''}`;
   }
-  return `${metadata.name} is not Ready on ${spec.nodeName}: ${vendorMessage(describePodState(pod), maxMessageLength)}`;
+  return `${metadata.name} is not Ready on ${spec.nodeName}: ${vendorMessage(describeUnhealthyPod(pod), maxMessageLength)}`;
 }
 
 /**

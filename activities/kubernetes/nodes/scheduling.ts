@@ -1,6 +1,7 @@
 import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Node, NodeSelectorTerm, Pod, PodSpec, SelectorRequirement, Taint, Toleration } from '../api/objects.ts';
+import { volumeZoneConflict } from '../health/pods.ts';
 import type { PendingCause, PendingPods } from './contract.ts';
 
 export function zoneOf({ metadata }: Node): string | null {
@@ -77,9 +78,6 @@ function meets(actual: string | undefined, { operator, values = [] }: SelectorRe
       return false;
   }
 }
-
-/** The scheduler's wording differs between Kubernetes releases. */
-export const volumeZoneConflict = /volume node affinity conflict|PersistentVolume's node affinity/;
 
 /** Phrases of the scheduler, most specific first: a message names a reason for every node. */
 const phrases: readonly (readonly [RegExp, PendingCause])[] = [

@@ -8,10 +8,10 @@ import type { Machine } from '../../aws/autoscaling/contract.ts';
 import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { kinds } from '../api/kinds.ts';
+import { instanceIdOf, isReady, type Lease, leaseNamespace, type Node, nodeKinds } from '../api/node-objects.ts';
 import type { Pod, VolumeAttachment } from '../api/objects.ts';
+import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { instanceIdOf, isReady, type Lease, leaseNamespace, type Node, nodeKinds } from './node-objects.ts';
-import { hasPodFinished } from './pods-of-nodes.ts';
 
 /** Seconds since each kubelet renewed its Lease, by node name. `only` limits the read to one node. */
 export async function readLeaseAges(
@@ -59,26 +59,23 @@ export async function deleteAttachment(port: KubernetesPort, { metadata }: Volum
   return deletionTimestamp === undefined && (await port.remove(kinds.attachment, { name }, { uid }));
 }
 
-/** False if it was already force-deleted, and only waits for its finalizers. */
-export async function forceDeletePod(port: KubernetesPort, { metadata }: Pod): Promise<boolean> {
-  const { name, namespace, uid = '', deletionGracePeriodSeconds } = metadata;
-  return deletionGracePeriodSeconds !== 0 && (await port.remove(kinds.pod, { name, namespace }, { uid }, 0));
-}
-
 /**
  * A finalizer keeps a force-deleted pod, and Kubernetes attaches a pod's volumes to its node until the pod has finished. Like the pod
  * garbage collector, this sets the phase to Failed first. Otherwise the recovered volume would be attached to the dead node.
+ * False if it was already force-deleted, and only waits for its finalizers.
  */
-async function failAndDeletePod(port: KubernetesPort, pod: Pod): Promise<boolean> {
-  const { name, namespace, uid = '', finalizers = [] } = pod.metadata;
+export async function forceDeletePod(port: KubernetesPort, pod: Pod): Promise<boolean> {
+  const { name, namespace, uid = '', finalizers = [], deletionGracePeriodSeconds } = pod.metadata;
   if (finalizers.length > 0 && !hasPodFinished(pod)) {
     await port
       .patch(kinds.pod, { name, namespace }, { status: { phase: 'Failed' } }, { uid }, 'status')
       .catch((error: unknown) => {
-        if (!(error instanceof RekindleError) || (error.code !== 'not-found' && error.code !== 'conflict')) throw error;
+        // The roles of release 0.2.0 allow this only for volume-rebind.
+        if (!(error instanceof RekindleError) || !['not-found', 'conflict', 'forbidden'].includes(error.code))
+          throw error;
       });
   }
-  return forceDeletePod(port, pod);
+  return deletionGracePeriodSeconds !== 0 && (await port.remove(kinds.pod, { name, namespace }, { uid }, 0));
 }
 
 /** A node that is not terminated is checked again after this long. */
@@ -111,7 +108,7 @@ export class TerminatedInstanceCleaner {
     if (deletionTimestamp === undefined || nodeName === undefined) return false;
     // A finalizer can keep the pod after its VolumeAttachment, which named the instance, is deleted.
     if (this.#stoppedPods.has(uid)) return true;
-    const isStopped = await this.#release(nodeName, `pod ${name}`, () => failAndDeletePod(this.#port, pod));
+    const isStopped = await this.#release(nodeName, `pod ${name}`, () => forceDeletePod(this.#port, pod));
     if (isStopped) this.#stoppedPods.add(uid);
     return isStopped;
   }

@@ -1,9 +1,16 @@
-import type { AutoScalingRegions } from '../../aws/autoscaling/port.ts';
+import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { AutoScalingRegion, AutoScalingRegions } from '../../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
+import { instanceIdOf, isReady } from '../api/node-objects.ts';
 import type { KubernetesClusters } from '../api/port.ts';
+import { maxFailingObjects, progressTimeouts } from '../health/contract.ts';
+import { findEarlierFailure } from '../health/failing-before.ts';
+import { type LiveState, listScalableKinds, readLiveState } from '../health/live-state.ts';
+import { groupWorkloads } from '../health/workloads.ts';
 import type { LostClaim } from '../lost-volumes/contract.ts';
 import {
   type Ec2Search,
@@ -13,17 +20,8 @@ import {
   lostClaims,
   readEbsVolumes,
 } from '../lost-volumes/lost-claims.ts';
-import {
-  type Outcome,
-  type OutcomeActivities,
-  type OutcomeCheckInput,
-  type OutcomeScope,
-  outcomeTimeouts,
-} from './contract.ts';
-import type { Symptom } from './diagnose-pod.ts';
-import { inspectState, type StateInspection, selectInScope } from './inspect-state.ts';
-import { type LiveState, listScalableKinds, readLiveState } from './live-state.ts';
-import { groupWorkloads } from './workloads.ts';
+import type { Outcome, OutcomeActivities, OutcomeCheckInput, OutcomeScope } from './contract.ts';
+import { inspectState, type StateInspection, type Symptom, selectInScope } from './inspect-state.ts';
 
 export type { OutcomeActivities } from './contract.ts';
 
@@ -49,14 +47,15 @@ export function createOutcomeActivities({
       const { cluster, region, scope, wait } = input;
       const [port, signal, began] = [clusters.cluster(cluster), pace.signal(), pace.began()];
       const scalableKinds = await listScalableKinds(port, scope, signal);
-      const deadline = getWaitDeadline(pace, began, outcomeTimeouts.starting);
+      const deadline = getWaitDeadline(pace, began, progressTimeouts.starting);
       let firstTargets: ReadonlySet<string> | undefined;
       const check = async () => {
         const state = await readLiveState(port, scope, scalableKinds, signal);
         const losses = await findLostPvcs(state, scope, { ec2: regions.region(region), signal, now: pace.now() });
         const names = scope.autoScalingGroups;
         const groups = names === undefined ? [] : await machines.region(region).groups(names, signal);
-        const inspection = inspectState(state, { losses, groups }, input, pace.now());
+        const deadInstances = await findDeadInstances(state, machines.region(region), signal);
+        const inspection = inspectState(state, { losses, groups, deadInstances }, input, pace.now());
         firstTargets ??= new Set(inspection.symptoms.map(({ target }) => target));
         // A busy cluster always has a pod that is starting. An object that was healthy at the first check counts only if it fails.
         const symptoms = inspection.symptoms.filter(
@@ -68,9 +67,46 @@ export function createOutcomeActivities({
         const others = awaited.length > 1 ? ` (and ${awaited.length - 1} more)` : '';
         return { missing: `Waiting for ${first.target}${others}: ${first.cause}` };
       };
-      return poll(pace, outcomeTimeouts.starting, 'unavailable', check, began, pauses);
+      return poll(pace, progressTimeouts.starting, 'unavailable', check, began, pauses);
+    },
+
+    async findFailingWorkloads({ cluster, namespaces, criticalNamespaces = [], age }) {
+      const scope = { namespaces, infrastructureOnly: true } as const;
+      const state = await readLiveState(clusters.cluster(cluster), scope, [], pace.signal());
+      if (state.forbidden.length > 0) return [];
+      const ready = new Set(state.nodes.filter(isReady).map(({ metadata }) => metadata.name));
+      const context = { now: pace.now(), isNodeUp: (name: string) => ready.has(name) };
+      const failing = groupWorkloads(state).flatMap((workload) => {
+        const isCritical = criticalNamespaces.includes(workload.object.metadata.namespace ?? '');
+        return findEarlierFailure(workload, isCritical ? 'old' : age, context) ?? [];
+      });
+      return failing.slice(0, maxFailingObjects);
     },
   };
+}
+
+/** A Node stays Ready for most of a minute after its instance has died. An instance that EC2 does not report proves nothing. */
+async function findDeadInstances(
+  { nodes, pods }: LiveState,
+  region: AutoScalingRegion,
+  signal: AbortSignal,
+): Promise<ReadonlyMap<string, string>> {
+  const used = new Set(pods.map(({ spec }) => spec.nodeName));
+  const names = new Map(
+    nodes.flatMap((node) => {
+      const id = instanceIdOf(node);
+      return id !== null && isReady(node) && used.has(node.metadata.name) ? [[id, node.metadata.name] as const] : [];
+    }),
+  );
+  const found =
+    names.size === 0
+      ? []
+      : await region.machines([...names.keys()], signal).catch((error: unknown) => {
+          if (error instanceof RekindleError && (error.code === 'forbidden' || error.code === 'unavailable')) return [];
+          throw error;
+        });
+  const dead = found.filter(({ state }) => ['stopping', 'stopped', 'shutting-down', 'terminated'].includes(state));
+  return new Map(dead.map(({ instanceId, state }) => [names.get(instanceId) ?? '', state]));
 }
 
 /** A PVC stays Bound when its EBS volume is deleted or impaired, so only EC2 shows the loss. */
@@ -90,10 +126,16 @@ async function findLostPvcs(state: LiveState, scope: OutcomeScope, search: Ec2Se
 function expiresAt({ progress, since, type }: Symptom, wait: OutcomeCheckInput['wait'], began: number): number {
   if (wait === 'none' || type === 'not-checked') return 0;
   const start = wait === 'unchanged' ? Math.min(since ?? began, began) : began;
-  return start + outcomeTimeouts[progress] * 1000;
+  return start + progressTimeouts[progress] * 1000;
 }
 
 function summarize({ symptoms, ignored, checked }: StateInspection): Outcome {
-  const problems = symptoms.slice(0, maxListed).map(({ target, type, cause, next }) => ({ target, type, cause, next }));
+  const problems = symptoms.slice(0, maxListed).map((one) => ({
+    target: one.target,
+    type: one.type,
+    cause: one.cause,
+    next: one.next,
+    ...mergeNextActions([one]),
+  }));
   return { problems, problemCount: symptoms.length, ignored: ignored.slice(0, maxListed), checked };
 }

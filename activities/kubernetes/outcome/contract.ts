@@ -2,7 +2,9 @@
  * The outcome check at the end of a recovery. It verifies that workloads, PVCs and Services in scope are healthy, and
  * diagnoses those that are not.
  */
+
 import { z } from 'zod';
+import type { Advice } from '../../../contracts/recovery/advice.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   autoScalingGroup,
@@ -14,12 +16,13 @@ import {
   text,
   texts,
 } from '../../runtime/input-fields.ts';
-export interface OutcomeProblem {
+import { type FailingObject, failingObjects } from '../health/contract.ts';
+
+export interface OutcomeProblem extends Advice {
   /** `StatefulSet production/db` */
   readonly target: string;
   readonly type: 'not-ready' | 'not-bound' | 'not-checked';
   readonly cause: string;
-  readonly next: string;
 }
 
 export interface Outcome {
@@ -36,16 +39,6 @@ export interface Outcome {
   };
 }
 
-/** Seconds that an unhealthy object gets to become healthy, by what it is doing. */
-export const outcomeTimeouts = {
-  /** Containers are starting, or another recovery is working on it. */
-  starting: 300,
-  /** A controller retries: the pod is crash-looping, unschedulable or on a deleted Node. */
-  retrying: 90,
-  /** It needs an operator, unless the status is merely stale. */
-  blocked: 15,
-} as const;
-
 export interface OutcomeActivities {
   /**
    * Compares the live state of everything in scope with its spec, whether or not the recovery changed it, and waits for objects that are still
@@ -54,6 +47,8 @@ export interface OutcomeActivities {
    * Safe to retry: only reads.
    */
   checkOutcome(input: OutcomeCheckInput): Promise<Outcome>;
+  /** The workloads whose pods show that they were broken before the loss. Call it before any change. Safe to retry: only reads. */
+  findFailingWorkloads(input: Input<typeof outcomeInputs.findFailingWorkloads>): Promise<readonly FailingObject[]>;
 }
 
 export const outcomeInputs = {
@@ -80,11 +75,21 @@ export const outcomeInputs = {
       nodesFailedAt: z.exactOptional(count),
       /** The plan announced that these nodes stay down, so their DaemonSet and static pods do not count. */
       fencedNodes: z.exactOptional(z.array(objectName)),
+      /** These need to work only as well as they did. */
+      failingBefore: z.exactOptional(failingObjects),
     }),
     /** When the recovery started (epoch milliseconds). */
     startedAt: count,
     /** When an object's timeout starts. `after-change`: now. `unchanged`: when it became unhealthy. `none`: it has already expired. */
     wait: z.enum(['after-change', 'unchanged', 'none']),
+  }),
+  findFailingWorkloads: z.strictObject({
+    ...ofCluster,
+    /** Null: every namespace. */
+    namespaces: z.array(name).nullable(),
+    /** In these, only an `old` failure is found. */
+    criticalNamespaces: z.exactOptional(z.array(name)),
+    age: z.enum(['any', 'never-worked', 'old']),
   }),
 };
 

@@ -1,5 +1,5 @@
 import { marks } from '../../../contracts/marks.ts';
-import { formatStartCommand } from '../../../contracts/runbook.ts';
+import { type Advice, adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Group } from '../../aws/autoscaling/port.ts';
 import { groupOf } from '../api/discovery.ts';
@@ -7,18 +7,24 @@ import { describeRef, type Kind, kinds } from '../api/kinds.ts';
 import { parseSelector, selects } from '../api/label-selector.ts';
 import type { KubernetesObject, PersistentVolumeClaim, Service } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
-import type { LostClaim } from '../lost-volumes/contract.ts';
-import { isReady } from '../workloads/members.ts';
-import type { Outcome, OutcomeCheckInput, OutcomeScope } from './contract.ts';
-import { type Diagnosis, describeCommand, diagnoseDeletion, parseTime, type Symptom } from './diagnose-pod.ts';
-import type { LiveState } from './live-state.ts';
+import { excuseFailure, isOptedOut } from '../health/failing-before.ts';
+import type { LiveState } from '../health/live-state.ts';
+import { createPodContext } from '../health/live-state.ts';
 import {
-  diagnoseWorkload,
-  findUnrelatedFailures,
-  groupWorkloads,
-  type LiveWorkload,
-  type WorkloadDiagnosis,
-} from './workloads.ts';
+  type Diagnosis,
+  describeCommand,
+  diagnoseDeletion,
+  isAwaitingConsumer,
+  isPodReady,
+  parseTime,
+} from '../health/pods.ts';
+import { diagnoseWorkload, groupWorkloads, type LiveWorkload, type WorkloadDiagnosis } from '../health/workloads.ts';
+import type { LostClaim } from '../lost-volumes/contract.ts';
+import { zoneOfVolume } from '../volumes/volume-state.ts';
+import type { Outcome, OutcomeCheckInput, OutcomeProblem, OutcomeScope } from './contract.ts';
+import { findUnrelatedFailures } from './unrelated-failures.ts';
+
+export type Symptom = Diagnosis & OutcomeProblem;
 
 export interface StateInspection extends Pick<Outcome, 'ignored' | 'checked'> {
   readonly symptoms: readonly Symptom[];
@@ -27,6 +33,7 @@ export interface StateInspection extends Pick<Outcome, 'ignored' | 'checked'> {
 export interface AwsState {
   readonly losses: readonly LostClaim[];
   readonly groups: readonly Group[];
+  readonly deadInstances: ReadonlyMap<string, string>;
 }
 
 interface Diagnosed {
@@ -41,7 +48,7 @@ const essentialKinds: readonly Kind[] = [kinds.namespace, kinds.node, kinds.pod,
 /** Finds every object in scope whose live state differs from its spec. Pure. */
 export function inspectState(
   state: LiveState,
-  { losses, groups }: AwsState,
+  { losses, groups, deadInstances }: AwsState,
   input: OutcomeCheckInput,
   now: number,
 ): StateInspection {
@@ -52,11 +59,8 @@ export function inspectState(
   }
   const all = groupWorkloads(state);
   const { workloads, pvcs, services } = selectInScope(state, all, scope);
-  const context = {
-    ...{ cluster, now, startedAt },
-    nodes: new Map(state.nodes.map((node) => [node.metadata.name, node])),
-    pvcs: new Map(state.pvcs.map((pvc) => [keyOf(pvc), pvc])),
-  };
+  const volumeZones = new Map(state.pvs.map((pv) => [pv.metadata.name, zoneOfVolume(pv)]));
+  const context = { ...createPodContext(state, { cluster, now, startedAt }), deadInstances, volumeZones };
   const [diagnosePvc, diagnoseService] = [
     createPvcCheck(state, losses, cluster),
     createServiceCheck(state, all, input),
@@ -73,10 +77,11 @@ export function inspectState(
   for (const { kind, object, diagnosis } of diagnosed) {
     if (diagnosis === null) continue;
     const target = describeRef(kind, object.metadata);
+    const excuse = diagnosis.unrelated || excuseFailure(scope.failingBefore ?? [], target, diagnosis.healthy ?? 0);
     if (isOptedOut(object) || optedOut.has(object.metadata.namespace ?? '')) {
       ignored.push(`${target} (annotated ${marks.outcomeCheck}=ignore): ${diagnosis.cause}`);
-    } else if (diagnosis.unrelated) {
-      ignored.push(`${target} (${diagnosis.unrelated}): ${diagnosis.cause}`);
+    } else if (excuse) {
+      ignored.push(`${target} (${excuse}): ${diagnosis.cause}`);
     } else {
       symptoms.push({ ...diagnosis, target, type: kind === kinds.claim ? 'not-bound' : 'not-ready' });
     }
@@ -88,10 +93,6 @@ export function inspectState(
 
 function keyOf({ metadata }: KubernetesObject): string {
   return `${metadata.namespace}/${metadata.name}`;
-}
-
-function isOptedOut({ metadata }: KubernetesObject): boolean {
-  return metadata.annotations?.[marks.outcomeCheck] === 'ignore';
 }
 
 function describeForbidden({ plural, apiVersion }: Kind): Symptom {
@@ -110,9 +111,8 @@ function listNamespaces(state: LiveState, { cluster, scope }: OutcomeCheckInput)
   const workloads = [...controllers.map(({ object }) => object), ...pods, ...cronJobs];
   const inUse = new Set(workloads.map(({ metadata }) => metadata.namespace));
   const diagnose = (name: string, object: KubernetesObject | undefined): Diagnosis | null => {
-    const restore = formatStartCommand('namespace-restore', cluster, { backup: 'latest', namespaces: [name] });
     const lost = {
-      next: `If it was deleted by mistake, restore it with \`${restore}\`.`,
+      ...adviseRestore(cluster, name, (command) => `If it was deleted by mistake, restore it with \`${command}\`.`),
       progress: 'blocked',
       since: 0,
     } as const;
@@ -130,6 +130,10 @@ function listNamespaces(state: LiveState, { cluster, scope }: OutcomeCheckInput)
   });
 }
 
+function adviseRestore(cluster: string, namespace: string, describe: (command: string) => string): Advice {
+  return adviseRecovery('namespace-restore', { cluster, backup: 'latest', namespaces: [namespace] }, describe);
+}
+
 function createPvcCheck(
   state: LiveState,
   losses: readonly LostClaim[],
@@ -138,18 +142,20 @@ function createPvcCheck(
   const lost = new Map(losses.map(({ namespace, name, because }) => [`${namespace}/${name}`, because]));
   const pvs = new Map(state.pvs.map((pv) => [pv.metadata.name, pv]));
   return (pvc) => {
-    const { namespace, name, annotations = {}, creationTimestamp } = pvc.metadata;
+    const { namespace, name, creationTimestamp } = pvc.metadata;
     const loss = lost.get(keyOf(pvc));
     if (loss !== undefined) {
-      const next = `Recover the volume with \`${formatStartCommand('volume-rebind', cluster, { namespace, pvc: name })}\`.`;
-      return { cause: loss, next, progress: 'blocked', since: 0 };
+      const advice = adviseRecovery(
+        'volume-rebind',
+        { cluster, namespace, pvc: name },
+        (command) => `Recover the volume with \`${command}\`.`,
+      );
+      return { cause: loss, ...advice, progress: 'blocked', since: 0 };
     }
     const pv = pvs.get(pvc.spec.volumeName ?? '');
     const deletion = diagnoseDeletion('PVC', pvc) ?? (pv === undefined ? null : diagnoseDeletion('PV', pv));
     if (deletion !== null || pvc.status?.phase === 'Bound') return deletion;
-    // With WaitForFirstConsumer, the provisioner is named only after a pod has been given a node.
-    const { volumeName, storageClassName } = pvc.spec;
-    if (!volumeName && storageClassName && !('volume.kubernetes.io/storage-provisioner' in annotations)) return null;
+    if (isAwaitingConsumer(pvc)) return null;
     const next = `Run \`${describeCommand('pvc', pvc)}\`.`;
     return { cause: 'it is Pending', next, progress: 'retrying', since: parseTime(creationTimestamp) };
   };
@@ -175,7 +181,7 @@ function createServiceCheck(
     const backends = (byNamespace.get(namespace) ?? []).filter((workload) => isBackend(workload, service));
     const hasReadyPod = backends
       .flatMap(({ pods }) => pods)
-      .some((pod) => isReady(pod) && selects({ matchLabels: spec.selector ?? {} }, pod.metadata.labels));
+      .some((pod) => isPodReady(pod) && selects({ matchLabels: spec.selector ?? {} }, pod.metadata.labels));
     if (hasReadyPod) {
       const next = `Check kube-controller-manager, and run \`${describeCommand('service', service)}\`.`;
       return { cause: 'it has Ready pods but no endpoints', next, progress: 'blocked', since: null };
@@ -183,9 +189,18 @@ function createServiceCheck(
     // A backend is reported as a workload, or is scaled to zero. An operator's Service may be empty by design, such as one for read replicas.
     if (backends.length > 0 || ownerReferences.length > 0 || !scope.criticalNamespaces?.includes(namespace))
       return null;
-    const restore = formatStartCommand('namespace-restore', cluster, { backup: 'latest', namespaces: [namespace] });
-    const next = `If its workload was deleted, restore it with \`${restore}\`. If the Service is unused, delete it or annotate it with ${marks.outcomeCheck}=ignore.`;
-    return { cause: 'it has no endpoints, and no workload matches its selector', next, progress: 'blocked', since: 0 };
+    const advice = adviseRestore(
+      cluster,
+      namespace,
+      (command) =>
+        `If its workload was deleted, restore it with \`${command}\`. If the Service is unused, delete it or annotate it with ${marks.outcomeCheck}=ignore.`,
+    );
+    return {
+      cause: 'it has no endpoints, and no workload matches its selector',
+      ...advice,
+      progress: 'blocked',
+      since: 0,
+    };
   };
 }
 

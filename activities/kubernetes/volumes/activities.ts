@@ -2,9 +2,9 @@ import { readableMembers } from '../../../lib/readable-members.ts';
 import type { AutoScalingRegion } from '../../aws/autoscaling/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { kinds } from '../api/kinds.ts';
+import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
-import { instanceIdOf, type Node } from '../nodes/node-objects.ts';
 import { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import { findRevertedHolds, holdWorkload, releaseWorkload } from '../workloads/hold-pod.ts';
 import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } from '../workloads/pause-reconcilers.ts';
@@ -43,7 +43,7 @@ export function createClaimActivities({
     /** Safe to retry: reads only. */
     readClaimUse: async (input) => ({
       binding: await readBinding(open(input), input, pace.signal()),
-      readiness: await readReadiness(open(input), input, pace.signal()),
+      readiness: await readReadiness(open(input), input, pace),
     }),
 
     /** Safe to retry: every change is a dry run on the server. */

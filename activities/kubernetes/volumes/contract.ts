@@ -284,7 +284,10 @@ export const claimInputs = {
     restoreVolume: restoreVolume.nullable(),
   }),
   holdWorkload,
-  releaseWorkload: holdWorkload.extend({ unlessReverted: z.exactOptional(z.literal(true)) }),
+  releaseWorkload: holdWorkload.extend({
+    unlessReverted: z.exactOptional(z.literal(true)),
+    deletesJob: z.exactOptional(z.literal(true)),
+  }),
   pauseReconcilers: pause,
   findRevertedPauses: pause,
   findRevertedHolds: z.strictObject({ ...ofCluster, workloads: z.array(z.object(held)) }),

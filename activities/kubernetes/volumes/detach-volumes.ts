@@ -14,9 +14,9 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { getRecoveryId, recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
+import { isReady } from '../api/node-objects.ts';
 import type { Node, PersistentVolume, VolumeAttachment } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { isReady } from '../nodes/node-objects.ts';
 import type { DetachStrayVolumesInput } from './contract.ts';
 import { getEbsVolumeId } from './volume-state.ts';
 

@@ -7,14 +7,15 @@ import { poll } from '../../runtime/polling.ts';
 import { holdAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, VolumeAttachment, Workload } from '../api/objects.ts';
-import { describePodState } from '../api/objects.ts';
+import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
+import { explainNotStopped } from '../workloads/check-stopped.ts';
 import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
-import { findMember, isReady, listMemberNames } from '../workloads/members.ts';
+import { findMember, listMemberNames } from '../workloads/members.ts';
 import { podUsesClaim, templateUseOf } from '../workloads/workload-reference.ts';
-import { explainNotStopped } from '../workloads/workload-status.ts';
 import type {
   ClaimBinding,
   ClaimName,
@@ -53,11 +54,11 @@ export async function waitWorkloadQuiet(
       // An unscheduled pod uses nothing, but the controller recreates the deleted PVCs of a pod that is still Pending.
       const { nodeName } = member.spec;
       const mayRun = nodeName !== undefined && !(await cleaner?.releasePod(member));
-      if (!isCompleted(member) && (mayRun || completedPodsCount))
+      if (!hasPodFinished(member) && (mayRun || completedPodsCount))
         return { missing: withNotes(`${target} has not terminated yet (node: ${nodeName ?? 'none'})`) };
     }
     const pods = all.filter(
-      (pod) => pod !== member && podUsesClaim(pod.spec, claim) && (completedPodsCount || !isCompleted(pod)),
+      (pod) => pod !== member && podUsesClaim(pod.spec, claim) && (completedPodsCount || !hasPodFinished(pod)),
     );
     if (pods.length > 0) {
       for (const pod of pods) await cleaner?.releasePod(pod);
@@ -138,7 +139,7 @@ export async function waitWorkloadReady(
   const states = new Set<string>();
   let lastProgress = pace.now();
   return poll(pace, limitSeconds, 'workload-not-ready', async () => {
-    const { missing, ...readiness } = await readReadiness(port, input, pace.signal());
+    const { missing, ...readiness } = await readReadiness(port, input, pace);
     const { unreadyReplicas, isReplicaHeld } = readiness;
     if (unreadyReplicas !== undefined) {
       // A state that was seen before, as in a crash loop, is no progress.
@@ -162,11 +163,12 @@ export async function waitWorkloadReady(
 export async function readReadiness(
   port: KubernetesPort,
   { namespace, claim, workloads }: ReadinessInput,
-  signal: AbortSignal,
+  pace: ActivityRuntime,
 ): Promise<WorkloadReadiness & { readonly missing: string | null }> {
+  const [signal, now] = [pace.signal(), pace.now()];
   const all = await port.list<Pod>(kinds.pod, { namespace }, signal);
-  const users = all.filter((pod) => podUsesClaim(pod.spec, claim) && !isCompleted(pod));
-  const ready = users.filter(isReady);
+  const users = all.filter((pod) => podUsesClaim(pod.spec, claim) && !hasPodFinished(pod));
+  const ready = users.filter((pod) => isPodHealthy(pod, now));
   const pods = ready.map(({ metadata }) => metadata.name);
   let wanted = 0;
   let replicas = 0;
@@ -176,6 +178,8 @@ export async function readReadiness(
   for (const awaited of workloads) {
     const workload = await port.read<Workload>(holdMethodOf(awaited.kind).kind, awaited, signal);
     const target = `${awaited.kind} ${awaited.namespace}/${awaited.name}`;
+    // A Job may be deleted as soon as it has finished.
+    if (workload === null && awaited.kind === 'Job') continue;
     if (workload === null) return { missing: `${target} was deleted`, pods, detail: '', heldBy: [] };
     const held = [workload, ...all.filter((pod) => podUsesClaim(pod.spec, claim))];
     const heldBy = held.flatMap((object) => holdRecordOf(object)?.holders ?? []);
@@ -187,7 +191,7 @@ export async function readReadiness(
     wanted += Math.min(awaited.minimumReady, podsWanted(workload, claim));
     replicas += podsWanted(workload, claim);
     if (workload.kind !== 'StatefulSet') continue;
-    unready.push(...describeUnreadyMembers(workload, all));
+    unready.push(...describeUnreadyMembers(workload, all, now));
     isQueued ||= users.length === 0 && !!findMember(workload, claim, all)?.unreadyPredecessor;
     if ((workload.spec.replicas ?? 1) > 1)
       complete.push(`all ${workload.spec.replicas} replicas of ${target} are ready`);
@@ -208,20 +212,20 @@ export async function readReadiness(
     return { ...readiness, ...others };
   }
   const open = users.filter((pod) => !pods.includes(pod.metadata.name));
-  const states = open.map((pod) => `${pod.metadata.name} ${describePodState(pod)}`).join(', ');
+  const states = open.map((pod) => `${pod.metadata.name} ${describeUnhealthyPod(pod)}`).join(', ');
   const missing = `${ready.length} of ${wanted} pods ready; ${states || ['no pod yet', ...unready].join('; ')}`;
   // With OrderedReady the pod is not created until the lower ordinals are ready, so this is a wait for other replicas too.
   return { missing, pods, detail: '', heldBy: [], ...(isQueued && others) };
 }
 
 /** One sentence, or none if every replica is ready. */
-function describeUnreadyMembers(set: Workload, pods: readonly Pod[]): string[] {
+function describeUnreadyMembers(set: Workload, pods: readonly Pod[], now: number): string[] {
   const byName = new Map(pods.map((pod) => [pod.metadata.name, pod]));
   const members = listMemberNames(set);
   const states = members.flatMap((name) => {
     const pod = byName.get(name);
     if (pod === undefined) return `${name} does not exist`;
-    return isReady(pod) ? [] : `${name} ${describePodState(pod)}`;
+    return isPodHealthy(pod, now) ? [] : `${name} ${describeUnhealthyPod(pod)}`;
   });
   if (states.length === 0) return [];
   const count = `${members.length - states.length} of ${members.length} replicas ready`;
@@ -230,15 +234,11 @@ function describeUnreadyMembers(set: Workload, pods: readonly Pod[]): string[] {
 
 /** A PVC from a StatefulSet's template has one pod, and only if its ordinal is within the replicas. */
 function podsWanted(workload: Workload, claim: string): number {
-  const replicas = workload.kind === 'CronJob' ? 0 : (workload.spec.replicas ?? 1);
+  const replicas = workload.kind?.endsWith('Job') ? 0 : (workload.spec.replicas ?? 1);
   const use = workload.kind === 'StatefulSet' ? templateUseOf(workload, claim) : null;
   if (use === null) return replicas;
   const start = workload.spec.ordinals?.start ?? 0;
   return use.ordinal >= start && use.ordinal < start + replicas ? 1 : 0;
-}
-
-function isCompleted({ status }: Pod): boolean {
-  return status?.phase === 'Succeeded' || status?.phase === 'Failed';
 }
 
 function names(pods: readonly Pod[]): string {

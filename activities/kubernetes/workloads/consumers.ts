@@ -2,7 +2,9 @@ import { isUnsupportedFormat } from '../../../errors/formats.ts';
 import { holdAllowedAnnotation } from '../api/annotations.ts';
 import { cleanDefinition } from '../api/definitions.ts';
 import type { Pod, Workload } from '../api/objects.ts';
+import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { OwnerReference } from '../api/port.ts';
+import { isPodReady } from '../health/pods.ts';
 import type { Consumer, PodUse, StopMethod } from './contract.ts';
 import { type HoldRecord, holdRecordOf } from './hold-methods.ts';
 import { type DisruptionBudget, findBlockingBudgets, findMember } from './members.ts';
@@ -62,7 +64,7 @@ function consumer(
 ): PlainConsumer {
   const { name, namespace = '', uid = '' } = object.metadata;
   const owner = controllerOf(object);
-  const foreign = owner !== null && !byUid.has(owner.uid) ? owner : null;
+  const foreign = owner !== undefined && !byUid.has(owner.uid) ? owner : null;
   const workload = object as Workload;
   const record = recordOf(object);
   const replicas = record?.before.replicas ?? workload.spec.replicas;
@@ -77,7 +79,7 @@ function consumer(
     name,
     uid,
     object,
-    means: selectStopMethod(object, foreign),
+    means: selectStopMethod(object, foreign, pods),
     replicas: typeof replicas === 'number' ? replicas : null,
     reconcilers,
     idleAutoscalers: idleAutoscalersOf(workload, contents),
@@ -102,7 +104,7 @@ function recordOf(object: Workload | Pod): HoldRecord | null {
   }
 }
 
-function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null): StopMethod {
+function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null, pods: readonly Pod[]): StopMethod {
   const kind = object.kind ?? '';
   if (kind === 'Pod') return selectPodStopMethod(object as Pod, foreign);
   if (foreign !== null && object.metadata.annotations?.[holdAllowedAnnotation] !== 'true') {
@@ -120,9 +122,11 @@ function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null
     case 'CronJob':
       return { kind: 'suspend' };
     case 'Job':
-      return isActive(object as Workload)
-        ? impossible('a running Job cannot be stopped and resumed; wait for it to finish, or delete it')
-        : { kind: 'none' };
+      if (!isActive(object as Workload) && recordOf(object) === null) return { kind: 'none' };
+      // Suspending a Job deletes its pods. One that is still waiting, such as for this volume, has no work to lose.
+      return pods.every((pod) => hasPodFinished(pod) || pod.status?.phase === 'Pending')
+        ? { kind: 'suspend', ...(controllerOf(object)?.kind === 'CronJob' && { isScheduled: true }) }
+        : impossible('a running Job cannot be stopped and resumed; wait for it to finish, or delete it');
     case 'DaemonSet':
       return impossible('a DaemonSet cannot be scaled to zero; remove the PVC from it, or delete it');
     default:
@@ -131,8 +135,7 @@ function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null
 }
 
 function selectPodStopMethod(pod: Pod, foreign: OwnerReference | null): StopMethod {
-  const { phase } = pod.status ?? {};
-  if (phase === 'Succeeded' || phase === 'Failed') return { kind: 'none' };
+  if (hasPodFinished(pod)) return { kind: 'none' };
   if (foreign !== null)
     return impossible(`it is managed by ${foreign.kind} ${foreign.name}, which Rekindle cannot pause`);
   return impossible('the pod has no controller and would not be recreated; delete it manually');
@@ -151,16 +154,13 @@ function isActive({ kind, spec, status }: Workload): boolean {
   return !over && spec.suspend !== true;
 }
 
-function controllerOf({ metadata }: Workload | Pod): OwnerReference | null {
-  return metadata.ownerReferences?.find(({ controller }) => controller === true) ?? null;
-}
-
-export function podUse({ metadata, spec, status }: Pod): PodUse {
+export function podUse(pod: Pod): PodUse {
+  const { metadata, spec, status } = pod;
   return {
     name: metadata.name,
     phase: status?.phase ?? 'Unknown',
     node: spec.nodeName ?? null,
-    ready: status?.conditions?.some(({ type, status: value }) => type === 'Ready' && value === 'True') ?? false,
+    ready: isPodReady(pod),
     terminating: metadata.deletionTimestamp !== undefined,
   };
 }

@@ -27,7 +27,8 @@ export interface Reconciler {
 /** How a workload is stopped. */
 export type StopMethod =
   | { readonly kind: 'scale' }
-  | { readonly kind: 'suspend' }
+  /** `isScheduled`: a Job whose CronJob creates the next one. */
+  | { readonly kind: 'suspend'; readonly isScheduled?: true }
   /** No stop is needed, as for a finished Job or a completed pod. */
   | { readonly kind: 'none' }
   | { readonly kind: 'impossible'; readonly why: string };
@@ -110,6 +111,8 @@ export interface HoldWorkloadInput extends RecoveryIdentity {
 export interface ReleaseWorkloadInput extends HoldWorkloadInput {
   /** Release nothing if the stop or a pause was reverted, and return the cause. */
   readonly unlessReverted?: true;
+  /** Deletes a suspended Job instead of resuming it. */
+  readonly deletesJob?: true;
 }
 
 export interface PauseInput extends RecoveryIdentity {

@@ -211,6 +211,7 @@ const methods: Readonly<Record<string, HoldMethod>> = {
   ReplicaSet: scaleMethod(kinds.replicaSet),
   ReplicationController: scaleMethod(kinds.replicationController),
   CronJob: suspendMethod(kinds.cronJob),
+  Job: suspendMethod(kinds.job),
   Pod: pod,
   ...({
     HorizontalPodAutoscaler: autoscaler,

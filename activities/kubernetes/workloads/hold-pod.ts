@@ -2,6 +2,7 @@
  * Stops one pod of a StatefulSet while the others run. The pod is deleted with a finalizer on it: the kubelet stops it and its volumes are
  * detached, but the controller cannot create a replacement under the same name until the finalizer is removed.
  */
+
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -9,13 +10,13 @@ import { eagerIntervals, type PollResult, poll } from '../../runtime/polling.ts'
 import { kinds, type ObjectRef } from '../api/kinds.ts';
 import type { Pod, Workload } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { isPodReady } from '../health/pods.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
+import { findReverted } from './check-stopped.ts';
 import type { HeldWorkload, HoldWorkloadInput, PodHold, ReleasedWorkload, ReleaseWorkloadInput } from './contract.ts';
 import { type HoldRecord, holdMethodOf, holdRecordOf, isHeldBy } from './hold-methods.ts';
 import { holdObject, releaseObject } from './hold-object.ts';
-import { isReady } from './members.ts';
 import { describeObject, listDistinct, pauseReconcilers, resumeReconcilers } from './pause-reconcilers.ts';
-import { findReverted } from './workload-status.ts';
 
 /** Per attempt. Temporal retries for five minutes before the recovery waits for an operator. */
 const limitSeconds = 60;
@@ -64,7 +65,7 @@ export async function holdPod(
 async function stopPod(port: KubernetesPort, pod: Pod, overridesBudget: boolean): Promise<string | null> {
   const { name, namespace, uid = '', resourceVersion = '' } = pod.metadata;
   const ref: ObjectRef = { name, namespace };
-  if (overridesBudget || !isReady(pod)) {
+  if (overridesBudget || !isPodReady(pod)) {
     await port.remove(kinds.pod, ref, { uid, resourceVersion }).catch((error: unknown) => {
       if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
     });
@@ -119,6 +120,7 @@ export async function releaseWorkload(
   const reverted = unlessReverted && pod === undefined ? await findRevertedHold(port, input, pace.signal()) : null;
   if (reverted !== null) return { reverted, restored: false, stillHeldBy: [], otherHolders: [], summary: reverted };
   const held = pod === undefined ? workload : { kind: 'Pod', namespace: workload.namespace, name: pod.name };
+  if (input.deletesJob && workload.kind === 'Job') await port.remove(kinds.job, workload, { uid: workload.uid });
   const released = await releaseObject(port, held, recoveryId, pace);
   const resumed = await resumeReconcilers(port, input, pace);
   const parts = [`${describeObject(held)} ${released.state}`, ...resumed.states];

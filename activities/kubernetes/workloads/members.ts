@@ -3,13 +3,9 @@
 import { type LabelSelector, selects } from '../api/label-selector.ts';
 import type { Pod, Workload } from '../api/objects.ts';
 import type { KubernetesObject } from '../api/port.ts';
+import { isPodReady } from '../health/pods.ts';
 import type { Member } from './contract.ts';
 import { templateUseOf } from './workload-reference.ts';
-
-export function isReady({ metadata, status }: Pod): boolean {
-  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-  return ready?.status === 'True' && metadata.deletionTimestamp === undefined;
-}
 
 /** The names of the pods that a StatefulSet wants, in ordinal order. */
 export function listMemberNames({ metadata, spec }: Workload): string[] {
@@ -24,7 +20,7 @@ export function findMember(workload: Workload, claim: string, pods: readonly Pod
   const pod = `${workload.metadata.name}-${use.ordinal}`;
   const names = listMemberNames(workload);
   if (names.every((name) => name === pod)) return null;
-  const ready = new Set(pods.filter(isReady).map(({ metadata }) => metadata.name));
+  const ready = new Set(pods.filter(isPodReady).map(({ metadata }) => metadata.name));
   const predecessors =
     workload.spec.podManagementPolicy === 'Parallel' ? [] : names.slice(0, Math.max(0, names.indexOf(pod)));
   return {
@@ -46,7 +42,7 @@ export function findBlockingBudgets(pods: readonly Pod[], budgets: readonly Disr
   const hasSeveral = (pod: Pod) => budgets.filter((budget) => covers(budget, pod)).length > 1;
   return budgets
     .filter((budget) => {
-      const covered = pods.filter((pod) => isReady(pod) && covers(budget, pod));
+      const covered = pods.filter((pod) => isPodReady(pod) && covers(budget, pod));
       return covered.length > (budget.status?.disruptionsAllowed ?? 0) || covered.some(hasSeveral);
     })
     .map(({ metadata }) => metadata.name)

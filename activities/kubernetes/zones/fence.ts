@@ -2,8 +2,8 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
 import { kinds } from '../api/kinds.ts';
+import { evacuatedTaintKey, isEvacuated, type Node, patchNode } from '../api/node-objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
-import { evacuatedTaintKey, isEvacuated, type Node, patchNode } from '../nodes/node-objects.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
 import type { FenceZoneInput, UnfenceZoneInput } from './contract.ts';
 

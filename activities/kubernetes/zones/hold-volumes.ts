@@ -21,8 +21,8 @@ import {
 } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, Pod, SelectorRequirement } from '../api/objects.ts';
+import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { hasPodFinished } from '../nodes/pods-of-nodes.ts';
 import { retainVolume } from '../volumes/reclaim-policy.ts';
 import { swapPersistentVolume } from '../volumes/swap-volume.ts';
 import { getEbsVolumeId } from '../volumes/volume-state.ts';

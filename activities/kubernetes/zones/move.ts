@@ -13,11 +13,14 @@ import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-ru
 import { poll } from '../../runtime/polling.ts';
 import { swappedAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
-import { describePodState, type PersistentVolume, type Pod, type VolumeAttachment } from '../api/objects.ts';
+import { isEvacuated, isReady } from '../api/node-objects.ts';
+import type { PersistentVolume, Pod, VolumeAttachment } from '../api/objects.ts';
+import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { isEvacuated, isReady } from '../nodes/node-objects.ts';
-import { controllerOf, describePods, hasPodFinished } from '../nodes/pods-of-nodes.ts';
+import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { describePods } from '../nodes/pods-of-nodes.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
+import { forceDeletePod } from '../nodes/terminated-instances.ts';
 import { retainVolume } from '../volumes/reclaim-policy.ts';
 import { swapPersistentVolume } from '../volumes/swap-volume.ts';
 import { getEbsVolumeId } from '../volumes/volume-state.ts';
@@ -89,9 +92,11 @@ export async function stopZonePods(
 /** The checks above end at their own deadline with a result. `poll` gives up only if the API server stays unreachable. */
 const pollMarginSeconds = 20;
 
-async function deletePod(port: KubernetesPort, { metadata }: Pod, isForced: boolean): Promise<void> {
+async function deletePod(port: KubernetesPort, pod: Pod, isForced: boolean): Promise<void> {
   try {
-    await port.remove(kinds.pod, metadata, { uid: metadata.uid ?? '' }, isForced ? 0 : undefined);
+    await (isForced
+      ? forceDeletePod(port, pod)
+      : port.remove(kinds.pod, pod.metadata, { uid: pod.metadata.uid ?? '' }));
   } catch (error) {
     // A StatefulSet has already recreated the pod under the same name.
     if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
@@ -172,7 +177,7 @@ export function waitZoneEvacuated(
 ): Promise<EvacuationStatus> {
   const deadline = getWaitDeadline(pace, pace.began(), input.limitSeconds);
   const check = async () => {
-    const status = checkEvacuation(await ZoneState.read(port, input.zone, pace.signal()), input);
+    const status = checkEvacuation(await ZoneState.read(port, input.zone, pace.signal()), input, pace.now());
     const open = [
       ...status.pvcs.map(({ pvc, unbound, unready }) => `PVC ${pvc}: ${unbound ?? unready}`),
       ...status.pendingPods.map((pod) => `pod ${pod} is Pending`),
@@ -187,6 +192,7 @@ export function waitZoneEvacuated(
 export function checkEvacuation(
   state: ZoneState,
   { pvcs, owners }: Pick<WaitZoneEvacuatedInput, 'pvcs' | 'owners'>,
+  now: number,
 ): EvacuationStatus {
   const displaced = new Set(owners);
   const isLeftBehind = (pod: Pod) => listPvcKeys(pod).some((key) => state.isZonal(key));
@@ -196,7 +202,7 @@ export function checkEvacuation(
       .slice(0, maxListed)
       .map(({ metadata }) => keyOf(metadata));
   return {
-    pvcs: pvcs.map((pvc) => checkPvc(state, pvc)).filter(({ unbound, unready }) => (unbound ?? unready) !== null),
+    pvcs: pvcs.map((pvc) => checkPvc(state, pvc, now)).filter(({ unbound, unready }) => (unbound ?? unready) !== null),
     fencedNodes: [...state.zoneNodes.values()].filter(isEvacuated).map(({ metadata }) => metadata.name),
     unfencedNodes: [...state.zoneNodes.values()]
       .filter((node) => !isEvacuated(node))
@@ -210,26 +216,23 @@ export function checkEvacuation(
   };
 }
 
-function checkPvc(state: ZoneState, expected: WaitZoneEvacuatedInput['pvcs'][number]): PvcStatus {
+function checkPvc(state: ZoneState, expected: WaitZoneEvacuatedInput['pvcs'][number], now: number): PvcStatus {
   const pvc = keyOf(expected);
   const [phase, volume] = [state.getClaim(pvc)?.status?.phase ?? 'missing', state.getVolume(pvc)];
   const volumeId = volume && getEbsVolumeId(volume);
   const isBound = phase === 'Bound' && volume?.status?.phase === 'Bound' && volumeId === expected.volumeId;
   const pods = state.listUsers(pvc).filter((pod) => !hasPodFinished(pod));
-  const isPodReady = ({ status }: Pod) =>
-    status?.conditions?.some((one) => one.type === 'Ready' && one.status === 'True');
   const stale = pods.find((pod) => state.isInZone(pod));
   const findUnready = () => {
     if (stale !== undefined) return `pod ${describePods([stale])} is still in ${state.zone}`;
-    if (!expected.isInUse || pods.some((pod) => isPodReady(pod) && pod.metadata.deletionTimestamp === undefined))
-      return null;
+    if (!expected.isInUse || pods.some((pod) => isPodHealthy(pod, now, state.nodes))) return null;
     const [pod] = pods;
     if (pod === undefined) return 'no pod uses the PVC';
     const scheduling = pod.status?.conditions?.find(
       ({ type, status }) => type === 'PodScheduled' && status === 'False',
     );
     const cause = scheduling?.message === undefined ? '' : `: ${scheduling.message.slice(0, 200)}`;
-    return `pod ${pod.metadata.name} is not Ready (${describePodState(pod)}${cause})`;
+    return `pod ${pod.metadata.name} is not Ready (${describeUnhealthyPod(pod)}${cause})`;
   };
   return {
     pvc,

@@ -1,8 +1,15 @@
 import { kinds } from '../api/kinds.ts';
-import { listPvcNames, type PersistentVolume, type PersistentVolumeClaim, type Pod } from '../api/objects.ts';
+import { isReady, type Node } from '../api/node-objects.ts';
+import {
+  controllerOf,
+  hasPodFinished,
+  isNodeBoundPod,
+  listPvcNames,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+} from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
-import { isReady, type Node } from '../nodes/node-objects.ts';
-import { controllerOf, hasPodFinished, isNodeBoundPod } from '../nodes/pods-of-nodes.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
 import { listClaimsAndVolumes, zoneOfVolume } from '../volumes/volume-state.ts';
 
@@ -26,6 +33,8 @@ export interface ZoneObjects {
 export class ZoneState {
   readonly zone: string;
   readonly objects: ZoneObjects;
+  /** By name. */
+  readonly nodes: ReadonlyMap<string, Node>;
   /** The nodes of the zone, by name. */
   readonly zoneNodes: ReadonlyMap<string, Node>;
   /** The pods in the zone, without DaemonSet, mirror and finished pods. */
@@ -48,6 +57,7 @@ export class ZoneState {
       new Map(all.map((one) => [one.metadata.name, one]));
     this.zone = zone;
     this.objects = objects;
+    this.nodes = byName(objects.nodes);
     this.zoneNodes = byName(objects.nodes.filter((node) => zoneOf(node) === zone));
     this.zonePods = objects.pods.filter((pod) => this.isInZone(pod) && !isNodeBoundPod(pod) && !hasPodFinished(pod));
     this.#claims = new Map(objects.claims.map((claim) => [keyOf(claim.metadata), claim]));

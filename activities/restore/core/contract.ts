@@ -4,6 +4,7 @@ import type { Lineage } from '../../../contracts/restore-points/lineage-record.t
 import type { Code } from '../../../errors/codes.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { type FailingObject, failingObjects } from '../../kubernetes/health/contract.ts';
 import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import type { Reconciler } from '../../kubernetes/workloads/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
@@ -275,6 +276,25 @@ export interface GitOpsSurvey {
   readonly externalManagers: readonly string[];
 }
 
+/** A workload that reads Secrets or ConfigMaps which the restore reverts. */
+export interface ConfigReader {
+  /** `Pod` if it has no controller. */
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** `Secret app` */
+  readonly reads: readonly string[];
+  /** A PodDisruptionBudget forbids evicting its pods. */
+  readonly overridesBudget: boolean;
+}
+
+/** The restore hooks that Rekindle runs. Their commands are in `list`, because they may hold secrets. */
+export interface PlannedHooks {
+  readonly list: StoredList;
+  /** The part of the list that belongs to each workload. */
+  readonly workloads: readonly { readonly workload: string; readonly from: number; readonly count: number }[];
+}
+
 /** The plan of a restore. Its size is bounded, and the objects are in `list`. */
 export interface RestoreSurvey {
   readonly backup: BackupSummary;
@@ -337,6 +357,14 @@ export interface RestoreSurvey {
   /** Only if the plan changes nothing: controllers that lack the pods which the backup shows. */
   readonly missingPods?: { readonly missing: readonly string[]; readonly next: string };
   readonly sideEffects?: SideEffects;
+  /** Broken in the backup, so they do not count. This and the next four are absent if empty. */
+  readonly failingBefore?: readonly FailingObject[];
+  /** Broken in the backup, and they count because the restore is for them. */
+  readonly failingTargets?: readonly FailingObject[];
+  readonly hooks?: PlannedHooks;
+  /** Workloads whose init container hooks cannot run. */
+  readonly skippedHooks?: readonly string[];
+  readonly configReaders?: readonly ConfigReader[];
   /** Absent if no GitOps controller is involved. */
   readonly gitOps?: GitOpsSurvey;
   /** Modifiers that keep single objects out of Velero's Restores; absent if none are needed. */
@@ -433,6 +461,8 @@ export interface VerificationResult {
   readonly failed: number;
   /** At most 50; all of them are in `list`. */
   readonly failures: readonly FailedObject[];
+  /** Objects that are kept although they differ, as the plan announced. They are counted in `left`. */
+  readonly kept?: readonly string[];
   /** Whether a file-system restore failed, so that its pods will never start. */
   readonly filesMissing?: true;
   /** At most 20 counts of objects that were checked only for existence, with the reason. */
@@ -448,7 +478,7 @@ export interface Readiness {
   readonly workloads: {
     readonly ready: number;
     readonly missing: readonly string[];
-    /** Workloads that were saved with no replicas. */
+    /** Workloads that were saved with no replicas, or were already failing. */
     readonly idle: readonly string[];
     readonly idleCount: number;
   };
@@ -647,6 +677,7 @@ export const restoreInputs = {
     withoutData: z.exactOptional(texts),
     /** A list of `Expectation`. */
     expectations: z.exactOptional(storedList),
+    failingBefore: z.exactOptional(failingObjects),
     limitSeconds: seconds,
   }),
   reserveVolumes: z.strictObject({ ...direct, restoreName: objectName, modifiers }),

@@ -1,9 +1,9 @@
 import { isZoneLabel } from '../../../contracts/ebs-driver.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
+import { readyCondition } from '../../kubernetes/api/node-objects.ts';
 import type { Node, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import { readyCondition } from '../../kubernetes/nodes/node-objects.ts';
 import { zoneOf } from '../../kubernetes/nodes/scheduling.ts';
 import { getStoredBackup } from '../../velero/api/stored-backups.ts';
 import {

@@ -33,6 +33,8 @@ export interface PlanSources {
   readonly holdsBack?: (saved: SavedObject) => boolean;
   /** Whether a failed Job or a finished one-time object is restored; default none. */
   readonly includesFinished?: (saved: SavedObject) => boolean;
+  /** Pods are restored although their controllers would recreate them; default only for a file-system backup. */
+  readonly restoresPods?: boolean;
   readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping' | 'modifiers'>;
 }
 
@@ -69,8 +71,8 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
     if (isRecreatedForService(saved, findService)) return serviceReason;
     if (getRunState(saved) === 'finished' && !sources.includesFinished?.(saved)) return finishedReason;
     if (sources.holdsBack?.(saved)) return getSkipReason(saved, { usesCsiSnapshots }) ?? heldBackReason;
-    // A file-system backup is restored through the pods.
-    if (fileSystem && saved.resource === 'pods') return null;
+    // A file-system backup is restored through the pods, and so is an init container hook.
+    if ((fileSystem || sources.restoresPods) && saved.resource === 'pods') return null;
     return getSkipReason(saved, { usesCsiSnapshots });
   };
   const excludedResources = excludedKinds(selected, why);

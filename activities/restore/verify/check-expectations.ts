@@ -5,14 +5,17 @@ import { quoteAll } from '../../../lib/shell-quote.ts';
 import { plural } from '../../../lib/text.ts';
 import { groupOf } from '../../kubernetes/api/discovery.ts';
 import { type Kind, kind, kinds } from '../../kubernetes/api/kinds.ts';
-import type { Pod } from '../../kubernetes/api/objects.ts';
-import { describePodState } from '../../kubernetes/api/objects.ts';
+import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
+import { controllerOf } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
-import { describeReplicaFailure, isReady } from '../../kubernetes/workloads/workload-status.ts';
+import type { FailingObject } from '../../kubernetes/health/contract.ts';
+import { excuseFailure } from '../../kubernetes/health/failing-before.ts';
+import { describeUnhealthyPod, isPodHealthy } from '../../kubernetes/health/pods.ts';
+import { findReplicaFailure } from '../../kubernetes/health/workloads.ts';
 import type { Expectation, ExpectedAddresses, ExpectedPods } from '../core/contract.ts';
 import { type LiveKinds, resourceOf } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
-import { getController, getReplicas } from '../plan/expectations.ts';
+import { getReplicas } from '../plan/owner-index.ts';
 import { getServiceName, listReadyBackends, sliceResource } from '../plan/service-endpoints.ts';
 import { getRunState } from '../transform/skipped-objects.ts';
 
@@ -29,6 +32,8 @@ export interface Gap {
 }
 
 export interface LiveObjects {
+  readonly now: number;
+  readonly failingBefore: readonly FailingObject[];
   /** Discovery is only needed for custom controllers. */
   readonly kinds: () => Promise<LiveKinds>;
   readonly list: (kind: Kind, namespace: string) => Promise<readonly KubernetesObject[]>;
@@ -54,7 +59,7 @@ export async function checkExpectations(
   return { met: results.length - gaps.length, gaps };
 }
 
-async function checkPods(expected: ExpectedPods, live: LiveObjects): Promise<Gap | 'ready' | 'scaled-to-zero'> {
+async function checkPods(expected: ExpectedPods, live: LiveObjects): Promise<Gap | 'ready' | 'idle'> {
   const { namespace, name, group } = expected;
   const served = (await live.kinds())
     .all()
@@ -69,11 +74,11 @@ async function checkPods(expected: ExpectedPods, live: LiveObjects): Promise<Gap
     };
   }
   const wanted = countWantedPods(expected, getReplicas(owner));
-  if (wanted === 0) return 'scaled-to-zero';
+  if (wanted === 0) return 'idle';
   const listOwned = async (child: Kind, parents: readonly KubernetesObject[]) => {
     const uids = new Set(parents.map(({ metadata }) => metadata.uid));
     return (await live.list(child, namespace)).filter((one) => {
-      const uid = getController(one)?.uid;
+      const uid = controllerOf(one)?.uid;
       return uid !== undefined && uids.has(uid) && one.metadata.deletionTimestamp === undefined;
     });
   };
@@ -83,13 +88,15 @@ async function checkPods(expected: ExpectedPods, live: LiveObjects): Promise<Gap
   const pods = (await listOwned(kinds.pod, [owner, ...statefulSets, ...replicaSets])).filter(
     (object) => getRunState({ resource: 'pods', namespace, name: object.metadata.name, object }) !== 'finished',
   ) as Pod[];
-  const ready = pods.filter(isReady).length;
+  const unready = pods.filter((pod) => !isPodHealthy(pod, live.now));
+  const ready = pods.length - unready.length;
   if (ready >= wanted) return 'ready';
+  if (excuseFailure(live.failingBefore, nameOf(expected), ready) !== null) return 'idle';
   // CloudNativePG runs a Job before it creates the first pod.
   const hasActiveJob = (await listOwned(kinds.job, [owner])).some(({ status }) => Boolean(fieldsOf(status).active));
   const describe = `kubectl -n ${quoteAll([namespace, 'describe', resourceOf(served), name])}`;
   return {
-    detail: `${nameOf(expected)}: ${ready} of ${wanted} pods are ready; ${explainMissingPods(pods, replicaSets)}`,
+    detail: `${nameOf(expected)}: ${ready} of ${wanted} pods are ready; ${explainMissingPods(pods, unready[0], replicaSets)}`,
     next: `Check that the controller of ${resourceOf(served)} is running and read its logs. Then run: ${describe}`,
     isStalled: pods.length === 0 && !hasActiveJob,
   };
@@ -100,11 +107,14 @@ function countWantedPods({ pods, replicas: saved }: ExpectedPods, current: numbe
   return current === undefined || current === saved ? Math.max(pods, current ?? 0) : current;
 }
 
-function explainMissingPods(pods: readonly Pod[], replicaSets: readonly KubernetesObject[]): string {
-  const failure = replicaSets.map(describeReplicaFailure).find((one) => one !== undefined);
-  if (failure !== undefined) return failure;
-  const unready = pods.find((pod) => !isReady(pod));
-  if (unready !== undefined) return `pod ${unready.metadata.name} is ${describePodState(unready)} and not ready`;
+function explainMissingPods(
+  pods: readonly Pod[],
+  unready: Pod | undefined,
+  replicaSets: readonly KubernetesObject[],
+): string {
+  const failure = replicaSets.map((one) => findReplicaFailure(one as Workload)).find((one) => one !== null);
+  if (failure !== undefined) return failure.cause;
+  if (unready !== undefined) return `pod ${unready.metadata.name} is ${describeUnhealthyPod(unready)} and not ready`;
   return `its controller has created ${pods.length === 0 ? 'no pods' : `only ${pods.length}`}`;
 }
 

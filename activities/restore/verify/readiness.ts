@@ -1,17 +1,18 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { ownValue } from '../../../lib/objects.ts';
 import { quoteAll } from '../../../lib/shell-quote.ts';
-import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
-import type { PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { workloadKinds } from '../../kubernetes/workloads/workload-status.ts';
+import type { Kind } from '../../kubernetes/api/kinds.ts';
+import type { FailingObject } from '../../kubernetes/health/contract.ts';
+import { workloadKinds } from '../../kubernetes/health/workloads.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { Expectation, PlannedObject, Readiness, ReadinessInput, RestoreSurvey } from '../core/contract.ts';
 import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { readList } from '../core/stored-list.ts';
+import { getsData } from '../plan/owner-index.ts';
 import { checkClaimData } from '../volumes/check-data.ts';
 import { checkExpectations, type Gap, type LiveObjects } from './check-expectations.ts';
+import { readRestoredHealth } from './restored-health.ts';
 
 const maxNamed = 20;
 const maxCommands = 3;
@@ -33,11 +34,6 @@ export function countExpected(planned: readonly PlannedObject[]): {
     claims: there.filter(({ resource }) => resource === 'persistentvolumeclaims').length,
     workloads: there.filter(({ resource }) => Object.hasOwn(workloadKinds, resource)).length,
   };
-}
-
-/** Whether the restore gives the PVC a retained PV or a volume from a snapshot, also if the PVC exists. */
-export function getsData({ data }: PlannedObject): boolean {
-  return data?.source === 'retained' || data?.source === 'snapshot';
 }
 
 /** The restored PVCs, except those known to be empty. */
@@ -67,7 +63,7 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
   let progressAt = pace.now();
   try {
     last = await poll(pace, input.limitSeconds, 'not-yet', async () => {
-      last = await checkReadiness(openLive(deps, input.cluster), { planned, kept, expectations });
+      last = await checkReadiness(deps, input, { planned, kept, expectations });
       const { claims, workloads, others } = last;
       const starting = claims.missing.length + workloads.missing.length;
       if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
@@ -102,16 +98,17 @@ export async function findMissingPods(
   deps: RestoreDependencies,
   cluster: string,
   expectations: readonly Expectation[],
+  failingBefore: readonly FailingObject[],
 ): Promise<RestoreSurvey['missingPods']> {
   const pods = expectations.filter(({ type }) => type === 'pods');
-  const { gaps } = await checkExpectations(pods, openLive(deps, cluster), new Set());
+  const { gaps } = await checkExpectations(pods, openLive(deps, cluster, failingBefore), new Set());
   if (gaps.length === 0) return undefined;
   const commands = gaps.slice(0, maxCommands).map(({ next }) => next);
   return { missing: truncateList(gaps.map(({ detail }) => detail)), next: commands.join('\n') };
 }
 
 /** Truncates a list and counts the rest. */
-function truncateList(lines: readonly string[]): readonly string[] {
+export function truncateList(lines: readonly string[]): readonly string[] {
   if (lines.length <= maxNamed) return lines;
   return [...lines.slice(0, maxNamed), `${lines.length - maxNamed} more`];
 }
@@ -129,10 +126,16 @@ interface ReadinessTargets {
   readonly expectations: readonly Expectation[];
 }
 
-function openLive({ clusters, pace }: RestoreDependencies, cluster: string): LiveObjects {
+function openLive(
+  { clusters, pace }: RestoreDependencies,
+  cluster: string,
+  failingBefore: readonly FailingObject[],
+): LiveObjects {
   const port = clusters.cluster(cluster);
   let discovered: Promise<LiveKinds> | undefined;
   return {
+    now: pace.now(),
+    failingBefore,
     kinds: () => {
       discovered ??= LiveKinds.of(port, pace.signal());
       return discovered;
@@ -144,25 +147,21 @@ function openLive({ clusters, pace }: RestoreDependencies, cluster: string): Liv
 }
 
 async function checkReadiness(
-  live: LiveObjects,
+  deps: RestoreDependencies,
+  { cluster, failingBefore = [] }: ReadinessInput,
   { planned, kept, expectations }: ReadinessTargets,
 ): Promise<ReadinessState> {
-  const find = async (kind: Kind, { namespace, name }: PlannedObject) =>
-    (await live.list(kind, namespace ?? '')).find(({ metadata }) => metadata.name === name);
-  const checkWorkload = async (object: PlannedObject) => {
-    const workload = ownValue(workloadKinds, object.resource);
-    return workload?.standing(await find(workload.kind, object));
-  };
+  const live = openLive(deps, cluster, failingBefore);
+  const { checkPvc, checkWorkload } = await readRestoredHealth(deps, cluster, [...planned, ...kept], live);
   const claims = { bound: 0, missing: [] as string[] };
   const workloads = { missing: [] as string[], idle: [] as string[] };
   const ready = new Set<string>();
   const commands: string[] = [];
   for (const object of planned) {
     if (object.resource === 'persistentvolumeclaims') {
-      const found = (await find(kinds.claim, object)) as PersistentVolumeClaim | undefined;
-      if (found?.status?.phase === 'Bound') claims.bound += 1;
-      else
-        claims.missing.push(`${nameOf(object)} is ${found === undefined ? 'absent' : (found.status?.phase ?? 'new')}`);
+      const missing = checkPvc(object);
+      if (missing === null) claims.bound += 1;
+      else claims.missing.push(missing);
     }
     const standing = await checkWorkload(object);
     if (standing === undefined) continue;

@@ -46,10 +46,11 @@ export async function verifyObjects(sources: VerificationSources) {
   const all = judged.flat();
   const uncompared = new Map<string, number>();
   for (const { notCompared: what } of all) if (what !== null) uncompared.set(what, (uncompared.get(what) ?? 0) + 1);
-  const fine = all.filter(({ failure }) => failure === null);
+  const fine = all.filter(({ failure, kept }) => failure === null && kept === null);
+  const kept = all.flatMap((one) => one.kept ?? []);
   const asSaved = fine.filter(({ same }) => same).length;
   return {
-    ...{ restored: fine.length - asSaved, asSaved, left: sources.planned.length - all.length },
+    ...{ restored: fine.length - asSaved, asSaved, left: sources.planned.length - all.length + kept.length, kept },
     withoutOwner: all.filter(({ ownerLost }) => ownerLost).length,
     failures: all.flatMap(({ failure }) => failure ?? []),
     uncompared: [...uncompared].map(([what, count]) => `${count} ${what}`).sort(),
@@ -72,7 +73,8 @@ function verifyObject(
   return {
     failure,
     same: object.action === 'same',
-    ownerLost: differs.some((path) => path.startsWith(ownerPath)),
+    kept: object.action === 'keep' && failure === null ? describeKept(object) : null,
+    ownerLost: object.action !== 'keep' && differs.some((path) => path.startsWith(ownerPath)),
     notCompared: failure !== null || why === null ? null : `${object.kind} ${why}`,
   };
 }
@@ -106,21 +108,9 @@ export function describeFailure(
   const cause = said === undefined ? '' : `; ${said.object === undefined ? 'Velero: ' : ''}${vendorMessage(said.text)}`;
   switch (planned.action) {
     case 'keep':
-      if (planned.shared) {
-        return {
-          object,
-          reason: `it is ${planned.namespace === null ? 'cluster-scoped' : 'outside the copy'} and shared with the original namespace, so the copy does not change it: ${describeDifferences(planned)}`,
-          next: `If the copy needs it, create a separate ${planned.kind} under another name. Changing this one would affect the original namespace.`,
-        };
-      }
-      return {
-        object,
-        reason: `not updated, as the \`existing\` policy requires: ${describeDifferences(planned)}`,
-        next:
-          planned.resource === 'namespaces'
-            ? `Set the values from the backup manually, for example with \`kubectl label namespace ${planned.name}\`.`
-            : 'To restore the saved state, re-run with existing "update" or "recreate".',
-      };
+      return there || silence !== null
+        ? null
+        : { object, reason: 'it was deleted after the plan was made', next: 'Re-run the restore.' };
     case 'conflict':
       return {
         object,
@@ -171,6 +161,12 @@ export function describeFailure(
       }
       return null;
   }
+}
+
+function describeKept(planned: PlannedObject): string {
+  const kept = `${nameOf(planned)} was kept as it is: ${describeDifferences(planned)}`;
+  if (planned.shared) return `${kept}. The copy shares it with the original namespace`;
+  return planned.resource === 'namespaces' ? kept : `${kept}. Only \`existing: update\` or \`recreate\` reverts it`;
 }
 
 function describeDifferences({ differs = [], why }: PlannedObject): string {

@@ -14,6 +14,7 @@ import { readList, storeList } from '../core/stored-list.ts';
 import { indexAutoscaled } from '../plan/created-object.ts';
 import { readModifiers } from '../transform/modifiers.ts';
 import { fileVolumes, findUnfilledClaims } from '../velero/file-volumes.ts';
+import { truncateList } from './readiness.ts';
 import { indexMessages, type MessageIndex, mentions, verifyObjects } from './verify-objects.ts';
 
 const maxFailures = 50;
@@ -76,21 +77,24 @@ function findUnmatchedMessages(
   index: MessageIndex,
   planned: readonly PlannedObject[],
 ) {
+  // A pod can match the backup although its hook failed.
+  const hooks = messages.filter(({ text }) => /\bhook \S+ in container /.test(text));
   const rest = new Set(messages);
   for (const one of planned)
     for (const message of index(one))
       if (rest.has(message) && (message.object !== undefined || mentions(message.text, one.name))) rest.delete(message);
-  return [...rest];
+  return [...new Set([...rest, ...hooks])];
 }
 
 async function summarizeVerification(
   { regions }: RestoreDependencies,
   input: VerifyRestoreInput,
-  { failures, uncompared, restored, asSaved, left }: Awaited<ReturnType<typeof verifyObjects>>,
+  { failures, uncompared, restored, asSaved, left, kept }: Awaited<ReturnType<typeof verifyObjects>>,
   other: readonly RunMessage[],
 ): Promise<VerificationResult> {
   return {
     ...{ restored, asSaved, left },
+    ...(kept.length > 0 && { kept: truncateList(kept) }),
     failed: failures.length,
     failures: failures.slice(0, maxFailures),
     notCompared: uncompared.slice(0, maxMessages),

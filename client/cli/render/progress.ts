@@ -1,3 +1,4 @@
+import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import {
@@ -156,11 +157,18 @@ function summaryLines({ label, state, text, items }: SummaryEntry, style: Style)
   ];
 }
 
-export function renderResult(
-  result: RecoveryResult,
-  style: Style,
-  { slug, plan }: Pick<Progress, 'slug' | 'plan'>,
-): string[] {
+/** What is wrong comes first, with the commands that it advises. The notes follow. */
+export function renderResult(result: RecoveryResult, style: Style, run: Pick<Progress, 'slug' | 'plan'>): string[] {
+  const { notes = [], nextActions = [] } = result;
+  const lines = renderEnding(result, style, run);
+  // `rekindle run` prints the same arguments under its own name.
+  const isShown = (command: string): boolean =>
+    lines.some((line) => line.includes(command.replace('rekindle start', '')));
+  const commands = nextActions.map(formatStartCommand).filter((command) => !isShown(command));
+  return [...lines, ...commands.map((command) => `next: ${command}`), ...notes.map((note) => `note: ${note}`)];
+}
+
+function renderEnding(result: RecoveryResult, style: Style, { slug, plan }: Pick<Progress, 'slug' | 'plan'>): string[] {
   const label = resultLabel(slug, result.status, plan).toLowerCase();
   switch (result.status) {
     case 'recovered':

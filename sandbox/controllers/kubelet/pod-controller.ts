@@ -4,10 +4,12 @@
  * 2. A pod object goes only after its server has ended, so that the volume is detached from nobody who writes.
  * 3. On a dead machine nothing runs; on a machine that is cut off everything runs on and nothing is reported.
  */
+
 import { existsSync } from 'node:fs';
 import type { V1Pod } from '@kubernetes/client-node';
 import { marks } from '../../../contracts/marks.ts';
 import {
+  crashesAnnotation,
   databaseAnnotation,
   processAnnotation,
   startupSecondsAnnotation,
@@ -193,6 +195,7 @@ export class PodController {
     if (pod.status?.phase !== 'Running' && awaitsFiles(pod, paths))
       return { phase: 'creating', message: 'waiting for its files', initializing: true };
     memory.attachedAt ??= Date.now();
+    if (crashesAnnotation in (pod.metadata?.annotations ?? {})) return this.#crash(pod, memory, 'it exits at once');
     if (pod.metadata?.annotations?.[databaseAnnotation] === undefined) return this.#plainContainer(pod, memory);
     const first = needs.volumes[0];
     if (first === undefined) return { phase: 'creating', message: 'a database pod needs a claim' };

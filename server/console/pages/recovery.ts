@@ -24,7 +24,7 @@ export interface RecoveryView {
   readonly trouble: string | null;
   readonly caller: Caller;
   readonly csrf: string;
-  /** The actions offered after a dry run. */
+  /** The actions offered after a dry run, or the recoveries that the result advises. */
   readonly after: Shown;
   /** The recovery's URL in the Temporal UI. */
   readonly uiAddress: string | null;
@@ -60,7 +60,7 @@ function statusLine(progress: Progress, status: string, trouble: string | null):
   const { result, elapsedSeconds, cluster } = progress;
   if (trouble !== null) return html`<p>${badge({ mark: '✗', word: 'Failed', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
   if (result !== null)
-    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n`;
+    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n${result.notes === undefined ? '' : section('notes', 'Notes', list(result.notes.map(withCode)))}`;
   if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
   return runningStatus(progress);
 }

@@ -1,4 +1,5 @@
 import { type Html, html, type Shown } from '../../../client/reports/html/html.ts';
+import { formatStartCommand, type NextAction } from '../../../contracts/recovery/advice.ts';
 import type { Field } from '../fields.ts';
 import { hiddenFields } from '../frame.ts';
 
@@ -59,5 +60,24 @@ export function confirmStartForm(slug: string, { csrf, key, kept }: { csrf: stri
 <button class="main">Start the recovery</button>
 </form>
 </section>
+`;
+}
+
+/** One button for each recovery that a result advises. It starts a dry run. `advised` is the input, encrypted for this session. */
+export function nextActionForms(
+  actions: readonly { readonly action: NextAction; readonly key: string; readonly advised: string }[],
+  csrf: string,
+): Html {
+  const forms = actions.map(
+    ({ action, key, advised }) =>
+      html`<form class="act" method="post" action="/start/${action.scenario}">${hiddenFields({ csrf, key, advised })}
+<p><code>${formatStartCommand(action)}</code></p>
+<button class="main">Plan ${action.scenario}</button>
+</form>
+`,
+  );
+  return html`<section class="ask" aria-labelledby="ask">
+<h2 id="ask">Advised next step</h2>
+${forms}</section>
 `;
 }

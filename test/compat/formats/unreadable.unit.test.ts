@@ -312,7 +312,7 @@ it.each([
     dataFrom: 'now',
     baselines: place,
   };
-  const judged = await runWith(activities, () => checkRecovered(data));
+  const judged = await runWith(activities, () => checkRecovered(data, {}));
   expect(judged).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
   expect(judged.detail).toContain(baseline.key);
 });

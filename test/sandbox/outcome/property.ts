@@ -1,4 +1,4 @@
-/** For generated applications and faults: a good result implies a working application. `PROPERTY_SEEDS=100-199` chooses the seeds. */
+/** For generated applications and faults: a result is good exactly if the application works on its data. `PROPERTY_SEEDS=100-199` chooses the seeds. */
 import { randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { approveUpdate, cancelUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
@@ -71,7 +71,7 @@ async function runCase(generated: Case) {
       `seed ${seed}: ${scenario} after [${faults.map(({ type }) => type)}]: ${result.status}, ${defects.length} defects`,
     );
     if (isGood) expect(defects, evidence).toEqual([]);
-    // A product that never reported success would pass without this.
+    if (defects.length === 0) expect(isGood, evidence).toBe(true);
     if (faults.length === 0) expect(result.status, evidence).toBe('nothing-to-do');
     return { result, defects };
   } finally {

@@ -87,6 +87,7 @@ describe('the manifests of rights', () => {
       [
         ...commands.flatMap((name) => [`${name}: create pods/exec`, `${name}: get pods/exec`]),
         ...commands.flatMap((name) => [`${name}: create pods/portforward`, `${name}: get pods/portforward`]),
+        'namespace-restore-existing: create pods/eviction',
         'node-replacement: create pods/eviction',
         'volume-rebind: create pods/eviction',
       ].sort(),

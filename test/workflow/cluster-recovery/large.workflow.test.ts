@@ -28,6 +28,7 @@ const activities = {
   ...new LadderWorld().activities(),
   ...createInventoryActivities({ inventory, inputSchemas }),
   readControlPlane: async () => ({ kind: 'eks', criticalNamespaces: [] }),
+  findFailingWorkloads: async () => [],
   findImpairedZones: async () => ({ zones: [], notReadyElsewhere: 0 }),
   findLosses: async () => ({ claims, namespaces: [] }),
   readClaimFacts: async ({ claim }) => rename(cluster, claim),

@@ -7,7 +7,7 @@ import {
   fencedByAnnotation,
   type Node,
   outOfService,
-} from '../../../activities/kubernetes/nodes/node-objects.ts';
+} from '../../../activities/kubernetes/api/node-objects.ts';
 import { FakeFleet, suspendedBefore } from '../../worlds/nodes/fake-fleet.ts';
 import { openReplacementGround, type ReplacementGround, runningWorkflow } from './replacement-ground.ts';
 

@@ -2,7 +2,7 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
-import { type Node, outOfService } from '../../../activities/kubernetes/nodes/node-objects.ts';
+import { type Node, outOfService } from '../../../activities/kubernetes/api/node-objects.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
 import { openReplacementGround, type ReplacementGround, runningWorkflow } from './replacement-ground.ts';

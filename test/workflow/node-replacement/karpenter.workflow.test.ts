@@ -2,8 +2,8 @@
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { afterAll, beforeAll, expect, inject, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { karpenterKinds } from '../../../activities/kubernetes/api/node-objects.ts';
 import { pauseBudget } from '../../../activities/kubernetes/karpenter/activities.ts';
-import { karpenterKinds } from '../../../activities/kubernetes/nodes/node-objects.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import type { NodeReplacementInput } from '../../../workflows/scenarios/node-replacement/contract.ts';
 import { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';

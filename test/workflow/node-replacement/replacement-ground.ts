@@ -18,7 +18,7 @@ import type { NodeReplacementInput } from '../../../workflows/scenarios/node-rep
 import type { nodeReplacement } from '../../../workflows/scenarios/node-replacement/workflow.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import type { FakeFleet } from '../../worlds/nodes/fake-fleet.ts';
-import { checkOutcome } from '../../worlds/passing-outcome.ts';
+import { checkOutcome, findFailingWorkloads } from '../../worlds/passing-outcome.ts';
 
 export type StartedReplacement = WorkflowHandleWithFirstExecutionRunId<typeof nodeReplacement>;
 
@@ -114,6 +114,7 @@ export async function openReplacementGround(
 
 function lifecycleActivities() {
   return {
+    findFailingWorkloads,
     checkOutcome,
     admitRecovery: async ({ input }: { input: NodeReplacementInput }) => ({
       input: { ...input, dryRun: false },

@@ -304,6 +304,7 @@ export class FakeWorld implements World {
         await this.#bind(cluster);
         return { uid: metadata.uid };
       },
+      findFailingWorkloads: async () => [],
       readZoneStatus: async () => ({ zones: [], zonesUnread: null, zonalShift: { kind: 'enabled', shifts: [] } }),
       surveyZone: async ({ zone }) => {
         const { claim, volume } = await this.#bound();

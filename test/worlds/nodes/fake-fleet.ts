@@ -12,6 +12,7 @@ import {
 } from '../../../activities/aws/autoscaling/port.ts';
 import type { ManagedNodeGroup } from '../../../activities/aws/eks/port.ts';
 import { type Kind, kinds, type ObjectRef } from '../../../activities/kubernetes/api/kinds.ts';
+import { leaseNamespace, type Node, nodeKinds, outOfService } from '../../../activities/kubernetes/api/node-objects.ts';
 import type { Pod, VolumeAttachment } from '../../../activities/kubernetes/api/objects.ts';
 import type {
   KubernetesObject,
@@ -19,12 +20,6 @@ import type {
   MergePatch,
   Precondition,
 } from '../../../activities/kubernetes/api/port.ts';
-import {
-  leaseNamespace,
-  type Node,
-  nodeKinds,
-  outOfService,
-} from '../../../activities/kubernetes/nodes/node-objects.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 
 /** Pages of the real clients. */

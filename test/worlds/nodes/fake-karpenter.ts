@@ -1,13 +1,13 @@
 /** Turns a fake fleet into a cluster without Auto Scaling groups, whose nodes have NodeClaims. No controller acts on them. */
 
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
-import type { NodeClaimRef } from '../../../activities/kubernetes/karpenter/contract.ts';
-import type { Node } from '../../../activities/kubernetes/nodes/node-objects.ts';
+import type { Node } from '../../../activities/kubernetes/api/node-objects.ts';
 import {
   type DisruptionBudget,
   karpenterKinds,
   type NodePool,
-} from '../../../activities/kubernetes/nodes/node-objects.ts';
+} from '../../../activities/kubernetes/api/node-objects.ts';
+import type { NodeClaimRef } from '../../../activities/kubernetes/karpenter/contract.ts';
 import type { FakeFleet } from './fake-fleet.ts';
 
 export const poolBudgets: readonly DisruptionBudget[] = [{ nodes: '10%' }];

@@ -7,6 +7,7 @@ import type { Migration } from './migration.ts';
 
 /** For each read that an earlier release did not make: the result that leaves its plan as it was. */
 const neutralResults: Readonly<Record<string, unknown>> = {
+  findFailingWorkloads: [],
   findImpairedZones: { zones: [], notReadyElsewhere: 0 },
   listBinnedSnapshots: { snapshots: [] },
   listBinnedVolumes: { volumes: [] },

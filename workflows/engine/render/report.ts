@@ -30,6 +30,7 @@ export function renderReport(report: Report): string {
         (problem) => markdown`**${problem.code}** ${problem.target}: ${problem.message} Next: ${problem.next}`,
       ),
     ),
+    ...list('Notes', (report.result?.notes ?? []).map(markdownLine)),
     ...drillLines(report.drill, report.startedAt),
     ...evidence(report),
     ...steps(report),

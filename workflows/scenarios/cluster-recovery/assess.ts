@@ -1,6 +1,7 @@
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ImpairedZones, LossActivities, Losses } from '../../../activities/kubernetes/lost-volumes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { findFailingWorkloads } from '../../engine/outcome.ts';
 import { proxyReads } from '../../engine/reads.ts';
 import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -59,7 +60,16 @@ export async function assess(
   const isEvacuating = seen.some(
     (one) => one.kind === 'seen' && one.parts.some(({ part }) => part.slug === 'zone-evacuation'),
   );
-  return { layers: seen, criticalNamespaces, ...(isEvacuating && { impaired: await ground.impairedZones() }) };
+  // If nothing is lost, a recent failure may be the reason for this run.
+  const age = listParts(seen).some(({ foreseen }) => foreseen.kind === 'planned') ? 'never-worked' : 'old';
+  const search = { cluster: input.cluster, namespaces: input.namespaces ?? null, criticalNamespaces, age } as const;
+  const failingBefore = reachable ? await findFailingWorkloads(search) : [];
+  return {
+    layers: seen,
+    criticalNamespaces,
+    ...(failingBefore.length > 0 && { failingBefore }),
+    ...(isEvacuating && { impaired: await ground.impairedZones() }),
+  };
 }
 
 /**

@@ -1,3 +1,4 @@
+import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { type Code, isRefusal, type RefusalCode } from '../../../errors/codes.ts';
@@ -63,7 +64,13 @@ export function decide(
   const [first] = refused;
   if (first !== undefined && work.layers.every(({ parts }) => parts?.length === 0)) {
     const message = refused.map(({ part, foreseen }) => `${startOf(part).workflowId}: ${foreseen.message}`).join('; ');
-    return { kind: 'refuse', code: refusalCode(first.foreseen.code), message, next: first.foreseen.next };
+    return {
+      kind: 'refuse',
+      code: refusalCode(first.foreseen.code),
+      message,
+      next: first.foreseen.next,
+      ...mergeNextActions(refused.map(({ foreseen }) => foreseen)),
+    };
   }
   return { kind: 'proceed', reason: reasonOf(work), work, draft: draftOf(work, facts) };
 }
@@ -97,9 +104,11 @@ export function plannedParts(parts: readonly ChildPreview[]): readonly PlannedCh
 }
 
 export function leftParts(parts: readonly ChildPreview[]): readonly RefusedChild[] {
-  return parts
-    .filter(isRefused)
-    .map(({ part, foreseen: { code, next } }) => ({ part, workflowId: startOf(part).workflowId, code, next }));
+  return parts.filter(isRefused).map(({ part, foreseen: { kind: _kind, message: _message, ...refusal } }) => ({
+    part,
+    workflowId: startOf(part).workflowId,
+    ...refusal,
+  }));
 }
 
 function isRefused(seen: ChildPreview): seen is Refused {
@@ -149,7 +158,7 @@ export function identifyPlan({ onlyLayers: _input, ...work }: ClusterPlanData): 
     layers: work.layers.map(({ layer, parts, left }) => ({
       layer,
       parts: parts?.map(({ expectedSeconds: _estimate, ...part }) => part) ?? null,
-      left: left.map(({ next: _next, ...part }) => part),
+      left: left.map(({ next: _next, nextActions: _actions, ...part }) => part),
     })),
   };
 }

@@ -1,6 +1,8 @@
+import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
 import type { ImpairedZones } from '../../../activities/kubernetes/lost-volumes/contract.ts';
+import type { Advice } from '../../../contracts/recovery/advice.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
-import type { RecoveryStatus } from '../../../contracts/recovery/result.ts';
+import type { RecoveryStatus, Remarks } from '../../../contracts/recovery/result.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ChildSpec } from './children.ts';
 import type { Layer } from './contract.ts';
@@ -21,6 +23,7 @@ export interface ClusterFacts {
   readonly layers: readonly LayerAssessment[];
   /** The critical namespaces of the inventory that the input includes. */
   readonly criticalNamespaces?: readonly string[];
+  readonly failingBefore?: readonly FailingObject[];
   /** Present if a layer has an evacuation. */
   readonly impaired?: ImpairedZones;
 }
@@ -45,11 +48,10 @@ export interface PlannedChild {
 }
 
 /** A child recovery that would be refused. Its target stays unchanged and is named in the result. */
-export interface RefusedChild {
+export interface RefusedChild extends Advice {
   readonly part: ChildSpec;
   readonly workflowId: string;
   readonly code: string;
-  readonly next: string;
 }
 
 export interface LayerPlanData {
@@ -77,7 +79,7 @@ export interface ClusterPlanData {
 }
 
 /** The result of a child recovery. */
-export interface ChildOutcome {
+export interface ChildOutcome extends Remarks {
   readonly layer: Layer;
   readonly status: RecoveryStatus | 'failed';
   readonly detail: string;

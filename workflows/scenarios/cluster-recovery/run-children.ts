@@ -1,8 +1,10 @@
 /** Starts the child recoveries of a layer, each as soon as its dependencies allow, and records their results. */
+
 import { condition, isCancellation } from '@temporalio/workflow';
+import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
-import { detailOf } from '../../../contracts/recovery/result.ts';
+import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
 import { runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
@@ -131,8 +133,11 @@ function inputOf({ part: { input }, planHash }: PlannedChild, { agreed, context 
   return { ...asked, ...(agreed ? { approval: 'required', planHash } : { approval: 'automatic' }) };
 }
 
-function summarizeResult(result: PartResult): Pick<ChildOutcome, 'status' | 'detail' | 'next' | 'undone' | 'stays'> {
-  const ended = { status: result.status, detail: detailOf(result) };
+function summarizeResult(
+  result: PartResult,
+): Pick<ChildOutcome, 'status' | 'detail' | 'next' | 'undone' | 'stays' | keyof Remarks> {
+  const { status, notes } = result;
+  const ended = { status, detail: detailOf(result), ...(notes && { notes }), ...mergeNextActions([result]) };
   if (result.status === 'refused') return { ...ended, next: result.next };
   if (result.status === 'cancelled') return { ...ended, undone: result.undone, stays: result.left };
   const [first] = result.status === 'partial' ? result.problems : [];

@@ -130,8 +130,8 @@ async function planAndRun(
   const result = look ? await preview() : null;
   const seen = result?.filter(({ part }) => only?.includes(startOf(part).workflowId) ?? true) ?? null;
   const open = seen === null ? (parts ?? []) : plannedParts(seen);
-  for (const { part, workflowId, code, next } of seen === null ? left : leftParts(seen)) {
-    memory.ended[workflowId] = { ...notRun(layer, part), detail: `cannot be recovered: ${code}`, next };
+  for (const { part, workflowId, code, ...advice } of seen === null ? left : leftParts(seen)) {
+    memory.ended[workflowId] = { ...notRun(layer, part), detail: `cannot be recovered: ${code}`, ...advice };
   }
   const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || anyChildNeedsApproval(seen));
   const plan = asks ? planOfLayer(layer, seen) : null;

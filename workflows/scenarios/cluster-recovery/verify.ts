@@ -1,4 +1,5 @@
-import type { Claim, Evidence } from '../../../contracts/recovery/result.ts';
+import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
+import type { Claim, Evidence, Finding } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { runConfiguredChecks } from '../../shared/database-checks/check-recovered.ts';
 import type { Layer } from './contract.ts';
@@ -17,7 +18,11 @@ const claims: Readonly<Record<Layer, Claim>> = {
 export function checks(work: ClusterPlanData, memory: ClusterStepState, context: ScenarioContext): readonly Check[] {
   const { layers, well } = work;
   const ended = Object.entries(memory.ended).map(([workflowId, one]) =>
-    check(claims[one.layer], workflowId, () => outcomeOf(one)),
+    check(claims[one.layer], workflowId, () => ({
+      ...outcomeOf(one),
+      notes: one.notes ?? [],
+      ...mergeNextActions([one]),
+    })),
   );
   const silent = layers
     .filter(({ layer }) => !Object.values(memory.ended).some((one) => one.layer === layer))
@@ -54,7 +59,7 @@ function namedData(
   return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data)) }) }];
 }
 
-function check(claim: Claim, target: string, judge: () => Pick<Evidence, 'outcome' | 'detail' | 'next'>): Check {
+function check(claim: Claim, target: string, judge: () => Finding): Check {
   return { claim, target, run: async () => ({ claim, target, source: 'child recovery', ...judge() }) };
 }
 

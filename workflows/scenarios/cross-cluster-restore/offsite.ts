@@ -1,11 +1,12 @@
 /** Restores from off-site copies. Nothing here calls the source's cluster, role, bucket or region. */
+
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
 import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
 import type { OffsiteCopy, OffsiteCopySummary, OffsiteListing } from '../../../activities/offsite/contract.ts';
 import type { SurveyStoredInput } from '../../../activities/restore/cross-cluster/contract.ts';
+import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { PlanDraft } from '../../../contracts/recovery/plan.ts';
 import { isAtOrBefore } from '../../../contracts/restore-points/as-of.ts';
-import { formatStartCommand } from '../../../contracts/runbook.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
@@ -187,7 +188,10 @@ function listRemainingTasks(input: CrossClusterRestoreInput, holdsBack: boolean)
   const { fromCluster, toCluster, namespaces, namespaceMapping, neutralise = true, replicas } = input;
   const scope = namespaces === undefined ? {} : { namespaces, ...(namespaceMapping && { namespaceMapping }) };
   const promotion = { fromCluster, toCluster, backup: 'latest', ...scope, promote: true };
-  const command = formatStartCommand('cross-cluster-restore', toCluster, promotion);
+  const command = formatStartCommand({
+    scenario: 'cross-cluster-restore',
+    input: { cluster: toCluster, ...promotion },
+  });
   return [
     `keep the workloads of ${fromCluster} from running when it returns`,
     ...(neutralise || replicas === 'zero' ? [`promote the restore (${command})`] : []),

@@ -14,6 +14,7 @@ import {
   refuseMismatch,
 } from './claim-data/plan.ts';
 import { describeSkippedBackups, draftPlan, extendDraft, getDataTime, planVolumes } from './draft.ts';
+import { listRestartApprovals } from './finish-steps.ts';
 import { adviseAllowing, describeHeldBack } from './held-back.ts';
 import { listIgnoredOptions } from './ignored-options.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
@@ -138,6 +139,10 @@ export function decide(
     ...(survey.restoreStatus !== undefined && { restoreStatus: survey.restoreStatus }),
     list: survey.list,
     ...(survey.expectations !== undefined && { expectations: survey.expectations }),
+    ...(survey.failingBefore !== undefined && { failingBefore: survey.failingBefore }),
+    ...(survey.hooks !== undefined && { hooks: survey.hooks }),
+    ...(survey.skippedHooks !== undefined && { skippedHooks: survey.skippedHooks }),
+    ...(survey.configReaders !== undefined && { configReaders: survey.configReaders }),
     ...(survey.veleroExclusions !== undefined && { veleroExclusions: survey.veleroExclusions }),
     ...(survey.files !== undefined && { files: survey.files }),
     recreated: counts.recreate,
@@ -160,7 +165,7 @@ export function decide(
     work,
     draft: extendDraft(
       draftPlan(work, survey, facts, now),
-      [...claimPlan.approvalReasons, ...choice.approvalReasons, ...skipped],
+      [...claimPlan.approvalReasons, ...choice.approvalReasons, ...skipped, ...listRestartApprovals(survey)],
       [
         ...choice.warnings,
         ...skipped,

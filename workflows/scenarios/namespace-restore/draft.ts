@@ -5,7 +5,7 @@ import type {
   SideEffects,
 } from '../../../activities/restore/core/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
-import { formatTime, plural } from '../../../lib/text.ts';
+import { formatList, formatTime, plural } from '../../../lib/text.ts';
 import { listVersionWarnings } from '../../shared/velero/health.ts';
 import {
   checkSnapshots,
@@ -15,6 +15,7 @@ import {
 } from '../../shared/volumes/snapshot-volume.ts';
 import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import { summarizeClaimData } from './claim-data/plan.ts';
+import { listFinishShortfalls } from './finish-steps.ts';
 import { listHeldBackWarnings, listWithRest } from './held-back.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
 import { locateList } from './model.ts';
@@ -65,6 +66,7 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
       ...listVersionWarnings(facts.health),
     ],
     warnings: [
+      ...predictPartial(work, survey),
       ...describeObjectActions(survey),
       ...listHeldBackWarnings(work),
       ...listSideEffectWarnings(survey),
@@ -91,6 +93,27 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
     ],
     ...findApprovalReason(work, found),
   };
+}
+
+/** What is known before the approval to make the result `partial`. */
+function predictPartial({ emptyClaims, backupErrors }: RestorePlanData, survey: RestoreSurvey): string[] {
+  const { counts, failingTargets = [] } = survey;
+  const beyond = counts.conflict + counts.unserved;
+  const certain = [
+    ...(beyond === 0 ? [] : [`${plural(beyond, 'object')} cannot be restored`]),
+    ...(emptyClaims.length === 0 ? [] : [`the backup has no data for PVC ${formatList(emptyClaims)}`]),
+    ...(backupErrors.length === 0 ? [] : ['the backup has errors in the selection']),
+    ...listFinishShortfalls(survey),
+  ];
+  const failing = formatList(failingTargets.map(({ target, cause }) => `${target} (${cause})`));
+  return [
+    ...(certain.length === 0 ? [] : [`The result will be partial: ${certain.join('; ')}`]),
+    ...(failingTargets.length === 0
+      ? []
+      : [
+          `The result will probably be partial, because these were already failing in the backup: ${failing}. An older backup may work`,
+        ]),
+  ];
 }
 
 /** The time of the oldest data that a PVC gets. Pure. */

@@ -4,13 +4,16 @@ import type { ActionState, ChosenPoint, KastenSurvey } from '../../../activities
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Reconciler } from '../../../activities/kubernetes/workloads/contract.ts';
 import type {
+  ConfigReader,
   FoundBackup,
   HeldBack,
   ModifierRule,
+  PlannedHooks,
   RestoreSurvey,
   StoredList,
   UnreachableWebhook,
 } from '../../../activities/restore/core/contract.ts';
+import type { HookPod } from '../../../activities/restore/finish/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { TimedPoint } from '../../../contracts/restore-points/as-of.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
@@ -125,6 +128,11 @@ export interface RestorePlanData {
   readonly list: StoredList;
   /** The pods of custom controllers and the addresses of Services that the backup shows, on S3; absent: none. */
   readonly expectations?: StoredList;
+  /** As in the survey. */
+  readonly failingBefore?: NonNullable<RestoreSurvey['failingBefore']>;
+  readonly hooks?: PlannedHooks;
+  readonly skippedHooks?: readonly string[];
+  readonly configReaders?: readonly ConfigReader[];
   /** File-system backups that are read in full first; absent: none. */
   readonly files?: RestoreSurvey['files'];
   readonly recreated: number;
@@ -165,6 +173,7 @@ export type CommonRestorePlanData = Pick<
   | 'namespaceMapping'
   | 'expected'
   | 'expectations'
+  | 'failingBefore'
   | 'emptyClaims'
   | 'claimsWithData'
   | 'mismatchedClaims'
@@ -201,6 +210,10 @@ export interface RestoreStepState extends RevertStepState {
   hasReserved?: true;
   /** Another client restarted a stopped workload, so a retry stops the workloads again. */
   isStopReverted?: true;
+  /** By workload: the pods that were given the hook, and in how many it succeeded. */
+  hooks?: Record<string, { pods: HookPod[]; done: number; problem?: string }>;
+  /** By workload: the uids of the pods that still use replaced configuration. */
+  restarts?: Record<string, { readonly remaining: readonly string[]; readonly problem: string | null }>;
   /** The final state of each K10 action, by name. */
   actions?: Record<string, ActionState>;
 }

@@ -34,11 +34,12 @@ export function identifyVeleroRestore(
   found: FoundBackup | null,
   survey: RestoreSurvey | null,
 ): unknown {
-  // The expectations follow from the backup and the object list, and their key names the run.
-  const { expectations: _expectations, ...identity } = work;
+  // These follow from the backup and the object list, and the key of a list names the run.
+  const { expectations: _expectations, failingBefore: _failing, ...identity } = work;
   return {
     ...identity,
     ...identifyMismatches(work),
+    ...(work.hooks && { hooks: work.hooks.list.sha256 }),
     // A record has the time of planning.
     ...(work.claimData && {
       claimData: {

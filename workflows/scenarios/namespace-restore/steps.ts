@@ -18,6 +18,7 @@ import {
 import { listRecycleBinSteps } from './claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from './claim-data/steps.ts';
 import { applyStep, buildListInput, ownersStep } from './direct-steps.ts';
+import { listFinishSteps } from './finish-steps.ts';
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { locateList } from './model.ts';
 import { withGitOpsPaused } from './pause-gitops.ts';
@@ -32,6 +33,7 @@ export function steps(work: RestorePlanData, memory: RestoreStepState, context: 
     ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
     ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched)),
     compareObjectsStep(work, memory, context),
+    ...listFinishSteps(work, memory, context),
     ...(work.webhooks.some(({ blocksControllers }) => blocksControllers) ? [waitForPodsStep(work)] : []),
   ];
 }
@@ -71,7 +73,14 @@ function bypassWebhooksStep({ cluster, webhooks }: RestorePlanData, { recoveryId
 }
 
 /** Webhooks are re-enabled after the last step. A webhook whose own pod does not exist by then would reject that pod for good. */
-function waitForPodsStep({ cluster, region, artefactBucket: bucket, list, expectations }: RestorePlanData): Step {
+function waitForPodsStep({
+  cluster,
+  region,
+  artefactBucket: bucket,
+  list,
+  expectations,
+  failingBefore,
+}: RestorePlanData): Step {
   return {
     id: 'wait-for-pods',
     title: 'Wait for the pods to start before the admission webhooks are re-enabled',
@@ -82,7 +91,11 @@ function waitForPodsStep({ cluster, region, artefactBucket: bucket, list, expect
     undo: null,
     run: async () => {
       const input = { cluster, list, lists: { region, bucket }, ...(expectations !== undefined && { expectations }) };
-      const { workloads, others } = await waitRestoredReady({ ...input, limitSeconds: limits.webhookHold });
+      const { workloads, others } = await waitRestoredReady({
+        ...input,
+        ...(failingBefore && { failingBefore }),
+        limitSeconds: limits.webhookHold,
+      });
       const missing = [...workloads.missing, ...(others?.missing ?? [])];
       return missing.length === 0 ? 'all workloads are ready' : `not ready: ${missing.join('; ')}`;
     },

@@ -1,10 +1,12 @@
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
 import { limits, waitRestoredReady } from '../../shared/velero/proxies.ts';
 import { listRevertChecks } from '../../shared/volumes/paused-workloads.ts';
 import { evaluateClaimData, listMismatchChecks } from './claim-data/verify.ts';
 import { evaluateBound, evaluateObjects, evaluateReady } from './evaluate-evidence.ts';
+import { listFinishChecks } from './finish-steps.ts';
 import { describeHeldBack, listDependentChecks } from './held-back.ts';
 import type { CommonRestorePlanData, RestorePlanData, RestoreStepState } from './model.ts';
 
@@ -17,6 +19,8 @@ export function checks(work: RestorePlanData, memory: RestoreStepState, context:
   return [
     createRestoredCheck(work, memory),
     ...listFailedObjectChecks(memory),
+    ...listNoteChecks(memory.judgement?.kept),
+    ...listFinishChecks(work, memory),
     ...listBackupGapChecks(work),
     ...listRevertChecks(memory),
     ...listDependentChecks(work),
@@ -37,6 +41,7 @@ export function runningChecks(
     const readiness = await waitRestoredReady({
       ...{ cluster, lists, list: planned, withoutData, limitSeconds: patience.ready },
       ...(expectations !== undefined && { expectations }),
+      ...(work.failingBefore !== undefined && { failingBefore: work.failingBefore }),
     });
     memory.filledClaims = readiness.filledClaims.filter((claim) => !readiness.retainedClaims?.includes(claim));
     return readiness;
@@ -156,7 +161,7 @@ function createReadyCheck(work: CommonRestorePlanData, state: State): Check {
 function createDataCheck(
   work: CommonRestorePlanData,
   state: State,
-  { recoveryId }: ScenarioContext,
+  { recoveryId, settings }: ScenarioContext,
   limitSeconds: number,
 ): Check {
   const { cluster, region, artefactBucket: bucket, dataFrom, namespaceMapping } = work;
@@ -167,7 +172,7 @@ function createDataCheck(
     run: async () => {
       const { filledClaims: claims } = await state();
       const data = { cluster, recoveryId, claims, dataFrom, baselines };
-      return { ...about, ...(await checkRecovered({ ...data, limitSeconds })) };
+      return { ...about, ...(await checkRecovered({ ...data, limitSeconds }, settings)) };
     },
   };
 }

@@ -1,5 +1,6 @@
 import type { NodesView, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { findFailingWorkloads } from '../../engine/outcome.ts';
 import { sleepBetweenReads } from '../../engine/reads.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
@@ -28,14 +29,23 @@ const nodesPerRead = 100;
 export async function assess(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
   for (let poll = 1; ; poll += 1) {
     const facts = await observe(admitted);
-    const classified = classifyNodes(facts);
+    const classified = classifyNodes(facts, admitted.input.drainNodes);
     const extent = classifyExtent(classified);
     const launches = extent.kind === 'isolated' || extent.kind === 'zone-outage' || requestsLaunches(admitted.input);
     const awaited = findReasonToWait(admitted.input, facts, classified, extent, launches);
     if (awaited === null || poll === maxPolls) {
       const complete = await addWorkloads(admitted.input, facts, classified);
-      if (!launches) return complete;
-      return { ...complete, quota: await readQuota(admitted, facts) };
+      if (!launches && complete.workloads === undefined) return complete;
+      const failingBefore = await findFailingWorkloads({
+        cluster: admitted.input.cluster,
+        namespaces: null,
+        age: 'any',
+      });
+      return {
+        ...complete,
+        ...(failingBefore.length > 0 && { failingBefore }),
+        quota: launches ? await readQuota(admitted, facts) : null,
+      };
     }
     context.report(awaited);
     await sleepBetweenReads(pauseMs);

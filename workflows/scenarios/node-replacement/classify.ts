@@ -8,7 +8,8 @@ import type { NodeFacts } from './model.ts';
  * The state of a node according to both Kubernetes and EC2.
  *
  * - `alive`       Ready
- * - `dead`        NotReady with a stale Lease, and the instance is stopped, terminated, missing or impaired; or see `isKubeletGone`
+ * - `dead`        NotReady with a stale Lease, and the instance is stopped, terminated, missing or impaired; or see `isKubeletGone`;
+ *                 or its kubelet hangs, see `findHungNodes`
  * - `partitioned` NotReady with a stale Lease, but the instance is healthy, so its pods may still run
  * - `settling`    Kubernetes and EC2 disagree, or EC2 does not report the instance
  * - `ill`         NotReady with a live kubelet, which a new instance may not fix
@@ -26,6 +27,8 @@ export interface ClassifiedNode {
   /** The Auto Scaling lifecycle state of a member that is skipped, such as `Standby`; otherwise null. */
   readonly lifecycle: string | null;
   readonly state: NodeState;
+  /** Its instance still runs, so terminating it needs approval. */
+  readonly isHung?: true;
 }
 
 /** The fields that classification needs. Healthy nodes have only these. */
@@ -36,7 +39,39 @@ const settlingSeconds = 300;
 /** A kubelet renews its Lease every 10 s and Kubernetes waits 50 s. */
 const staleLeaseSeconds = 40;
 
-export function classifyNodes({ cluster, cloud }: NodeFacts): readonly ClassifiedNode[] {
+/** A larger share of silent nodes suggests a network partition. */
+const maxHungShare = 0.1;
+
+/** `named`: the nodes that the operator wants replaced. */
+export function classifyNodes(facts: NodeFacts, named: readonly string[] = []): readonly ClassifiedNode[] {
+  const classified = classifyEach(facts);
+  const hung = findHungNodes(classified, named);
+  return classified.map((one) => (hung.includes(one) ? { ...one, state: 'dead', isHung: true } : one));
+}
+
+/**
+ * The silent nodes on healthy instances, if they are too few for a network partition. Next to dead nodes only the named ones count, so
+ * that their approval does not delay the replacement of the dead ones.
+ */
+function findHungNodes(classified: readonly ClassifiedNode[], named: readonly string[]): readonly ClassifiedNode[] {
+  const silent = classified.filter(({ state, machine }) => state === 'partitioned' && machine?.state === 'running');
+  const areFew = (some: readonly ClassifiedNode[]): boolean => {
+    const hasOwnZone = (zone: string): boolean =>
+      classified.every((one) => one.node.zone !== zone || some.includes(one));
+    return (
+      some.length === 1 ||
+      (some.length <= classified.length * maxHungShare && !some.some(({ node }) => hasOwnZone(node.zone)))
+    );
+  };
+  const isReplaceable = (one: ClassifiedNode): boolean =>
+    (one.group !== null && !one.node.controlPlane) || isKarpenterNode(one);
+  if (!classified.some(({ state }) => state === 'alive')) return [];
+  const hasDead = classified.some((one) => one.state === 'dead' && isReplaceable(one));
+  const wanted = !hasDead && areFew(silent) ? silent : silent.filter(({ node }) => named.includes(node.name ?? ''));
+  return areFew(wanted) ? wanted.filter(isReplaceable) : [];
+}
+
+function classifyEach({ cluster, cloud }: NodeFacts): readonly ClassifiedNode[] {
   const machines = new Map(cloud.machines.map((machine) => [machine.instanceId, machine]));
   // If EC2 knows none of the instances, the account or region is wrong, and "missing" proves nothing.
   const rightPlace = cloud.well > 0 || cloud.machines.some(({ state }) => state !== 'missing' && state !== 'unknown');
@@ -164,7 +199,10 @@ export function classifyExtent(classified: readonly ClassifiedNode[]): FailureEx
     const there = ours.filter(({ node }) => node.zone === zone);
     return there.length > 1 && there.every(({ state }) => state === 'dead');
   });
-  const count = `${dead.length} of ${plural(ours.length, 'node')} dead according to both Kubernetes and EC2`;
+  const evidence = dead.some(({ isHung }) => isHung)
+    ? 'dead or unresponsive'
+    : 'dead according to both Kubernetes and EC2';
+  const count = `${dead.length} of ${plural(ours.length, 'node')} ${evidence}`;
   if (zones.length > 0)
     return { kind: 'zone-outage', reason: `${count}; no node is alive in ${zones.sort().join(', ')}` };
   return { kind: 'isolated', reason: count };

@@ -40,7 +40,9 @@ export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFact
   const noWaves = waves.length === 0 && karpenter === undefined && 'no node is replaced';
   const noLaunch =
     waves.length === 0 && !grows && (karpenter ? 'Karpenter launches the nodes' : 'no instance is launched');
-  const replaced = new Set(waves.flatMap(({ nodes }) => nodes.map(({ node }) => node)));
+  const replaced = new Set(
+    [...waves.flatMap(({ nodes }) => nodes), ...(karpenter?.waves.flat() ?? [])].map(({ node }) => node),
+  );
   const kept = (admitted.input.drainNodes ?? []).filter((name) => !replaced.has(name));
   return warnOfIneffectiveOptions(verdict, admitted.input, {
     desiredCapacity: !grows && 'the groups already have this desired capacity',
@@ -60,7 +62,7 @@ function planReplacement(
   facts: NodeFacts,
 ): Verdict<ReplacementPlanData> {
   const { cloud } = facts;
-  const classified = classifyNodes(facts);
+  const classified = classifyNodes(facts, input.drainNodes);
   const fenced = planFencing(facts, classified, input);
   const getLimits = (size: number): WaveLimits => ({
     nodes: input.maxParallel ?? size,
@@ -129,6 +131,7 @@ function planReplacement(
     ...(terminated.length > 0 && { terminated }),
     ...(fenced.length > 0 && { fenced }),
     ...(karpenter !== null && { karpenter }),
+    ...(outsideGroups.length > 0 && facts.failingBefore && { failingBefore: facts.failingBefore }),
     ...(unreplaceable.length > 0 && { unreplaceable }),
     joinTimeoutSeconds: input.joinTimeoutSeconds ?? defaults.joinTimeoutSeconds,
     launchPatienceSeconds: input.launchPatienceSeconds ?? defaults.launchPatienceSeconds,
@@ -222,6 +225,8 @@ function findDrainRefusal(
   if (unfit.length === 0) return null;
   const why = unfit.map(({ state, group, node, lifecycle }) => {
     if (node.controlPlane) return 'a control-plane node';
+    if (state === 'partitioned' && group !== null)
+      return 'so many unresponsive nodes suggest a network partition; name one at a time';
     if (node.computeType === 'karpenter')
       return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it';
     return group === null ? 'not in a selected Auto Scaling group' : (lifecycle ?? state);
@@ -241,15 +246,24 @@ function isDrainable(one: ClassifiedNode): boolean {
 }
 
 /** Null for control-plane and etcd nodes, and for nodes outside the named groups. */
-function toCandidate({ node, machine, group, state }: ClassifiedNode): Candidate | null {
+function toCandidate({ node, machine, group, state, isHung }: ClassifiedNode): Candidate | null {
   const { name, uid, zone, pods = 0 } = node;
   if (name === undefined || uid === undefined || machine === null || group === null || node.controlPlane) return null;
-  return { node: name, nodeUid: uid, instanceId: machine.instanceId, group, zone, pods, ready: state === 'alive' };
+  return {
+    node: name,
+    nodeUid: uid,
+    instanceId: machine.instanceId,
+    group,
+    zone,
+    pods,
+    ready: state === 'alive',
+    ...(isHung && { isHung }),
+  };
 }
 
 /** What the plan hash covers. Pure. */
 export function identifyPlan(work: ReplacementPlanData, facts: NodeFacts, input: NodeReplacementInput): unknown {
-  const classified = classifyNodes(facts);
+  const classified = classifyNodes(facts, input.drainNodes);
   const dead = new Set(listDeadInstances(work));
   const planned = [...work.waves.flatMap(({ nodes }) => nodes), ...(work.fenced ?? [])];
   const scope = input.autoScalingGroups === undefined ? 'cluster' : 'groups';
@@ -261,6 +275,7 @@ export function identifyPlan(work: ReplacementPlanData, facts: NodeFacts, input:
   const { controlPlane, repairers, shiftedZones } = facts.cluster;
   return {
     ...work,
+    failingBefore: undefined,
     statefulNodes: classified
       .map(({ node: { instanceId, statefulPods = 0, attachments = 0 } }) => ({ instanceId, statefulPods, attachments }))
       .filter(

@@ -1,7 +1,7 @@
 import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
 import { plural } from '../../../lib/text.ts';
-import type { ClassifiedNode } from './classify.ts';
+import { type ClassifiedNode, describeNodes } from './classify.ts';
 import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
 import { listKarpenterWarnings, summarizeKarpenter } from './karpenter-plan.ts';
 import type { NodeFacts, Wave } from './model.ts';
@@ -30,6 +30,7 @@ export function draftPlan(parts: DraftParts): PlanDraft {
   const { repairers, shiftedZones = [] } = parts.facts.cluster;
   const paused = work.karpenter?.nodePools.map((name) => `Karpenter NodePool ${name}`) ?? [];
   const ours = classified.filter(({ node }) => replaced.has(node.instanceId ?? ''));
+  const reasons = listApprovalReasons(parts, ours);
   return {
     summary: [
       ...summarizeWaves(work, dead.length, drained.length),
@@ -44,6 +45,7 @@ export function draftPlan(parts: DraftParts): PlanDraft {
       basis: 'persistent volumes are kept; data in memory or on the local disks of the affected nodes is lost',
     },
     preconditions: listPreconditions(parts),
+    ...(reasons.length > 0 && { approvalBecause: reasons.join('; ') }),
     warnings: [
       ...(work.fenced ?? []).slice(0, maxListedNodes).flatMap(listFenceWarnings),
       ...(work.karpenter === undefined ? [] : listKarpenterWarnings(work.karpenter)),
@@ -90,21 +92,44 @@ function summarizeWaves({ waves, groups }: ReplacementPlanData, dead: number, dr
   return [growth === '' ? replace : `${replace}, then add nodes: ${growth}`];
 }
 
-function listPreconditions({ work, facts, classified, maxUnhealthyPercent, approval }: DraftParts): Precondition[] {
-  const dead = listDeadInstances(work);
+/** `replaced`: the dead nodes of the plan. */
+function listApprovalReasons(parts: DraftParts, replaced: readonly ClassifiedNode[]): string[] {
+  const hung = replaced.filter(({ isHung }) => isHung);
+  const members = new Set(parts.facts.cloud.groups.flatMap(({ memberIds }) => memberIds));
+  // Auto Scaling has already replaced these, so only their pods and Nodes are cleaned up.
+  const isReplaced = ({ machine, group }: ClassifiedNode): boolean =>
+    group !== null && machine !== null && machine.state !== 'running' && !members.has(machine.instanceId);
+  const open = replaced.filter((one) => !isReplaced(one)).length;
+  const isMassFailure = parts.approval !== 'required' && getShare(open, parts) > parts.maxUnhealthyPercent;
+  return [
+    ...(hung.length === 0
+      ? []
+      : [
+          `the kubelet of ${describeNodes(hung)} does not respond, and terminating the instance ends any pods that still run there`,
+        ]),
+    ...(isMassFailure ? [`mass failure: ${describeShare(open, parts)}`] : []),
+  ];
+}
+
+function getShare(count: number, { classified }: DraftParts): number {
+  return Math.round((100 * count) / Math.max(1, classified.filter(({ state }) => state !== 'foreign').length));
+}
+
+function describeShare(count: number, parts: DraftParts): string {
+  return `${getShare(count, parts)}% of the nodes are dead; approval is required above ${parts.maxUnhealthyPercent}%`;
+}
+
+function listPreconditions(parts: DraftParts): Precondition[] {
+  const { work, facts } = parts;
   const groups = facts.cloud.groups.filter(({ name }) => work.groups.some((one) => one.name === name));
   const refreshed = groups.filter(({ refresh }) => refresh !== null);
   const updated = groups.flatMap(({ busyNodeGroup }) => busyNodeGroup ?? []);
-  const ours = classified.filter(({ state }) => state !== 'foreign').length;
-  const share = ours === 0 ? 0 : Math.round((100 * dead.length) / ours);
-  const beyond = share > maxUnhealthyPercent;
   return [
     {
       name: 'a mass failure needs approval',
       blocking: true,
-      fix: 'Re-run with `--approval required`, or raise `maxUnhealthyPercent`.',
-      met: !beyond || approval === 'required',
-      detail: `${share}% of the nodes are dead; approval is required above ${maxUnhealthyPercent}%`,
+      met: true,
+      detail: describeShare(listDeadInstances(work).length, parts),
     },
     {
       name: 'no instance refresh is in progress',

@@ -105,9 +105,9 @@ export function describeWorkloads(workloads: readonly WorkloadStatus[]): string 
 }
 
 function waitForWorkloads(
-  { cluster, fenced = [] }: ReplacementPlanData,
+  { cluster, fenced = [], failingBefore }: ReplacementPlanData,
   limitSeconds: number,
 ): Promise<readonly RescheduledNode[]> {
   const nodes = fenced.map(({ node, notReadySince, workloads }) => ({ node, notReadySince, workloads }));
-  return waitPodsRescheduled({ cluster, nodes, limitSeconds });
+  return waitPodsRescheduled({ cluster, nodes, limitSeconds, ...(failingBefore && { failingBefore }) });
 }

@@ -35,7 +35,9 @@ export const inputSchema = z
       .min(1, 'at least one node')
       .max(1_000, 'at most 1000 nodes')
       .optional()
-      .describe('Live nodes to drain, within their PodDisruptionBudgets, and replace. Default: none.'),
+      .describe(
+        'Live nodes to drain, within their PodDisruptionBudgets, and replace. A node whose kubelet hangs is terminated after an approval. Default: none.',
+      ),
     drainTimeoutSeconds: seconds(5)
       .optional()
       .describe('How long evictions may be blocked before the step waits for an operator. Default: 600.'),

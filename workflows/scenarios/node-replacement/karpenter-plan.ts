@@ -21,7 +21,16 @@ export function findDeadKarpenterNodes(
     const { name, uid, instanceId, zone, nodeClaim, pods = 0 } = one.node;
     if (one.state !== 'dead' || !isKarpenterNode(one)) return [];
     if (name === undefined || uid === undefined || instanceId === null || nodeClaim === undefined) return [];
-    return { node: name, nodeUid: uid, instanceId, zone, pods, nodeClaim: nodeClaim.name, nodeClaimUid: nodeClaim.uid };
+    return {
+      node: name,
+      nodeUid: uid,
+      instanceId,
+      zone,
+      pods,
+      nodeClaim: nodeClaim.name,
+      nodeClaimUid: nodeClaim.uid,
+      ...(one.isHung && { isHung: true }),
+    };
   });
 }
 

@@ -59,7 +59,7 @@ export function createKarpenterSteps(work: ReplacementPlanData, context: Scenari
   return [
     ...waves.flatMap((nodes, index) => createWaveSteps(work, nodes, index + 1, waves.length, context)),
     createRemovalStep(work, waves.flat(), context),
-    ...createRescheduleSteps(work.cluster, karpenter),
+    ...createRescheduleSteps(work, karpenter),
   ];
 }
 
@@ -158,7 +158,7 @@ function createRemovalStep(work: ReplacementPlanData, nodes: readonly NodeClaimR
   };
 }
 
-function createRescheduleSteps(cluster: string, karpenter: KarpenterPlanData): readonly Step[] {
+function createRescheduleSteps(work: ReplacementPlanData, karpenter: KarpenterPlanData): readonly Step[] {
   if (karpenter.workloads.length === 0) return [];
   return [
     {
@@ -170,7 +170,7 @@ function createRescheduleSteps(cluster: string, karpenter: KarpenterPlanData): r
       skippable: true,
       undo: null,
       run: async () => {
-        const workloads = await waitForWorkloads(cluster, karpenter, limits.rescheduled);
+        const workloads = await waitForWorkloads(work, karpenter, limits.rescheduled);
         const available = workloads.filter(({ state }) => state === 'available');
         return `${available.length} of ${workloads.length} displaced workloads are available`;
       },
@@ -179,7 +179,8 @@ function createRescheduleSteps(cluster: string, karpenter: KarpenterPlanData): r
 }
 
 /** Karpenter launches nodes for pending pods, not for deleted NodeClaims, so the number of nodes is not checked. */
-export function createKarpenterChecks({ cluster, region, karpenter }: ReplacementPlanData): readonly Check[] {
+export function createKarpenterChecks(work: ReplacementPlanData): readonly Check[] {
+  const { cluster, region, karpenter } = work;
   if (karpenter === undefined) return [];
   const nodes = karpenter.waves.flat();
   const removed = { claim: 'restored', target: 'NodeClaims of the dead nodes', source: 'GET nodeclaims' } as const;
@@ -194,7 +195,7 @@ export function createKarpenterChecks({ cluster, region, karpenter }: Replacemen
     return { ...removed, outcome: 'proved', detail: `${nodes.length} of ${nodes.length} NodeClaims are removed` };
   };
   const checkRescheduled: Check['run'] = async () => {
-    const workloads = await waitForWorkloads(cluster, karpenter, 0);
+    const workloads = await waitForWorkloads(work, karpenter, 0);
     const detail = describeWorkloads(workloads);
     const available = workloads.filter(({ state }) => state === 'available');
     if (available.length === karpenter.workloads.length) return { ...rescheduled, outcome: 'proved', detail };
@@ -210,12 +211,14 @@ export function createKarpenterChecks({ cluster, region, karpenter }: Replacemen
 
 /** The workloads are merged across nodes, so one entry stands for all dead nodes. */
 async function waitForWorkloads(
-  cluster: string,
+  { cluster, failingBefore }: ReplacementPlanData,
   { waves, workloads, notReadySince }: KarpenterPlanData,
   limitSeconds: number,
 ): Promise<readonly WorkloadStatus[]> {
   const nodes = (waves[0] ?? []).slice(0, 1).map(({ node }) => ({ node, notReadySince, workloads }));
-  return (await waitPodsRescheduled({ cluster, nodes, limitSeconds })).flatMap((node) => node.workloads);
+  return (await waitPodsRescheduled({ cluster, nodes, limitSeconds, ...(failingBefore && { failingBefore }) })).flatMap(
+    (node) => node.workloads,
+  );
 }
 
 function clear(

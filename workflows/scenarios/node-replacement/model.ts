@@ -1,4 +1,5 @@
 import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
+import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
 import type { NodeClaimRef } from '../../../activities/kubernetes/karpenter/contract.ts';
 import type { GroupsView, PlannedNode } from '../../../activities/kubernetes/node-groups/contract.ts';
 import type {
@@ -17,6 +18,7 @@ export interface NodeFacts {
   readonly cloud: GroupsView;
   /** Workloads on the dead nodes that no Auto Scaling group replaces; absent when there is no such node. */
   readonly workloads?: readonly NodeWorkloads[];
+  readonly failingBefore?: readonly FailingObject[];
   /** Null where nothing would be launched. */
   readonly quota: VcpuQuota | null;
 }
@@ -86,6 +88,8 @@ export interface ReplacementPlanData {
   readonly fenced?: readonly FencedNode[];
   /** Terminated instances whose volumes are still attached in Kubernetes; absent when there are none. */
   readonly terminated?: readonly NodeRef[];
+  /** Displaced workloads that need not become available. Not hashed. */
+  readonly failingBefore?: readonly FailingObject[];
   /** Absent when no Karpenter node is dead. */
   readonly karpenter?: KarpenterPlanData;
   /** Absent when there are none. */

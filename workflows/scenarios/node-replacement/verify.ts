@@ -61,7 +61,7 @@ function createUnreplaceableChecks({ cluster, unreplaceable }: ReplacementPlanDa
 /** The pods that the failure of these nodes may have affected, wherever they are now. Pure. */
 export function getOutcomeScope(
   { autoScalingGroups }: NodeReplacementInput,
-  { cluster }: NodeFacts,
+  { cluster, failingBefore }: NodeFacts,
   work: ReplacementPlanData | null,
 ): OutcomeScope {
   const failedAt = cluster.nodes.flatMap(({ ready, since, hasMissedHeartbeat }) =>
@@ -70,6 +70,7 @@ export function getOutcomeScope(
   return {
     namespaces: null,
     infrastructureOnly: true,
+    ...(failingBefore !== undefined && { failingBefore }),
     ...(autoScalingGroups !== undefined && { autoScalingGroups }),
     ...(failedAt.length > 0 && { nodesFailedAt: Math.min(...failedAt) }),
     ...(work?.fenced !== undefined && { fencedNodes: work.fenced.map(({ node }) => node) }),

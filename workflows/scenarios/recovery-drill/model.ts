@@ -79,6 +79,8 @@ export interface DrillStepState {
   readonly restore: CrossStepState;
   record: DrillRecord;
   evidence: Evidence[];
+  /** Those of the restore or of the child recovery. */
+  notes?: readonly string[];
   /** Ids of the drill's child recoveries. */
   children: string[];
   /** The EBS volumes that the drill created. */

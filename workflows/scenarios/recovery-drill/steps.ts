@@ -172,7 +172,8 @@ function checkStep(work: DrillPlanData, memory: DrillStepState, context: Scenari
     undo: null,
     run: async () => {
       const checks = crossClusterRestore.verify(work.restore, memory.restore, context);
-      const evidence = await verifyAll(checks);
+      const { evidence, notes = [] } = await verifyAll(checks);
+      memory.notes = notes;
       memory.evidence = [...evidence];
       return countPassed(evidence);
     },

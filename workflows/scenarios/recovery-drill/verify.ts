@@ -3,6 +3,7 @@ import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { listNoteChecks } from '../../engine/scenario.ts';
 import type { DrillPlanData, DrillStepState } from './model.ts';
 
 /** The evidence that the steps collected, the comparison with the targets, and the clean-up check. */
@@ -12,13 +13,11 @@ export function verify(
   { settings }: ScenarioContext,
 ): readonly Check[] {
   const { record } = memory;
-  return [...memory.evidence, ...checkTargets(record, settings), toCleanupEvidence(cluster, record.cleanup)].map(
-    (evidence) => ({
-      claim: evidence.claim,
-      target: evidence.target,
-      run: async () => evidence,
-    }),
-  );
+  const all = [...memory.evidence, ...checkTargets(record, settings), toCleanupEvidence(cluster, record.cleanup)];
+  return [
+    ...all.map((one) => ({ claim: one.claim, target: one.target, run: async () => one })),
+    ...listNoteChecks(memory.notes),
+  ];
 }
 
 /** One check for each target that the inventory sets. */

@@ -80,8 +80,9 @@ function hasIdleAutoscaler({ idleAutoscalers, means, member }: Consumer): boolea
   return idleAutoscalers.length > 0 && means.kind === 'scale' && (member === undefined || member.refusal !== undefined);
 }
 
-function stopWarning({ workload, reconcilers, replicas, pod }: HeldWorkloadPlan): string {
+function stopWarning({ workload, reconcilers, replicas, pod, deletesJob }: HeldWorkloadPlan): string {
   const target = `${workload.kind} ${workload.namespace}/${workload.name}`;
+  if (deletesJob) return `${target} has not started and is deleted; its CronJob runs again on schedule`;
   if (pod !== undefined) return `only pod ${pod.name} of ${target} is restarted; the other pods keep running`;
   const paused = reconcilers.map(({ kind, name }) => `${kind} ${name}`).join(', ');
   const also = paused === '' ? '' : `; ${paused} paused during the recovery`;

@@ -2,14 +2,15 @@ import type { VolumeFacts } from '../../../activities/aws/ec2/contract.ts';
 import type { ClaimBinding, WorkloadReadiness } from '../../../activities/kubernetes/volumes/contract.ts';
 import { isStillLost } from '../../../contracts/ebs-driver.ts';
 import { checkAttributes, takesThroughput, type VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+import type { Advice } from '../../../contracts/recovery/advice.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { parseLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { describeHealth } from './ebs/impaired.ts';
 import type { DataSource, EbsPlanData, RebindPlanData, RebindStepState } from './model.ts';
-import { formatCommand } from './options.ts';
+import { adviseRebind } from './options.ts';
 
 /** The result of a check, which passes only on positive evidence. */
-type CheckResult = Pick<Evidence, 'outcome' | 'detail' | 'next'>;
+type CheckResult = Pick<Evidence, 'outcome' | 'detail'> & Partial<Advice>;
 
 const notCompared = 'contents not compared';
 
@@ -104,7 +105,7 @@ export function evaluateSibling(
     return {
       outcome: 'disproved',
       detail: 'this PVC of the same pod is still lost',
-      next: `Run: ${formatCommand(input)}`,
+      ...adviseRebind('Run', input),
     };
   }
   if (snapshot === null) return { outcome: 'proved', detail: `bound to the new volume ${binding.handle}` };
@@ -114,7 +115,11 @@ export function evaluateSibling(
   return {
     outcome: source === undefined ? 'unknown' : 'disproved',
     detail: `restored from ${source ?? 'an unknown source'}; the snapshot of the same round is ${snapshot}`,
-    next: `Check the data. To restore the matching snapshot, run: ${formatCommand({ ...input, snapshotId: snapshot, force: true })}`,
+    ...adviseRebind('Check the data. To restore the matching snapshot, run', {
+      ...input,
+      snapshotId: snapshot,
+      force: true,
+    }),
   };
 }
 

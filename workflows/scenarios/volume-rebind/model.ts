@@ -114,6 +114,8 @@ export interface HeldWorkloadPlan {
   readonly minimumReady: number;
   /** Set if only this pod of a StatefulSet is restarted. */
   readonly pod?: PodHold;
+  /** An overdue run of a CronJob. It is deleted, so that it does not start on data that is not yet verified. */
+  readonly deletesJob?: true;
 }
 
 /** Deleted snapshots to restore from the Recycle Bin, and the rule by which one of them becomes the source. */

@@ -1,6 +1,6 @@
 /** An option that the operator gave is applied, refused, or named in the plan. Pure. */
 
-import { formatStartCommand } from '../../../contracts/runbook.ts';
+import { type Advice, adviseRecovery, formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import { refuse } from '../../engine/scenario.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import type { Amendment } from './draft.ts';
@@ -11,11 +11,15 @@ import type { RebindFacts, RebindPlanData, Refusal } from './model.ts';
 const options = ['snapshotId', 'volumeId', 'backup', 'prefer', 'zone', 'initializationRateMiBps'] as const;
 type Option = (typeof options)[number];
 
-export function formatCommand({
-  cluster,
-  ...input
-}: Pick<VolumeRebindInput, 'cluster' | 'namespace' | 'pvc' | 'force' | 'asOf' | Option>): string {
-  return formatStartCommand('volume-rebind', cluster, input);
+type AdvisedInput = Pick<VolumeRebindInput, 'cluster' | 'namespace' | 'pvc' | 'force' | 'asOf' | Option>;
+
+export function formatCommand(input: AdvisedInput): string {
+  return formatStartCommand({ scenario: 'volume-rebind', input });
+}
+
+/** `intro` is followed by the command. */
+export function adviseRebind(intro: string, input: AdvisedInput): Advice {
+  return adviseRecovery('volume-rebind', input, (command) => `${intro}: ${command}`);
 }
 
 /** The option that gives up the current data, for messages. */
@@ -78,7 +82,7 @@ export function refuseIgnored(
     kind: 'refuse',
     code: 'option-needs-force',
     message: `${state}${stranded}. The volume is not lost, so ${ignored.join(' and ')} cannot be applied without force`,
-    next: `${effect}, run: ${formatCommand({ cluster, namespace, pvc, ...values, force: true })}`,
+    ...adviseRebind(`${effect}, run`, { cluster, namespace, pvc, ...values, force: true }),
   };
 }
 

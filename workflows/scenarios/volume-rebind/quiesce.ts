@@ -30,6 +30,7 @@ export function quiesce(consumers: readonly Consumer[], accessModes: readonly st
       workload: { kind, namespace, name, uid },
       replicas,
       minimumReady: minimumReady(replicas ?? 0, accessModes),
+      ...(means.kind === 'suspend' && means.isScheduled && { deletesJob: true as const }),
     };
     // Restarting one pod leaves the StatefulSet unchanged, so there is nothing for a reconciler to revert.
     workloads.push(

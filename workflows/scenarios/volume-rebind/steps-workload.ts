@@ -158,6 +158,7 @@ export function startWorkloads(
           const input = {
             ...identityOf(work, context),
             ...holdInput(omitShared(held, work.workloads.slice(0, index))),
+            ...(held.deletesJob && { deletesJob: held.deletesJob }),
           };
           const { summary, otherHolders } = await startWorkload(input, memory);
           released.push(summary);

@@ -1,5 +1,6 @@
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
-import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
+import { listNoteChecks } from '../../engine/scenario.ts';
+import { checkRecovered, listUncheckedNotes } from '../../shared/database-checks/check-recovered.ts';
 import { listRevertChecks } from '../../shared/volumes/paused-workloads.ts';
 import { limits, readClaimUse, readVolume } from '../../shared/volumes/proxies.ts';
 import {
@@ -24,8 +25,10 @@ export function checks(work: RebindPlanData, memory: RebindStepState, context: S
     createBoundCheck(work, memory, readUse),
     createReadyCheck(work, readUse),
   ];
-  const { checkedNamespaces = [] } = context.settings;
-  if (work.database !== null || checkedNamespaces.includes(work.namespace)) list.push(createDataCheck(work, context));
+  const { checkedNamespaces = [], requireDataChecks = [] } = context.settings;
+  if (work.database !== null || [...checkedNamespaces, ...requireDataChecks].includes(work.namespace))
+    list.push(createDataCheck(work, context));
+  else list.push(...listNoteChecks(listUncheckedNotes([`${work.namespace}/${work.claim}`])));
   return [...list, ...checkSiblings(work, context), ...listRevertChecks(memory)];
 }
 
@@ -93,12 +96,12 @@ function createReadyCheck(work: RebindPlanData, readUse: ClaimUseReader): Check 
 }
 
 /** Runs the inventory's data checks and the checks of the detected database. */
-function createDataCheck(work: RebindPlanData, { recoveryId }: ScenarioContext): Check {
+function createDataCheck(work: RebindPlanData, { recoveryId, settings }: ScenarioContext): Check {
   const { cluster, region, bucket, namespace, claim, dataFrom } = work;
   const about = { claim: 'consistent', target: `data on ${claimTarget(work)}`, source: 'exec in its pods' } as const;
   const data = { cluster, recoveryId, dataFrom, claims: [`${namespace}/${claim}`], baselines: { region, bucket } };
   return {
     ...about,
-    run: async () => ({ ...about, ...(await checkRecovered({ ...data, limitSeconds: limits.database })) }),
+    run: async () => ({ ...about, ...(await checkRecovered({ ...data, limitSeconds: limits.database }, settings)) }),
   };
 }

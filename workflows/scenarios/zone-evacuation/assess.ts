@@ -1,5 +1,6 @@
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { findFailingWorkloads } from '../../engine/outcome.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import type { ZoneFacts } from './model.ts';
@@ -21,7 +22,8 @@ export async function assess({ input, settings: { region } }: Admitted<ZoneEvacu
     return { volumeId: volume.volumeId, sourceSnapshotId: /^snap-[0-9a-f]+$/.test(source) ? source : null };
   });
   const volumes = wanted.length === 0 ? [] : await readZoneVolumes({ region, volumes: wanted });
-  return { survey, status, volumes, ...capacity };
+  const failingBefore = await findFailingWorkloads({ cluster, namespaces: null, age: 'any' });
+  return { survey, status, volumes, failingBefore, ...capacity };
 }
 
 /** The volumes can move without new capacity. */

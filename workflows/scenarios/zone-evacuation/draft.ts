@@ -1,4 +1,5 @@
 import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
+import { checkZone, isOutageShift } from '../../../contracts/zone-health.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
 import { type EvacuationPlanData, formatNames, keyOf, type PlannedMove, type ZoneFacts } from './model.ts';
@@ -8,18 +9,16 @@ const maxDoubts = 10;
 
 /** The evidence that the zone is impaired; null if there is none. Pure. */
 export function describeOutage(zone: string, { survey, status, volumes }: ZoneFacts): string | null {
-  const down = survey.nodes.filter(({ isReady }) => !isReady).length;
   const hidden = volumes.filter(({ shape }) => shape === null).length;
-  const state = status.zones.find(({ name }) => name === zone)?.state;
   const shifts = status.zonalShift.kind === 'enabled' ? status.zonalShift.shifts : [];
-  const signs = [
-    survey.nodes.length === 0 && 'it has no node',
-    down > 0 && `${down} of ${plural(survey.nodes.length, 'node')} not Ready`,
-    hidden > 0 && `EC2 omits ${plural(hidden, 'volume')}`,
-    (state === 'impaired' || state === 'unavailable') && `AWS reports it as ${state}`,
-    shifts.some((shift) => shift.zone === zone && shift.type !== 'PRACTICE_RUN') && 'a zonal shift is active',
-  ].filter((sign) => sign !== false);
-  return signs.length === 0 ? null : `zone ${zone} is impaired: ${signs.join(', ')}`;
+  const { state, because } = checkZone({
+    nodes: survey.nodes.length,
+    readyNodes: survey.nodes.filter(({ isReady }) => isReady).length,
+    omitted: hidden === 0 ? null : plural(hidden, 'volume'),
+    state: status.zones.find(({ name }) => name === zone)?.state ?? null,
+    isShifted: shifts.some((shift) => shift.zone === zone && isOutageShift(shift)),
+  });
+  return state === 'working' ? null : `zone ${zone} is impaired: ${because}`;
 }
 
 export function draftEvacuation(

@@ -1,4 +1,5 @@
 import type { ZoneStatus } from '../../../activities/aws/zonal-shift/contract.ts';
+import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
 import type { StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
 import type {
   MovableVolume,
@@ -11,6 +12,7 @@ import type { RestorePoint } from '../../../contracts/restore-points/lineage-rec
 import { formatList } from '../../../lib/text.ts';
 
 export interface ZoneFacts {
+  readonly failingBefore?: readonly FailingObject[];
   readonly survey: ZoneSurvey;
   readonly status: ZoneStatus;
   /** Empty when the evacuation is ended. */
@@ -50,6 +52,8 @@ export interface EvacuationPlanData {
   readonly additions: readonly { readonly name: string; readonly count: number }[];
   /** Nothing shows an outage, so no pod is stopped before the new nodes are Ready. */
   readonly looksHealthy: boolean;
+  /** No pod runs in the zone and EC2 reports its volumes, as when it has only run out of capacity. */
+  readonly isIdle?: true;
   /** Sorted by set. */
   readonly moves: readonly PlannedMove[];
   readonly left: readonly LeftPvc[];

@@ -1,12 +1,13 @@
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
 import type { EvacuationStatus } from '../../../activities/kubernetes/zones/contract.ts';
 import type { ReportPoint } from '../../../contracts/recovery/report.ts';
-import type { Claim, Judgement } from '../../../contracts/recovery/result.ts';
+import type { Claim, Finding, Judgement } from '../../../contracts/recovery/result.ts';
 import { snapshotKey } from '../../../contracts/restore-point-key.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
 import type { Check, ReportAddition, ScenarioContext } from '../../engine/scenario.ts';
-import { checkRecovered, concerns } from '../../shared/database-checks/check-recovered.ts';
+import { listNoteChecks } from '../../engine/scenario.ts';
+import { checkRecovered, concerns, listUncheckedNotes } from '../../shared/database-checks/check-recovered.ts';
 import { locateChecks } from '../../shared/database-checks/proxies.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import {
@@ -25,7 +26,7 @@ import { listMoved, listRestorableSets, type Restore } from './volume-steps.ts';
 
 const objects = 'GET nodes, pods, PVCs, PVs';
 
-function createCheck(claim: Claim, target: string, source: string, judge: () => Promise<Judgement>): Check {
+function createCheck(claim: Claim, target: string, source: string, judge: () => Promise<Finding>): Check {
   return { claim, target, run: async () => ({ claim, target, source, ...(await judge()) }) };
 }
 
@@ -132,11 +133,13 @@ function listDataChecks(
   const inUse = listRestored(work, memory).filter(({ move }) => move.isInUse);
   return [...groupBy(inUse, ({ move }) => move.namespace)].flatMap(([namespace, restores]) => {
     const isConfigured = settings.checkedNamespaces?.includes(namespace) ?? false;
-    if (!isConfigured && !restores.some(({ move }) => move.isDatabase)) return [];
+    const isRequired = settings.requireDataChecks?.includes(namespace) ?? false;
+    if (!isConfigured && !isRequired && !restores.some(({ move }) => move.isDatabase))
+      return listNoteChecks(listUncheckedNotes(restores.map(({ move }) => keyOf(move))));
     return createCheck('consistent', `data in namespace ${namespace}`, 'exec in its pods', async () => {
       const located = (await locateChecks({ cluster, namespaces: [namespace], checks: null })).checks;
       const isMounted = (name: string) => located.some(({ claims }) => claims.includes(name));
-      const checked = restores.filter(({ move }) => move.isDatabase || isMounted(move.name));
+      const checked = restores.filter(({ move }) => isRequired || move.isDatabase || isMounted(move.name));
       const claims = checked.map(({ move }) => keyOf(move));
       if (claims.length === 0 && !located.some((check) => concerns(check, claims)))
         return { outcome: 'proved', detail: 'the configured checks cover only PVCs that did not move' };
@@ -144,15 +147,18 @@ function listDataChecks(
         .map(({ snapshot }) => snapshot.startedAt)
         .sort();
       const baselines = { region, bucket: settings.artefactBucket };
-      return checkRecovered({
-        cluster,
-        recoveryId,
-        namespaces: [namespace],
-        claims,
-        dataFrom,
-        baselines,
-        limitSeconds: limits.database,
-      });
+      return checkRecovered(
+        {
+          cluster,
+          recoveryId,
+          namespaces: [namespace],
+          claims,
+          dataFrom,
+          baselines,
+          limitSeconds: limits.database,
+        },
+        settings,
+      );
     });
   });
 }
@@ -183,10 +189,15 @@ function listEndChecks({ cluster, zone, cancelsShift }: EndPlanData): readonly C
 
 export function getOutcomeScope(
   { end }: ZoneEvacuationInput,
-  { survey: { failedAt } }: ZoneFacts,
+  { survey: { failedAt }, failingBefore = [] }: ZoneFacts,
 ): OutcomeScope | null {
   if (end === true) return null;
-  return { namespaces: null, infrastructureOnly: true, ...(failedAt !== null && { nodesFailedAt: failedAt }) };
+  return {
+    namespaces: null,
+    infrastructureOnly: true,
+    ...(failedAt !== null && { nodesFailedAt: failedAt }),
+    ...(failingBefore.length > 0 && { failingBefore }),
+  };
 }
 
 export function listRestorePoints(work: ZonePlanData, memory: ZoneStepState): readonly string[] {

@@ -98,7 +98,7 @@ function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepState, con
       // The plan accepts an older snapshot for a volume that is out of reach, but these volumes can still be read.
       const readable = moves.filter((move) => {
         const { fresh, isStopped } = stateOf(memory, move);
-        const isReachable = work.looksHealthy || (isStopped && move.lastNode !== undefined);
+        const isReachable = work.looksHealthy || work.isIdle || (isStopped && move.lastNode !== undefined);
         return fresh === undefined && (isReachable || (pending[move.volumeId] ?? 0) > 0);
       });
       if (!guardsPvcs || readable.length === 0) return done;

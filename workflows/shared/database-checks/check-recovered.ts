@@ -2,6 +2,7 @@
  * Runs database checks and evaluates their results against a baseline. Recoveries, drills and consistency-check share
  * this code.
  */
+
 import { isCancellation, sleep } from '@temporalio/workflow';
 import type {
   Baseline,
@@ -10,11 +11,14 @@ import type {
   FoundBaseline,
   LocatedCheck,
 } from '../../../activities/databases/contract.ts';
-import type { Judgement } from '../../../contracts/recovery/result.ts';
+import type { RunSettings } from '../../../contracts/recovery/input.ts';
+import type { Finding, Judgement } from '../../../contracts/recovery/result.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import { formatList } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { reportWait } from '../../engine/journal.ts';
+import { findMigration } from '../../engine/migration/migration.ts';
 import { combineResults, evaluateCheck } from './evaluate.ts';
 import { findBaseline, locateChecks, longestCheckSeconds, runCheck } from './proxies.ts';
 
@@ -46,17 +50,30 @@ export interface BaselinesOfData {
 
 /**
  * Checks the data of recovered PVCs with the configured checks and those of detected databases, against the last
- * baseline before the recovery point. Every PVC gets a result or a reason why it has none.
+ * baseline before the recovery point. A PVC to which no check applies gets a note, unless the inventory requires a check.
  */
-export async function checkRecovered(data: RecoveredData): Promise<Judgement> {
+export async function checkRecovered(data: RecoveredData, { requireDataChecks = [] }: RunSettings): Promise<Finding> {
   const { cluster, claims } = data;
-  const namespaces = data.namespaces ?? [...new Set(claims.map((claim) => claim.slice(0, claim.indexOf('/'))))].sort();
+  const namespaceOf = (claim: string): string => claim.slice(0, claim.indexOf('/'));
+  const namespaces = data.namespaces ?? [...new Set(claims.map(namespaceOf))].sort();
   const located = await locateChecks({ cluster, namespaces, checks: null });
   const concerned = located.checks.filter((check) => concerns(check, claims));
   const judged = await runChecks(concerned, data);
   const covered = new Set(concerned.flatMap((check) => check.claims.map((claim) => `${check.namespace}/${claim}`)));
-  const open = claims.filter((claim) => !covered.has(claim)).map((claim) => openBecause(claim, located.unchecked));
-  return combineResults(judged, open);
+  const uncovered = claims.filter((claim) => !covered.has(claim));
+  // Earlier releases needed a check for every PVC, and their results stand.
+  const needsAll = findMigration() !== null || located.isTruncated === true;
+  const needsCheck = (claim: string): boolean => needsAll || requireDataChecks.includes(namespaceOf(claim));
+  const explain = (claim: string): string =>
+    `PVC ${claim}: ${located.unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;
+  const open = uncovered.filter(needsCheck).map(explain);
+  const notes = listUncheckedNotes(uncovered.filter((claim) => !needsCheck(claim)));
+  return judged.length + open.length === 0 && notes.length > 0 ? { notes } : { ...combineResults(judged, open), notes };
+}
+
+export function listUncheckedNotes(claims: readonly string[]): string[] {
+  if (claims.length === 0) return [];
+  return [`The contents of PVC ${formatList(claims)} were not checked, because no data check applies`];
 }
 
 /** The polling interval and count while waiting for restarted pods. */
@@ -183,10 +200,6 @@ function mapNamespaces(baseline: Baseline, mapping: Readonly<Record<string, stri
 /** Without a baseline, only the check's own findings count. */
 function hasFigures(baseline: Baseline, { namespace, name }: LocatedCheck): boolean {
   return baseline.checks.some((one) => one.namespace === namespace && one.name === name);
-}
-
-function openBecause(claim: string, unchecked: readonly { readonly claim: string; readonly why: string }[]): string {
-  return `PVC ${claim}: ${unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;
 }
 
 /** Returns null on failure, so that one unreachable database does not hide the other results. */

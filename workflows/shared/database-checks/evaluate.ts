@@ -95,7 +95,11 @@ export function combineResults(judged: readonly Judgement[], open: readonly stri
   const of = (outcome: Judgement['outcome']) => judged.filter((one) => one.outcome === outcome);
   const [wrong, silent, right] = [of('disproved'), of('unknown'), of('proved')];
   const notChecked = open.length === 0 ? [] : [`not checked: ${open.join('; ')}`];
-  const detail = [...[...wrong, ...silent, ...right].map((one) => one.detail), ...notChecked].join('; ');
+  const detail = [
+    ...[...wrong, ...silent].map((one) => one.detail),
+    ...notChecked,
+    ...right.map((one) => one.detail),
+  ].join('; ');
   const next = joinAdvice((wrong.length > 0 ? wrong : silent).flatMap((one) => one.next ?? [])) || byHand;
   if (wrong.length > 0) return { outcome: 'disproved', detail, next };
   if (silent.length > 0 || open.length > 0 || right.length === 0) {

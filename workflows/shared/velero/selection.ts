@@ -23,7 +23,7 @@ export function pickDataOptions({
 /** Everything that the selection covers in the target namespaces, whether or not the restore changes it. Pure. */
 export function getRestoreOutcomeScope(
   { namespaces = [], namespaceMapping = {}, resources, selector }: RestoreSelection,
-  survey: Pick<RestoreSurvey, 'namespaces' | 'includedResources'> | null,
+  survey: Pick<RestoreSurvey, 'namespaces' | 'includedResources' | 'failingBefore'> | null,
 ): OutcomeScope {
   // A namespace that does not exist and gets no object is not expected afterwards.
   const surveyed = survey?.namespaces.filter(({ state, changes }) => state !== 'absent' || changes > 0);
@@ -32,6 +32,7 @@ export function getRestoreOutcomeScope(
     namespaces: surveyed?.map(({ name }) => name) ?? namespaces.map((name) => ownValue(namespaceMapping, name) ?? name),
     ...(kinds !== undefined && { resources: kinds }),
     ...(selector !== undefined && { selector }),
+    ...(survey?.failingBefore !== undefined && { failingBefore: survey.failingBefore }),
   };
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { Node } from '../../../../activities/kubernetes/nodes/node-objects.ts';
+import type { Node } from '../../../../activities/kubernetes/api/node-objects.ts';
 import type { StorageLocationObject } from '../../../../activities/velero/api/objects.ts';
 import { clusterName, initCommand, nameClusters, writeInventory } from '../../../../client/cli/commands/init.ts';
 import { loadInventory } from '../../../../config/load.ts';

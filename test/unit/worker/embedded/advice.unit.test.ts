@@ -10,8 +10,8 @@ import {
 } from '../../../../client/cli/outcome.ts';
 import { translateClientError } from '../../../../client/recoveries/translate.ts';
 import type { Notice } from '../../../../contracts/notifications/contract.ts';
+import { formatStartCommand } from '../../../../contracts/recovery/advice.ts';
 import type { Plan } from '../../../../contracts/recovery/plan.ts';
-import { formatStartCommand } from '../../../../contracts/runbook.ts';
 import { withLocalAdvice } from '../../../../worker/embedded/main.ts';
 import { approvalNotice, operatorNotice } from '../../../../workflows/engine/notifications/announcements.ts';
 import { readRepositoryFile, repositoryPaths } from '../../architecture/source-file.ts';
@@ -31,7 +31,7 @@ it.each([
 });
 
 it('`run` advises itself where a result advises `start`', () => {
-  const next = `Run ${formatStartCommand('volume-rebind', 'prod', { pvc: 'data' })}`;
+  const next = `Run ${formatStartCommand({ scenario: 'volume-rebind', input: { cluster: 'prod', pvc: 'data' } })}`;
   expect(withRunCommands({ next })).toEqual({
     next: `Run rekindle run volume-rebind --cluster prod --input '{"pvc":"data"}'`,
   });

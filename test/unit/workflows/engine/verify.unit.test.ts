@@ -13,7 +13,7 @@ const throwing = (error: Error): Check => ({ ...about, run: () => Promise.reject
 describe('verification', () => {
   it('leaves a claim unknown whose check failed, and does the others', async () => {
     const failure = ApplicationFailure.create({ type: 'forbidden', message: 'may not read pods' });
-    const evidence = await verifyAll([throwing(failure), { ...about, run: async () => proved }]);
+    const { evidence } = await verifyAll([throwing(failure), { ...about, run: async () => proved }]);
     expect(evidence).toEqual([
       { ...about, outcome: 'unknown', detail: 'forbidden: may not read pods', source: 'none' },
       proved,

@@ -1,5 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
+import type { Advice } from '../../../../contracts/recovery/advice.ts';
 import type { Lineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import type { VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
 import type { PlannedVolume } from '../../../shared/volumes/volume-request.ts';
@@ -46,8 +47,7 @@ export interface Replacement {
 }
 
 /** A PVC that exists without the saved data, as the plan and the result report it. */
-export interface MismatchProblem {
+export interface MismatchProblem extends Advice {
   readonly target: string;
   readonly detail: string;
-  readonly next: string;
 }

@@ -13,10 +13,10 @@ import type {
 } from '../../../../activities/restore/core/contract.ts';
 import { listBlockingPvcFinalizers } from '../../../../contracts/finalizers.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
+import { type Advice, adviseRecovery, mergeNextActions } from '../../../../contracts/recovery/advice.ts';
 import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RestoreSelection } from '../../../../contracts/restore-selection.ts';
-import { formatStartCommand } from '../../../../contracts/runbook.ts';
 import { plural } from '../../../../lib/text.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { planVolumeFromSnapshot, usableSnapshot } from '../../../shared/volumes/snapshot-volume.ts';
@@ -178,23 +178,28 @@ export function listMismatchProblems(
 ): MismatchProblem[] {
   const { mismatched = [], mismatchedCount = 0 } = found ?? {};
   const replaceVolumes = mismatched.flatMap(({ claim, remedy }) => (remedy === 'replace' ? claim : []));
-  const advise = ({ claim, remedy }: MismatchedClaim) => {
+  const advise = ({ claim, remedy }: MismatchedClaim): Advice => {
     const [namespace = '', pvc] = claim.split('/');
     const backup = backupOf(namespace);
     const { slug, input } = restart;
-    const start = (scenario: string, fields: object) => formatStartCommand(scenario, input.cluster, fields);
-    const intro = 'To restore the saved data and keep the current PV, run';
+    const start = (scenario: string, fields: object): Advice =>
+      adviseRecovery(
+        scenario,
+        { cluster: input.cluster, ...fields },
+        (command) => `To restore the saved data and keep the current PV, run: ${command}`,
+      );
     const selection = Object.fromEntries(Object.entries(input).filter(([name]) => !runFields.has(name)));
-    if (remedy === 'replace') return `${intro}: ${start(slug, { ...selection, backup, replaceVolumes })}`;
+    if (remedy === 'replace') return start(slug, { ...selection, backup, replaceVolumes });
     const isInPlace = slug === 'namespace-restore' && !Object.values(input.namespaceMapping ?? {}).includes(namespace);
-    if (remedy === 'rebind' && isInPlace)
-      return `${intro}: ${start('volume-rebind', { namespace, pvc, backup, force: true })}`;
+    if (remedy === 'rebind' && isInPlace) return start('volume-rebind', { namespace, pvc, backup, force: true });
     const recreate = `set the reclaim policy of the current PV to Retain, delete the PVC and its workload, and restore`;
-    return remedy === 'rebind'
-      ? `To restore the saved data, ${recreate} again.`
-      : `The backup has no data for this PVC. If another backup does, ${recreate} that one.`;
+    const next =
+      remedy === 'rebind'
+        ? `To restore the saved data, ${recreate} again.`
+        : `The backup has no data for this PVC. If another backup does, ${recreate} that one.`;
+    return { next };
   };
-  const problems = mismatched.map((one) => ({ target: `PVC ${one.claim}`, detail: one.detail, next: advise(one) }));
+  const problems = mismatched.map((one) => ({ target: `PVC ${one.claim}`, detail: one.detail, ...advise(one) }));
   const rest = mismatchedCount - mismatched.length;
   const next = 'Re-run the restore once the listed PVCs have their data.';
   return rest === 0 ? problems : [...problems, { target: `${rest} more PVCs`, detail: 'lack the saved data', next }];
@@ -211,5 +216,6 @@ export function refuseMismatch(problems: readonly MismatchProblem[]): Verdict<ne
     code: 'pvc-holds-other-data',
     message: problems.map(({ target, detail }) => `${target} ${detail}`).join('; '),
     next: [...new Set(problems.map(({ next }) => next))].join('\n'),
+    ...mergeNextActions(problems),
   };
 }

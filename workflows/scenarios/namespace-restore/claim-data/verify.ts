@@ -28,10 +28,13 @@ export function evaluateClaimData(bound: Judgement, data: ClaimDataCheck | undef
 }
 
 export function listMismatchChecks(problems: readonly MismatchProblem[] = []): Check[] {
-  return problems.map(({ target, detail, next }) => {
+  return problems.map(({ target, detail, ...advice }) => {
     const about = { claim: 'bound', target } as const;
     const source = 'LIST persistentvolumeclaims, persistentvolumes';
-    return { ...about, run: async () => ({ ...about, outcome: 'disproved', detail: `it ${detail}`, source, next }) };
+    return {
+      ...about,
+      run: async () => ({ ...about, outcome: 'disproved', detail: `it ${detail}`, source, ...advice }),
+    };
   });
 }
 

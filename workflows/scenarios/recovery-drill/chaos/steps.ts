@@ -152,6 +152,7 @@ async function recover(
   });
   const description = `${child.workflowId} ended ${result.status}: ${detailOf(result)}`;
   memory.evidence = [...memory.evidence, evidenceOf(chaos, result.status === 'recovered', description)];
+  memory.notes = [...(memory.notes ?? []), ...(result.notes ?? [])];
   return description;
 }
 

@@ -1,7 +1,8 @@
 /** Volumes that exist but fail their EC2 status check. Pure. */
+
 import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
-import { formatStartCommand } from '../../../../contracts/runbook.ts';
 import type { VolumeRebindInput } from '../contract.ts';
+import { formatCommand } from '../options.ts';
 import type { SourceChoice } from './source-choice.ts';
 
 /** Null if the status check found nothing. */
@@ -19,7 +20,8 @@ export function refuseImpaired(volume: VolumeFacts, input: VolumeRebindInput): S
   if (health?.status !== 'impaired') return null;
   const { cluster, namespace, pvc, snapshotId, backup, zone } = input;
   const options = { ...(snapshotId && { snapshotId }), ...(backup && { backup }), ...(zone && { zone }) };
-  const restore = formatStartCommand('volume-rebind', cluster, { namespace, pvc, ...options, force: true });
+  const restore = formatCommand({ cluster, namespace, pvc, ...options, force: true });
+  // Not a next action: tooling that followed it would give up data that enabling I/O keeps.
   const keep = health.isIoDisabled
     ? `To keep the current data, stop the workload, run \`aws ec2 enable-volume-io --region ${vantage.region} --volume-id ${volumeId}\`, and check the file system and the data.`
     : `To keep the current data, wait until \`aws ec2 describe-volume-status --region ${vantage.region} --volume-ids ${volumeId}\` reports ok.`;

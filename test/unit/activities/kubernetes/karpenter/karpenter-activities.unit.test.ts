@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Machine } from '../../../../../activities/aws/autoscaling/contract.ts';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { karpenterKinds, type Node, outOfService } from '../../../../../activities/kubernetes/api/node-objects.ts';
 import {
   createKarpenterActivities,
   pauseBudget,
   pausedByAnnotation,
 } from '../../../../../activities/kubernetes/karpenter/activities.ts';
 import { createNodeActivities } from '../../../../../activities/kubernetes/nodes/activities.ts';
-import { karpenterKinds, type Node, outOfService } from '../../../../../activities/kubernetes/nodes/node-objects.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { FakeFleet } from '../../../../worlds/nodes/fake-fleet.ts';

@@ -1,33 +1,64 @@
-import { expect, it } from 'vitest';
-import {
-  explainImpairment,
-  type ZoneEvidence,
-} from '../../../../../activities/kubernetes/lost-volumes/impaired-zones.ts';
+import { describe, expect, it } from 'vitest';
+import { detectImpairedZones } from '../../../../../activities/kubernetes/lost-volumes/impaired-zones.ts';
+import { checkZone } from '../../../../../contracts/zone-health.ts';
 
-const healthy: ZoneEvidence = {
-  zone: 'us-east-1b',
-  nodes: 2,
-  readyNodes: 2,
-  instances: 'returned',
-  state: 'available',
-  isShifted: false,
-};
+const working = { nodes: 30, readyNodes: 30, omitted: null, state: 'available', isShifted: false };
 
-it.each<[string, Partial<ZoneEvidence>, boolean]>([
-  ['omitted instances, before Kubernetes has noticed', { instances: 'omitted' }, true],
-  ['an announced impairment with a NotReady node', { state: 'impaired', readyNodes: 1 }, true],
-  ['an announced impairment with only volumes left', { state: 'unavailable', nodes: 0, readyNodes: 0 }, true],
-  ['a shift without a Ready node', { isShifted: true, readyNodes: 0 }, true],
-  ['an announced impairment that spares the cluster', { state: 'impaired' }, false],
-  ['a shift of working nodes', { isShifted: true }, false],
-  ['dead nodes whose instances EC2 reports', { readyNodes: 0 }, false],
-  ['dead nodes without permission to query EC2', { readyNodes: 0, instances: null, state: null }, false],
-])('%s', (_what, changes, isImpaired) => {
-  const zone = { ...healthy, zone: 'us-east-1a', ...changes };
-  expect(explainImpairment(zone, [zone, healthy]) !== null).toBe(isImpaired);
+it.each([
+  ['omitted instances, before Kubernetes has noticed', { omitted: 'its instances' }, 'impaired'],
+  ['an announced impairment with a NotReady node', { state: 'impaired', readyNodes: 29 }, 'impaired'],
+  ['an announced impairment with only volumes left', { state: 'unavailable', nodes: 0, readyNodes: 0 }, 'impaired'],
+  ['a shift without a Ready node', { isShifted: true, readyNodes: 0 }, 'impaired'],
+  ['an announced impairment that spares the cluster', { state: 'impaired' }, 'degraded'],
+  ['a shift of working nodes', { isShifted: true }, 'degraded'],
+  ['dead nodes whose instances EC2 reports', { readyNodes: 0 }, 'degraded'],
+  ['dead nodes without permission to query EC2', { readyNodes: 0, state: null }, 'degraded'],
+  ['one NotReady node of 30', { readyNodes: 29 }, 'working'],
+  ['one NotReady node of 2', { nodes: 2, readyNodes: 1 }, 'working'],
+])('a zone with %s', (_what, changes, state) => {
+  expect(checkZone({ ...working, ...changes }).state).toBe(state);
 });
 
-it('does not blame a zone when EC2 omits the instances of every zone', () => {
-  const zones = ['us-east-1a', 'us-east-1b'].map((zone) => ({ ...healthy, zone, instances: 'omitted' as const }));
-  expect(zones.map((zone) => explainImpairment(zone, zones))).toEqual([null, null]);
+describe('the zones that a cluster recovery evacuates', () => {
+  const label = 'topology.kubernetes.io/zone';
+  const node = (zone: string) => ({
+    metadata: { name: zone, labels: { [label]: zone } },
+    spec: { providerID: `aws:///${zone}/i-${zone.at(-1)}` },
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  });
+  const objects = {
+    claims: [{ metadata: { namespace: 'shop', name: 'data' }, spec: { volumeName: 'pv' } }],
+    volumes: [
+      {
+        metadata: { name: 'pv', labels: { [label]: 'us-east-1c' } },
+        spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-0123456789abcdef0' } },
+      },
+    ],
+  };
+  const pod = (ageSeconds: number) => ({
+    metadata: { namespace: 'shop', name: 'db-0', creationTimestamp: new Date(1e12 - ageSeconds * 1000).toISOString() },
+    spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
+  });
+  const group = (zoneMemberIds: string[]) => ({ zones: ['us-east-1c'], desired: 2, zoneMemberIds });
+  const detect = async (pendingPods, groups, state = 'running') => {
+    const machines = { machines: async (ids) => ids.map((instanceId) => ({ instanceId, state })) };
+    const sources = { machines, pendingPods, readGroups: async () => groups, now: 1e12 };
+    const status = { zones: [], zonalShift: { kind: 'not-eks' } };
+    const { zones } = await detectImpairedZones([node('us-east-1a'), node('us-east-1b')], objects, status, sources);
+    return zones.map(({ zone }) => zone);
+  };
+
+  it.each([
+    ['its group cannot launch a node for a waiting pod', [pod(10)], [group([])], ['us-east-1c']],
+    ['an instance is launching there', [pod(900)], [group(['i-1'])], []],
+    ['Karpenter may still launch a node', [pod(10)], [], []],
+    ['Karpenter has launched none for five minutes', [pod(400)], [], ['us-east-1c']],
+    ['no pod needs its volumes', [], [group([])], []],
+  ])('a zone without nodes, if %s', async (_what, pods, groups, expected) => {
+    expect(await detect(pods, groups)).toEqual(expected);
+  });
+
+  it('include none when EC2 omits the instances of every zone', async () => {
+    expect(await detect([], [], 'unknown')).toEqual([]);
+  });
 });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { cordonedByAnnotation } from '../../../../../activities/kubernetes/api/node-objects.ts';
 import { createAutoscalingActivities } from '../../../../../activities/kubernetes/node-groups/activities.ts';
 import { createNodeActivities } from '../../../../../activities/kubernetes/nodes/activities.ts';
-import { cordonedByAnnotation } from '../../../../../activities/kubernetes/nodes/node-objects.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { FakeFleet, suspendedBefore } from '../../../../worlds/nodes/fake-fleet.ts';
 

@@ -2,6 +2,11 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { Machine } from '../../../../../activities/aws/autoscaling/contract.ts';
 import type { AutoScalingRegion } from '../../../../../activities/aws/autoscaling/port.ts';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import {
+  cordonedByAnnotation,
+  fencedByAnnotation,
+  type Node,
+} from '../../../../../activities/kubernetes/api/node-objects.ts';
 import type { Pod, Toleration } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { ObjectMeta } from '../../../../../activities/kubernetes/api/port.ts';
 import { toEvictionResult, translateStatus } from '../../../../../activities/kubernetes/client/translate.ts';
@@ -9,11 +14,6 @@ import { clearNodes } from '../../../../../activities/kubernetes/nodes/clear-nod
 import type { ClearNodesInput, NodeRef } from '../../../../../activities/kubernetes/nodes/contract.ts';
 import { drainNodes, uncordonNodes } from '../../../../../activities/kubernetes/nodes/drain.ts';
 import { unfenceNodes } from '../../../../../activities/kubernetes/nodes/fencing.ts';
-import {
-  cordonedByAnnotation,
-  fencedByAnnotation,
-  type Node,
-} from '../../../../../activities/kubernetes/nodes/node-objects.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 
@@ -127,7 +127,7 @@ describe('a dead node that Kubernetes does not free', () => {
       deletionGracePeriodSeconds: 0,
     });
     await expect(clear()).rejects.toThrow('apps/web-1 blocked by finalizer example.com/hold');
-    expect(api.effects).toEqual(['remove Node node-1']);
+    expect(api.effects).toEqual(['patch Pod apps/web-1 {"status":{"phase":"Failed"}}', 'remove Node node-1']);
   });
 });
 

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { type Lease, type Node, nodeKinds } from '../../../../../activities/kubernetes/api/node-objects.ts';
 import type { Pod, Workload } from '../../../../../activities/kubernetes/api/objects.ts';
-import { type Lease, type Node, nodeKinds } from '../../../../../activities/kubernetes/nodes/node-objects.ts';
 import { readNodes } from '../../../../../activities/kubernetes/nodes/read-nodes.ts';
 import { waitPodsStarted } from '../../../../../activities/kubernetes/nodes/rescheduled-pods.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { leaseNamespace, nodeKinds } from '../../../../../activities/kubernetes/api/node-objects.ts';
 import { clearNodes } from '../../../../../activities/kubernetes/nodes/clear-nodes.ts';
 import { fenceNodes } from '../../../../../activities/kubernetes/nodes/fencing.ts';
-import { leaseNamespace, nodeKinds } from '../../../../../activities/kubernetes/nodes/node-objects.ts';
 import { readNodes } from '../../../../../activities/kubernetes/nodes/read-nodes.ts';
 import { TerminatedInstanceCleaner } from '../../../../../activities/kubernetes/nodes/terminated-instances.ts';
 import { waitWorkloadQuiet } from '../../../../../activities/kubernetes/volumes/waits.ts';

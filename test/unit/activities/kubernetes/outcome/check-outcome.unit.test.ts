@@ -2,13 +2,10 @@ import { describe, expect, it, vi } from 'vitest';
 import { type Kind, kind } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../../../../activities/kubernetes/api/port.ts';
+import { progressTimeouts } from '../../../../../activities/kubernetes/health/contract.ts';
 import { createLossActivities } from '../../../../../activities/kubernetes/lost-volumes/activities.ts';
 import { createOutcomeActivities } from '../../../../../activities/kubernetes/outcome/activities.ts';
-import {
-  type OutcomeCheckInput,
-  type OutcomeScope,
-  outcomeTimeouts,
-} from '../../../../../activities/kubernetes/outcome/contract.ts';
+import type { OutcomeCheckInput, OutcomeScope } from '../../../../../activities/kubernetes/outcome/contract.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 
 const start = Date.parse('2026-01-01T12:00:00Z');
@@ -314,7 +311,7 @@ describe('the outcome check waits', () => {
 
   it('until its timeout, and then names the cause', async () => {
     const result = await check([...base, deployment(), starting], {}, 'after-change');
-    expect(result).toMatchObject({ problemCount: 1, waited: outcomeTimeouts.starting });
+    expect(result).toMatchObject({ problemCount: 1, waited: progressTimeouts.starting });
   });
 
   it('not at all for an old failure if nothing was changed', async () => {

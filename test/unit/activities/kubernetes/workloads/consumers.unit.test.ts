@@ -50,6 +50,13 @@ function found(contents: Partial<NamespaceContents>, claim = 'data') {
   );
 }
 
+function jobWithPod(phase: string) {
+  const job = workload('Job', 'import');
+  const ownerReferences = [{ kind: 'Job', name: 'import', uid: job.metadata.uid, controller: true }];
+  const metadata = { name: 'import-1', uid: 'import-1', ownerReferences };
+  return { workloads: [job], pods: [{ kind: 'Pod', metadata, spec: usesClaim, status: { phase } }] };
+}
+
 describe('the consumers of a claim are', () => {
   it.each<[string, Partial<NamespaceContents>, readonly string[]]>([
     ['none where nothing names it', { pods: [] }, []],
@@ -91,14 +98,20 @@ describe('the consumers of a claim are', () => {
       { workloads: [workload('DaemonSet', 'agent')] },
       ['DaemonSet agent impossible'],
     ],
-    ['a running Job, which cannot be stopped', { workloads: [workload('Job', 'import')] }, ['Job import impossible']],
+    [
+      'a Job without a running pod, which is suspended',
+      { workloads: [workload('Job', 'import')] },
+      ['Job import suspend'],
+    ],
+    ['a running Job, which cannot be stopped', jobWithPod('Running'), ['Job import impossible']],
+    ['a Job whose pod waits for the volume', jobWithPod('Pending'), ['Job import suspend']],
     [
       'a finished Job, which uses nothing',
       { workloads: [workload('Job', 'import', { status: { conditions: [{ type: 'Complete', status: 'True' }] } })] },
       ['Job import none'],
     ],
     [
-      'a CronJob beside its running Job',
+      'a CronJob beside its unfinished Job',
       {
         workloads: [
           object('CronJob', 'nightly', {
@@ -107,7 +120,7 @@ describe('the consumers of a claim are', () => {
           workload('Job', 'nightly-1', { owner: ownedBy('CronJob', 'nightly') }),
         ],
       },
-      ['CronJob nightly suspend', 'Job nightly-1 impossible'],
+      ['CronJob nightly suspend', 'Job nightly-1 suspend'],
     ],
     [
       'a pod of an operator, which cannot be stopped',

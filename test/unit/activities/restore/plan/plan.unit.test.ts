@@ -227,8 +227,10 @@ describe('the judgement of an object', () => {
     );
   });
 
-  it('says what to do about what was kept', () => {
-    expect(describeFailure({ ...object, action: 'keep', differs: ['data'] }, true, [], [])?.next).toContain('existing');
+  it('accepts an object that the plan keeps, unless it was deleted since', () => {
+    const kept = { ...object, action: 'keep', differs: ['data'] } as const;
+    expect(describeFailure(kept, true, ['data'], [])).toBeNull();
+    expect(describeFailure(kept, false, [], [])?.reason).toContain('deleted');
   });
 });
 

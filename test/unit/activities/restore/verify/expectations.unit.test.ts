@@ -19,7 +19,11 @@ function object(name: string, body: object = {}, owner?: KubernetesObject): Kube
   const ownerReferences = [
     { apiVersion, kind: ownerKind, name: metadata.name, uid: metadata.uid ?? '', controller: true },
   ];
-  return { metadata: { namespace: 'shop', name, uid: `saved-${name}`, ...(owner && { ownerReferences }) }, ...body };
+  return {
+    metadata: { namespace: 'shop', name, uid: `saved-${name}`, ...(owner && { ownerReferences }) },
+    spec: {},
+    ...body,
+  };
 }
 
 class World extends SavedBackup {
@@ -85,7 +89,7 @@ describe('pods under a custom controller', () => {
     const world = saveRollout();
     const conditions = [{ type: 'ReplicaFailure', status: 'True', message: 'exceeded quota' }];
     expect(await world.verify(() => runRollout(world, 2, [], { conditions }))).toMatchObject({
-      detail: expect.stringContaining('pod creation fails: exceeded quota'),
+      detail: expect.stringContaining('its pods are rejected: exceeded quota'),
       next: expect.stringContaining('kubectl -n shop describe rollouts.argoproj.io checkout'),
     });
     expect(world.pace.reports.at(-1)).toContain('0 of 2 pods');

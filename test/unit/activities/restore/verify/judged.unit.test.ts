@@ -162,19 +162,15 @@ describe('the reason of a failure', () => {
   it.each<[PlannedAction, string | undefined, string]>([
     ['conflict', 'a field is immutable', 'immutable'],
     ['unserved', 'the cluster serves no widgets', 'no widgets'],
-    ['keep', undefined, 'policy'],
   ])('of an object that was planned as %s is that of the plan', (action, why, word) => {
     const object = { ...planned(secret, 'web', action), ...(why !== undefined && { why }) };
     expect(describeFailure(object, true, [], [])?.reason).toContain(word);
   });
 
-  it('names five fields at most, and what a person does about a namespace', () => {
+  it('names five fields at most', () => {
     const differs = ['a', 'b', 'c', 'd', 'e', 'f'];
-    const kept = describeFailure({ ...planned(secret, 'web', 'keep'), differs }, true, [], []);
-    expect(kept?.reason).toMatch(/differs in a, b, c, d, e$/);
-    const namespace = { ...planned(kinds.namespace, 'shop', 'keep'), namespace: null };
-    expect(describeFailure(namespace, true, [], [])?.next).toContain('kubectl label namespace shop');
-    expect(kept?.next).toContain('existing "update"');
+    const conflict = describeFailure({ ...planned(secret, 'web', 'conflict'), differs }, true, [], []);
+    expect(conflict?.reason).toMatch(/differs in a, b, c, d, e$/);
     expect(describeFailure(planned(secret, 'web', 'conflict'), true, [], [])?.reason).toContain('it cannot be changed');
     expect(describeFailure(planned(secret, 'web'), true, differs, [])?.reason).toMatch(/in a, b, c, d, e$/);
     const owners = ['metadata.ownerReferences[A b]'];

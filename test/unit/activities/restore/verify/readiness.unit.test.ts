@@ -1,53 +1,85 @@
 import { describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
-import { workloadKinds } from '../../../../../activities/kubernetes/workloads/workload-status.ts';
+import { workloadKinds } from '../../../../../activities/kubernetes/health/workloads.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import { countExpected, waitRestoredReady } from '../../../../../activities/restore/verify/readiness.ts';
 import { lists, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 
 const ready = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };
 
+const crashing = { phase: 'Running', containerStatuses: [{ state: { waiting: { reason: 'CrashLoopBackOff' } } }] };
+
+/** Adds the workload, and one pod on a Ready node for each status. */
+function addWorkload({ cluster }: SavedBackup, kind: Kind, { pods = [], metadata = {}, ...body }): void {
+  const meta = { name: 'web', namespace: 'shop', generation: 1, ...metadata };
+  const template = { spec: { containers: [] } };
+  const spec = kind === kinds.pod ? { nodeName: 'node' } : { template, ...body.spec };
+  const { uid } = cluster.add(kind, { status: { observedGeneration: 1 }, ...body, metadata: meta, spec }).metadata;
+  cluster.add(kinds.node, { metadata: { name: 'node' }, spec: {}, status: ready });
+  const ownerReferences = [{ kind: kind.kind, name: 'web', uid, controller: true }];
+  for (const [index, status] of pods.entries())
+    cluster.add(kinds.pod, {
+      metadata: { name: `web-${index}`, namespace: 'shop', ownerReferences },
+      spec: { nodeName: 'node' },
+      status,
+    });
+}
+
 describe('how a workload is', () => {
   const status = { observedGeneration: 1 };
+  const available = (count: string) => `missing: ${count} replicas are available`;
   it.each<[string, object | null, string]>([
-    ['deployments.apps', { spec: { replicas: 2 }, status: { ...status, readyReplicas: 2 } }, 'ready'],
+    ['deployments.apps', { spec: { replicas: 2 }, pods: [ready, ready] }, 'ready'],
     [
       'deployments.apps',
-      { spec: { replicas: 2 }, status: { ...status, readyReplicas: 1 } },
-      'missing: 1 of 2 replicas are ready',
-    ],
-    ['deployments.apps', { spec: {}, status }, 'missing: 0 of 1 replicas are ready'],
-    [
-      'deployments.apps',
-      { spec: {}, status: { observedGeneration: 0, readyReplicas: 1 } },
-      'missing: its controller has not observed it yet',
+      { spec: { replicas: 2 }, pods: [ready, crashing] },
+      `${available('1 of 2')}; pod web-1 is in CrashLoopBackOff`,
     ],
     [
       'deployments.apps',
-      { spec: {}, status: { ...status, conditions: [{ type: 'ReplicaFailure', status: 'True', message: 'denied' }] } },
-      'missing: 0 of 1 replicas are ready; pod creation fails: denied',
+      { status: { ...status, readyReplicas: 1 } },
+      `${available('0 of 1')}; its controller has not created the other pods`,
     ],
-    ['deployments.apps', { spec: { replicas: 0 }, status }, 'idle: it has no replicas'],
+    [
+      'deployments.apps',
+      { pods: [ready], status: { observedGeneration: 0 } },
+      'missing: the Deployment controller has not processed it',
+    ],
+    [
+      'deployments.apps',
+      { status: { ...status, conditions: [{ type: 'ReplicaFailure', status: 'True', message: 'denied' }] } },
+      `${available('0 of 1')}; its pods are rejected: denied`,
+    ],
+    ['deployments.apps', { spec: { replicas: 0 } }, 'idle: it has no replicas'],
+    [
+      'deployments.apps',
+      { pods: [crashing], metadata: { annotations: { 'rekindle.io/outcome-check': 'ignore' } } },
+      'idle: it is annotated to be ignored',
+    ],
+    [
+      'deployments.apps',
+      { spec: { replicas: 2 }, pods: [ready, crashing], workedBefore: 1 },
+      'idle: already failing before the loss: it crashed',
+    ],
+    [
+      'deployments.apps',
+      { pods: [crashing], workedBefore: 1 },
+      `${available('0 of 1')}; pod web-0 is in CrashLoopBackOff`,
+    ],
     ['statefulsets.apps', null, 'missing: absent'],
     ['daemonsets.apps', null, 'missing: absent'],
     [
       'daemonsets.apps',
-      { spec: {}, status: { ...status, desiredNumberScheduled: 3, numberReady: 2 } },
-      'missing: it is ready on 2 of 3 nodes',
+      { pods: [ready], status: { ...status, desiredNumberScheduled: 2 } },
+      `${available('1 of 2')}; its controller has not created the other pods`,
     ],
-    ['daemonsets.apps', { spec: {}, status: { ...status, desiredNumberScheduled: 3, numberReady: 3 } }, 'ready'],
+    ['daemonsets.apps', { pods: [ready], status: { ...status, desiredNumberScheduled: 1 } }, 'ready'],
     [
       'daemonsets.apps',
-      { spec: {}, status: { ...status, desiredNumberScheduled: 3 } },
-      'missing: it is ready on 0 of 3 nodes',
+      { status: { observedGeneration: 0 } },
+      'missing: the DaemonSet controller has not processed it',
     ],
-    [
-      'daemonsets.apps',
-      { spec: {}, status: { observedGeneration: 0 } },
-      'missing: its controller has not observed it yet',
-    ],
-    ['daemonsets.apps', { spec: {}, status }, 'idle: it runs on no node'],
+    ['daemonsets.apps', {}, 'idle: it has no replicas'],
     ['jobs.batch', null, 'missing: absent'],
     ['jobs.batch', { spec: {}, status: { active: 1 } }, 'ready'],
     ['jobs.batch', { spec: {}, status: { succeeded: 1 } }, 'ready'],
@@ -65,20 +97,33 @@ describe('how a workload is', () => {
     [
       'pods',
       { spec: {}, status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'False' }] } },
-      'missing: it is Running and not ready',
+      'missing: pod web is not Ready',
     ],
     [
       'pods',
       { spec: {}, status: { phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'True' }] } },
-      'missing: it is Pending and not ready',
+      'missing: pod web is in Pending',
     ],
-    ['pods', { spec: {} }, 'missing: it is Unknown and not ready'],
+    ['pods', { spec: {} }, 'missing: pod web is in Unknown'],
+    ['pods', { status: { phase: 'Failed' } }, 'missing: it has failed'],
     ['pods', null, 'idle: absent'],
-  ])('%s %j is %s', (resource, object, expected) => {
-    const found =
-      object === null ? undefined : ({ metadata: { name: 'web', generation: 1 }, ...object } as KubernetesObject);
-    const standing = workloadKinds[resource]?.standing(found);
-    expect(standing?.kind === 'ready' ? 'ready' : `${standing?.kind}: ${standing?.detail}`).toBe(expected);
+  ])('%s %j is %s', async (resource, object, expected) => {
+    const [world, kind] = [new SavedBackup(), workloadKinds[resource]];
+    if (object !== null) addWorkload(world, kind, object);
+    const list = await world.list([
+      { resource, kind: kind.kind, from: 'shop', namespace: 'shop', name: 'web', action: 'create' },
+    ]);
+    const target = `${kind.kind} shop/web`;
+    const failingBefore = object?.workedBefore ? [{ target, healthy: object.workedBefore, cause: 'it crashed' }] : [];
+    const { workloads } = await waitRestoredReady(world.deps, {
+      cluster: 'prod',
+      lists,
+      list,
+      failingBefore,
+      limitSeconds: 1,
+    });
+    const found = ['missing', 'idle'].flatMap((state) => workloads[state].map((line) => line.replace(target, state)));
+    expect([...found, ...Array(workloads.ready).fill('ready')]).toEqual([expected]);
   });
 });
 
@@ -95,15 +140,18 @@ describe('the wait for what was restored', () => {
   it('ends with what is missing by name at the limit, and without it as soon as all is there', async () => {
     const world = new SavedBackup();
     const input = { cluster: 'prod', lists, list: await world.list(objects), limitSeconds: 60 };
-    world.cluster.add(kinds.claim, { metadata: { name: 'data', namespace: 'shop' }, status: { phase: 'Pending' } });
+    world.cluster.add(kinds.claim, {
+      metadata: { name: 'data', namespace: 'shop' },
+      spec: {},
+      status: { phase: 'Pending' },
+    });
     expect(countExpected(objects)).toEqual({ claims: 1, workloads: 1 });
     expect(await waitRestoredReady(world.deps, input)).toMatchObject({
       claims: { bound: 0, missing: ['PersistentVolumeClaim shop/data is Pending'] },
       workloads: { ready: 0, missing: ['Deployment shop/web: absent'] },
     });
     world.cluster.edit(kinds.claim, { name: 'data', namespace: 'shop' }, { status: { phase: 'Bound' } });
-    const web = { metadata: { name: 'web', namespace: 'shop' }, spec: { replicas: 1 }, status: { readyReplicas: 1 } };
-    world.cluster.add(kinds.deployment, web);
+    addWorkload(world, kinds.deployment, { pods: [ready] });
     const seen = await waitRestoredReady(world.deps, input);
     expect(seen).toMatchObject({ claims: { bound: 1, missing: [] }, workloads: { ready: 1, missing: [] } });
     expect(seen.filledClaims).toEqual(['shop/data']);

@@ -90,7 +90,8 @@ describe('the plan of a restore tells', () => {
     ]);
     const all: readonly PlannedAction[] = ['create', 'update', 'recreate', 'keep', 'conflict', 'unserved', 'leave'];
     const each = surveyOf(Object.fromEntries(all.map((action) => [action, 1])));
-    expect(warningsOf(each).indexOf(list)).toBe(all.length);
+    expect(warningsOf(each).indexOf(list)).toBe(all.length + 1);
+    expect(warningsOf(each)[0]).toMatch(/^The result will be partial: .* cannot be restored$/);
   });
 
   it('in which order namespaces come back, where there is one', () => {
@@ -127,7 +128,7 @@ describe('the plan of a restore tells', () => {
     const plain = warningsOf(surveyOf({ create: 1 }));
     const warnings = warningsOf(surveyOf({ create: 1 }, survey), found);
     expect(warnings.join('\n')).toContain(told);
-    expect(warnings).toHaveLength(plain.length + 1);
+    expect(warnings.filter((one) => !one.startsWith('The result will be partial'))).toHaveLength(plain.length + 1);
   });
 
   it('how old the backup is, where it says so', () => {

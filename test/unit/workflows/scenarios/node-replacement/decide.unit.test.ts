@@ -21,7 +21,6 @@ describe('the verdict on a node', () => {
   });
 
   it.each([
-    ['nodes-partitioned', 'EC2 finds its instance well', silentNode, {}],
     ['nodes-settling', 'Kubernetes still calls it Ready', {}, { state: 'stopped' }],
     ['nodes-settling', 'its Lease is fresh', { ready: 'False', leaseAgeSeconds: 8 }, { state: 'stopped' }],
     ['nodes-settling', 'its instance is on its way down', silentNode, { state: 'stopping', checks: 'unknown' }],
@@ -78,10 +77,23 @@ describe('the verdict on the cluster', () => {
 
   it('asks for an approval beyond the share of dead nodes', () => {
     const facts = factsOf([deadNode('i-1'), deadNode('i-2'), ...livingNodes(4)]);
-    const asked = (input: Parameters<typeof admitted>[0]) => proceed(facts, input).draft.preconditions[0]?.met;
-    expect(asked({})).toBe(false);
-    expect(asked({ approval: 'required' })).toBe(true);
-    expect(asked({ maxUnhealthyPercent: 50 })).toBe(true);
+    const asked = (input: Parameters<typeof admitted>[0]) => proceed(facts, input).draft.approvalBecause;
+    expect(asked({})).toBe('mass failure: 33% of the nodes are dead; approval is required above 20%');
+    expect(asked({ maxUnhealthyPercent: 50 })).toBeUndefined();
+    expect(proceed(facts).draft.preconditions.filter(({ met }) => !met)).toEqual([]);
+  });
+
+  it('asks for no approval if Auto Scaling has already replaced the dead nodes', () => {
+    const facts = factsOf([deadNode('i-1'), deadNode('i-2'), ...livingNodes(4)]);
+    const isDead = (id: string) => id === 'i-1' || id === 'i-2';
+    const groups = facts.cloud.groups.map((one) => ({
+      ...one,
+      memberIds: one.memberIds.filter((id) => !isDead(id)),
+      endingIds: ['i-1', 'i-2'],
+    }));
+    const { draft, work } = proceed({ ...facts, cloud: { ...facts.cloud, groups } });
+    expect(work.waves[0]?.nodes).toHaveLength(2);
+    expect(draft.approvalBecause).toBeUndefined();
   });
 
   it.each([
@@ -170,7 +182,6 @@ describe('the plan', () => {
 
   it.each([
     ['node-unknown', {}, 'node-x'],
-    ['node-not-drainable', silentNode, 'node-i-1'],
     ['node-not-drainable', { controlPlane: true }, 'node-i-1'],
   ] as const)('refuses with %s to drain %o, %s', (code, node, name) => {
     const facts = factsOf([{ id: 'i-1', node }, deadNode('i-2'), ...livingNodes(5)]);
@@ -214,5 +225,41 @@ describe('an option without effect', () => {
       kind: 'nothing-to-do',
       message: expect.stringContaining('`desiredCapacity` has no effect'),
     });
+  });
+});
+
+describe('a node whose kubelet hangs', () => {
+  const hung = (count: number) =>
+    Array.from({ length: count }, (_, index) => ({ id: `i-h${index}`, zone: 'us-east-1b', node: silentNode }));
+  const listHung = ({ work }) =>
+    work.waves.flatMap(({ nodes }) => nodes.filter((one) => one.isHung).map((one) => one.node));
+
+  it.each([
+    ['one of six', hung(1), 5, {}, ['node-i-h0']],
+    ['two of thirty', hung(2), 28, {}, ['node-i-h0', 'node-i-h1']],
+    ['the named one of three', hung(3), 5, { drainNodes: ['node-i-h1'] }, ['node-i-h1']],
+    [
+      'a named one next to a dead node',
+      [...hung(1), deadNode('i-1')],
+      20,
+      { drainNodes: ['node-i-h0'] },
+      ['node-i-h0'],
+    ],
+  ])('is terminated after an approval: %s', (_what, nodes, living, input, expected) => {
+    const verdict = proceed(factsOf([...nodes, ...livingNodes(living)]), input);
+    expect(listHung(verdict)).toEqual(expected);
+    expect(verdict.draft.approvalBecause).toContain('does not respond');
+  });
+
+  it.each([
+    [{}, 'nodes-partitioned'],
+    [{ drainNodes: ['node-i-h0', 'node-i-h1'] }, 'node-not-drainable'],
+  ])('is taken for a network partition if two of six are silent, with %j', (input, code) => {
+    expect(decide(admitted(input), factsOf([...hung(2), ...livingNodes(4)]))).toMatchObject({ kind: 'refuse', code });
+  });
+
+  it('does not delay the replacement of a dead node', () => {
+    const verdict = proceed(factsOf([...hung(1), deadNode('i-1'), ...livingNodes(20)]));
+    expect([listHung(verdict), verdict.draft.approvalBecause]).toEqual([[], undefined]);
   });
 });

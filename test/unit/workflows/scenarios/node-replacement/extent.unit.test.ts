@@ -27,10 +27,10 @@ describe('the extent of a failure', () => {
     ],
     [
       'is that of cut-off nodes',
-      [partitioned('i-1'), ...livingNodes(2)],
+      [partitioned('i-1'), partitioned('i-2'), ...livingNodes(2)],
       {
         kind: 'partition',
-        reason: `NotReady, but EC2 reports the instances as healthy: node-i-1 (i-1, running, ${since})`,
+        reason: `NotReady, but EC2 reports the instances as healthy: node-i-1 (i-1, running, ${since}), node-i-2 (i-2, running, ${since})`,
       },
     ],
     [

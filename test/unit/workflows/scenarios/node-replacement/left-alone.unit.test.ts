@@ -58,7 +58,9 @@ const cases: readonly (readonly [string, NodeSketch, string, RegExp])[] = [
 
 describe('a node that is not replaced', () => {
   it.each(cases)('is named where nothing else is wrong: %s', (_what, sketch, code, words) => {
-    expect(decide(admittedOf(), factsOf([sketch, ...livingNodes(8)]))).toMatchObject({
+    // A single silent node is replaced as hung.
+    const twin = code === 'nodes-partitioned' ? [{ ...sketch, id: 'i-3' }] : [];
+    expect(decide(admittedOf(), factsOf([sketch, ...twin, ...livingNodes(8)]))).toMatchObject({
       kind: 'refuse',
       code,
       message: expect.stringMatching(words),
@@ -165,7 +167,10 @@ describe('the account of what was seen', () => {
   it('quotes three different reports at most, and only of kubelets that report now', () => {
     const says = (id: string, node: object) => ({ id, node: { ...node, message: `words of ${id}` } });
     const ill = ['i-1', 'i-2', 'i-3', 'i-4'].map((id) => says(id, unwell));
-    const found = decide(admittedOf(), factsOf([says('i-0', silentNode), ...ill, ...livingNodes(20)]));
+    const found = decide(
+      admittedOf(),
+      factsOf([says('i-0', silentNode), says('i-9', silentNode), ...ill, ...livingNodes(8)]),
+    );
     const { message = '' } = found as { message?: string };
     expect(message.match(/words of i-\d/g)).toEqual(['words of i-1', 'words of i-2', 'words of i-3']);
   });

@@ -55,7 +55,6 @@ describe('a cluster without Auto Scaling groups', () => {
   it.each<[string, NodeSketch, string, string]>([
     ['a Fargate node is down', outsideEc2('fargate', silentNode), 'nodes-unhealthy', 'kubectl delete pod'],
     ['a hybrid node is down', outsideEc2('hybrid', silentNode), 'nodes-unhealthy', 'power it off'],
-    ['a Karpenter node is partitioned', karpenter({ id: 'i-1', node: silentNode }), 'nodes-partitioned', 'node-i-1'],
     [
       'EC2 does not report an instance',
       karpenter({ id: 'i-1', node: silentNode, machine: { state: 'unknown' } }),
@@ -92,12 +91,15 @@ describe('a cluster without Auto Scaling groups', () => {
 describe('dead Karpenter nodes', () => {
   const dead = [karpenter(deadNode('i-1')), karpenter(deadNode('i-2'))];
 
+  it('include one whose kubelet hangs, after an approval', () => {
+    const { work, draft } = plan(createFacts([karpenter({ id: 'i-1', node: silentNode }), ...healthy]));
+    expect(work.karpenter?.waves).toMatchObject([[{ node: 'node-i-1', isHung: true }]]);
+    expect(draft.approvalBecause).toContain('does not respond');
+  });
+
   it('above 20 % are replaced after an approval', () => {
     const facts = createFacts([...dead, ...healthy]);
-    const listUnmet = (approval: 'automatic' | 'required') =>
-      plan(facts, { approval }).draft.preconditions.filter(({ met }) => !met);
-    expect(listUnmet('automatic')).toMatchObject([{ detail: expect.stringContaining('33%') }]);
-    expect(listUnmet('required')).toEqual([]);
+    expect(plan(facts).draft.approvalBecause).toContain('33%');
     expect(plan(facts).draft.warnings.join()).not.toContain('pause it');
   });
 

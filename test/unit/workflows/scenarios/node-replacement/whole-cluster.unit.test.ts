@@ -13,12 +13,6 @@ function withForeign(facts: NodeFacts, count: number): NodeFacts {
   return { ...facts, cluster: { ...facts.cluster, nodes: [...facts.cluster.nodes, ...foreign] } };
 }
 
-function share(facts: NodeFacts, input: Parameters<typeof admittedOf>[0] = {}) {
-  const verdict = decide(admittedOf(input), facts);
-  if (verdict.kind !== 'proceed') throw new Error(`${verdict.code}: ${verdict.message}`);
-  return verdict.draft.preconditions[0];
-}
-
 describe('the observer is suspected', () => {
   it.each([
     ['where two nodes are all, and both are dead', factsOf([deadNode('i-1'), deadNode('i-2')])],
@@ -38,14 +32,14 @@ describe('the observer is suspected', () => {
 describe('the share of dead nodes', () => {
   it.each([
     ['is fine at exactly 20 %', factsOf([deadNode('i-1'), ...livingNodes(4)]), true],
-    ['blocks above', factsOf([deadNode('i-1'), deadNode('i-2'), ...livingNodes(7)]), false],
+    ['needs approval above', factsOf([deadNode('i-1'), deadNode('i-2'), ...livingNodes(7)]), false],
     [
       'is not thinned by nodes that are no instances',
       withForeign(factsOf([deadNode('i-1'), ...livingNodes(3)]), 10),
       false,
     ],
   ])('%s', (_what, facts, met) => {
-    expect(share(facts)).toMatchObject({ blocking: true, met });
+    expect(decide(admittedOf(), facts).draft.approvalBecause === undefined).toBe(met);
   });
 });
 

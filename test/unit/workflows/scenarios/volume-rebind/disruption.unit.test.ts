@@ -184,7 +184,9 @@ describe('readiness', () => {
     const pace = new TestPace();
     await waitWorkloadReady(api, { ...input, limitSeconds: 1_800, heldLimitSeconds: null }, pace);
     expect(pace.reports.at(-1)).toBe('StatefulSet db has 2 of 3 replicas ready: db-2 Running');
-    expect(evaluateReadiness(await readReadiness(api, input, signal), 1).outcome).toBe('disproved');
+    expect(evaluateReadiness(await readReadiness(api, input, { signal: () => signal, now: Date.now }), 1).outcome).toBe(
+      'disproved',
+    );
   });
 
   it('is not awaited to the limit while a lower ordinal keeps the pod from being created', async () => {

@@ -1,6 +1,7 @@
 /** A small cluster whose zone `us-east-1a` is down, surveyed by the real activity code. */
+
+import type { Node } from '../../../../../activities/kubernetes/api/node-objects.ts';
 import type { Pod, Workload } from '../../../../../activities/kubernetes/api/objects.ts';
-import type { Node } from '../../../../../activities/kubernetes/nodes/node-objects.ts';
 import { summarizeZone } from '../../../../../activities/kubernetes/zones/survey.ts';
 import { type ZoneObjects, ZoneState } from '../../../../../activities/kubernetes/zones/zone-state.ts';
 import type { Admitted } from '../../../../../contracts/recovery/input.ts';

@@ -40,16 +40,19 @@ async function asking<T>(located: readonly LocatedCheck[], run: () => Promise<T>
 
 it('data that was restored elsewhere is measured by what was counted in the cluster that it came from', async () => {
   const { result, asked } = await asking([check('orders', 'copy', ['data-db-0'])], () =>
-    checkRecovered({
-      ...{
-        cluster: 'dr',
-        recoveryId: 'r',
-        claims: ['copy/data-db-0'],
-        limitSeconds: 5,
-        dataFrom: '2026-01-02T00:00:00Z',
+    checkRecovered(
+      {
+        ...{
+          cluster: 'dr',
+          recoveryId: 'r',
+          claims: ['copy/data-db-0'],
+          limitSeconds: 5,
+          dataFrom: '2026-01-02T00:00:00Z',
+        },
+        baselines: { cluster: 'prod', region: 'r', bucket: 'of-prod', namespaceMapping: { shop: 'copy' } },
       },
-      baselines: { cluster: 'prod', region: 'r', bucket: 'of-prod', namespaceMapping: { shop: 'copy' } },
-    }),
+      {},
+    ),
   );
   expect(asked.baselines).toEqual([
     {

@@ -176,7 +176,7 @@ describe('several checks as one claim', () => {
     const said = [judged('proved'), { ...judged('unknown'), next: 'Ask.' }, { ...judged('disproved'), next: 'Stop.' }];
     expect(combineResults(said, ['a', 'b'])).toEqual({
       outcome: 'disproved',
-      detail: 'disproved; unknown; proved; not checked: a; b',
+      detail: 'disproved; unknown; not checked: a; b; proved',
       next: 'Stop.',
     });
     expect(combineResults(said.slice(0, 2), []).next).toBe('Ask.');

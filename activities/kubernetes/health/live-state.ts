@@ -10,8 +10,17 @@ import type {
   Service,
   Workload,
 } from '../api/objects.ts';
+import { listPvcNames } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import type { OutcomeScope } from './contract.ts';
+import type { PodContext } from './pods.ts';
+
+/** What to read. The fields are those of the outcome check's scope. */
+export interface LiveScope {
+  readonly namespaces: readonly string[] | null;
+  readonly criticalNamespaces?: readonly string[];
+  readonly pvc?: string;
+  readonly infrastructureOnly?: true;
+}
 
 export interface EndpointSlice extends KubernetesObject {
   readonly endpoints?: readonly { readonly conditions?: { readonly ready?: boolean } }[] | null;
@@ -53,7 +62,7 @@ const maxNamespaceLists = 10;
 /** Custom kinds with a scale subresource, such as Argo Rollouts and CloudNativePG Clusters. Narrow scopes find their pods without them. */
 export async function listScalableKinds(
   port: KubernetesPort,
-  { pvc, infrastructureOnly }: OutcomeScope,
+  { pvc, infrastructureOnly }: LiveScope,
   signal: AbortSignal,
 ): Promise<readonly Kind[]> {
   if (pvc !== undefined || infrastructureOnly) return [];
@@ -64,7 +73,7 @@ export async function listScalableKinds(
 /** Reads each object before the objects that it refers to, so that a reference to a missing object is not a race with its creation. */
 export async function readLiveState(
   port: KubernetesPort,
-  scope: OutcomeScope,
+  scope: LiveScope,
   scalableKinds: readonly Kind[],
   signal: AbortSignal,
 ): Promise<LiveState> {
@@ -106,10 +115,24 @@ export async function readLiveState(
     list<PersistentVolumeClaim>(kinds.claim),
     list<EndpointSlice>(endpointSliceKind, services.length > 0),
   ]);
-  const pvs = await list<PersistentVolume>(kinds.volume, full && pvcs.length > 0);
+  // Otherwise they are needed only for the advice on a Pending pod.
+  const isPending = pods.some((pod) => pod.spec.nodeName === undefined && listPvcNames(pod).length > 0);
+  const pvs = await list<PersistentVolume>(kinds.volume, (full || isPending) && pvcs.length > 0);
   return {
     namespaces: full ? namespaces : null,
     controllers: controllers.flat(),
-    ...{ nodes, pods, cronJobs, pvcs, pvs, services, endpointSlices, forbidden },
+    ...{ nodes, pods, cronJobs, pvcs, pvs, services, endpointSlices },
+    forbidden: forbidden.filter((one) => full || one !== kinds.volume),
+  };
+}
+
+export function createPodContext(
+  { nodes, pvcs }: LiveState,
+  run: Pick<PodContext, 'cluster' | 'now' | 'startedAt'>,
+): PodContext {
+  return {
+    ...run,
+    nodes: new Map(nodes.map((node) => [node.metadata.name, node])),
+    pvcs: new Map(pvcs.map((pvc) => [`${pvc.metadata.namespace}/${pvc.metadata.name}`, pvc])),
   };
 }

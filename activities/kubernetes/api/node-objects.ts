@@ -1,7 +1,7 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { type Kind, kind, kinds } from '../api/kinds.ts';
-import type { Condition, Taint } from '../api/objects.ts';
-import type { KubernetesObject, KubernetesPort, MergePatch } from '../api/port.ts';
+import { type Kind, kind, kinds } from './kinds.ts';
+import type { Condition, Taint } from './objects.ts';
+import type { KubernetesObject, KubernetesPort, MergePatch } from './port.ts';
 
 // The `karpenter.sh/v1` objects. EKS Auto Mode serves the same kinds.
 

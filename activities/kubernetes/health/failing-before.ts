@@ -1,0 +1,105 @@
+/** Evidence that a workload was broken before the loss, so that a recovery is not measured against it. Pure. */
+import { marks } from '../../../contracts/marks.ts';
+import { describeRef } from '../api/kinds.ts';
+import { describePodState, type KubernetesObject, type Pod, type Workload } from '../api/objects.ts';
+import type { FailingObject } from './contract.ts';
+import { diagnoseContainers, listContainerStatuses, type PodContext, parseTime } from './pods.ts';
+import type { LiveWorkload } from './workloads.ts';
+
+/** Longer than a node takes to launch, or an application to start. */
+const settledMs = 600_000;
+/** Longer than a loss goes unnoticed. */
+const longBeforeMs = 24 * 3_600_000;
+/** A controller creates its first pods within seconds. */
+const firstPodMs = 10_000;
+/** The kubelet's longest back-off, and as long again for a run that does not reset it. */
+const longestCrashCycleMs = 900_000;
+
+/** Why the pod's own status shows it as broken at that time; null if it works or may only be starting. */
+export function describeLastingFailure(pod: Pod, at: number): string | null {
+  if (pod.metadata.deletionTimestamp !== undefined) return null;
+  const isSettled = (since: number | null): boolean => since !== null && at - since > settledMs;
+  if (pod.spec.nodeName === undefined)
+    return isSettled(parseTime(pod.metadata.creationTimestamp)) ? 'a pod could not be scheduled' : null;
+  const diagnosis = diagnoseContainers(pod, at);
+  if (diagnosis === null) return null;
+  // A pod may crash once or twice while its dependencies start.
+  if (listContainerStatuses(pod).some(({ restartCount = 0 }) => restartCount >= 3) && diagnosis.progress !== 'starting')
+    return 'a pod was crash-looping';
+  const state = describePodState(pod);
+  if (diagnosis.progress === 'retrying' && /CrashLoopBackOff|Image|Create/.test(state)) return `a pod was in ${state}`;
+  // Kubernetes also marks the pods of a silent node as not Ready, but not their containers.
+  const hasUnready = pod.status?.containerStatuses?.some(({ ready }) => ready === false) ?? false;
+  return hasUnready && isSettled(diagnosis.since) ? 'a pod was not Ready' : null;
+}
+
+/** The same from the conditions of a Deployment or ReplicaSet, whose pods may be unknown or never created. */
+export function describeFailedRollout({ status }: Workload, at: number): string | null {
+  for (const { type, status: value, reason, lastTransitionTime } of status?.conditions ?? []) {
+    if (type === 'ReplicaFailure' && value === 'True') return 'its pods were rejected';
+    if (type === 'Progressing' && reason === 'ProgressDeadlineExceeded') return 'its rollout had failed';
+    if (type === 'Available' && value === 'False' && at - (parseTime(lastTransitionTime) ?? at) > settledMs)
+      return 'it was unavailable';
+  }
+  return null;
+}
+
+/**
+ * Which live failures are older than the loss.
+ * - `any`: the loss is of nodes, which does not make containers fail elsewhere
+ * - `never-worked`: those of a workload that has failed since it was created, and `old` ones
+ * - `old`: those that have lasted for a day
+ */
+export type FailureAge = 'any' | 'never-worked' | 'old';
+
+/** From the history of the live pods. Null unless all failing pods of the workload failed before the loss. */
+export function findEarlierFailure(
+  { kind, object, pods }: LiveWorkload,
+  age: FailureAge,
+  { now, isNodeUp }: Pick<PodContext, 'now'> & { readonly isNodeUp: (name: string) => boolean },
+): FailingObject | null {
+  const createdAt = parseTime(object.metadata.creationTimestamp) ?? 0;
+  const isEarlier = (pod: Pod): boolean => {
+    const { nodeName } = pod.spec;
+    // The status of a pod on a dead node is the last one before that node failed.
+    if (nodeName !== undefined && (age === 'any' || !isNodeUp(nodeName))) return true;
+    const since = findFailingSince(pod, now);
+    if (since === null) return false;
+    const isUnchanged = (object.metadata.generation ?? 1) === 1 && nodeName !== undefined;
+    return now - since > longBeforeMs || (age === 'never-worked' && isUnchanged && since - createdAt <= firstPodMs);
+  };
+  const failures = pods.flatMap((pod) => {
+    const cause = describeLastingFailure(pod, now);
+    return cause === null ? [] : { pod, cause };
+  });
+  const [first] = failures;
+  if (first === undefined || !failures.every(({ pod }) => isEarlier(pod))) return null;
+  return { target: describeRef(kind, object.metadata), healthy: pods.length - failures.length, cause: first.cause };
+}
+
+/** Null if its history does not say. */
+function findFailingSince(pod: Pod, now: number): number | null {
+  const createdAt = parseTime(pod.metadata.creationTimestamp);
+  const ready = pod.status?.conditions?.find(({ type }) => type === 'Ready');
+  const changedAt = parseTime(ready?.lastTransitionTime) ?? createdAt;
+  if (createdAt === null || changedAt === null) return null;
+  // Without a readiness probe a pod is Ready between its crashes, so only their number shows how long they have lasted.
+  const restarts = Math.max(0, ...listContainerStatuses(pod).map(({ restartCount = 0 }) => restartCount));
+  const age = now - createdAt;
+  return age > longBeforeMs && restarts * longestCrashCycleMs >= age
+    ? createdAt
+    : ready?.status === 'True'
+      ? null
+      : changedAt;
+}
+
+/** Why the object's failure does not count, or null. It must work at least as well as it did. */
+export function excuseFailure(before: readonly FailingObject[], target: string, healthy: number): string | null {
+  const found = before.find((one) => one.target === target);
+  return found === undefined || healthy < found.healthy ? null : `already failing before the loss: ${found.cause}`;
+}
+
+/** An operator has marked the object, or its namespace, as a known failure. */
+export function isOptedOut({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[marks.outcomeCheck] === 'ignore';
+}

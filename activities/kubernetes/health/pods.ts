@@ -1,0 +1,240 @@
+import { type Advice, adviseRecovery } from '../../../contracts/recovery/advice.ts';
+import { quote } from '../../../lib/shell-quote.ts';
+import { isControlPlane, isEvacuated, isReady, readyCondition, zoneOf } from '../api/node-objects.ts';
+import type { ContainerStatus, KubernetesObject, Node, PersistentVolumeClaim, Pod } from '../api/objects.ts';
+import { describePodState, isNodeBoundPod, listPvcNames } from '../api/objects.ts';
+import type { progressTimeouts } from './contract.ts';
+
+export interface PodContext {
+  readonly cluster: string;
+  readonly now: number;
+  /** When the recovery started. */
+  readonly startedAt: number;
+  readonly nodes: ReadonlyMap<string, Node>;
+  /** By `namespace/name`. */
+  readonly pvcs: ReadonlyMap<string, PersistentVolumeClaim>;
+  /** The zone of each PV, where it is known. */
+  readonly volumeZones?: ReadonlyMap<string, string | null>;
+  /** By node name: the state of an instance that EC2 reports as down. */
+  readonly deadInstances?: ReadonlyMap<string, string>;
+}
+
+export interface PodDiagnosis extends Diagnosis {
+  /** Set where the failure may have a cause that is unrelated to a recovery of nodes. */
+  readonly failure?: 'node' | 'scheduling' | 'container';
+}
+
+/** A pod without a readiness probe is Ready between two crashes, so a restarted container must first stay up this long. */
+const stableAfterCrashMs = 10_000;
+/** In a crash loop it must also outlast its previous run, up to this limit. */
+const longestProofMs = 180_000;
+/** The kubelet resets its back-off after a run of this length. */
+const loopingRunMs = 600_000;
+/** The scheduler's wording differs between Kubernetes releases. */
+export const volumeZoneConflict = /volume node affinity conflict|PersistentVolume's node affinity/;
+const maxSchedulerMessage = 300;
+const badImageOrConfig = /ImagePull|ErrImage|InvalidImageName|CreateContainer(Config)?Error/;
+
+/** Whether it receives traffic, as Kubernetes counts it for Services and PodDisruptionBudgets. */
+export function isPodReady({ metadata, status }: Pod): boolean {
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  return ready?.status === 'True' && metadata.deletionTimestamp === undefined;
+}
+
+/** Ready, not between two crashes, and on a Ready node if `nodes` is known. */
+export function isPodHealthy(pod: Pod, now: number, nodes?: PodContext['nodes']): boolean {
+  const node = nodes?.get(pod.spec.nodeName ?? '');
+  if (nodes !== undefined && (node === undefined || !isReady(node))) return false;
+  return isPodReady(pod) && diagnoseContainers(pod, now) === null;
+}
+
+/** The state of a pod that is not healthy, for a status line. */
+export function describeUnhealthyPod(pod: Pod): string {
+  return isPodReady(pod) && describePodState(pod) === 'Running' ? 'restarted after a crash' : describePodState(pod);
+}
+
+export function listContainerStatuses({ status }: Pod): readonly ContainerStatus[] {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
+}
+
+/** Null for a pod that works, or that is shutting down within its grace period. Not for finished pods. Pure. */
+export function diagnosePod(pod: Pod, context: PodContext): PodDiagnosis | null {
+  const { metadata, spec } = pod;
+  const { nodeName } = spec;
+  const deletedAt = parseTime(metadata.deletionTimestamp);
+  const inspect = `Run \`${describeCommand('pod', pod)}\`.`;
+  if (nodeName !== undefined && !context.nodes.has(nodeName)) {
+    return {
+      cause: `pod ${metadata.name} is on node ${nodeName}, which no longer exists`,
+      next: `Kubernetes deletes such a pod within 80 s, so check that kube-controller-manager is running. ${inspect}`,
+      // The pod garbage collector runs every 20 s, and first waits 40 s for the Node to reappear.
+      progress: 'retrying',
+      since: null,
+      failure: 'node',
+    };
+  }
+  const node = context.nodes.get(nodeName ?? '');
+  if (node !== undefined) {
+    const ready = readyCondition(node);
+    const replace = adviseRecovery(
+      'node-replacement',
+      { cluster: context.cluster },
+      (command) => `Replace the node with \`${command}\`.`,
+    );
+    const instanceState = context.deadInstances?.get(node.metadata.name);
+    if (ready?.status === 'True' && instanceState !== undefined) {
+      const cause = `pod ${metadata.name} is on node ${nodeName}, whose instance is ${instanceState}`;
+      return { cause, ...replace, progress: 'retrying', since: null, failure: 'node' };
+    }
+    if (ready?.status !== 'True') {
+      const since = parseTime(ready?.lastTransitionTime);
+      // DaemonSet pods are placed on a node before it is Ready. A kubelet also stops reporting while its API server is
+      // down: on a control-plane node, that is the local one.
+      const mayBecomeReady = ready?.status === 'False' || isControlPlane(node) || (since ?? 0) >= context.startedAt;
+      return {
+        cause: `pod ${metadata.name} is on node ${nodeName}, which is not Ready`,
+        ...(isControlPlane(node) && isNodeBoundPod(pod)
+          ? {
+              next: `Start or repair control-plane node ${nodeName}, which node-replacement does not replace. If its host is permanently lost, see etcd-restore.`,
+            }
+          : replace),
+        progress: mayBecomeReady ? 'retrying' : 'blocked',
+        since,
+        failure: 'node',
+      };
+    }
+  }
+  if (deletedAt !== null) {
+    if (deletedAt > context.now) return null;
+    return {
+      cause: `pod ${metadata.name} is stuck in Terminating`,
+      next: inspect,
+      progress: 'blocked',
+      since: deletedAt,
+    };
+  }
+  return nodeName === undefined ? diagnoseUnscheduled(pod, context, inspect) : diagnoseContainers(pod, context.now);
+}
+
+function diagnoseUnscheduled(pod: Pod, context: PodContext, inspect: string): PodDiagnosis | null {
+  const { cluster, pvcs } = context;
+  const { name, namespace, creationTimestamp } = pod.metadata;
+  const since = parseTime(creationTimestamp);
+  const missing = listPvcNames(pod).find((pvc) => !pvcs.has(`${namespace}/${pvc}`));
+  if (missing !== undefined) {
+    return {
+      cause: `pod ${name} is Pending because PVC ${missing} does not exist`,
+      ...adviseRecovery(
+        'volume-rebind',
+        { cluster, namespace, pvc: missing },
+        (command) => `Recover the PVC with \`${command}\`.`,
+      ),
+      progress: 'blocked',
+      since,
+      failure: 'scheduling',
+    };
+  }
+  const { reason, message = '' } = pod.status?.conditions?.find(({ type }) => type === 'PodScheduled') ?? {};
+  // A batch queue such as Kueue holds pods back on purpose.
+  if (reason === 'SchedulingGated' && runsToCompletion(pod)) return null;
+  if (reason === undefined) return { cause: `pod ${name} is Pending`, next: inspect, progress: 'retrying', since };
+  const [verdict = ''] = message.split(/\.? (no new claims to deallocate, )?preemption: /);
+  const cause = `pod ${name} is Pending: ${verdict.slice(0, maxSchedulerMessage) || reason}`;
+  const [pvc] = listPvcNames(pod);
+  if (pvc === undefined || !volumeZoneConflict.test(message)) {
+    return {
+      cause,
+      next: `Add a node that fits the pod. ${inspect}`,
+      progress: 'retrying',
+      since,
+      failure: 'scheduling',
+    };
+  }
+  const advice = adviseMovingVolume(namespace ?? '', pvc, context);
+  return { cause: `${cause} (no usable node is in the zone of its volume)`, ...advice, progress: 'retrying', since };
+}
+
+/** Both recoveries take a fresh snapshot. An evacuation moves all volumes of the zone, and the PVCs of a pod together. */
+function adviseMovingVolume(namespace: string, pvc: string, { cluster, nodes, pvcs, volumeZones }: PodContext): Advice {
+  const zone = volumeZones?.get(pvcs.get(`${namespace}/${pvc}`)?.spec.volumeName ?? '') ?? null;
+  const usable = [...nodes.values()].filter((node) => isReady(node) && !isControlPlane(node) && !isEvacuated(node));
+  const zones = usable.map(zoneOf).sort();
+  const other = zones.find((one) => one !== zone && one !== '');
+  if (zone === null || other === undefined) return { next: "Add a node in the volume's Availability Zone." };
+  const describe = (command: string): string =>
+    `Add a node in ${zone}, or move the data without loss with \`${command}\`.`;
+  return zones.includes(zone)
+    ? adviseRecovery('volume-rebind', { cluster, namespace, pvc, zone: other, force: true }, describe)
+    : adviseRecovery('zone-evacuation', { cluster, zone }, describe);
+}
+
+/** The pod's own state, whatever its node's is. */
+export function diagnoseContainers(pod: Pod, now: number): PodDiagnosis | null {
+  const { name, namespace, creationTimestamp } = pod.metadata;
+  const { phase, conditions = [] } = pod.status ?? {};
+  const ready = conditions.find(({ type }) => type === 'Ready');
+  const state = describePodState(pod);
+  const isUnstable = listContainerStatuses(pod).some((container) => now < getStableTime(container));
+  const isDown = /CrashLoopBackOff|^Error$|OOMKilled|RunContainerError/.test(state);
+  const crashing = isUnstable || isDown;
+  const works = ready?.status === 'True' || (phase === 'Running' && runsToCompletion(pod));
+  if (works && !crashing) return null;
+  const misconfigured = badImageOrConfig.test(state);
+  const description = state !== 'Running' ? `is in ${state}` : isUnstable ? 'has just crashed' : 'is not Ready';
+  return {
+    cause: `pod ${name} ${description}`,
+    next: `Run \`${crashing ? `kubectl -n ${namespace} logs ${name} --all-containers --previous` : describeCommand('pod', pod)}\`.`,
+    progress: isDown || misconfigured ? 'retrying' : isUnstable ? 'stabilizing' : 'starting',
+    since: parseTime(ready?.lastTransitionTime ?? creationTimestamp),
+    ...((phase === 'Running' || crashing || misconfigured) && { failure: 'container' }),
+  };
+}
+
+/** When a container that has crashed counts as stable. The time counts from its restart, which a back-off delays. */
+function getStableTime({ state, lastState, restartCount = 0 }: ContainerStatus): number {
+  const crash = lastState?.terminated;
+  const crashedAt = parseTime(crash?.finishedAt);
+  if (!crash?.exitCode || crashedAt === null) return 0;
+  const lastRunMs = crashedAt - (parseTime(crash.startedAt) ?? crashedAt);
+  const isLooping = restartCount > 1 && lastRunMs < loopingRunMs && state?.running !== undefined;
+  const restartedAt = parseTime(state?.running?.startedAt) ?? crashedAt;
+  return restartedAt + stableAfterCrashMs + (isLooping ? Math.min(lastRunMs, longestProofMs) : 0);
+}
+
+function runsToCompletion({ spec: { restartPolicy = 'Always' } }: Pod): boolean {
+  return restartPolicy !== 'Always';
+}
+
+/** Why an object is unhealthy. */
+export interface Diagnosis extends Advice {
+  readonly cause: string;
+  readonly progress: keyof typeof progressTimeouts;
+  /** When the object became unhealthy, in milliseconds since the epoch; null if the API does not say. */
+  readonly since: number | null;
+}
+
+export function parseTime(time: string | null | undefined): number | null {
+  return time == null ? null : Date.parse(time);
+}
+
+export function describeCommand(kind: string, { metadata: { namespace, name } }: KubernetesObject): string {
+  return `kubectl ${namespace === undefined ? '' : `-n ${namespace} `}describe ${kind.toLowerCase()} ${quote(name)}`;
+}
+
+/** Null unless the object has a deletion timestamp. */
+export function diagnoseDeletion(kind: string, object: KubernetesObject): Diagnosis | null {
+  const { deletionTimestamp, finalizers = [] } = object.metadata;
+  if (deletionTimestamp === undefined) return null;
+  return {
+    cause: `${kind} ${object.metadata.name} is being deleted${finalizers.length > 0 ? ` (finalizers: ${finalizers.join(', ')})` : ''}`,
+    next: `Find what blocks the deletion with \`${describeCommand(kind, object)}\`. If the ${kind} is still needed, restore it after the deletion has finished.`,
+    progress: 'blocked',
+    since: parseTime(deletionTimestamp),
+  };
+}
+
+/** With WaitForFirstConsumer, the provisioner is named only after a pod has been given a node. */
+export function isAwaitingConsumer({ metadata, spec }: PersistentVolumeClaim): boolean {
+  const hasProvisioner = 'volume.kubernetes.io/storage-provisioner' in (metadata.annotations ?? {});
+  return !spec.volumeName && Boolean(spec.storageClassName) && !hasProvisioner;
+}

@@ -1,0 +1,52 @@
+/** What a restore does after the objects are written: it runs restore hooks, and restarts the pods that read reverted configuration. */
+import { z } from 'zod';
+import type { Input } from '../../runtime/checked-inputs.ts';
+import { count, name, objectName, ofCluster, recoveryId, store, text, texts } from '../../runtime/input-fields.ts';
+import { storedList } from '../core/contract.ts';
+
+export interface HookResult {
+  /** Null if the hook succeeded. Never contains the command or its output, which may hold secrets. */
+  readonly problem: string | null;
+}
+
+export interface FinishActivities {
+  /** Waits until the hook can run in a pod that has not had it. Safe to retry: only reads. */
+  findHookPod(input: FindHookPodInput): Promise<{ readonly pod: HookPod } | { readonly problem: string }>;
+  /** Safe to retry: a later attempt attaches to the running command, and never starts it again. */
+  runRestoreHook(input: RunHookInput): Promise<HookResult>;
+  /** The uids of the workload's pods that read one of its reverted objects. Safe to retry: only reads. */
+  findStalePods(input: Input<typeof finishInputs.findStalePods>): Promise<readonly string[]>;
+  /** Restarts the next of these pods, and waits for its replacement. Returns those that remain. Safe to retry: acts by uid. */
+  restartStalePod(
+    input: RestartPodInput,
+  ): Promise<{ readonly remaining: readonly string[]; readonly problem: string | null }>;
+}
+
+const hook = { ...ofCluster, lists: z.object(store), list: storedList, index: count } as const;
+const hookPod = z.object({ name: objectName, uid: text, restartCount: count });
+const reader = z.object({ kind: text, namespace: name, name: text, reads: texts, overridesBudget: z.boolean() });
+
+export const finishInputs = {
+  findHookPod: z.strictObject({ ...hook, /** The uids of the pods that have had the hook. */ taken: texts }),
+  runRestoreHook: z.strictObject({
+    ...hook,
+    recoveryId,
+    pod: hookPod,
+    /** An earlier call may have started it. */ isRepeated: z.boolean(),
+  }),
+  findStalePods: z.strictObject({ ...ofCluster, reader }),
+  restartStalePod: z.strictObject({ ...ofCluster, reader, uids: texts }),
+};
+
+/** Timeouts, in seconds. */
+export const finishLimits = {
+  /** For a hook without a `wait-timeout`, and for a restarted pod's replacement. */
+  podStart: 600,
+  /** The longest `wait-timeout` or `exec-timeout` that is followed. */
+  hook: 4 * 3_600,
+} as const;
+
+export type HookPod = Input<typeof hookPod>;
+export type FindHookPodInput = Input<typeof finishInputs.findHookPod>;
+export type RunHookInput = Input<typeof finishInputs.runRestoreHook>;
+export type RestartPodInput = Input<typeof finishInputs.restartStalePod>;

@@ -1,0 +1,158 @@
+/**
+ * A container reads its environment once, and many applications read their files once. So the pods that use a reverted Secret or
+ * ConfigMap are restarted. They are evicted, because a restart annotation would make the pod template differ from the backup and from Git.
+ */
+
+import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf, groupBy, objectsOf } from '../../../lib/objects.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
+import { hasPodFinished } from '../../kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { isPodHealthy } from '../../kubernetes/health/pods.ts';
+import { countReplicas, workloadKinds } from '../../kubernetes/health/workloads.ts';
+import {
+  createControllerFinder,
+  formatController,
+  listPodsOfController,
+} from '../../kubernetes/nodes/node-workloads.ts';
+import { type DisruptionBudget, findBlockingBudgets } from '../../kubernetes/workloads/members.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { poll } from '../../runtime/polling.ts';
+import type { ConfigReader, PlannedObject } from '../core/contract.ts';
+import { type FinishActivities, finishLimits, type RestartPodInput } from './contract.ts';
+
+/** The Secrets and ConfigMaps in its environment and volumes, as `Secret name`. Pure. */
+export function listConfigReferences({ spec }: Pod): ReadonlySet<string> {
+  const { containers, initContainers, volumes } = fieldsOf(spec);
+  const all = [...objectsOf(containers), ...objectsOf(initContainers)];
+  const sources = [
+    ...all.flatMap(({ env, envFrom }) => [
+      ...objectsOf(env).map(({ valueFrom }) => fieldsOf(valueFrom)),
+      ...objectsOf(envFrom),
+    ]),
+    ...objectsOf(volumes).flatMap((volume) => [volume, ...objectsOf(fieldsOf(volume.projected).sources)]),
+  ];
+  return new Set(
+    sources.flatMap((source) => {
+      const secret = fieldsOf(source.secretKeyRef ?? source.secretRef ?? source.secret);
+      const names = {
+        Secret: secret.name ?? secret.secretName,
+        ConfigMap: fieldsOf(source.configMapKeyRef ?? source.configMapRef ?? source.configMap).name,
+      };
+      return Object.entries(names).flatMap(([kind, name]) => (typeof name === 'string' ? `${kind} ${name}` : []));
+    }),
+  );
+}
+
+/** The live workloads that read a Secret or ConfigMap whose data the plan reverts. A pod without a controller stands for itself. */
+export async function findConfigReaders(
+  port: KubernetesPort,
+  planned: readonly PlannedObject[],
+  signal: AbortSignal,
+): Promise<readonly ConfigReader[]> {
+  const reverted = planned.filter(
+    ({ resource, action, differs = [] }) =>
+      (resource === 'secrets' || resource === 'configmaps') &&
+      (action === 'update' || action === 'recreate') &&
+      (differs.length === 0 || differs.some((path) => !path.startsWith('metadata'))),
+  );
+  const readers: ConfigReader[] = [];
+  for (const [namespace, objects] of groupBy(reverted, (one) => one.namespace ?? '')) {
+    const [pods, replicaSets, budgets] = await Promise.all([
+      port.list<Pod>(kinds.pod, { namespace }, signal),
+      port.list(kinds.replicaSet, { namespace }, signal),
+      port.list<DisruptionBudget>(kinds.disruptionBudget, { namespace }, signal),
+    ]);
+    const findController = createControllerFinder(replicaSets);
+    const names = objects.map(({ kind, name }) => `${kind} ${name}`);
+    const found = pods.flatMap((pod) => {
+      const references = listConfigReferences(pod);
+      const reads = names.filter((name) => references.has(name));
+      const workload = findController(pod) ?? { kind: 'Pod', namespace, name: pod.metadata.name };
+      // A Job would lose its progress, and its next run reads the restored data.
+      return reads.length === 0 || hasPodFinished(pod) || workload.kind === 'Job' ? [] : { pod, reads, workload };
+    });
+    for (const [first, ...rest] of groupBy(found, ({ workload }) => formatController(workload)).values()) {
+      if (first === undefined) continue;
+      const reads = [...new Set([first, ...rest].flatMap((one) => one.reads))].sort();
+      const overridesBudget = [first, ...rest].some(({ pod }) => findBlockingBudgets([pod], budgets).length > 0);
+      readers.push({ ...first.workload, reads, overridesBudget });
+    }
+  }
+  return readers.sort((one, other) => formatController(one).localeCompare(formatController(other)));
+}
+
+export async function findStalePods(
+  port: KubernetesPort,
+  reader: ConfigReader,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const isReading = (pod: Pod): boolean => reader.reads.some((name) => listConfigReferences(pod).has(name));
+  const pods = await listPodsOfController(port, reader, signal);
+  return pods.flatMap((pod) => (isReading(pod) && !pod.metadata.deletionTimestamp ? (pod.metadata.uid ?? []) : []));
+}
+
+/**
+ * Deletes the listed pods that do not work, or else evicts one that does. First the workload's other pods must work, so a restart that
+ * breaks a pod goes no further.
+ */
+export async function restartStalePod(
+  port: KubernetesPort,
+  { reader, uids }: RestartPodInput,
+  pace: ActivityRuntime,
+): ReturnType<FinishActivities['restartStalePod']> {
+  let remaining = uids;
+  const remove = ({ metadata }: Pod): Promise<unknown> =>
+    port.remove(kinds.pod, metadata, { uid: metadata.uid ?? '' }).catch((error: unknown) => {
+      // A StatefulSet has already recreated the pod under the same name.
+      if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
+    });
+  const check = async () => {
+    const pods = await listPodsOfController(port, reader, pace.signal());
+    const isHealthy = (pod: Pod): boolean => isPodHealthy(pod, pace.now());
+    const stale = pods.filter(({ metadata }) => uids.includes(metadata.uid ?? ''));
+    remaining = stale.map(({ metadata }) => metadata.uid ?? '');
+    if (stale.length === 0 || (stale.length < uids.length && !stale.some(({ metadata }) => metadata.deletionTimestamp)))
+      return { done: null };
+    const failing = stale.filter((pod) => !isHealthy(pod));
+    for (const pod of failing) if (!pod.metadata.deletionTimestamp) await remove(pod);
+    const waiting = failing[0] ?? pods.find((pod) => !isHealthy(pod));
+    if (waiting !== undefined) return { missing: `pod ${waiting.metadata.name} is not Ready` };
+    if (pods.length < (await readReplicas(port, reader, pace.signal())))
+      return { missing: 'a pod has not been replaced' };
+    const [next] = stale.toSorted((one, other) =>
+      other.metadata.name.localeCompare(one.metadata.name, 'en', { numeric: true }),
+    );
+    if (next === undefined) return { done: null };
+    if (reader.overridesBudget) await remove(next);
+    else {
+      const { outcome, message } = await port.evict(next.metadata, next.metadata.uid ?? '');
+      if (outcome !== 'accepted' && outcome !== 'gone')
+        return { missing: `pod ${next.metadata.name} cannot be evicted: ${message}` };
+    }
+    return { missing: `pod ${next.metadata.name} is restarting` };
+  };
+  try {
+    await poll(pace, finishLimits.podStart, 'not-yet', check, pace.began());
+    return { remaining, problem: null };
+  } catch (error) {
+    if (error instanceof RekindleError && (error.code === 'not-yet' || error.code === 'forbidden'))
+      return { remaining, problem: error.message };
+    throw error;
+  }
+}
+
+/** 0 for a kind whose number of pods is unknown. */
+async function readReplicas(
+  port: KubernetesPort,
+  { kind, namespace, name }: ConfigReader,
+  signal: AbortSignal,
+): Promise<number> {
+  const known = Object.values(workloadKinds).find((one) => one.kind === kind);
+  const [object] =
+    known === undefined
+      ? []
+      : await port.list<Workload>(known, { namespace, fieldSelector: `metadata.name=${name}` }, signal);
+  return known === undefined || object === undefined ? 0 : countReplicas({ kind: known, object }, 0).desired;
+}

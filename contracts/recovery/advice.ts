@@ -1,0 +1,38 @@
+import { quote } from '../../lib/shell-quote.ts';
+
+/** A recovery that a result advises. `input` is complete, so a client can start it as it is. */
+export interface NextAction {
+  readonly scenario: string;
+  readonly input: { readonly cluster: string; readonly [field: string]: unknown };
+}
+
+/** What to do next: `next` for people, and `nextActions` for tools if that is to start a recovery. */
+export interface Advice {
+  readonly next: string;
+  readonly nextActions?: readonly NextAction[];
+}
+
+/** Keeps a result small when many objects fail. */
+const maxNextActions = 20;
+
+/** `rekindle run` takes the same arguments, and prints the command with its own name. */
+export function formatStartCommand({ scenario, input: { cluster, ...fields } }: NextAction): string {
+  const option = Object.keys(fields).length === 0 ? '' : ` --input ${quote(JSON.stringify(fields))}`;
+  return `rekindle start ${scenario} --cluster ${quote(cluster)}${option}`;
+}
+
+/** `describe` words the advice around the command. */
+export function adviseRecovery(
+  scenario: string,
+  input: NextAction['input'],
+  describe: (command: string) => string,
+): Required<Advice> {
+  const action = { scenario, input };
+  return { next: describe(formatStartCommand(action)), nextActions: [action] };
+}
+
+/** The distinct actions of all the advice, as a field that is absent if there are none. */
+export function mergeNextActions(all: readonly Pick<Advice, 'nextActions'>[]): Pick<Advice, 'nextActions'> {
+  const distinct = new Map(all.flatMap(({ nextActions = [] }) => nextActions).map((one) => [JSON.stringify(one), one]));
+  return distinct.size === 0 ? {} : { nextActions: [...distinct.values()].slice(0, maxNextActions) };
+}
