@@ -101,7 +101,7 @@ export function createRestoreActivities({
 
     findHookPod: (input) => findHookPod(deps, input),
     runRestoreHook: (input) => runRestoreHook(deps, input),
-    findStalePods: (input) => findStalePods(open(input), input.reader, pace.signal()),
+    findStalePods: (input) => findStalePods(open(input), input, pace.signal()),
     restartStalePod: (input) => restartStalePod(open(input), input, pace),
   };
 }

@@ -13,7 +13,7 @@ import type { PlannedObject, RestoreSurvey, SurveyInput } from './core/contract.
 import { LiveKinds } from './core/live-kinds.ts';
 import { indexSavedObjects, isCustomResource, type SavedObject, summarize } from './core/saved-objects.ts';
 import { storeList } from './core/stored-list.ts';
-import { listSavedHooks, planHooks } from './finish/hooks.ts';
+import { listPodsForVelero, listSavedHooks, planHooks } from './finish/hooks.ts';
 import { findConfigReaders } from './finish/restart-readers.ts';
 import { listCreateOnlyResources } from './plan/against-live.ts';
 import { listRelevantErrors } from './plan/backup-errors.ts';
@@ -110,19 +110,20 @@ export async function planSaved(
     isOwnBackup: location !== null && !location.startsWith('rekindle-from-'),
   });
   const volumes = claims.listMethods();
-  const planSelection = async (restoresPods: boolean) => {
+  const planSelection = async (hookPods: ReadonlySet<SavedObject>) => {
     const { objects: byName, excludedResources: excludedKinds } = await planObjects(selected, {
-      ...{ cluster, live, volumes, saved, holdsBack, includesFinished, restoresPods, options: input },
+      ...{ cluster, live, volumes, saved, holdsBack, includesFinished, hookPods, options: input },
       returning: new Set(definitions.map(({ name }) => name)),
     });
     return { planned: claims.apply(byName), excludedKinds };
   };
-  const withoutPods = await planSelection(false);
-  // Velero adds an init container only to a pod that it creates, before the controller that then adopts the pod.
-  const hasInitHooks = listSavedHooks(saved, new OwnerIndex(saved, withoutPods.planned)).init.some(
-    (one) => one.isCreated,
+  const withoutPods = await planSelection(new Set());
+  const hookPods = listPodsForVelero(
+    listSavedHooks(saved, new OwnerIndex(saved, withoutPods.planned)),
+    input.modifiers,
   );
-  const { planned, excludedKinds } = hasInitHooks ? await planSelection(true) : withoutPods;
+  const hasInitHooks = hookPods.size > 0;
+  const { planned, excludedKinds } = hasInitHooks ? await planSelection(hookPods) : withoutPods;
   const ownVolumes = input.ownVolumes || (input.engine === 'auto' && location !== null && claims.conflictsWithVelero());
   const pause = createYielder();
   await pause();
@@ -164,7 +165,7 @@ export async function planSaved(
   const index = new OwnerIndex(saved, objects);
   const expectations = await listExpectations(saved, index);
   const savedAt = Date.parse(backupSummary(backup).startedAt ?? '');
-  const { failingBefore, failingTargets } = await findSavedFailures(saved, index, savedAt);
+  const { failingBefore, failingTargets } = await findSavedFailures(saved, index, savedAt, changed.length === 0);
   const configReaders = await findConfigReaders(cluster, objects, signal);
   const missingPods =
     changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations, failingBefore) : undefined;

@@ -1,4 +1,5 @@
 import { isCancellation } from '@temporalio/workflow';
+import type { FailingObject } from '../../activities/kubernetes/health/contract.ts';
 import { type Advice, mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan, PlanDraft, UnplannedStep } from '../../contracts/recovery/plan.ts';
@@ -12,7 +13,12 @@ import type { Scenario, ScenarioContext } from './scenario.ts';
 
 /** What a recovery would do if it were started now. */
 export type PlanPreview =
-  | { readonly kind: 'planned'; readonly plan: Omit<Plan, 'steps'>; readonly consequences?: PlanConsequences }
+  | {
+      readonly kind: 'planned';
+      readonly failingBefore?: readonly FailingObject[];
+      readonly plan: Omit<Plan, 'steps'>;
+      readonly consequences?: PlanConsequences;
+    }
   | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
   | ({ readonly kind: 'refused'; readonly code: Code; readonly message: string } & Advice);
 
@@ -63,7 +69,8 @@ function previewFromFacts<Input extends RecoveryInput, Facts, Work, Memory>(
   const { plan: whole, unmet } = buildScenarioPlan(scenario, verdict, { input: admitted.input, facts }, context);
   if (unmet !== null) return toEndedPreview('precondition-unmet', unmet.message, unmet.next);
   const { steps: _steps, ...plan } = whole;
-  return { kind: 'planned', plan, consequences: listConsequences(whole) };
+  const { failingBefore } = scenario.outcomeScope?.(admitted.input, facts, verdict.work) ?? {};
+  return { kind: 'planned', plan, consequences: listConsequences(whole), ...(failingBefore && { failingBefore }) };
 }
 
 /** The fields of a parent's draft that tell the approver what its child recoveries delete and cannot roll back. Pure. */

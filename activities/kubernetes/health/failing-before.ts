@@ -3,7 +3,7 @@ import { marks } from '../../../contracts/marks.ts';
 import { describeRef } from '../api/kinds.ts';
 import { describePodState, type KubernetesObject, type Pod, type Workload } from '../api/objects.ts';
 import type { FailingObject } from './contract.ts';
-import { diagnoseContainers, listContainerStatuses, type PodContext, parseTime } from './pods.ts';
+import { diagnoseContainers, listContainerStatuses, parseTime } from './pods.ts';
 import type { LiveWorkload } from './workloads.ts';
 
 /** Longer than a node takes to launch, or an application to start. */
@@ -17,7 +17,6 @@ const longestCrashCycleMs = 900_000;
 
 /** Why the pod's own status shows it as broken at that time; null if it works or may only be starting. */
 export function describeLastingFailure(pod: Pod, at: number): string | null {
-  if (pod.metadata.deletionTimestamp !== undefined) return null;
   const isSettled = (since: number | null): boolean => since !== null && at - since > settledMs;
   if (pod.spec.nodeName === undefined)
     return isSettled(parseTime(pod.metadata.creationTimestamp)) ? 'a pod could not be scheduled' : null;
@@ -46,35 +45,43 @@ export function describeFailedRollout({ status }: Workload, at: number): string 
 
 /**
  * Which live failures are older than the loss.
- * - `any`: the loss is of nodes, which does not make containers fail elsewhere
+ * - `any`: the loss is of nodes, so those of every pod that was created before `lostAt`
  * - `never-worked`: those of a workload that has failed since it was created, and `old` ones
  * - `old`: those that have lasted for a day
  */
 export type FailureAge = 'any' | 'never-worked' | 'old';
 
-/** From the history of the live pods. Null unless all failing pods of the workload failed before the loss. */
+/** From the history of the live pods. Null if none of them failed before the loss. */
 export function findEarlierFailure(
   { kind, object, pods }: LiveWorkload,
   age: FailureAge,
-  { now, isNodeUp }: Pick<PodContext, 'now'> & { readonly isNodeUp: (name: string) => boolean },
+  {
+    now,
+    isNodeUp,
+    lostAt = now,
+  }: { readonly now: number; readonly lostAt?: number | undefined; isNodeUp(name: string): boolean },
 ): FailingObject | null {
   const createdAt = parseTime(object.metadata.creationTimestamp) ?? 0;
   const isEarlier = (pod: Pod): boolean => {
     const { nodeName } = pod.spec;
     // The status of a pod on a dead node is the last one before that node failed.
-    if (nodeName !== undefined && (age === 'any' || !isNodeUp(nodeName))) return true;
+    if (nodeName !== undefined && !isNodeUp(nodeName)) return true;
+    if (pod.metadata.deletionTimestamp !== undefined) return false;
+    if (nodeName !== undefined && age === 'any') return (parseTime(pod.metadata.creationTimestamp) ?? now) <= lostAt;
     const since = findFailingSince(pod, now);
     if (since === null) return false;
     const isUnchanged = (object.metadata.generation ?? 1) === 1 && nodeName !== undefined;
     return now - since > longBeforeMs || (age === 'never-worked' && isUnchanged && since - createdAt <= firstPodMs);
   };
-  const failures = pods.flatMap((pod) => {
-    const cause = describeLastingFailure(pod, now);
-    return cause === null ? [] : { pod, cause };
+  const causes = pods.filter(isEarlier).flatMap((pod) => {
+    // A pod on a dead node stays Terminating, and that would hide its state.
+    const { deletionTimestamp: _deleted, ...metadata } = pod.metadata;
+    return describeLastingFailure({ ...pod, metadata }, now) ?? [];
   });
-  const [first] = failures;
-  if (first === undefined || !failures.every(({ pod }) => isEarlier(pod))) return null;
-  return { target: describeRef(kind, object.metadata), healthy: pods.length - failures.length, cause: first.cause };
+  const [cause] = causes;
+  const wanted = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined).length;
+  if (cause === undefined) return null;
+  return { target: describeRef(kind, object.metadata), healthy: Math.max(0, wanted - causes.length), cause };
 }
 
 /** Null if its history does not say. */

@@ -17,7 +17,7 @@ const instancesPerZone = 5;
 /** Whether EC2 returned the sampled instances. Null if there are none, or the query failed. */
 type Sample = 'returned' | 'omitted' | null;
 
-/** Without an Auto Scaling group to ask, this long a wait shows that no node is coming. */
+/** Unless an Auto Scaling group fails to launch, only this long a wait shows that no node is coming. */
 const launchPatienceMs = 300_000;
 
 export interface ZoneSources {
@@ -96,7 +96,7 @@ async function lacksCapacity(
   const hasWaited = waiting.some(
     ({ metadata }) => now - Date.parse(metadata.creationTimestamp ?? '') > launchPatienceMs,
   );
-  return hasWaited || groups.some(({ desired }) => desired > 0);
+  return hasWaited || groups.some(({ desired, memberIds }) => memberIds.length < desired);
 }
 
 /** One query per zone, because EC2 fails a whole query that names an instance of an impaired zone. */

@@ -1,8 +1,9 @@
 import { groupBy } from '../../../lib/objects.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolumeClaim, Pod, VolumeAttachment } from '../api/objects.ts';
-import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
+import { controllerOf, hasPodFinished, isNodeBoundPod, type Workload } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
+import { countReplicas, isObserved } from '../health/workloads.ts';
 import type { ControllerRef, DisplacedWorkload, NodeWorkloads } from './contract.ts';
 import { staysIndefinitely } from './pods-of-nodes.ts';
 
@@ -82,6 +83,20 @@ export async function listPodsOfController(
     );
   };
   return pods.filter((pod) => !hasPodFinished(pod) && isOwn(pod));
+}
+
+/** Null for a kind that does not say, and until its controller has observed it. */
+export async function readDesiredPods(
+  port: KubernetesPort,
+  { kind, namespace, name }: ControllerRef,
+  signal: AbortSignal,
+): Promise<number | null> {
+  const known = [kinds.deployment, kinds.statefulSet, kinds.replicaSet, kinds.daemonSet].find(
+    (one) => one.kind === kind,
+  );
+  if (known === undefined) return null;
+  const [object] = await port.list<Workload>(known, { namespace, fieldSelector: `metadata.name=${name}` }, signal);
+  return object === undefined || !isObserved(object) ? null : countReplicas({ kind: known, object }, 0).desired;
 }
 
 const builtInKinds: ReadonlySet<string> = new Set(['Deployment', 'ReplicaSet', 'StatefulSet']);

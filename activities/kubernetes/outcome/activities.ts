@@ -5,11 +5,12 @@ import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
-import { instanceIdOf, isReady } from '../api/node-objects.ts';
+import { instanceIdOf, isReady, readyCondition } from '../api/node-objects.ts';
 import type { KubernetesClusters } from '../api/port.ts';
 import { maxFailingObjects, progressTimeouts } from '../health/contract.ts';
 import { findEarlierFailure } from '../health/failing-before.ts';
 import { type LiveState, listScalableKinds, readLiveState } from '../health/live-state.ts';
+import { parseTime } from '../health/pods.ts';
 import { groupWorkloads } from '../health/workloads.ts';
 import type { LostClaim } from '../lost-volumes/contract.ts';
 import {
@@ -75,7 +76,11 @@ export function createOutcomeActivities({
       const state = await readLiveState(clusters.cluster(cluster), scope, [], pace.signal());
       if (state.forbidden.length > 0) return [];
       const ready = new Set(state.nodes.filter(isReady).map(({ metadata }) => metadata.name));
-      const context = { now: pace.now(), isNodeUp: (name: string) => ready.has(name) };
+      const failedAt = state.nodes.flatMap((node) =>
+        isReady(node) ? [] : (parseTime(readyCondition(node)?.lastTransitionTime) ?? []),
+      );
+      const lostAt = failedAt.length === 0 ? undefined : Math.max(...failedAt);
+      const context = { now: pace.now(), lostAt, isNodeUp: (name: string) => ready.has(name) };
       const failing = groupWorkloads(state).flatMap((workload) => {
         const isCritical = criticalNamespaces.includes(workload.object.metadata.namespace ?? '');
         return findEarlierFailure(workload, isCritical ? 'old' : age, context) ?? [];

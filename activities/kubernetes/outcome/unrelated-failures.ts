@@ -52,7 +52,11 @@ export function findUnrelatedFailures(
       const scheduledAt = parseTime(
         status?.conditions?.find(({ type }) => type === 'PodScheduled')?.lastTransitionTime,
       );
-      if (failure === 'container' && scheduledAt !== null && scheduledAt < startedAt) {
+      if (
+        failure === 'container' &&
+        scheduledAt !== null &&
+        scheduledAt < Math.min(startedAt, scope.nodesFailedAt ?? startedAt)
+      ) {
         return 'it has been on a healthy node since before this recovery';
       }
       const createdAt = parseTime(metadata.creationTimestamp) ?? Number.POSITIVE_INFINITY;

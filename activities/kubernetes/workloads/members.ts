@@ -32,13 +32,25 @@ export function findMember(workload: Workload, claim: string, pods: readonly Pod
 
 export interface DisruptionBudget extends KubernetesObject {
   readonly spec?: { readonly selector?: LabelSelector | null };
-  readonly status?: { readonly disruptionsAllowed?: number };
+  readonly status?: {
+    readonly disruptionsAllowed?: number;
+    readonly expectedPods?: number;
+    readonly desiredHealthy?: number;
+  };
+}
+
+function covers({ spec }: DisruptionBudget, pod: Pod): boolean {
+  return !!spec?.selector && selects(spec.selector, pod.metadata.labels);
+}
+
+/** Whether the budgets forbid evicting the pod even while all their pods work. */
+export function isNeverEvictable(pod: Pod, budgets: readonly DisruptionBudget[]): boolean {
+  const own = budgets.filter((budget) => covers(budget, pod));
+  return own.length > 1 || own.some(({ status }) => (status?.expectedPods ?? 0) <= (status?.desiredHealthy ?? 0));
 }
 
 /** The budgets that forbid evicting all Ready ones among `pods` now. The API server never evicts a pod that several budgets select. */
 export function findBlockingBudgets(pods: readonly Pod[], budgets: readonly DisruptionBudget[]): string[] {
-  const covers = ({ spec }: DisruptionBudget, pod: Pod) =>
-    !!spec?.selector && selects(spec.selector, pod.metadata.labels);
   const hasSeveral = (pod: Pod) => budgets.filter((budget) => covers(budget, pod)).length > 1;
   return budgets
     .filter((budget) => {

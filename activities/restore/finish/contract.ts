@@ -9,13 +9,21 @@ export interface HookResult {
   readonly problem: string | null;
 }
 
+export interface StalePods {
+  readonly uids: readonly string[];
+  /** All pods of the workload. */
+  readonly podCount: number;
+}
+
 export interface FinishActivities {
-  /** Waits until the hook can run in a pod that has not had it. Safe to retry: only reads. */
-  findHookPod(input: FindHookPodInput): Promise<{ readonly pod: HookPod } | { readonly problem: string }>;
+  /** Waits until the hook can run in a pod that has not had it, unless the workload wants only `desired` pods. Safe to retry: only reads. */
+  findHookPod(
+    input: FindHookPodInput,
+  ): Promise<{ readonly pod: HookPod } | { readonly problem: string } | { readonly desired: number }>;
   /** Safe to retry: a later attempt attaches to the running command, and never starts it again. */
   runRestoreHook(input: RunHookInput): Promise<HookResult>;
-  /** The uids of the workload's pods that read one of its reverted objects. Safe to retry: only reads. */
-  findStalePods(input: Input<typeof finishInputs.findStalePods>): Promise<readonly string[]>;
+  /** The workload's pods that started before one of its objects was reverted. Safe to retry: only reads. */
+  findStalePods(input: Input<typeof finishInputs.findStalePods>): Promise<StalePods>;
   /** Restarts the next of these pods, and waits for its replacement. Returns those that remain. Safe to retry: acts by uid. */
   restartStalePod(
     input: RestartPodInput,
@@ -34,8 +42,17 @@ export const finishInputs = {
     pod: hookPod,
     /** An earlier call may have started it. */ isRepeated: z.boolean(),
   }),
-  findStalePods: z.strictObject({ ...ofCluster, reader }),
-  restartStalePod: z.strictObject({ ...ofCluster, reader, uids: texts }),
+  findStalePods: z.strictObject({
+    ...ofCluster,
+    reader,
+    /** When the recovery started (epoch milliseconds). */ startedAt: count,
+  }),
+  restartStalePod: z.strictObject({
+    ...ofCluster,
+    reader,
+    uids: texts,
+    /** Fewer healthy pods stop the restart. */ minHealthy: count,
+  }),
 };
 
 /** Timeouts, in seconds. */

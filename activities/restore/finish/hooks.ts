@@ -13,10 +13,10 @@ import { listPvcNames } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { describeUnhealthyPod } from '../../kubernetes/health/pods.ts';
 import type { ControllerRef } from '../../kubernetes/nodes/contract.ts';
-import { formatController, listPodsOfController } from '../../kubernetes/nodes/node-workloads.ts';
+import { formatController, listPodsOfController, readDesiredPods } from '../../kubernetes/nodes/node-workloads.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
-import type { RestoreSurvey, SurveyInput } from '../core/contract.ts';
+import type { ModifierRule, PlannedObject, RestoreSurvey, SurveyInput } from '../core/contract.ts';
 import { nameOf, type SavedObject } from '../core/saved-objects.ts';
 import { readList, storeList } from '../core/stored-list.ts';
 import type { OwnerIndex } from '../plan/owner-index.ts';
@@ -44,8 +44,12 @@ export interface RestoreHook {
 export interface SavedHooks {
   /** Those that Velero does not run, ordered by workload and pod. */
   readonly exec: readonly RestoreHook[];
-  /** The workloads of pods whose init container hook Velero does not run, and whether the restore creates the workload. */
-  readonly init: readonly { readonly workload: string; readonly isCreated: boolean }[];
+  /** The pods whose init container hook Velero does not run, and whether the restore creates the workload. */
+  readonly init: readonly {
+    readonly workload: PlannedObject;
+    readonly pod: SavedObject;
+    readonly isCreated: boolean;
+  }[];
 }
 
 const prefix = 'post.hook.restore.velero.io/';
@@ -56,15 +60,16 @@ const defaultExecSeconds = 30;
 export function listSavedHooks(saved: readonly SavedObject[], index: OwnerIndex): SavedHooks {
   const [exec, init]: [RestoreHook[], SavedHooks['init'][number][]] = [[], []];
   for (const one of saved) {
-    const source = one.resource === 'pods' ? index.findSource(one) : null;
-    if (source === null) continue;
+    const source = one.resource === 'pods' ? index.findWorkload(one) : null;
+    // Velero runs the hooks of a pod that it creates.
+    if (source === null || index.findPlanned(one)?.action === 'create') continue;
     const pod = readSavedPod(one);
     const planned = 'workload' in source ? source.workload : index.findPlanned(source.saved);
     if (planned?.namespace == null || planned.resource === 'pods') continue;
     if (pod.metadata.deletionTimestamp !== undefined || getRunState(one) === 'finished') continue;
     const isCreated = planned.action === 'create' || planned.action === 'recreate';
     if (!isCreated && !listPvcNames(pod).some((name) => index.isReplacedPvc(one.namespace, name))) continue;
-    if (pod.metadata.annotations?.[initImage]) init.push({ workload: nameOf(planned), isCreated });
+    if (pod.metadata.annotations?.[initImage]) init.push({ workload: planned, pod: one, isCreated });
     const hook = parseExecHook(pod);
     if (hook !== null)
       exec.push({ workload: { kind: planned.kind, namespace: planned.namespace, name: planned.name }, ...hook });
@@ -86,7 +91,7 @@ export async function planHooks(
   }));
   return {
     ...(exec.length > 0 && { hooks: { list: await storeList(regions, input.lists, input, 'hooks', exec), workloads } }),
-    ...(init.length > 0 && { skippedHooks: [...new Set(init.map(({ workload }) => workload))].sort() }),
+    ...(init.length > 0 && { skippedHooks: [...new Set(init.map(({ workload }) => nameOf(workload)))].sort() }),
   };
 }
 
@@ -136,11 +141,14 @@ export async function findHookPod(
   input: FindHookPodInput,
 ): ReturnType<FinishActivities['findHookPod']> {
   const { pace } = deps;
+  const port = deps.clusters.cluster(input.cluster);
   const { workload, pod: name, container, waitsForReady, waitSeconds } = await readHook(deps, input);
   const check = async () => {
-    const pods = (await listPodsOfController(deps.clusters.cluster(input.cluster), workload, pace.signal())).filter(
+    const pods = (await listPodsOfController(port, workload, pace.signal())).filter(
       ({ metadata }) => metadata.deletionTimestamp === undefined && !input.taken.includes(metadata.uid ?? ''),
     );
+    const desired = await readDesiredPods(port, workload, pace.signal());
+    if (desired !== null && desired <= input.taken.length) return { done: { desired } };
     // A pod with a stable name has its own volume.
     const named = pods.filter(({ metadata }) => metadata.name === name);
     const candidates = named.length > 0 || workload.kind === 'StatefulSet' ? named : pods;
@@ -212,4 +220,16 @@ async function isSameContainer(
 ): Promise<boolean> {
   const [pod] = await port.list<Pod>(kinds.pod, { namespace, fieldSelector: `metadata.name=${name}` });
   return pod?.metadata.uid === uid && (findContainer(pod, container)?.restartCount ?? 0) === restartCount;
+}
+
+/** The pods that Velero must create, before the controller that then adopts them, so that it can add their init containers. */
+export function listPodsForVelero({ init }: SavedHooks, rules: readonly ModifierRule[]): ReadonlySet<SavedObject> {
+  // A workload that a modifier scales, as in a standby cluster, may not want its saved pods.
+  const isScaled = (resource: string): boolean =>
+    rules.some(
+      (rule) => [resource, '*'].includes(rule.conditions.groupResource) && JSON.stringify(rule).includes('replicas'),
+    );
+  return new Set(
+    init.flatMap(({ workload, pod, isCreated }) => (isCreated && !isScaled(workload.resource) ? pod : [])),
+  );
 }

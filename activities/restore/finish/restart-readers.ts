@@ -5,22 +5,22 @@
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, groupBy, objectsOf } from '../../../lib/objects.ts';
-import { kinds } from '../../kubernetes/api/kinds.ts';
-import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
+import { kind as defineKind, kinds } from '../../kubernetes/api/kinds.ts';
+import type { Pod } from '../../kubernetes/api/objects.ts';
 import { hasPodFinished } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import { isPodHealthy } from '../../kubernetes/health/pods.ts';
-import { countReplicas, workloadKinds } from '../../kubernetes/health/workloads.ts';
+import { isPodHealthy, parseTime } from '../../kubernetes/health/pods.ts';
 import {
   createControllerFinder,
   formatController,
   listPodsOfController,
+  readDesiredPods,
 } from '../../kubernetes/nodes/node-workloads.ts';
-import { type DisruptionBudget, findBlockingBudgets } from '../../kubernetes/workloads/members.ts';
+import { type DisruptionBudget, isNeverEvictable } from '../../kubernetes/workloads/members.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { ConfigReader, PlannedObject } from '../core/contract.ts';
-import { type FinishActivities, finishLimits, type RestartPodInput } from './contract.ts';
+import { type FinishActivities, finishLimits, type RestartPodInput, type StalePods } from './contract.ts';
 
 /** The Secrets and ConfigMaps in its environment and volumes, as `Secret name`. Pure. */
 export function listConfigReferences({ spec }: Pod): ReadonlySet<string> {
@@ -70,13 +70,15 @@ export async function findConfigReaders(
       const references = listConfigReferences(pod);
       const reads = names.filter((name) => references.has(name));
       const workload = findController(pod) ?? { kind: 'Pod', namespace, name: pod.metadata.name };
-      // A Job would lose its progress, and its next run reads the restored data.
-      return reads.length === 0 || hasPodFinished(pod) || workload.kind === 'Job' ? [] : { pod, reads, workload };
+      // A pod that runs to completion would lose its progress, and the next one reads the restored data.
+      return reads.length === 0 || hasPodFinished(pod) || (pod.spec.restartPolicy ?? 'Always') !== 'Always'
+        ? []
+        : { pod, reads, workload };
     });
     for (const [first, ...rest] of groupBy(found, ({ workload }) => formatController(workload)).values()) {
       if (first === undefined) continue;
       const reads = [...new Set([first, ...rest].flatMap((one) => one.reads))].sort();
-      const overridesBudget = [first, ...rest].some(({ pod }) => findBlockingBudgets([pod], budgets).length > 0);
+      const overridesBudget = [first, ...rest].some(({ pod }) => isNeverEvictable(pod, budgets));
       readers.push({ ...first.workload, reads, overridesBudget });
     }
   }
@@ -85,21 +87,48 @@ export async function findConfigReaders(
 
 export async function findStalePods(
   port: KubernetesPort,
-  reader: ConfigReader,
+  { reader, startedAt }: Parameters<FinishActivities['findStalePods']>[0],
   signal: AbortSignal,
-): Promise<readonly string[]> {
-  const isReading = (pod: Pod): boolean => reader.reads.some((name) => listConfigReferences(pod).has(name));
-  const pods = await listPodsOfController(port, reader, signal);
-  return pods.flatMap((pod) => (isReading(pod) && !pod.metadata.deletionTimestamp ? (pod.metadata.uid ?? []) : []));
+): Promise<StalePods> {
+  const reverted = await Promise.all(
+    reader.reads.map(async (name) => ({ name, at: await readWriteTime(port, reader.namespace, name, signal) })),
+  );
+  // An earlier time is not that of the revert, so it proves nothing.
+  const isStale = (pod: Pod): boolean =>
+    reverted.some(
+      ({ name, at }) =>
+        listConfigReferences(pod).has(name) &&
+        (at < startedAt || (parseTime(pod.metadata.creationTimestamp) ?? 0) <= at),
+    );
+  const pods = (await listPodsOfController(port, reader, signal)).filter(({ metadata }) => !metadata.deletionTimestamp);
+  return { uids: pods.filter(isStale).flatMap(({ metadata }) => metadata.uid ?? []), podCount: pods.length };
 }
 
+/** By the API server's clock, which also dates the pods. 0 if it is unknown. */
+async function readWriteTime(
+  port: KubernetesPort,
+  namespace: string,
+  reference: string,
+  signal: AbortSignal,
+): Promise<number> {
+  const [kind, name] = reference.split(' ');
+  const [object] = await port.list(
+    kind === 'Secret' ? secretKind : kinds.configMap,
+    { namespace, fieldSelector: `metadata.name=${name}` },
+    signal,
+  );
+  return Math.max(0, ...objectsOf(object?.metadata.managedFields).map(({ time }) => Date.parse(String(time)) || 0));
+}
+
+const secretKind = defineKind('v1', 'Secret', 'secrets');
+
 /**
- * Deletes the listed pods that do not work, or else evicts one that does. First the workload's other pods must work, so a restart that
+ * Deletes the listed pods that do not work, or else evicts one that does, and waits until enough pods work again. So a restart that
  * breaks a pod goes no further.
  */
 export async function restartStalePod(
   port: KubernetesPort,
-  { reader, uids }: RestartPodInput,
+  { reader, uids, minHealthy }: RestartPodInput,
   pace: ActivityRuntime,
 ): ReturnType<FinishActivities['restartStalePod']> {
   let remaining = uids;
@@ -113,14 +142,14 @@ export async function restartStalePod(
     const isHealthy = (pod: Pod): boolean => isPodHealthy(pod, pace.now());
     const stale = pods.filter(({ metadata }) => uids.includes(metadata.uid ?? ''));
     remaining = stale.map(({ metadata }) => metadata.uid ?? '');
-    if (stale.length === 0 || (stale.length < uids.length && !stale.some(({ metadata }) => metadata.deletionTimestamp)))
-      return { done: null };
-    const failing = stale.filter((pod) => !isHealthy(pod));
-    for (const pod of failing) if (!pod.metadata.deletionTimestamp) await remove(pod);
-    const waiting = failing[0] ?? pods.find((pod) => !isHealthy(pod));
-    if (waiting !== undefined) return { missing: `pod ${waiting.metadata.name} is not Ready` };
-    if (pods.length < (await readReplicas(port, reader, pace.signal())))
-      return { missing: 'a pod has not been replaced' };
+    for (const pod of stale) if (!isHealthy(pod) && !pod.metadata.deletionTimestamp) await remove(pod);
+    // An autoscaler may have lowered the number.
+    const needed = Math.min(minHealthy, (await readDesiredPods(port, reader, pace.signal())) ?? minHealthy);
+    const healthy = pods.filter(isHealthy).length;
+    const leaving = stale.find((pod) => !isHealthy(pod));
+    if (leaving !== undefined) return { missing: `pod ${leaving.metadata.name} is restarting` };
+    if (healthy < needed) return { missing: `${healthy} of ${needed} pods work after the restart` };
+    if (stale.length < uids.length) return { done: null };
     const [next] = stale.toSorted((one, other) =>
       other.metadata.name.localeCompare(one.metadata.name, 'en', { numeric: true }),
     );
@@ -141,18 +170,4 @@ export async function restartStalePod(
       return { remaining, problem: error.message };
     throw error;
   }
-}
-
-/** 0 for a kind whose number of pods is unknown. */
-async function readReplicas(
-  port: KubernetesPort,
-  { kind, namespace, name }: ConfigReader,
-  signal: AbortSignal,
-): Promise<number> {
-  const known = Object.values(workloadKinds).find((one) => one.kind === kind);
-  const [object] =
-    known === undefined
-      ? []
-      : await port.list<Workload>(known, { namespace, fieldSelector: `metadata.name=${name}` }, signal);
-  return known === undefined || object === undefined ? 0 : countReplicas({ kind: known, object }, 0).desired;
 }

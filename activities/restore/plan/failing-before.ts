@@ -1,14 +1,20 @@
 /** What the backup shows as already broken. The restore need not make it work any better. */
 
 import { createYielder } from '../../../lib/concurrency.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
 import {
   hasPodFinished,
   listPvcNames,
   type PersistentVolumeClaim,
+  type Pod,
   type Workload,
 } from '../../kubernetes/api/objects.ts';
 import { type FailingObject, maxFailingObjects } from '../../kubernetes/health/contract.ts';
-import { describeFailedRollout, describeLastingFailure } from '../../kubernetes/health/failing-before.ts';
+import {
+  describeFailedRollout,
+  describeLastingFailure,
+  findEarlierFailure,
+} from '../../kubernetes/health/failing-before.ts';
 import { isAwaitingConsumer } from '../../kubernetes/health/pods.ts';
 import type { PlannedObject } from '../core/contract.ts';
 import { nameOf, type SavedObject } from '../core/saved-objects.ts';
@@ -20,6 +26,9 @@ interface Tally {
   cause: string | null;
   /** The restore is meant to repair it. */
   isTarget: boolean;
+  /** Its failing pods, and the saved workload if that is known. */
+  readonly pods: Pod[];
+  readonly saved: SavedObject | undefined;
 }
 
 export interface SavedFailures {
@@ -28,15 +37,23 @@ export interface SavedFailures {
   readonly failingTargets: readonly FailingObject[];
 }
 
+/** If the restore changes nothing, the backup may be younger than the loss, so a workload must never have worked, or not for a day. */
 export async function findSavedFailures(
   saved: readonly SavedObject[],
   index: OwnerIndex,
   savedAt: number,
+  changesNothing: boolean,
 ): Promise<SavedFailures> {
   const tallies = new Map<string, Tally>();
   const getTally = (name: string, planned?: PlannedObject): Tally => {
     const isTarget = planned?.action === 'update' || planned?.action === 'recreate';
-    const tally = tallies.get(name) ?? { healthy: 0, cause: null, isTarget };
+    const tally = tallies.get(name) ?? {
+      healthy: 0,
+      cause: null,
+      isTarget,
+      pods: [],
+      saved: planned && index.find(planned.resource, planned.from, planned.name),
+    };
     tallies.set(name, tally);
     return tally;
   };
@@ -44,7 +61,7 @@ export async function findSavedFailures(
   const pause = createYielder();
   for (const one of saved.filter(({ resource }) => resource === 'pods')) {
     await pause();
-    const source = index.findSource(one);
+    const source = index.findWorkload(one);
     if (source === null) continue;
     const pod = readSavedPod(one);
     if (hasPodFinished(pod) || pod.metadata.deletionTimestamp) continue;
@@ -54,6 +71,7 @@ export async function findSavedFailures(
         : getTally(nameOf({ ...source.owner, namespace: source.namespace }));
     const cause = describeLastingFailure(pod, savedAt);
     if (cause === null) tally.healthy += 1;
+    else if (changesNothing) tally.pods.push(pod);
     tally.cause ??= cause;
     tally.isTarget ||= listPvcNames(pod).some((name) => index.isReplacedPvc(one.namespace, name));
   }
@@ -74,10 +92,18 @@ export async function findSavedFailures(
   }
   // If nothing in the selection worked, the backup may have been taken after the loss.
   const hasWorking = [...tallies.values()].some(({ healthy }) => healthy > 0);
+  const mayBeLoss = ({ saved, pods }: Tally): boolean => {
+    if (!changesNothing) return false;
+    const workload = saved && { kind: kinds.pod, object: saved.object as Workload, pods };
+    return !workload || findEarlierFailure(workload, 'never-worked', { now: savedAt, isNodeUp: () => true }) === null;
+  };
   const list = (areTargets: boolean): FailingObject[] =>
-    [...tallies].flatMap(([target, { healthy, cause, isTarget }]) =>
-      cause !== null && (isTarget || !hasWorking) === areTargets ? { target, healthy, cause } : [],
-    );
+    [...tallies].flatMap(([target, tally]) => {
+      const { healthy, cause, isTarget } = tally;
+      return cause !== null && (isTarget || !hasWorking || mayBeLoss(tally)) === areTargets
+        ? { target, healthy, cause }
+        : [];
+    });
   return {
     failingBefore: [...list(false), ...pendingPvcs].slice(0, maxFailingObjects),
     failingTargets: list(true).slice(0, maxFailingObjects),

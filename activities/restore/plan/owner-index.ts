@@ -59,6 +59,11 @@ export class OwnerIndex {
     return planned !== undefined && planned.action !== 'create' && getsData(planned);
   }
 
+  /** The workload or custom controller behind a pod, also if the pod itself is restored. The pod, if it has none. */
+  findWorkload(pod: SavedObject): Source {
+    return (this.mapping.has(pod.namespace ?? '') ? findSource(pod, this, true) : null) ?? this.findSource(pod);
+  }
+
   findSource(child: SavedObject): Source {
     return this.mapping.has(child.namespace ?? '') ? findSource(child, this) : null;
   }
@@ -76,9 +81,9 @@ type Source =
   | { readonly owner: OwnerReference; readonly saved: SavedObject | undefined; readonly namespace: string }
   | null;
 
-function findSource(child: SavedObject, index: OwnerIndex): Source {
+function findSource(child: SavedObject, index: OwnerIndex, skipsChild = false): Source {
   const planned = index.findPlanned(child);
-  if (planned !== undefined && planned.action !== 'leave') return { workload: planned };
+  if (!skipsChild && planned !== undefined && planned.action !== 'leave') return { workload: planned };
   const { object } = child;
   const owner = controllerOf(object);
   const namespace = index.mapping.get(child.namespace ?? '');
@@ -86,7 +91,8 @@ function findSource(child: SavedObject, index: OwnerIndex): Source {
   // The pods of a Job are temporary, and a static pod belongs to its node.
   if (['Job', 'Node', 'Pod'].includes(owner.kind) || planned?.why === finishedReason) return null;
   const saved = index.findOwner(owner, child.namespace);
-  if (child.resource === 'pods' && saved?.resource === 'replicasets.apps') return findSource(saved, index);
+  if (child.resource === 'pods' && saved?.resource === 'replicasets.apps')
+    return findSource(saved, index, skipsChild && controllerOf(saved.object) !== undefined);
   // The backup lacks the ReplicaSet, and its replacement can have another name.
   if (saved === undefined && owner.kind === 'ReplicaSet') return null;
   const plannedOwner = index.findPlanned(saved);

@@ -9,7 +9,14 @@ import type { PlannedObject, RestoreSelectionInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import { findVersion, keyOf, type SavedObject } from '../core/saved-objects.ts';
 import { readModifiers } from '../transform/modifiers.ts';
-import { excludedKinds, finishedReason, getRunState, getSkipReason } from '../transform/skipped-objects.ts';
+import {
+  excludedKinds,
+  finishedReason,
+  getRunState,
+  getSkipReason,
+  hasRestoreHooks,
+  recreatedPodReason,
+} from '../transform/skipped-objects.ts';
 import { explainReprovisioning } from '../transform/volumes.ts';
 import {
   type ActionDecision,
@@ -33,8 +40,8 @@ export interface PlanSources {
   readonly holdsBack?: (saved: SavedObject) => boolean;
   /** Whether a failed Job or a finished one-time object is restored; default none. */
   readonly includesFinished?: (saved: SavedObject) => boolean;
-  /** Pods are restored although their controllers would recreate them; default only for a file-system backup. */
-  readonly restoresPods?: boolean;
+  /** Pods that are restored for their init container hooks, although their controllers would recreate them. */
+  readonly hookPods?: ReadonlySet<SavedObject>;
   readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping' | 'modifiers'>;
 }
 
@@ -72,8 +79,11 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
     if (getRunState(saved) === 'finished' && !sources.includesFinished?.(saved)) return finishedReason;
     if (sources.holdsBack?.(saved)) return getSkipReason(saved, { usesCsiSnapshots }) ?? heldBackReason;
     // A file-system backup is restored through the pods, and so is an init container hook.
-    if ((fileSystem || sources.restoresPods) && saved.resource === 'pods') return null;
-    return getSkipReason(saved, { usesCsiSnapshots });
+    if (saved.resource === 'pods' && (fileSystem || sources.hookPods?.has(saved))) return null;
+    const reason = getSkipReason(saved, { usesCsiSnapshots });
+    // Velero would race with the controller for such a pod, or leave it without one.
+    const isKeptOut = saved.resource === 'pods' && (sources.hookPods?.size || hasRestoreHooks(saved.object));
+    return isKeptOut && reason?.startsWith('its ') ? recreatedPodReason : reason;
   };
   const excludedResources = excludedKinds(selected, why);
   const plan = {
@@ -175,7 +185,7 @@ function planFromBackupAlone(
   // In a kind that Velero restores anyway, finished objects are excluded, and the cluster overwrites what it manages.
   if (
     leftBecause !== null &&
-    (excluded.has(resource) || /finished|kubelet|Kubernetes creates|its Service/.test(leftBecause))
+    (excluded.has(resource) || /finished|kubelet|Kubernetes creates|its Service|its controller/.test(leftBecause))
   ) {
     return { action: 'leave', why: leftBecause };
   }

@@ -14,6 +14,9 @@ export function hasRestoreHooks({ metadata }: KubernetesObject): boolean {
   return Object.keys(metadata.annotations ?? {}).some((name) => hook.test(name));
 }
 
+/** Such a pod is also kept out of a Velero Restore that includes other pods. */
+export const recreatedPodReason = 'its controller recreates it';
+
 /** Why Velero skips the object, or null. */
 export function getVeleroSkipReason({ resource, object }: Pick<SavedObject, 'resource' | 'object'>): string | null {
   const { phase, completionTime } = fieldsOf(object.status);

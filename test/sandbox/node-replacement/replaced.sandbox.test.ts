@@ -22,6 +22,7 @@ import {
 import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
 import { type NodeWorld, nodeWorld, replacedProblems, settingsProblems } from '../../worlds/nodes/node-world.ts';
 import {
+  awaitsApproval,
   openRecoveryGround,
   progressAtRest,
   type RecoveryGround,
@@ -205,12 +206,16 @@ describe('dead nodes', () => {
   });
 });
 
-describe('nodes that are cut off while EC2 finds their instances well', () => {
-  it('are never ended: the run is refused, and nothing is changed', async () => {
+describe('a silent node whose instance passes its status checks', () => {
+  it('is not terminated without an approval', async () => {
     const before = await cutOff.read();
     const after = await access.front.journalMark();
 
-    expect(await resultOf(await start(cutOff))).toMatchObject({ status: 'refused', reason: 'nodes-partitioned' });
+    const handle = await start(cutOff);
+    const { plan } = await progressAtRest(handle, 'the request for approval', awaitsApproval);
+    expect(plan?.approvalBecause).toContain('does not respond');
+    await handle.cancel();
+    expect(await resultOf(handle)).toMatchObject({ status: 'cancelled' });
 
     const changes = (await access.front.journal({ userAgent: ground.temporal.namespace, after })).filter(
       ({ service, action }) => service === 'autoscaling' && !action.startsWith('Describe'),

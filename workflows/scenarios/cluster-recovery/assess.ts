@@ -17,6 +17,9 @@ const { findImpairedZones, findLosses } = proxyReads<LossActivities>(reading);
 /** The maximum number of concurrent plan previews. */
 const maxConcurrentPreviews = 10;
 
+/** The limit of the outcome check's input. */
+const maxFailing = 500;
+
 /** Previews the control-plane layer, which needs the host agents. */
 export async function assessHosts(
   { input }: Admitted<ClusterRecoveryInput>,
@@ -63,7 +66,10 @@ export async function assess(
   // If nothing is lost, a recent failure may be the reason for this run.
   const age = listParts(seen).some(({ foreseen }) => foreseen.kind === 'planned') ? 'never-worked' : 'old';
   const search = { cluster: input.cluster, namespaces: input.namespaces ?? null, criticalNamespaces, age } as const;
-  const failingBefore = reachable ? await findFailingWorkloads(search) : [];
+  const inBackups = listParts(seen).flatMap(({ part, foreseen }) =>
+    part.slug === 'namespace-restore' && foreseen.kind === 'planned' ? (foreseen.failingBefore ?? []) : [],
+  );
+  const failingBefore = [...inBackups, ...(reachable ? await findFailingWorkloads(search) : [])].slice(0, maxFailing);
   return {
     layers: seen,
     criticalNamespaces,

@@ -1,11 +1,13 @@
 /** After the objects are restored: restore hooks, and restarts of the workloads that read reverted configuration. */
-import { proxyActivities } from '@temporalio/workflow';
+
+import { proxyActivities, workflowInfo } from '@temporalio/workflow';
 import type { ConfigReader, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { FinishActivities } from '../../../activities/restore/finish/contract.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { reading, waiting } from '../../engine/retries.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
+import { listNoteChecks } from '../../engine/scenario.ts';
 import type { RestorePlanData, RestoreStepState } from './model.ts';
 
 /** Each activity ends at its own, shorter limit. */
@@ -17,6 +19,10 @@ const { findStalePods } = proxyActivities<FinishActivities>(reading);
 const concurrency = 20;
 
 const nameOf = ({ kind, namespace, name }: ConfigReader): string => `${kind} ${namespace}/${name}`;
+
+function listStalePods(cluster: string, reader: ConfigReader): ReturnType<typeof findStalePods> {
+  return findStalePods({ cluster, reader, startedAt: workflowInfo().startTime.getTime() });
+}
 
 export function listFinishSteps(
   work: RestorePlanData,
@@ -38,20 +44,27 @@ function createHookStep(
 ): Step {
   const runInPods = async ({ workload, from, count }: (typeof workloads)[number]): Promise<void> => {
     memory.hooks ??= {};
-    memory.hooks[workload] ??= { pods: [], done: 0 };
+    memory.hooks[workload] ??= { pods: [], results: [] };
     const state = memory.hooks[workload];
-    while (state.done < count && state.problem === undefined) {
-      const hook = { cluster, lists: { region, bucket }, list, index: from + state.done };
+    // As with Velero, a failure does not stop the hooks of other pods. A pod that never came does, or each would wait again.
+    while (state.results.length < (state.desired ?? count) && state.results.length <= state.pods.length) {
+      const index = state.results.length;
+      const hook = { cluster, lists: { region, bucket }, list, index: from + index };
       // The pod is recorded first, so that a retry never gives the hook to another one.
-      const known = state.pods[state.done];
+      const known = state.pods[index];
       const found = known ? { pod: known } : await findHookPod({ ...hook, taken: state.pods.map(({ uid }) => uid) });
-      if ('pod' in found) state.pods[state.done] = found.pod;
-      const { problem } =
-        'pod' in found
-          ? await runRestoreHook({ ...hook, recoveryId, pod: found.pod, isRepeated: known !== undefined })
-          : found;
-      if (problem === null) state.done += 1;
-      else state.problem = problem;
+      if ('desired' in found) state.desired = found.desired;
+      else if ('problem' in found) state.results.push(found.problem);
+      else {
+        state.pods[index] = found.pod;
+        const { problem } = await runRestoreHook({
+          ...hook,
+          recoveryId,
+          pod: found.pod,
+          isRepeated: known !== undefined,
+        });
+        state.results.push(problem);
+      }
     }
   };
   return {
@@ -64,25 +77,31 @@ function createHookStep(
     undo: null,
     run: async () => {
       await runLimited(workloads, concurrency, runInPods);
-      const done = Object.values(memory.hooks ?? {}).reduce((sum, one) => sum + one.done, 0);
+      const done = Object.values(memory.hooks ?? {})
+        .flatMap(({ results }) => results)
+        .filter((one) => one === null).length;
       return `${done} of ${list.objects} succeeded`;
     },
   };
 }
 
 function createRestartStep(
-  { cluster }: RestorePlanData,
+  { cluster, failingBefore = [] }: RestorePlanData,
   readers: readonly ConfigReader[],
   memory: RestoreStepState,
 ): Step {
   const restart = async (reader: ConfigReader): Promise<void> => {
     memory.restarts ??= {};
     const { restarts } = memory;
-    let state = restarts[nameOf(reader)] ?? { remaining: await findStalePods({ cluster, reader }), problem: null };
-    restarts[nameOf(reader)] = state;
-    while (state.remaining.length > 0 && state.problem === null) {
-      state = await restartStalePod({ cluster, reader, uids: state.remaining });
-      restarts[nameOf(reader)] = state;
+    const name = nameOf(reader);
+    if (restarts[name] === undefined) {
+      const { uids, podCount } = await listStalePods(cluster, reader);
+      const minHealthy = failingBefore.find(({ target }) => target === name)?.healthy ?? podCount;
+      restarts[name] = { remaining: uids, minHealthy, problem: null };
+    }
+    for (let state = restarts[name]; state.remaining.length > 0 && state.problem === null; restarts[name] = state) {
+      const { remaining: uids, minHealthy } = state;
+      state = { minHealthy, ...(await restartStalePod({ cluster, reader, uids, minHealthy })) };
     }
   };
   return {
@@ -95,7 +114,7 @@ function createRestartStep(
     undo: null,
     run: async () => {
       await runLimited(readers, concurrency, restart);
-      const done = Object.values(memory.restarts ?? {}).filter(({ remaining }) => remaining.length === 0);
+      const done = Object.values(memory.restarts ?? {}).filter(({ problem }) => problem === null);
       return `${done.length} of ${plural(readers.length, 'workload')} restarted`;
     },
   };
@@ -126,18 +145,18 @@ export function listFinishChecks(
   const byHand =
     "Check the data, then run the command in the pod's hook.restore.velero.io annotations with `kubectl exec`. A second restore does not run it again.";
   return [
-    ...(hooks?.workloads ?? []).map(({ workload, count }) =>
-      check(
-        `restore hook of ${workload}`,
-        'exec in its pods',
-        `succeeded in ${plural(count, 'pod')}`,
-        byHand,
-        async () => {
-          const { done = 0, problem = 'it did not run' } = memory.hooks?.[workload] ?? {};
-          return done === count ? null : `succeeded in ${done} of ${plural(count, 'pod')}; ${problem}`;
-        },
-      ),
-    ),
+    ...(hooks?.workloads ?? []).flatMap(({ workload, count }) => {
+      const { results = [], desired = count } = memory.hooks?.[workload] ?? {};
+      if (desired === 0)
+        return listNoteChecks([
+          `The restore hook of ${workload} did not run, because it has no replicas. Run it by hand after scaling up`,
+        ]);
+      const succeeded = results.filter((one) => one === null).length;
+      const outcome = `succeeded in ${succeeded} of ${plural(desired, 'pod')}`;
+      const problem =
+        succeeded >= desired ? null : `${outcome}; ${results.find((one) => one !== null) ?? 'it did not run'}`;
+      return check(`restore hook of ${workload}`, 'exec in its pods', outcome, byHand, async () => problem);
+    }),
     ...skippedHooks.map((workload) =>
       check(
         `restore hook of ${workload}`,
@@ -159,12 +178,13 @@ export function listFinishChecks(
         next,
         async () => {
           const { remaining, problem } = memory.restarts?.[nameOf(reader)] ?? {
-            remaining: await findStalePods({ cluster, reader }),
-            problem: isBare ? 'it has no controller, so it was not restarted' : 'the restart was skipped',
+            remaining: (await listStalePods(cluster, reader)).uids,
+            problem: null,
           };
-          return remaining.length === 0
-            ? null
-            : `${plural(remaining.length, 'pod')} may still use the replaced ${formatList(reader.reads)}: ${problem}`;
+          if (remaining.length === 0) return problem;
+          const cause =
+            problem ?? (isBare ? 'it has no controller, so it was not restarted' : 'the restart was skipped');
+          return `${plural(remaining.length, 'pod')} may still use the replaced ${formatList(reader.reads)}: ${cause}`;
         },
       );
     }),

@@ -210,10 +210,13 @@ export interface RestoreStepState extends RevertStepState {
   hasReserved?: true;
   /** Another client restarted a stopped workload, so a retry stops the workloads again. */
   isStopReverted?: true;
-  /** By workload: the pods that were given the hook, and in how many it succeeded. */
-  hooks?: Record<string, { pods: HookPod[]; done: number; problem?: string }>;
+  /** By workload: the pods that were given the hook, the problem or null of each that has ended, and a lower number of desired pods. */
+  hooks?: Record<string, { pods: HookPod[]; results: (string | null)[]; desired?: number }>;
   /** By workload: the uids of the pods that still use replaced configuration. */
-  restarts?: Record<string, { readonly remaining: readonly string[]; readonly problem: string | null }>;
+  restarts?: Record<
+    string,
+    { readonly remaining: readonly string[]; readonly minHealthy: number; readonly problem: string | null }
+  >;
   /** The final state of each K10 action, by name. */
   actions?: Record<string, ActionState>;
 }

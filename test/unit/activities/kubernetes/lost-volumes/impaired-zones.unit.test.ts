@@ -39,7 +39,12 @@ describe('the zones that a cluster recovery evacuates', () => {
     metadata: { namespace: 'shop', name: 'db-0', creationTimestamp: new Date(1e12 - ageSeconds * 1000).toISOString() },
     spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] },
   });
-  const group = (zoneMemberIds: string[]) => ({ zones: ['us-east-1c'], desired: 2, zoneMemberIds });
+  const group = (zoneMemberIds: string[]) => ({
+    zones: ['us-east-1c'],
+    desired: 2,
+    memberIds: zoneMemberIds,
+    zoneMemberIds,
+  });
   const detect = async (pendingPods, groups, state = 'running') => {
     const machines = { machines: async (ids) => ids.map((instanceId) => ({ instanceId, state })) };
     const sources = { machines, pendingPods, readGroups: async () => groups, now: 1e12 };
@@ -53,6 +58,7 @@ describe('the zones that a cluster recovery evacuates', () => {
     ['an instance is launching there', [pod(900)], [group(['i-1'])], []],
     ['Karpenter may still launch a node', [pod(10)], [], []],
     ['Karpenter has launched none for five minutes', [pod(400)], [], ['us-east-1c']],
+    ['a full group has its instances elsewhere', [pod(10)], [{ ...group([]), memberIds: ['i-1', 'i-2'] }], []],
     ['no pod needs its volumes', [], [group([])], []],
   ])('a zone without nodes, if %s', async (_what, pods, groups, expected) => {
     expect(await detect(pods, groups)).toEqual(expected);
