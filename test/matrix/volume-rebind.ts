@@ -23,6 +23,7 @@ import { deleteSnapshotsOf, retainDeleted } from '../worlds/restores/retention-r
 import { deployStatefulSet, getPodUids } from '../worlds/stateful-set.ts';
 import { approveWhenAsked } from './approve.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { podRolledBack } from './situations/pod-rollback.ts';
 import { afterNodeTerminated } from './situations/terminated-node.ts';
 
 interface SituationShape {
@@ -199,6 +200,8 @@ const situations = {
   'volume-binned-cancelled': binnedSituation('EBS_VOLUME', 'waitClaimBound'),
   'snapshot-binned': binnedSituation('EBS_SNAPSHOT'),
   member: memberSituation('gp3'),
+  'pod-rolled-back': podRolledBack(),
+  'pod-rollback-cancelled': podRolledBack('waitClaimBound'),
   'member-ceph': memberSituation('ceph'),
   'member-cancelled': memberSituation('gp3', 'waitClaimBound'),
   'member-ceph-cancelled': memberSituation('ceph', 'recreateClaim'),
@@ -261,9 +264,14 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     holdWorkload: [...everyTime, { situation: 'member' }],
     waitWorkloadQuiet: [...everyTime, { situation: 'node-terminated' }],
     recreateClaim: [...withoutClaim, { situation: 'member-ceph' }],
-    swapPersistentVolume: [...everyTime, ...withoutClaim],
+    swapPersistentVolume: [...everyTime, ...withoutClaim, { situation: 'pod-rolled-back' }],
     waitClaimBound: everyTime,
-    releaseWorkload: [...everyTime, ...whenCancelled, { situation: 'member-cancelled' }],
+    releaseWorkload: [
+      ...everyTime,
+      ...whenCancelled,
+      { situation: 'pod-rollback-cancelled', points: ['effect'] },
+      { situation: 'member-cancelled' },
+    ],
     waitWorkloadReady: everyTime,
     readClaimUse: everyTime,
     locateChecks: [{ situation: 'with-database' }],

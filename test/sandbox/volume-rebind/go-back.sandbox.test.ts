@@ -91,3 +91,35 @@ it('asOf chooses among snapshots that were all deleted', { timeout }, async (tes
   expect(ended.report.times.recoveryPointSeconds).toBeGreaterThan(0);
   expect(await ground.rows(database)).toEqual(beforeDrop);
 });
+
+it('both PVCs of a pod go back in one recovery, with one approval and one restart, also a second time', {
+  timeout,
+}, async () => {
+  const namespace = ground.namespace('both');
+  const database = await deployDatabase(ground.access, { namespace, twoClaims: true });
+  const asOf = new Date(Date.now() + 1_000).toISOString();
+  await new Promise((resolve) => setTimeout(resolve, 1_500));
+  for (const { name: pvc } of database.claims) {
+    const before = await Promise.all(database.claims.map(({ volumeName }) => ground.handleOf(volumeName)));
+    await writeOrders(addressOf(namespace), 250);
+    const { result, report } = await recoverWithApproval({ namespace, pvc, asOf });
+
+    expect(result, JSON.stringify(result)).toMatchObject({
+      status: 'recovered',
+      summary: expect.stringContaining('together with'),
+    });
+    expect(report.plan?.approvalBecause).not.toContain('inconsistent');
+    const ids = report.steps.map(({ id }) => id);
+    expect(ids.slice(-6)).toEqual([
+      'swap-volume-object',
+      'swap-volume-object-2',
+      'wait-bound',
+      'wait-bound-2',
+      'start-workload',
+      'wait-ready',
+    ]);
+    expect(ids.filter((id) => id.startsWith('hold-'))).toHaveLength(1);
+    for (const { volumeName } of database.claims) expect(before).not.toContain(await ground.handleOf(volumeName));
+    expect(await ground.rows(database)).toEqual(database.table);
+  }
+});

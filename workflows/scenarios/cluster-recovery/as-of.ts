@@ -22,7 +22,8 @@ export async function previewChildAsOf(part: ChildSpec, asOf: string, context: S
     case 'volume-rebind': {
       // A candidate may be healthy, and volume-rebind would roll it back.
       const current = await preview(part);
-      return current.foreseen.kind === 'nothing-to-do' ? current : preview({ ...part, input: { ...part.input, asOf } });
+      if (current.foreseen.kind === 'nothing-to-do') return current;
+      return preview({ ...part, input: { ...part.input, asOf, withSiblings: false } });
     }
     case 'zone-evacuation':
       return {

@@ -5,6 +5,7 @@ import { volumeId as volumeIdRule } from '../../../contracts/names.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
 import { prefetch } from '../../engine/concurrency.ts';
+import { findMigration } from '../../engine/migration/migration.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
   dryRunChanges,
@@ -20,19 +21,40 @@ import { decide } from './decide.ts';
 import { findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
 import type { RebindFacts } from './model.ts';
+import { canJoinBatch, listBatch, toBatchRequest } from './pod-batch.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
 import { findLineage } from './restore-points/list.ts';
 import { toSiblingRequest } from './restore-points/siblings.ts';
 import { dryRunSource, findCopies, readOptional, withOtherSources } from './sources/assess.ts';
 import { dropStaleVolume, knownVolumeId, readLiveLineage, savedVolume, storageRoute } from './storage.ts';
 
+/** If a PVC of the batch cannot join it, the plan restores only the requested one, and says so. */
+export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
+  const alone = await assessPvc(admitted, context);
+  // A half-done run of an earlier release has changed only its own PVC.
+  const batch = findMigration() === null ? listBatch(admitted, alone) : [];
+  const [own, ...companions] = await Promise.all(
+    batch.map(async (claim) => ({ claim, facts: await assessPvc(toBatchRequest(admitted, claim), context, batch) })),
+  );
+  const canJoin = ({ claim, facts }: (typeof companions)[number]): boolean =>
+    // The PVC of another pod would be left inconsistent with its own siblings.
+    (facts.cluster.siblings ?? []).every((one) => batch.includes(one)) &&
+    canJoinBatch(decide(toBatchRequest(admitted, claim), facts, Date.now()));
+  return own !== undefined && [own, ...companions].every(canJoin) ? { ...own.facts, companions } : alone;
+}
+
 /**
  * Reads the input of `decide` without changing anything. Dry-runs the resulting changes in EC2 and the cluster, so
  * that the plan shows a missing permission, an unusable zone, a policy or a quota before approval.
  */
-export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
+async function assessPvc(
+  admitted: Admitted<VolumeRebindInput>,
+  context: ScenarioContext,
+  batch?: readonly string[],
+): Promise<RebindFacts> {
   const getCopies = prefetch(() => findCopies(admitted.input));
-  const facts = await withSiblings(admitted, await withOtherSources(admitted, await readFacts(admitted), getCopies));
+  const found = await withSiblings(admitted, await withOtherSources(admitted, await readFacts(admitted), getCopies));
+  const facts = batch === undefined ? found : { ...found, batch };
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed') return facts;
   const { work } = verdict;

@@ -17,6 +17,8 @@ export interface VolumeRebindInput extends RecoveryInput {
   readonly backup?: string;
   /** RFC 3339. Restores the newest restore point at or before this time, even if the volume still exists. */
   readonly asOf?: string;
+  /** With `asOf`: whether the pod's other PVCs go back too. Default: true. */
+  readonly withSiblings?: boolean;
   /** Default: the newest data that is usable within the RTO. */
   readonly prefer?: 'newest' | 'fastest';
   /** Availability Zone of the new volume. Default: the old zone, if the pods can run there. */

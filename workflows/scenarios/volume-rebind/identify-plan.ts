@@ -15,9 +15,12 @@ export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: Vo
     ({ deletedAt }) => Date.parse(deletedAt) > Date.parse(work.dataFrom),
   );
   // These change when the recovery of a sibling PVC finishes first, and with the time of planning.
-  const { lineage: _lineage, lostSiblings: _lostSiblings, attributes, ...stable } = work;
+  const { lineage: _lineage, lostSiblings: _lostSiblings, attributes, companions, ...stable } = work;
   return {
     ...stable,
+    ...(companions && {
+      companions: companions.map((one, index) => identifyPlan(one, facts.companions?.[index]?.facts ?? facts, input)),
+    }),
     ...(disruptions.length > 0 && { disruptions }),
     source: identifySource(work.source, facts),
     force,

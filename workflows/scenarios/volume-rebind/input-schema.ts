@@ -19,6 +19,10 @@ export const inputSchema = z.strictObject({
   backup: subdomain('the name of a Velero backup or of a K10 restore point')
     .optional()
     .describe('Velero backup or K10 restore point whose copy of the PVC to restore. Default: chosen by `prefer`.'),
+  withSiblings: z
+    .boolean()
+    .optional()
+    .describe('With `asOf`: roll back the other PVCs of the same pod too. Default: true.'),
   asOf: asOfSchema
     .optional()
     .describe(

@@ -35,6 +35,10 @@ import type { VolumeRebindInput } from './contract.ts';
 
 /** The input of `decide`. */
 export interface RebindFacts {
+  /** The PVCs that are restored together with this one. */
+  readonly batch?: readonly string[];
+  /** Their assessments, in the facts of the requested PVC. */
+  readonly companions?: readonly { readonly claim: string; readonly facts: RebindFacts }[];
   readonly cluster: ClaimFacts;
   /** Definitions that an earlier recovery saved; read only if the PVC or its PV was deleted. */
   readonly saved: readonly KubernetesDefinition[];
@@ -160,6 +164,8 @@ export interface DatabasePlan {
 }
 
 interface CommonPlanData {
+  /** The other PVCs of the pod that are replaced while it is stopped. */
+  readonly companions?: readonly EbsPlanData[];
   readonly cluster: string;
   readonly region: string;
   readonly bucket: string;
@@ -250,6 +256,8 @@ export interface RebindStepState extends RevertStepState {
   undeleted?: { readonly point: RestorePoint; readonly sizeGiB: number };
   /** The final state of a backup tool's restore. */
   staged?: StagingState;
+  /** In the order of the plan's `companions`. */
+  readonly companions?: readonly RebindStepState[];
 }
 
 /** Identifies the recovery in every change to the cluster. */

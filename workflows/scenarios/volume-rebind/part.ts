@@ -4,10 +4,10 @@ import { kastenKey, snapshotKey } from '../../../contracts/restore-point-key.ts'
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { VolumeRebindInput } from './contract.ts';
-import { decide } from './decide.ts';
 import { computeRecoveryPoint } from './draft.ts';
 import { identifyPlan } from './identify-plan.ts';
 import type { RebindFacts, RebindPlanData, RebindStepState } from './model.ts';
+import { decideBatch, listParts } from './pod-batch.ts';
 import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
@@ -20,22 +20,18 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, 
   checkpointed: true,
   target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
   assess,
-  decide,
+  decide: decideBatch,
   identify: identifyPlan,
   // Two PVCs of one workload can be recovered in parallel, and share its scale-down.
-  scopes: ({ namespace, claim }) => [`namespaces/${namespace}/claims/${claim}`],
-  memory: ({ claimUid }) => ({
-    attempt: 1,
-    volumeId: null,
-    claimUid,
-    volumeName: null,
-    snapshotName: null,
-    definitionsUri: null,
-  }),
+  scopes: (work) =>
+    [work, ...(work.companions ?? [])].map(({ namespace, claim }) => `namespaces/${namespace}/claims/${claim}`),
+  memory: createMemory,
   steps,
-  verify: (work, memory, context) => checks(withChosenSnapshot(work, memory), memory, context),
+  verify: (work, memory, context) =>
+    listParts(work, memory).flatMap((one) => checks(withChosenSnapshot(one.work, one.memory), one.memory, context)),
   outcomeScope: ({ namespace, pvc }) => ({ namespaces: [namespace], pvc }),
-  restoredFrom: (work, memory) => restoredFrom(withChosenSnapshot(work, memory)),
+  restoredFrom: (work, memory) =>
+    listParts(work, memory).flatMap((one) => restoredFrom(withChosenSnapshot(one.work, one.memory))),
   report: (work, memory, startedAt) => {
     if (memory.undeleted === undefined || work.dataFrom === 'now') return {};
     const { dataFrom } = withChosenSnapshot(work, memory);
@@ -43,6 +39,17 @@ export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, 
     return { recoveryPoint: computeRecoveryPoint(memory.undeleted.point.id, takenAt, startedAt) };
   },
 };
+
+function createMemory({ claimUid, companions }: RebindPlanData): RebindStepState {
+  const unknown = { volumeName: null, snapshotName: null, definitionsUri: null };
+  return {
+    attempt: 1,
+    volumeId: null,
+    claimUid,
+    ...unknown,
+    ...(companions && { companions: companions.map(createMemory) }),
+  };
+}
 
 function restoredFrom({ source, namespace, claim }: RebindPlanData): readonly string[] {
   switch (source.kind) {

@@ -15,6 +15,7 @@ import { listFreshSnapshotSteps, unlessRestarted } from './ebs/move-zone.ts';
 import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
 import { retainInput } from './effects.ts';
 import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
+import { listBatchWorkloads, listParts } from './pod-batch.ts';
 import { undeleteSnapshots, undeleteVolume } from './recycle-bin/steps.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { holdSteps, startWorkloads, thenWaitDetached, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
@@ -25,6 +26,40 @@ import { holdSteps, startWorkloads, thenWaitDetached, waitQuiet, waitReady, whil
  * exist nowhere else.
  */
 export function steps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
+  if (work.companions === undefined) return listPvcSteps(work, memory, context);
+  // The pod is stopped and started once. Every other step exists for each PVC, and all of one kind come before the next.
+  const workloads = listBatchWorkloads(work);
+  const lists = listParts(work, memory).map((part) => listPvcSteps({ ...part.work, workloads }, part.memory, context));
+  const isShared = ({ id }: Step): boolean => /^(hold-|start-workload$|wait-ready$)/.test(id);
+  const getRank = ({ id }: Step): number => batchOrder.findIndex((prefix) => id.startsWith(prefix));
+  return lists
+    .flatMap((list, index) =>
+      index === 0
+        ? list
+        : list.filter((step) => !isShared(step)).map((step) => ({ ...step, id: `${step.id}-${index + 1}` })),
+    )
+    .sort((one, other) => getRank(one) - getRank(other))
+    .map(({ concurrent: _alone, ...step }, index, all) =>
+      step.id.startsWith('create-volume') && all[index - 1]?.id.startsWith('create-volume')
+        ? { ...step, concurrent: true }
+        : step,
+    );
+}
+
+/** The steps that are not listed, such as fetching a snapshot, come first. */
+const batchOrder = [
+  'create-volume',
+  'hold-',
+  'wait-quiet',
+  'recreate-claim',
+  'swap-volume',
+  'detach-',
+  'wait-bound',
+  'start-workload',
+  'wait-ready',
+];
+
+function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   // The saved copy of the lineage outlives the PVC, the PV and the new volume.
   const save = work.save.map((definition) => withLineage(definition, work.lineage));
   const before = [...saveObjects({ ...work, save }, memory, context), ...retainOldVolume(work, context)];

@@ -35,6 +35,9 @@ import { directName } from '../restore-object.ts';
 import { failure } from '../run-restore.ts';
 import type { ClaimVolumesPlanData, NewVolume, Replacement } from './model.ts';
 
+/** Well below EC2's burst limit for CreateVolume. */
+const concurrentVolumes = 25;
+
 interface Run {
   readonly work: RestorePlanData;
   readonly memory: RestoreStepState;
@@ -92,6 +95,7 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
   };
   return {
     id: `create-volume-${index + 1}`,
+    ...(index % concurrentVolumes > 0 && { concurrent: true }),
     title: 'Create an EBS volume and its PV from the snapshot',
     target: `PV ${pvName} for PVC ${namespace}/${name}, from ${snapshotId} in ${zone}`,
     effect: 'create',

@@ -36,7 +36,7 @@ export function explainLineage(
   const { source } = work;
   const lineage = recordLineage(input, facts, choice, plan);
   const round = rounds.find(({ own }) => own.id === chosen?.id);
-  const pending = chosen === null ? [] : siblings.filter(({ state }) => state !== 'restored');
+  const pending = chosen === null ? [] : siblings.filter(({ state, isInBatch }) => state !== 'restored' && !isInBatch);
   const isUndeleted = source.kind === 'ebs-volume' && source.undelete === true;
   const lost = (isUndeleted ? siblings : pending).filter(({ state }) => state === 'lost');
   const recorded = listAbandonedAt(choice.abandoned, input.asOf).filter((entry) => !choice.presumed.includes(entry));

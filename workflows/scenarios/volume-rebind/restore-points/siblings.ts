@@ -22,6 +22,8 @@ export interface Sibling {
   readonly state: 'lost' | 'restored' | 'live';
   /** Whether its volume can be restored from the Recycle Bin, with all its data. It then counts as live. */
   readonly isBinned?: true;
+  /** This recovery restores it too. It then counts as lost. */
+  readonly isInBatch?: true;
   /** Whether it may hold writes that are newer than `points`. */
   readonly mayBeNewer: boolean;
   /** What it can be restored from, newest first; if `restored`, what it was restored from. */
@@ -58,7 +60,8 @@ export function listSiblings(
     const { lineage } = readLiveLineage(siblingFacts);
     const pending = lineage?.pending.find((one) => one.claim === pvc && one.volume === findCurrentVolume(facts));
     const isLostAgain = classifyLoss(siblingFacts.ec2Volume, null).kind === 'lost';
-    if (lineage?.restoredFrom && pending !== undefined && !isLostAgain) {
+    const isInBatch = facts.batch?.includes(claim) ?? false;
+    if (lineage?.restoredFrom && pending !== undefined && !isLostAgain && !isInBatch) {
       const isCurrent = own.every((point) => timeOf(point) < Date.parse(lineage.recordedAt));
       if (isCurrent && (pending.isLost || force))
         return { claim, volume, state: 'restored', mayBeNewer: !pending.isLost, points: [lineage.restoredFrom] };
@@ -67,6 +70,7 @@ export function listSiblings(
     const known = findLineage(request, siblingFacts);
     const narrowed = excludeAbandoned(siblingFacts, request.input, known.abandoned);
     const points = listReadySnapshots(known, request.input.asOf);
+    if (isInBatch) return { claim, volume, state: 'lost', isInBatch, mayBeNewer: false, points };
     if (siblingFacts.cluster.claim?.volumeName === null && points.length === 0) return [];
     if (chooseBinnedVolume(request, narrowed) !== null)
       return { claim, volume, state: 'live', isBinned: true, mayBeNewer: true, points: force ? points : [] };

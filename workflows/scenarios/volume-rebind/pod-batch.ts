@@ -1,0 +1,83 @@
+/** With `asOf`, all PVCs of a pod go back together, so the pod never starts on a mix of old and new data. Pure. */
+import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { formatList } from '../../../lib/text.ts';
+import { decide } from './decide.ts';
+import type {
+  EbsPlanData,
+  HeldWorkloadPlan,
+  RebindFacts,
+  RebindPlanData,
+  RebindRequest,
+  RebindStepState,
+} from './model.ts';
+
+/** The PVCs that the request rolls back together, its own first. Empty if it restores only its own. */
+export function listBatch({ input }: RebindRequest, { cluster }: RebindFacts): readonly string[] {
+  const { siblings = [] } = cluster;
+  return input.asOf === undefined || input.withSiblings === false || siblings.length === 0
+    ? []
+    : [input.pvc, ...siblings];
+}
+
+export function toBatchRequest(request: RebindRequest, pvc: string): RebindRequest {
+  return { ...request, input: { ...request.input, pvc } };
+}
+
+/** Whether its volume can be created before the pod stops, and nothing about it is decided later. */
+export function canJoinBatch(verdict: Verdict<RebindPlanData>): verdict is Verdict<EbsPlanData> & { kind: 'proceed' } {
+  if (verdict.kind !== 'proceed') return false;
+  const { source } = verdict.work;
+  return source.kind === 'ebs-snapshot' && source.fresh === undefined && source.undelete === undefined;
+}
+
+/** The plan of the requested PVC, joined with those of the others in its batch. */
+export function decideBatch(request: RebindRequest, facts: RebindFacts, now: number): Verdict<RebindPlanData> {
+  const own = decide(request, facts, now);
+  const others = (facts.companions ?? []).map((one) => decide(toBatchRequest(request, one.claim), one.facts, now));
+  if (others.length === 0 || own.kind !== 'proceed') return own;
+  const joined = others.filter(canJoinBatch);
+  const drafts = [own, ...joined].map(({ draft }) => draft);
+  const companions = joined.map(({ work }) => work);
+  const distinct = (lines: readonly string[]): string[] => [...new Set(lines)];
+  const losses = drafts
+    .map(({ recoveryPoint }) => recoveryPoint)
+    .sort((one, other) => (other.seconds ?? Infinity) - (one.seconds ?? Infinity));
+  return {
+    ...own,
+    work: { ...own.work, companions },
+    draft: {
+      ...own.draft,
+      summary: `${own.draft.summary}, together with PVC ${formatList(companions.map(({ claim }) => claim))} of the same pod`,
+      recoveryPoint: losses[0] ?? own.draft.recoveryPoint,
+      preconditions: [
+        ...own.draft.preconditions,
+        ...joined.flatMap(({ work, draft }) =>
+          draft.preconditions.flatMap((one) => (one.met ? [] : { ...one, name: `PVC ${work.claim}: ${one.name}` })),
+        ),
+      ],
+      warnings: distinct([...joined.map(({ draft }) => draft.summary), ...drafts.flatMap(({ warnings }) => warnings)]),
+      approvalBecause: distinct(drafts.flatMap(({ approvalBecause }) => approvalBecause ?? [])).join('; '),
+    },
+  };
+}
+
+/** Every workload that uses a PVC of the batch, once. */
+export function listBatchWorkloads(work: RebindPlanData): readonly HeldWorkloadPlan[] {
+  const all = [work, ...(work.companions ?? [])].flatMap(({ workloads }) => workloads);
+  // A workload that must stop for one PVC is not restarted pod by pod for another.
+  const pick = (uid: string) =>
+    all.find((one) => one.workload.uid === uid && one.pod === undefined) ?? all.find((one) => one.workload.uid === uid);
+  return [...new Set(all.map(({ workload }) => workload.uid))].flatMap((uid) => pick(uid) ?? []);
+}
+
+/** Each PVC's plan with its own state. */
+export function listParts(
+  work: RebindPlanData,
+  memory: RebindStepState,
+): readonly { readonly work: RebindPlanData; readonly memory: RebindStepState }[] {
+  const others = (work.companions ?? []).map((one, index) => ({
+    work: one,
+    memory: memory.companions?.[index] ?? memory,
+  }));
+  return [{ work, memory }, ...others];
+}
