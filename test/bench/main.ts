@@ -25,7 +25,8 @@ const usage = `npm run bench -- rto | soak | volume-rebind | etcd-restore | name
 
 rto:
   --cases C,...      ${Object.keys(rtoCases).join(', ')} (default all); each has its own sandbox
-  --tools T,...      rekindle, runbook (default both)
+  --tools T,...      rekindle, script, runbook (default all)
+  --runs N           reports the median of N runs, except for the runbook (default 3)
 
 soak:
   --minutes N        duration (default 60)
@@ -76,7 +77,8 @@ const { values, positionals } = readOptions(
     allowNegative: true,
     options: {
       cases: { type: 'string', default: Object.keys(rtoCases).join() },
-      tools: { type: 'string', default: 'rekindle,runbook' },
+      tools: { type: 'string', default: 'rekindle,script,runbook' },
+      runs: { type: 'string', default: '3' },
       minutes: { type: 'string', default: '60' },
       rounds: { type: 'string' },
       'at-once': { type: 'string', default: '100' },
@@ -149,7 +151,7 @@ const whatItNeeds: Readonly<Record<string, UpOptions>> = {
 async function main(): Promise<number> {
   const [slug = ''] = positionals;
   if (slug === 'rto') {
-    publish(slug, await benchRto(values.cases.split(','), values.tools.split(',')));
+    publish(slug, await benchRto(values.cases.split(','), values.tools.split(','), Number(values.runs)));
     return 0;
   }
   if (slug === 'readiness') {

@@ -1,4 +1,5 @@
-/** `npm run bench -- rto`: the time from approval until the applications are available, against the floor and the runbook. */
+/** `npm run bench -- rto`: the time from approval until the applications are available, against the floor, a parallel script and the runbook. */
+
 import type { V1Pod } from '@kubernetes/client-node';
 import { approveUpdate } from '../../../contracts/recovery/messages.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
@@ -21,6 +22,7 @@ import { renderHeading, renderTable } from '../sections.ts';
 import { renderProfile, timeProfile } from '../time-profile.ts';
 import { isApplicationPod, type Outage, type RtoCase, rtoCases, type Stage } from './cases.ts';
 import { computeFloor, delayTemporal, waits } from './conditions.ts';
+import { planParallelScript } from './parallel-script.ts';
 import { followRunbook } from './runbook.ts';
 
 /** Longer than Kubernetes' own timeouts, which the runbook may have to wait for. */
@@ -31,26 +33,47 @@ interface Measured {
   readonly floor: number;
   readonly available: number;
   readonly verification: number;
+  readonly planning: number;
 }
 
-export async function benchRto(names: readonly string[], tools: readonly string[]): Promise<string> {
+export async function benchRto(names: readonly string[], tools: readonly string[], runs: number): Promise<string> {
   const cases = names.map((name) => {
     const found = rtoCases[name];
     if (found === undefined) throw new Error(`--cases: got ${name}, expected ${Object.keys(rtoCases).join(', ')}`);
     return found;
   });
-  if (tools.some((tool) => tool !== 'rekindle' && tool !== 'runbook'))
-    throw new Error('--tools: expected rekindle, runbook or both');
+  if (tools.some((tool) => !['rekindle', 'script', 'runbook'].includes(tool)))
+    throw new Error('--tools: expected any of rekindle, script and runbook');
+  if (!Number.isInteger(runs) || runs < 1) throw new Error('--runs: expected a whole number of at least 1');
   const measured = new Map<RtoCase, Measured>();
   const baselines = new Map<RtoCase, number>();
-  for (const one of tools.includes('rekindle') ? cases : []) measured.set(one, await inSandbox(one, measureRekindle));
+  const scripts = new Map<RtoCase, number>();
+  const getMedian = async <T>(measure: () => Promise<T>, getSeconds: (one: T) => number): Promise<T> => {
+    const all: T[] = [];
+    while (all.length < runs) all.push(await measure());
+    return all.sort((one, other) => getSeconds(one) - getSeconds(other))[Math.floor(runs / 2)];
+  };
+  for (const one of cases) {
+    if (tools.includes('rekindle'))
+      measured.set(
+        one,
+        await getMedian(
+          () => inSandbox(one, measureRekindle),
+          ({ available }) => available,
+        ),
+      );
+    if (tools.includes('script') && one.hasScript)
+      scripts.set(one, await getMedian(() => inSandbox(one, measureScript), Number));
+    const [own, script] = [measured.get(one), scripts.get(one)];
+    if (own && script) console.log(`${one.title}: ratio to parallel script ${(own.available / script).toFixed(2)}`);
+  }
   const heading = renderHeading('rto');
   // The scripts mostly wait, so two sandboxes can share the machine.
   await forEachLimited(tools.includes('runbook') ? cases : [], 2, async (one) => {
     baselines.set(one, await inSandbox(one, measureRunbook));
   });
   const rows = cases.map((one) => {
-    const [own, baseline] = [measured.get(one), baselines.get(one)];
+    const [own, script, baseline] = [measured.get(one), scripts.get(one), baselines.get(one)];
     return [
       ...[
         one.title,
@@ -59,13 +82,25 @@ export async function benchRto(names: readonly string[], tools: readonly string[
         own && `**${(own.available / own.floor).toFixed(2)}**`,
       ],
       ...[
-        `${one.goal}`,
+        script?.toFixed(1),
+        own && script && `**${(own.available / script).toFixed(2)}**`,
+        own?.planning.toFixed(1),
         own?.verification.toFixed(1),
         baseline && `${baseline.toFixed(0)}${one.sample < one.size ? '\\*' : ''}`,
       ],
     ].map((cell) => cell || '');
   });
-  const header = ['Case', 'Floor, s', 'Available after, s', 'Ratio', 'Goal', 'Result after a further, s', 'Runbook, s'];
+  const header = [
+    'Case',
+    'Floor, s',
+    'Available after, s',
+    'Ratio to floor',
+    'Parallel script, s',
+    'Ratio to script',
+    'Planning, s',
+    'Result after a further, s',
+    'Runbook, s',
+  ];
   return [...heading, ...renderTable([header, ...rows])].join('\n');
 }
 
@@ -125,7 +160,7 @@ async function measureRekindle(one: RtoCase, bench: Bench): Promise<Measured> {
   const floor = computeFloor({ volumes: outage.lostVolumes.length, launchSeconds });
   const [available, verification] = [(availableAt - approvedAt) / 1000, (endedAt - availableAt) / 1000];
   console.log(
-    `${one.title}: ratio to floor ${(available / floor).toFixed(2)} (available after ${available.toFixed(1)} s, floor ${floor.toFixed(1)} s, goal ${one.goal}); ` +
+    `${one.title}: ratio to floor ${(available / floor).toFixed(2)} (available after ${available.toFixed(1)} s, floor ${floor.toFixed(1)} s); ` +
       `verification and clean-up ${verification.toFixed(1)} s; planning ${((approvedAt - startedAt) / 1000).toFixed(1)} s`,
   );
   await printProfiles(bench, approvedAt, availableAt);
@@ -140,7 +175,7 @@ async function measureRekindle(one: RtoCase, bench: Bench): Promise<Measured> {
   console.log(
     `  AWS calls: ${calls.length}; throttled: ${[...throttled].map(([action, { length }]) => `${action} ${length}`).join(', ') || 'none'}`,
   );
-  return { floor, available, verification };
+  return { floor, available, verification, planning: (approvedAt - startedAt) / 1000 };
 }
 
 /** Where the time went in the last run of each workflow type. */
@@ -160,6 +195,16 @@ async function printProfiles({ temporal: { client } }: Bench, from: number, to: 
       `  ${workflowId} from ${(Math.max(0, startTime.getTime() - from) / 1000).toFixed(1)} s: ${renderProfile(profile, 10, 1)}`,
     );
   }
+}
+
+async function measureScript(one: RtoCase, bench: Bench): Promise<number> {
+  const outage = await one.strike(bench, one.size);
+  const run = await planParallelScript(bench, outage);
+  const began = Date.now();
+  const [availableAt] = await Promise.all([waitUntilAvailable(bench, outage), run()]);
+  await requireData(bench, outage);
+  console.log(`${one.title}: parallel script ${((availableAt - began) / 1000).toFixed(1)} s`);
+  return (availableAt - began) / 1000;
 }
 
 /** Of a sample, only the commands are extrapolated. That leaves out the wait for the last node, so it is a lower bound. */

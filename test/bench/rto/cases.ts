@@ -39,7 +39,8 @@ export interface Outage {
 
 export interface RtoCase {
   readonly title: string;
-  readonly goal: number;
+  /** Only volumes are lost, so the parallel script can recover it. */
+  readonly hasScript?: true;
   /** Three control-plane hosts, which lose their etcd data. */
   readonly losesEtcd?: true;
   /** The number of lost volumes or nodes, and the number that the runbook's time is extrapolated from. */
@@ -129,16 +130,15 @@ async function loseEverything(stage: Stage, size: number): Promise<Outage> {
 }
 
 export const rtoCases: Readonly<Record<string, RtoCase>> = {
-  volume: { title: 'One lost volume', goal: 1.1, size: 1, sample: 1, strike: loseVolumes },
+  volume: { title: 'One lost volume', hasScript: true, size: 1, sample: 1, strike: loseVolumes },
   'replaced-node': {
-    ...{ title: 'The same, after its node died and was replaced', goal: 1.1, size: 1, sample: 1 },
+    ...{ title: 'The same, after its node died and was replaced', hasScript: true, size: 1, sample: 1 },
     strike: (stage, size) => loseVolumes(stage, size, (world) => terminateNodeOf(stage.access, world)),
   },
-  volumes: { title: '100 lost volumes', goal: 1.5, size: 100, sample: 2, strike: loseVolumes },
-  nodes: { title: 'A third of 100 nodes', goal: 1.2, size: 34, sample: 2, strike: loseNodes },
+  volumes: { title: '100 lost volumes', hasScript: true, size: 100, sample: 2, strike: loseVolumes },
+  nodes: { title: 'A third of 100 nodes', size: 34, sample: 2, strike: loseNodes },
   cluster: {
     title: 'Control plane, a zone and 2 volumes',
-    goal: 1.25,
     losesEtcd: true,
     size: 2,
     sample: 2,
