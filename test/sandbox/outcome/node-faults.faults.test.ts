@@ -97,7 +97,10 @@ it.each([
     const [pod] = await waitForPods(port, namespace, generated.workloads[0].name);
     const undo = await faults[fault](await port.read(kinds.node, { name: pod.spec.nodeName }));
 
-    const result = await recoverApproving(ground, { scenario, input: { cluster: 'prod' } });
+    const result = await recoverApproving(ground, {
+      scenario,
+      input: { cluster: 'prod', ...(scenario === 'cluster-recovery' && { layers: ['nodes', 'data'] }) },
+    });
     const isGood = result.status === 'recovered' || result.status === 'nothing-to-do';
     expect(isGood, JSON.stringify(result)).toBe((await findDefects()).length === 0);
     expect(isGood ? [] : await followAdvice(ground, result), JSON.stringify(result)).toEqual(advised);

@@ -26,7 +26,7 @@ export function decide(
 ): Verdict<ClusterPlanData> {
   const ground = facts.layers.find((one): one is AssessedLayer => one.layer === 'control-plane' && one.kind === 'seen');
   const groundless = ground?.parts.find(isRefused);
-  if (groundless !== undefined) return refuseWithoutControlPlane(groundless, facts);
+  if (groundless !== undefined) return refuseWithoutControlPlane(groundless, facts, input);
   const layers = facts.layers
     .map(planLayer)
     .filter(({ parts, left }) => parts === null || parts.length + left.length > 0);
@@ -76,7 +76,11 @@ export function decide(
 }
 
 /** If the control plane cannot be recovered, no other layer can be assessed or recovered. */
-function refuseWithoutControlPlane({ foreseen }: Refused, { layers }: ClusterFacts): Verdict<ClusterPlanData> {
+function refuseWithoutControlPlane(
+  { foreseen }: Refused,
+  { layers }: ClusterFacts,
+  { cluster, namespaces, asOf }: ClusterRecoveryInput,
+): Verdict<ClusterPlanData> {
   const others = layers.flatMap(({ layer }) => (layer === 'control-plane' ? [] : [layer]));
   return {
     kind: 'refuse',
@@ -86,6 +90,14 @@ function refuseWithoutControlPlane({ foreseen }: Refused, { layers }: ClusterFac
       others.length === 0
         ? foreseen.next
         : `${foreseen.next} If the API server still responds, skip the control plane with \`layers\`: ${JSON.stringify(others)}.`,
+    ...(others.length > 0 && {
+      nextActions: [
+        {
+          scenario: 'cluster-recovery',
+          input: { cluster, layers: others, ...(namespaces && { namespaces }), ...(asOf && { asOf }) },
+        },
+      ],
+    }),
   };
 }
 
