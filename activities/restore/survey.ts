@@ -2,6 +2,7 @@ import { maxBackupErrors } from '../../contracts/backup-scope.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createYielder } from '../../lib/concurrency.ts';
 import { parseSelector } from '../kubernetes/api/label-selector.ts';
+import { maxFailingObjects } from '../kubernetes/health/contract.ts';
 import { parseResults } from '../velero/api/results.ts';
 import { backupSummary } from '../velero/api/translate.ts';
 import { parseNativeSnapshots, parseVolumeInfos, parseVolumeRecords } from '../velero/api/volume-infos.ts';
@@ -21,7 +22,7 @@ import { findClaimProblems } from './plan/claim-findings.ts';
 import { checkNodePorts } from './plan/created-object.ts';
 import { findMissingCrds } from './plan/definitions.ts';
 import { listExpectations } from './plan/expectations.ts';
-import { findSavedFailures } from './plan/failing-before.ts';
+import { findFailingNeighbours, findSavedFailures } from './plan/failing-before.ts';
 import { surveyGitOps } from './plan/gitops.ts';
 import { findDependents, findSideEffects, isHeldBack, isHeldBackInCopy, summarizeHeldBack } from './plan/held-back.ts';
 import { changingActions, findEmptyNamespaces, readNamespaceStates } from './plan/namespaces.ts';
@@ -165,7 +166,18 @@ export async function planSaved(
   const index = new OwnerIndex(saved, objects);
   const expectations = await listExpectations(saved, index);
   const savedAt = Date.parse(backupSummary(backup).startedAt ?? '');
-  const { failingBefore, failingTargets } = await findSavedFailures(saved, index, savedAt, changed.length === 0);
+  const { failingBefore: inBackup, failingTargets } = await findSavedFailures(
+    saved,
+    index,
+    savedAt,
+    changed.length === 0,
+  );
+  // If nothing changes, a neighbour's failure may be the reason for this run.
+  const active = changed.length === 0 ? [] : states.flatMap(({ name, state }) => (state === 'active' ? name : []));
+  const failingBefore = [...inBackup, ...(await findFailingNeighbours(cluster, objects, active, pace))].slice(
+    0,
+    maxFailingObjects,
+  );
   const configReaders = await findConfigReaders(cluster, objects, signal);
   const missingPods =
     changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations, failingBefore) : undefined;

@@ -40,10 +40,11 @@ export const isReady = ({ metadata, status }) =>
 export const isCrashLooping = ({ status }) =>
   status?.containerStatuses?.[0]?.state?.waiting?.reason === 'CrashLoopBackOff';
 
-/** Adds a crash-looping application, an evicted pod, a failed Job, and a volume that is not a database. */
+/** Adds a crash-looping application, an evicted pod, a failed Job, an unused PVC, and a volume that is not a database. */
 export async function addUntidyWorkloads(port: KubernetesPort, namespace: string): Promise<void> {
   await port.create(kinds.deployment, buildCrashLoop(namespace));
   await port.create(kinds.claim, buildPvc(namespace, 'uploads'));
+  await port.create(kinds.claim, buildPvc(namespace, 'spare'));
   const volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'uploads' } }];
   await port.create(kinds.deployment, buildDeployment(namespace, 'files', { spec: { volumes } }));
   await port.create(kinds.deployment, buildDeployment(namespace, 'cache'));
@@ -69,11 +70,11 @@ export async function addUntidyWorkloads(port: KubernetesPort, namespace: string
   ]);
 }
 
-function buildPvc(namespace: string, name: string, spec = {}) {
+function buildPvc(namespace: string, name: string) {
   const resources = { requests: { storage: '1Gi' } };
   return {
     metadata: { namespace, name },
-    spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3', resources, ...spec },
+    spec: { accessModes: ['ReadWriteOnce'], storageClassName: 'gp3', resources },
   };
 }
 

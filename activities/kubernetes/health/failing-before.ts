@@ -1,10 +1,11 @@
 /** Evidence that a workload was broken before the loss, so that a recovery is not measured against it. Pure. */
+
 import { marks } from '../../../contracts/marks.ts';
-import { describeRef } from '../api/kinds.ts';
+import { describeRef, kinds } from '../api/kinds.ts';
 import { describePodState, type KubernetesObject, type Pod, type Workload } from '../api/objects.ts';
 import type { FailingObject } from './contract.ts';
-import { diagnoseContainers, listContainerStatuses, parseTime } from './pods.ts';
-import type { LiveWorkload } from './workloads.ts';
+import { diagnoseContainers, isPodHealthy, listContainerStatuses, parseTime } from './pods.ts';
+import { countReplicas, type LiveWorkload } from './workloads.ts';
 
 /** Longer than a node takes to launch, or an application to start. */
 const settledMs = 600_000;
@@ -109,4 +110,17 @@ export function excuseFailure(before: readonly FailingObject[], target: string, 
 /** An operator has marked the object, or its namespace, as a known failure. */
 export function isOptedOut({ metadata }: KubernetesObject): boolean {
   return metadata.annotations?.[marks.outcomeCheck] === 'ignore';
+}
+
+/** A rollout whose new pods fail while all desired replicas keep working. The recovery need not complete it. */
+export function findStuckRollout(workload: LiveWorkload, now: number): FailingObject | null {
+  const { kind, object, pods } = workload;
+  const healthy = pods.filter((pod) => isPodHealthy(pod, now)).length;
+  const { desired } = countReplicas(workload, healthy);
+  const [cause] = pods.flatMap((pod) => describeLastingFailure(pod, now) ?? []);
+  if (cause === undefined || kind !== kinds.deployment || desired === 0) return null;
+  // By default a rollout takes a quarter of the replicas down.
+  return healthy >= Math.ceil(desired * 0.75)
+    ? { target: describeRef(kind, object.metadata), healthy, cause: `its rollout was stuck, and ${cause}` }
+    : null;
 }

@@ -8,7 +8,7 @@ import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, isReady, readyCondition } from '../api/node-objects.ts';
 import type { KubernetesClusters } from '../api/port.ts';
 import { maxFailingObjects, progressTimeouts } from '../health/contract.ts';
-import { findEarlierFailure } from '../health/failing-before.ts';
+import { findEarlierFailure, findStuckRollout } from '../health/failing-before.ts';
 import { type LiveState, listScalableKinds, readLiveState } from '../health/live-state.ts';
 import { parseTime } from '../health/pods.ts';
 import { groupWorkloads } from '../health/workloads.ts';
@@ -83,7 +83,8 @@ export function createOutcomeActivities({
       const context = { now: pace.now(), lostAt, isNodeUp: (name: string) => ready.has(name) };
       const failing = groupWorkloads(state).flatMap((workload) => {
         const isCritical = criticalNamespaces.includes(workload.object.metadata.namespace ?? '');
-        return findEarlierFailure(workload, isCritical ? 'old' : age, context) ?? [];
+        const earlier = findEarlierFailure(workload, isCritical ? 'old' : age, context);
+        return earlier ?? (age === 'old' ? null : findStuckRollout(workload, context.now)) ?? [];
       });
       return failing.slice(0, maxFailingObjects);
     },

@@ -19,7 +19,7 @@ import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
 import type { AppliedObject, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { isSharedWithOriginal, mergePatchOf } from '../plan/against-live.ts';
-import { findLostFields } from '../plan/created-object.ts';
+import { findLostFields, withLiveReplicas } from '../plan/created-object.ts';
 import { noModifiers } from '../transform/modifiers.ts';
 import type { CreatableObject } from '../transform/prepare-object.ts';
 import { completeCreated, completeFound, managerOf } from './complete-object.ts';
@@ -131,7 +131,7 @@ async function handleExisting(
   sources: ApplySources,
 ): Promise<ApplyResult> {
   const { resource, namespace, name, action } = planned;
-  const { object } = ready;
+  const object = planned.keepsReplicas ? withLiveReplicas(ready.object, found) : ready.object;
   if (getRecoveryId(found) === sources.recoveryId) return completeFound(resource, kind, ready, found, sources);
   if (resource === 'serviceaccounts' && action === 'create') return mergeAccount(kind, object, found, sources);
   const context = { mapping: {}, modifiers: noModifiers, autoscaled: () => false };

@@ -82,6 +82,8 @@ export interface PlannedObject {
   readonly heldBack?: true;
   /** With `keep`: an object outside a namespace copy that the original still uses. */
   readonly shared?: true;
+  /** An autoscaler sets the replicas of the existing workload, so they are neither compared nor reverted. */
+  readonly keepsReplicas?: true;
   /** The saved API version that is used, if the cluster no longer serves the backup's preferred one. */
   readonly apiVersion?: string;
 }
@@ -474,7 +476,8 @@ export interface VerificationResult {
 
 /** Each list has at most 20 entries, followed by the number of the rest. */
 export interface Readiness {
-  readonly claims: { readonly bound: number; readonly missing: readonly string[] };
+  /** `bound` includes the `unused` ones, which are Pending and need no volume. */
+  readonly claims: { readonly bound: number; readonly missing: readonly string[]; readonly unused?: number };
   readonly workloads: {
     readonly ready: number;
     readonly missing: readonly string[];

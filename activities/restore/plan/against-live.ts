@@ -14,7 +14,7 @@ import { applyItemActions } from '../transform/item-actions.ts';
 import { type Modifiers, noModifiers } from '../transform/modifiers.ts';
 import { matchesModifier } from '../transform/prepare-object.ts';
 import { noVolumes } from '../transform/volumes.ts';
-import { findLostFields } from './created-object.ts';
+import { type CreatedContext, findLostFields, withLiveReplicas } from './created-object.ts';
 
 /** A saved object with its target namespace and name. */
 export interface TargetObject extends Omit<PlannedObject, 'action'> {
@@ -26,16 +26,33 @@ export interface ComparisonContext {
   readonly live: LiveKinds;
   readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping'>;
   readonly modifiers: Modifiers;
+  readonly autoscaled?: CreatedContext['autoscaled'];
   readonly rehearse: ReturnType<typeof limitConcurrency>;
 }
 
-export type ActionDecision = Pick<PlannedObject, 'action' | 'why' | 'differs' | 'heldBack' | 'shared' | 'apiVersion'>;
+export type ActionDecision = Pick<
+  PlannedObject,
+  'action' | 'why' | 'differs' | 'heldBack' | 'shared' | 'apiVersion' | 'keepsReplicas'
+>;
 
 /** Deleting one of these also deletes the objects that it contains or defines. */
 const neverRecreated: ReadonlySet<string> = new Set(['namespaces', 'customresourcedefinitions.apiextensions.k8s.io']);
 
 /** Chooses the action by comparing the saved object with the live one. Only intended changes are dry-run. */
 export async function planAgainstLive(
+  wanted: TargetObject,
+  found: KubernetesObject | null,
+  context: ComparisonContext,
+): Promise<ActionDecision> {
+  const { saved } = wanted;
+  if (found === null || !context.autoscaled?.(saved) || matchesModifier(saved, context))
+    return compareWithLive(wanted, found, context);
+  const { resource, namespace, name } = saved;
+  const scaled = { resource, namespace, name, object: withLiveReplicas(saved.object, found) };
+  return { ...(await compareWithLive({ ...wanted, saved: scaled }, found, context)), keepsReplicas: true };
+}
+
+async function compareWithLive(
   { saved, namespace: target, name: called }: TargetObject,
   found: KubernetesObject | null,
   { cluster, live, options, modifiers, rehearse }: ComparisonContext,

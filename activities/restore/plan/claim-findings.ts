@@ -2,7 +2,7 @@ import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { getPvState } from '../../../contracts/finalizers.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
+import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
@@ -52,7 +52,8 @@ export async function findClaimProblems(
       continue;
     }
     const claim = `${namespace}/${name}`;
-    const spec = (claims.get(`${source}/${name}`)?.object.spec ?? {}) as {
+    const savedPvc = claims.get(`${source}/${name}`)?.object as PersistentVolumeClaim | undefined;
+    const spec = (savedPvc?.spec ?? {}) as {
       storageClassName?: string;
       volumeName?: string;
     };
@@ -60,13 +61,14 @@ export async function findClaimProblems(
     const method = promised?.source === 'snapshot' ? 'native-snapshot' : volumes.get(spec.volumeName ?? '');
     const data = dataOf(volume, method ?? 'none');
     const about = { claim, ...(source !== namespace && { from: `${source}/${name}` }) };
-    if (data === null)
+    const hadNoVolume = !spec.volumeName && savedPvc?.status?.phase === 'Pending';
+    if (data === null && !hadNoVolume)
       findings.push({
         ...about,
         code: 'no-data',
         detail: 'the backup has no data for its volume, so it is restored empty',
       });
-    else withData += 1;
+    if (data !== null) withData += 1;
     const { storageClassName = '' } = spec;
     if (storageClassName !== '' && !classes.has(storageClassName) && data !== 'native-snapshot') {
       findings.push({

@@ -5,7 +5,7 @@
  */
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { isObject } from '../../../lib/objects.ts';
+import { fieldsOf, isObject } from '../../../lib/objects.ts';
 import { byPresence, comparable, lostPaths } from '../../kubernetes/api/compare-objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { NodePortFindings, PlannedObject } from '../core/contract.ts';
@@ -170,4 +170,10 @@ export async function checkNodePorts(
   const kind = live.kind('services');
   const there = returning.length === 0 || kind === null ? [] : await live.list(kind, {});
   return { services: returning.length, taken: takenNodePorts(returning, there).slice(0, maxTakenPorts) };
+}
+
+/** `wanted` with the replicas of `live`. An autoscaler is inactive at zero replicas, so those are not kept. */
+export function withLiveReplicas(wanted: KubernetesObject, live: KubernetesObject): KubernetesObject {
+  const { replicas } = fieldsOf(live.spec);
+  return replicas ? { ...wanted, spec: { ...fieldsOf(wanted.spec), replicas } } : wanted;
 }

@@ -1,7 +1,7 @@
 /** What the backup shows as already broken. The restore need not make it work any better. */
 
 import { createYielder } from '../../../lib/concurrency.ts';
-import { kinds } from '../../kubernetes/api/kinds.ts';
+import { describeRef, kinds } from '../../kubernetes/api/kinds.ts';
 import {
   hasPodFinished,
   listPvcNames,
@@ -9,13 +9,18 @@ import {
   type Pod,
   type Workload,
 } from '../../kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { type FailingObject, maxFailingObjects } from '../../kubernetes/health/contract.ts';
 import {
   describeFailedRollout,
   describeLastingFailure,
   findEarlierFailure,
+  findStuckRollout,
 } from '../../kubernetes/health/failing-before.ts';
+import { readLiveState } from '../../kubernetes/health/live-state.ts';
 import { isAwaitingConsumer } from '../../kubernetes/health/pods.ts';
+import { groupWorkloads, workloadKinds } from '../../kubernetes/health/workloads.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { PlannedObject } from '../core/contract.ts';
 import { nameOf, type SavedObject } from '../core/saved-objects.ts';
 import type { OwnerIndex } from './owner-index.ts';
@@ -108,4 +113,29 @@ export async function findSavedFailures(
     failingBefore: [...list(false), ...pendingPvcs].slice(0, maxFailingObjects),
     failingTargets: list(true).slice(0, maxFailingObjects),
   };
+}
+
+/**
+ * The live workloads that the restore does not change, and whose failure is not the loss: a release since the backup is stuck while
+ * the previous one serves, or a workload that the backup lacks has never worked.
+ */
+export async function findFailingNeighbours(
+  port: KubernetesPort,
+  planned: readonly PlannedObject[],
+  namespaces: readonly string[],
+  pace: ActivityRuntime,
+): Promise<readonly FailingObject[]> {
+  if (namespaces.length === 0) return [];
+  const actions = new Map(
+    planned.flatMap((one) => (Object.hasOwn(workloadKinds, one.resource) ? [[nameOf(one), one.action] as const] : [])),
+  );
+  const state = await readLiveState(port, { namespaces, infrastructureOnly: true }, [], pace.signal());
+  const now = pace.now();
+  return groupWorkloads(state).flatMap((workload) => {
+    const action = actions.get(describeRef(workload.kind, workload.object.metadata));
+    if (action === 'keep') return findStuckRollout(workload, now) ?? [];
+    // A pod may be the successor of a saved one.
+    if (action !== undefined || workload.kind === kinds.pod) return [];
+    return findEarlierFailure(workload, 'never-worked', { now, isNodeUp: () => true }) ?? [];
+  });
 }

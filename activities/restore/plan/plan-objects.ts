@@ -1,6 +1,5 @@
 import pLimit from 'p-limit';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-
 import { createYielder, limitConcurrency } from '../../../lib/concurrency.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
@@ -25,6 +24,7 @@ import {
   planAgainstLive,
   type TargetObject,
 } from './against-live.ts';
+import { indexAutoscaled } from './created-object.ts';
 
 import { isRecreatedForService } from './service-endpoints.ts';
 
@@ -88,6 +88,7 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
   const excludedResources = excludedKinds(selected, why);
   const plan = {
     ...{ ...sources, why, excluded: new Set(excludedResources), outdated: new Set<string>() },
+    autoscaled: indexAutoscaled(sources.saved ?? selected),
     ...{ modifiers: readModifiers(sources.options.modifiers), rehearse: limitConcurrency(dryRunsAtOnce) },
   };
   const limited = pLimit(kindsAtOnce);

@@ -81,13 +81,17 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
     one.data?.source === 'retained' ? `${one.namespace}/${one.name}` : [],
   );
   return {
-    claims: { ...claims, missing: truncateList(claims.missing) },
+    claims: {
+      ...claims,
+      missing: truncateList(claims.missing),
+      ...(last.unbound.length > 0 && { unused: last.unbound.length }),
+    },
     workloads: { ...workloads, missing: truncateList(workloads.missing), idle: truncateList(workloads.idle) },
     ...(others.met + others.gaps.length > 0 && {
       others: { ready: others.met, missing: truncateList(others.gaps.map(({ detail }) => detail)) },
     }),
     ...(next !== '' && { next }),
-    filledClaims: filledClaims(listed, input.withoutData ?? []),
+    filledClaims: filledClaims(listed, [...(input.withoutData ?? []), ...last.unbound]),
     ...(retainedClaims.length > 0 && { retainedClaims }),
     ...(data !== undefined && { data }),
   };
@@ -115,6 +119,8 @@ export function truncateList(lines: readonly string[]): readonly string[] {
 
 interface ReadinessState extends Pick<Readiness, 'claims' | 'workloads'> {
   readonly others: { readonly met: number; readonly gaps: readonly Gap[] };
+  /** PVCs that need not be bound and are not, as `namespace/name`. */
+  readonly unbound: readonly string[];
   /** One for each workload that is missing. */
   readonly commands: readonly string[];
 }
@@ -152,16 +158,17 @@ async function checkReadiness(
   { planned, kept, expectations }: ReadinessTargets,
 ): Promise<ReadinessState> {
   const live = openLive(deps, cluster, failingBefore);
-  const { checkPvc, checkWorkload } = await readRestoredHealth(deps, cluster, [...planned, ...kept], live);
+  const { isBound, checkPvc, checkWorkload } = await readRestoredHealth(deps, cluster, [...planned, ...kept], live);
   const claims = { bound: 0, missing: [] as string[] };
   const workloads = { missing: [] as string[], idle: [] as string[] };
   const ready = new Set<string>();
-  const commands: string[] = [];
+  const [commands, unbound]: [string[], string[]] = [[], []];
   for (const object of planned) {
     if (object.resource === 'persistentvolumeclaims') {
       const missing = checkPvc(object);
       if (missing === null) claims.bound += 1;
       else claims.missing.push(missing);
+      if (missing === null && !isBound(object)) unbound.push(`${object.namespace}/${object.name}`);
     }
     const standing = await checkWorkload(object);
     if (standing === undefined) continue;
@@ -184,6 +191,7 @@ async function checkReadiness(
     workloads: { ready: readyCount, ...workloads, idleCount: workloads.idle.length },
     others: { met, gaps: [...gaps, ...keptGaps] },
     commands,
+    unbound,
   };
 }
 

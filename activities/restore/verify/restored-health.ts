@@ -18,6 +18,7 @@ import type { LiveObjects } from './check-expectations.ts';
 export type RunStatus = { readonly kind: 'ready' } | { readonly kind: 'missing' | 'idle'; readonly detail: string };
 
 export interface RestoredHealth {
+  isBound(object: PlannedObject): boolean;
   /** Why it is not bound; null if it is, or need not be. */
   checkPvc(object: PlannedObject): string | null;
   /** Undefined for a kind that runs no pods. */
@@ -55,6 +56,7 @@ export async function readRestoredHealth(
       ? 'it is annotated to be ignored'
       : excuseFailure(failingBefore, target, healthy);
   return {
+    isBound: ({ namespace, name }) => context.pvcs.get(`${namespace}/${name}`)?.status?.phase === 'Bound',
     checkPvc(object) {
       const pvc = context.pvcs.get(`${object.namespace}/${object.name}`);
       if (pvc === undefined) return `${nameOf(object)} is absent`;

@@ -1,5 +1,4 @@
 import pLimit from 'p-limit';
-
 import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { comparable, differences } from '../../kubernetes/api/compare-objects.ts';
@@ -8,7 +7,7 @@ import type { FailedObject, PlannedObject } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
 import { nameOf } from '../core/saved-objects.ts';
-import { type CreatedContext, explainNotCompared, findLostFields } from '../plan/created-object.ts';
+import { type CreatedContext, explainNotCompared, findLostFields, withLiveReplicas } from '../plan/created-object.ts';
 import { ownerPath } from '../plan/definitions.ts';
 import { matchesModifier } from '../transform/prepare-object.ts';
 import { finishedReason } from '../transform/skipped-objects.ts';
@@ -80,7 +79,7 @@ function verifyObject(
 }
 
 function findDifferences(
-  { action, resource }: PlannedObject,
+  { action, resource, keepsReplicas }: PlannedObject,
   found: SavedObject['object'],
   kept: SavedObject,
   created: CreatedContext,
@@ -88,7 +87,8 @@ function findDifferences(
   // Modified objects and existing namespaces may have additional fields.
   const isOwn = resource === 'namespaces' || matchesModifier(kept, created);
   if (action === 'create' || action === 'recreate' || isOwn) return findLostFields(kept, found, created);
-  return differences(comparable(resource, kept.object, created.mapping), comparable(resource, found));
+  const wanted = keepsReplicas ? withLiveReplicas(kept.object, found) : kept.object;
+  return differences(comparable(resource, wanted, created.mapping), comparable(resource, found));
 }
 
 /** Null if the object matches the plan. */

@@ -8,7 +8,13 @@ import { buildHookAnnotations, revertedSecret, withHooks } from '../../matrix/si
 import { followAdvice } from '../../worlds/follow-advice.ts';
 import { loseNamespace, removeWithVolumes } from '../../worlds/restores/claim-volumes.ts';
 import { takeBackup } from '../../worlds/restores/restore-world.ts';
-import { addUntidyWorkloads, buildDeployment, waitForPods } from '../../worlds/untidy.ts';
+import {
+  addUntidyWorkloads,
+  buildCrashLoop,
+  buildDeployment,
+  isCrashLooping,
+  waitForPods,
+} from '../../worlds/untidy.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { restoreGround } from './restore-ground.ts';
 
@@ -42,8 +48,9 @@ describe.concurrent('a restore', { timeout: 400_000 }, () => {
     expect(report.plan?.warnings.at(-1)).toContain(`${namespace}/exporter (a pod was in CrashLoopBackOff)`);
     expect(await readOrders(database(namespace))).toEqual(table);
 
-    const containers = [{ name: 'main', image: 'registry.example/app:2' }];
-    await port.patch(kinds.deployment, { namespace, name: 'cache' }, { spec: { template: { spec: { containers } } } });
+    // The new release never starts, and the previous one keeps serving.
+    await port.patch(kinds.deployment, { namespace, name: 'cache' }, buildCrashLoop(namespace, 'cache'));
+    await waitForPods(port, namespace, 'cache', isCrashLooping);
     await port.remove(kinds.deployment, { namespace, name: 'files' });
     const second = await ground.restore({ backup: namespace, namespaces: [namespace] });
     expect(second.result.status, JSON.stringify(second.result)).toBe('recovered');
@@ -57,6 +64,26 @@ describe.concurrent('a restore', { timeout: 400_000 }, () => {
   ])('%s', async (_title, situation, word, options) => {
     const { input, problems } = await situation.prepare({ sandbox, access: ground.access }, named(word));
     expect(await problems((await ground.restore({ ...input, ...options })).result)).toEqual([]);
+  });
+
+  it('reverts a release without the replicas that an autoscaler has set', async () => {
+    const { port } = ground;
+    const namespace = named('autoscaled');
+    const ref = { namespace, name: 'web' };
+    const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
+    await port.create(kinds.namespace, { metadata: { name: namespace } });
+    await port.create(kinds.deployment, buildDeployment(namespace, 'web'));
+    await port.create(kinds.autoscaler, { metadata: ref, spec: { scaleTargetRef, maxReplicas: 5 } });
+    await takeBackup(port, namespace, [namespace]);
+    await port.patch(
+      kinds.deployment,
+      ref,
+      buildDeployment(namespace, 'web', { replicas: 3, container: { image: 'app:2' } }),
+    );
+    const { result } = await ground.restore({ backup: namespace, namespaces: [namespace], existing: 'update' });
+    expect(result.status, JSON.stringify(result)).toBe('recovered');
+    const { spec } = buildDeployment(namespace, 'web', { replicas: 3 });
+    expect(await port.read(kinds.deployment, ref)).toMatchObject({ spec });
   });
 
   it('is partial if a hook fails, and keeps its command out of the report', async () => {

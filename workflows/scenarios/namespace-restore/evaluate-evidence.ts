@@ -31,8 +31,11 @@ export function evaluateObjects(judgement: VerificationResult | null, planned: n
   return restored + asSaved === 0 ? inconclusive(`${detail}: no object was checked`) : { outcome: 'proved', detail };
 }
 
-export function evaluateBound({ bound, missing }: Readiness['claims'], expected: number): CheckResult {
-  const detail = [`${bound} of ${expected} bound`, ...missing].join('; ');
+export function evaluateBound({ bound, missing, unused = 0 }: Readiness['claims'], expected: number): CheckResult {
+  const detail = [
+    `${bound - unused} of ${expected} bound${unused === 0 ? '' : `, ${unused} without need of a volume`}`,
+    ...missing,
+  ].join('; ');
   if (missing.length > 0) return { outcome: 'disproved', detail };
   return bound > 0 && bound >= expected ? { outcome: 'proved', detail } : inconclusive(detail);
 }
