@@ -1,4 +1,5 @@
 /** `npm run conformance:restores`: restores by Velero and by us, object by object, also of manifests that others have published. */
+import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KubernetesObject } from '../../activities/kubernetes/api/port.ts';
@@ -39,7 +40,10 @@ try {
 } finally {
   await conformance.close();
 }
-process.exit(differences === 0 ? 0 : 1);
+// Hooks and restarts need a worker and running pods, which the Velero tests' sandbox has.
+const behaviour = ['vitest', 'run', '--project', 'velero', 'test/sandbox/namespace-restore/behaviour'];
+const { status } = spawnSync('npx', behaviour, { stdio: 'inherit' });
+process.exit(differences === 0 && status === 0 ? 0 : 1);
 
 /** Definitions first, then the namespaces that the manifests name, whether they have them or not. */
 function published(folder: string | undefined): KubernetesObject[] {

@@ -63,16 +63,22 @@ export function findEarlierFailure(
   }: { readonly now: number; readonly lostAt?: number | undefined; isNodeUp(name: string): boolean },
 ): FailingObject | null {
   const createdAt = parseTime(object.metadata.creationTimestamp) ?? 0;
+  const isBeforeLoss = (since: number | null): boolean => {
+    if (since === null) return false;
+    const isUnchanged = (object.metadata.generation ?? 1) === 1;
+    return now - since > longBeforeMs || (age !== 'old' && isUnchanged && since - createdAt <= firstPodMs);
+  };
+  // A Deployment's condition outlives its pods, which any node rotation replaces.
+  const available = object.status?.conditions?.find(({ type }) => type === 'Available');
+  const wasUnavailable = available?.status === 'False' && isBeforeLoss(parseTime(available.lastTransitionTime));
   const isEarlier = (pod: Pod): boolean => {
     const { nodeName } = pod.spec;
     // The status of a pod on a dead node is the last one before that node failed.
     if (nodeName !== undefined && !isNodeUp(nodeName)) return true;
     if (pod.metadata.deletionTimestamp !== undefined) return false;
+    if (wasUnavailable) return true;
     if (nodeName !== undefined && age === 'any') return (parseTime(pod.metadata.creationTimestamp) ?? now) <= lostAt;
-    const since = findFailingSince(pod, now);
-    if (since === null) return false;
-    const isUnchanged = (object.metadata.generation ?? 1) === 1 && nodeName !== undefined;
-    return now - since > longBeforeMs || (age === 'never-worked' && isUnchanged && since - createdAt <= firstPodMs);
+    return isBeforeLoss(findFailingSince(pod, now));
   };
   const causes = pods.filter(isEarlier).flatMap((pod) => {
     // A pod on a dead node stays Terminating, and that would hide its state.
@@ -82,7 +88,11 @@ export function findEarlierFailure(
   const [cause] = causes;
   const wanted = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined).length;
   if (cause === undefined) return null;
-  return { target: describeRef(kind, object.metadata), healthy: Math.max(0, wanted - causes.length), cause };
+  return {
+    target: describeRef(kind, object.metadata),
+    healthy: wasUnavailable ? pods.filter((pod) => isPodHealthy(pod, now)).length : Math.max(0, wanted - causes.length),
+    cause,
+  };
 }
 
 /** Null if its history does not say. */

@@ -1,20 +1,13 @@
-/** Restores on an ordinary cluster: what was already broken gives a note, and what the restore left undone gives `partial`. */
+/** Restores on an ordinary cluster: what was already broken gives a note, and advice works. */
 import { afterAll, describe, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
-import { buildHookAnnotations, revertedSecret, withHooks } from '../../matrix/situations/finished-restores.ts';
 import { followAdvice } from '../../worlds/follow-advice.ts';
 import { loseNamespace, removeWithVolumes } from '../../worlds/restores/claim-volumes.ts';
 import { takeBackup } from '../../worlds/restores/restore-world.ts';
-import {
-  addUntidyWorkloads,
-  buildCrashLoop,
-  buildDeployment,
-  isCrashLooping,
-  waitForPods,
-} from '../../worlds/untidy.ts';
+import { addUntidyWorkloads, buildCrashLoop, isCrashLooping, waitForPods } from '../../worlds/untidy.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { restoreGround } from './restore-ground.ts';
 
@@ -55,69 +48,6 @@ describe.concurrent('a restore', { timeout: 400_000 }, () => {
     const second = await ground.restore({ backup: namespace, namespaces: [namespace] });
     expect(second.result.status, JSON.stringify(second.result)).toBe('recovered');
     expect(second.result.notes).toContainEqual(expect.stringContaining(`Deployment ${namespace}/cache was kept`));
-  });
-
-  it.each([
-    ['runs a restore hook once', withHooks, 'hook', {}],
-    ['runs a restore hook once with Velero as the engine', withHooks, 'velero-hook', { engine: 'velero' }],
-    ['restarts the readers of a reverted Secret, and no other pod', revertedSecret, 'secret', {}],
-  ])('%s', async (_title, situation, word, options) => {
-    const { input, problems } = await situation.prepare({ sandbox, access: ground.access }, named(word));
-    expect(await problems((await ground.restore({ ...input, ...options })).result)).toEqual([]);
-  });
-
-  it('reverts a release without the replicas that an autoscaler has set', async () => {
-    const { port } = ground;
-    const namespace = named('autoscaled');
-    const ref = { namespace, name: 'web' };
-    const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
-    await port.create(kinds.namespace, { metadata: { name: namespace } });
-    await port.create(kinds.deployment, buildDeployment(namespace, 'web'));
-    await port.create(kinds.autoscaler, { metadata: ref, spec: { scaleTargetRef, maxReplicas: 5 } });
-    await takeBackup(port, namespace, [namespace]);
-    await port.patch(
-      kinds.deployment,
-      ref,
-      buildDeployment(namespace, 'web', { replicas: 3, container: { image: 'app:2' } }),
-    );
-    const { result } = await ground.restore({ backup: namespace, namespaces: [namespace], existing: 'update' });
-    expect(result.status, JSON.stringify(result)).toBe('recovered');
-    const { spec } = buildDeployment(namespace, 'web', { replicas: 3 });
-    expect(await port.read(kinds.deployment, ref)).toMatchObject({ spec });
-  });
-
-  it('is partial if a hook fails, and keeps its command out of the report', async () => {
-    const namespace = named('failed-hook');
-    await deployDatabase(ground.access, { namespace, snapshot: 'none' });
-    const annotations = buildHookAnnotations('echo hunter2; exit 7');
-    await ground.port.patch(kinds.pod, { namespace, name: 'db-0' }, { metadata: { annotations } });
-    await takeBackup(ground.port, namespace, [namespace]);
-    await loseNamespace(ground.port, namespace);
-    const { result, report } = await ground.restore({ backup: namespace, namespaces: [namespace] });
-    expect(result).toMatchObject({
-      status: 'partial',
-      problems: [{ message: expect.stringContaining('exited with code 7') }],
-    });
-    expect(JSON.stringify(report)).not.toContain('hunter2');
-  });
-
-  it('gives the pod of a Deployment its init container hook', async () => {
-    const { port } = ground;
-    const namespace = named('init-hook');
-    await port.create(kinds.namespace, { metadata: { name: namespace } });
-    const annotations = {
-      'init.hook.restore.velero.io/container-image': 'registry.example/loader:1',
-      'init.hook.restore.velero.io/container-name': 'load',
-    };
-    await port.create(kinds.deployment, buildDeployment(namespace, 'web', { annotations }));
-    await waitForPods(port, namespace, 'web');
-    await takeBackup(port, namespace, [namespace]);
-    await loseNamespace(port, namespace);
-    const { result } = await ground.restore({ backup: namespace, namespaces: [namespace] });
-    expect(result.status, JSON.stringify(result)).toBe('recovered');
-    expect(await port.list(kinds.pod, { namespace })).toMatchObject([
-      { metadata: { ownerReferences: [{ kind: 'ReplicaSet' }] }, spec: { initContainers: [{ name: 'load' }] } },
-    ]);
   });
 
   it('over a reinstalled, empty database is refused with advice that brings the rows back', async () => {

@@ -47,6 +47,7 @@ const database: LocatedCheck = {
 };
 
 interface Answers {
+  readonly settings?: object;
   readonly health?: VeleroHealth;
   readonly survey?: Partial<RestoreSurvey>;
   readonly located?: LocatedChecks;
@@ -70,8 +71,10 @@ async function restored(answers: Answers, workflowType = 'namespaceRestore'): Pr
     interceptors: { activity: [authenticityInterceptor(false)] },
     activities: withPlanners({
       checkOutcome,
-      admitRecovery: async (asked: { input: object }) =>
-        admitRecovery({ input: { rungs: ['any'], ...asked.input } as never }),
+      admitRecovery: async (asked: { input: object }) => {
+        const admitted = await admitRecovery({ input: { rungs: ['any'], ...asked.input } as never });
+        return { ...admitted, settings: { ...admitted.settings, ...answers.settings } };
+      },
       ...{ acquireScopes, releaseScopes, saveReport },
       readVeleroSettings: async () => ({ veleroNamespace: 'velero', criticalNamespaces: [] }),
       readBackupPolicy: async () => ({ name: 'default', veleroNamespace: 'velero', namespaces: null }),
@@ -112,12 +115,25 @@ it('a restore whose data was asked about is recovered', async () => {
   expect(await restored({})).toMatchObject({ status: 'recovered' });
 });
 
-it('data that nobody can be asked about is not proved: the run is partial, and says so', async () => {
-  const why = 'pod web-0, which mounts it, runs no database that is known here';
-  const result = await restored({ located: { checks: [], unchecked: [{ claim: 'production/data-db-0', why }] } });
-  expect(result).toMatchObject({
-    status: 'partial',
-    problems: [{ message: expect.stringContaining(why), next: expect.stringContaining('consistencyChecks') }],
+describe('a PVC to which no data check applies', () => {
+  const why = 'pod web-0 mounts it, but runs no supported database';
+  const located = { checks: [], unchecked: [{ claim: 'production/data-db-0', why }] };
+
+  it('gives a note', async () => {
+    expect(await restored({ located })).toMatchObject({
+      status: 'recovered',
+      notes: [expect.stringContaining('PVC production/data-db-0 were not checked')],
+    });
+  });
+
+  it.each([
+    ['the inventory requires a check', { located, settings: { requireDataChecks: ['production'] } }],
+    ['its database may be beyond the limit of checks', { located: { ...located, isTruncated: true } }],
+  ])('makes the result partial if %s', async (_title, answers) => {
+    expect(await restored(answers)).toMatchObject({
+      status: 'partial',
+      problems: [{ message: expect.stringContaining(why), next: expect.stringContaining('consistencyChecks') }],
+    });
   });
 });
 

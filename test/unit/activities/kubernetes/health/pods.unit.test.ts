@@ -87,6 +87,14 @@ describe('a crash loop is older than the loss', () => {
     ['but not if that is all that is wrong', failing(300), { age: 300 }, 'old', false],
     ['but not if the pod worked at first', failing(3_600, 300), { age: 3_600 }, 'never-worked', false],
     ['but not if an earlier pod may have worked', failing(300), { age: 3_600 }, 'never-worked', false],
+    [
+      'if its Deployment has never been available',
+      failing(300),
+      { age: 3_600, unavailableFor: 3_600 },
+      'never-worked',
+      true,
+    ],
+    ['but not if that was available once', failing(300), { age: 3_600, unavailableFor: 300 }, 'never-worked', false],
     ['but not after a release', failing(300), { age: 300, generation: 2 }, 'never-worked', false],
     [
       'if it has restarted for days, and was Ready in between',
@@ -97,8 +105,14 @@ describe('a crash loop is older than the loss', () => {
     ],
     ['but not if an old pod has only begun to crash', failing(3 * day, 20, 5), { age: 9 * day }, 'old', false],
     ['if it is the last status from a dead node', failing(3_600, 300), { age: day, isNodeUp: false }, 'old', true],
-  ])('%s', (_title, pod, { age, generation = 1, isNodeUp = true }, rule, expected) => {
-    const object = { metadata: { namespace: 'shop', name: 'web', generation, creationTimestamp: ago(age) } };
+  ])('%s', (_title, pod, { age, generation = 1, isNodeUp = true, unavailableFor }, rule, expected) => {
+    const conditions = unavailableFor
+      ? [{ type: 'Available', status: 'False', lastTransitionTime: ago(unavailableFor) }]
+      : [];
+    const object = {
+      metadata: { namespace: 'shop', name: 'web', generation, creationTimestamp: ago(age) },
+      status: { conditions },
+    };
     const found = findEarlierFailure({ kind: kinds.deployment, object, pods: [pod] }, rule, {
       now,
       isNodeUp: () => isNodeUp,

@@ -46,7 +46,11 @@ it('refuses a time before the oldest etcd snapshot, unless etcd needs no snapsho
 it('passes the time to a lost PVC and a lost namespace', async () => {
   const input = { cluster, backup: 'latest', tool: 'velero', namespaces: ['shop'] };
   for (const part of [pvc, { slug: 'namespace-restore', rank: 0, input }])
-    expect((await preview(part)).part.input).toEqual({ ...part.input, asOf });
+    expect((await preview(part)).part.input).toEqual({
+      ...part.input,
+      asOf,
+      ...(part === pvc && { withSiblings: false }),
+    });
 });
 
 it('never rolls back a candidate PVC that is healthy', async () => {

@@ -15,7 +15,7 @@ const examples: Partial<VolumeRebindInput> = {
 
 describe('an option', () => {
   it('has an example here', () => {
-    const others = [...Object.keys(checkpointedInputFields), 'namespace', 'pvc', 'force', 'asOf'];
+    const others = [...Object.keys(checkpointedInputFields), 'namespace', 'pvc', 'force', 'asOf', 'withSiblings'];
     expect(Object.keys(inputSchema.shape).filter((name) => !others.includes(name))).toEqual(Object.keys(examples));
   });
 
