@@ -235,6 +235,14 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
   const stuck = attached.flatMap(({ pvName, node }) => (down.includes(node) ? `PV ${pvName} on ${node}` : []));
   const hasLeftovers = held.length + leftovers.attached.length > 0;
   if (fenced.length === 0 && !cancelsShift && !hasLeftovers) {
+    if (stuck.length > 0) {
+      const next = 'Re-run with "end": true when these nodes are Ready, or replace them with node-replacement.';
+      return refuse(
+        'precondition-unmet',
+        `these volumes may still be attached to NotReady nodes: ${formatNames(stuck)}`,
+        next,
+      );
+    }
     const isKnown = survey.nodes.length > 0 || status.zones.some(({ name }) => name === zone);
     if (!isKnown) return refuseUnknownZone(input, facts);
     return {
@@ -260,7 +268,14 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
     ...(down.length > 0 && { approvalBecause: `the zone may still be impaired: ${formatNames(down)} not Ready` }),
   };
   const reason = `${zone} is evacuated, with ${plural(fenced.length, 'fenced node')}`;
-  const work = { kind: 'end', cluster, zone, cancelsShift, ...(hasLeftovers && { leftovers }) } as const;
+  const work = {
+    kind: 'end',
+    cluster,
+    zone,
+    cancelsShift,
+    ...(hasLeftovers && { leftovers }),
+    ...(stuck.length > 0 && { stuck }),
+  } as const;
   const ignored = 'the evacuation is ended';
   return warnOfIneffectiveOptions({ kind: 'proceed', reason, work, draft }, input, {
     ...{ selfReplicating: ignored, movePvcs: ignored, skipPvcs: ignored, addCapacity: ignored },

@@ -67,6 +67,8 @@ export interface EvacuationPlanData {
 }
 
 export interface EndPlanData {
+  /** PVs whose volumes cannot be detached, because their nodes are not Ready. */
+  readonly stuck?: readonly string[];
   readonly kind: 'end';
   readonly cluster: string;
   readonly zone: string;

@@ -163,7 +163,7 @@ function listDataChecks(
   });
 }
 
-function listEndChecks({ cluster, zone, cancelsShift }: EndPlanData): readonly Check[] {
+function listEndChecks({ cluster, zone, cancelsShift, stuck = [] }: EndPlanData): readonly Check[] {
   const next = 'Re-run with "end": true.';
   const nodes = createCheck('cleaned-up', `zone ${zone}`, objects, async () => {
     const { fencedNodes } = await checkZoneEvacuated({ cluster, zone, pvcs: [], owners: [], limitSeconds: 0 });
@@ -184,7 +184,14 @@ function listEndChecks({ cluster, zone, cancelsShift }: EndPlanData): readonly C
       next,
     );
   });
-  return cancelsShift ? [nodes, shift] : [nodes];
+  const attached = stuck.map((target) =>
+    createCheck('cleaned-up', target, objects, async () => ({
+      outcome: 'unknown',
+      detail: 'its volume may still be attached, because the node was not Ready',
+      next: 'Re-run with "end": true when the node is Ready.',
+    })),
+  );
+  return [nodes, ...(cancelsShift ? [shift] : []), ...attached];
 }
 
 export function getOutcomeScope(

@@ -89,6 +89,9 @@ it('ends an evacuation without waiting for a volume on a node that is still down
   );
   expect(work.leftovers).toBeUndefined();
   expect(draft.warnings).toContainEqual(expect.stringContaining('PV pv-1 on a'));
+  expect(work.stuck).toEqual(['PV pv-1 on a']);
+  const again = decide(admit({ end: true }), { ...facts, survey: { ...facts.survey, leftovers } }, now);
+  expect(again).toMatchObject({ kind: 'refuse', message: expect.stringContaining('PV pv-1 on a') });
 });
 
 it('reports no loss only for a stopped pod with a fresh snapshot, and names a PVC without a snapshot', () => {
