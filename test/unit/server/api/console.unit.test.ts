@@ -32,6 +32,29 @@ const asked: Progress = progressOf({
 });
 
 describe('the console', () => {
+  it('shows the notes of a result, and offers an operator a dry run of the recovery that it advises', async () => {
+    const input = { cluster: 'prod', zone: 'us-east-1c' };
+    const result = {
+      status: 'partial',
+      problems: [],
+      notes: ['<b>old</b>'],
+      nextActions: [{ scenario: 'zone-evacuation', input }],
+    };
+    const recoveries = {
+      progress: async () => progressOf({ workflowId: id, result }),
+      describe: async () => ({ status: 'completed' }),
+    };
+    const { open, send, logIn, csrf, done } = browser({ recoveries });
+    await logIn('viewer');
+    expect((await open(address)).body).not.toContain('name="advised"');
+    await logIn('operator');
+    const { body } = await open(address);
+    expect(body).toContain('&lt;b&gt;old');
+    const advised = /name="advised" value="([^"]+)"/.exec(body)?.[1] ?? '';
+    await send('/start/zone-evacuation', { csrf: await csrf(), key: 'k', advised });
+    expect(done.at(-1)?.slice(-2)).toMatchObject([{ slug: 'zone-evacuation' }, { ...input, dryRun: true }]);
+  });
+
   it('leads whoever is not logged in to the login, and back to the page of the notification', async () => {
     const { open, logIn } = browser();
     const { statusCode, headers } = await open(address);

@@ -158,6 +158,15 @@ describe('result', () => {
     expect(headline({ ...running, slug, result }, 22_000, plain)).toContain(`: ${label}, `);
   });
 
+  it('leads with the problems, and has each advised command once, before the notes', () => {
+    const nextActions = ['a', 'b'].map((zone) => ({ scenario: 'zone-evacuation', input: { cluster: 'prod', zone } }));
+    const command = (zone: string) => `rekindle start zone-evacuation --cluster prod --input '{"zone":"${zone}"}'`;
+    const problems = [{ code: 'claim-unproved', target: 'db', message: 'down', next: `Run ${command('a')}` }];
+    expect(renderResult({ status: 'partial', problems, notes: ['old'], nextActions }, plain, running).slice(1)).toEqual(
+      ['  claim-unproved  db: down', `    next: Run ${command('a')}`, `next: ${command('b')}`, 'note: old'],
+    );
+  });
+
   it('of a cancel lists what was undone and what was left', () => {
     const lines = renderResult(
       { status: 'cancelled', reason: 'by jo', undone: ['one'], left: ['two'] },
