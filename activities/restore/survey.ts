@@ -12,13 +12,14 @@ import type { RestoreDependencies } from './archive/dependencies.ts';
 import { openSaved, type SavedBackup } from './archive/open-saved.ts';
 import type { PlannedObject, RestoreSurvey, SurveyInput } from './core/contract.ts';
 import { LiveKinds } from './core/live-kinds.ts';
-import { indexSavedObjects, isCustomResource, type SavedObject, summarize } from './core/saved-objects.ts';
+import { indexSavedObjects, isCustomResource, nameOf, type SavedObject, summarize } from './core/saved-objects.ts';
 import { storeList } from './core/stored-list.ts';
 import { listPodsForVelero, listSavedHooks, planHooks } from './finish/hooks.ts';
 import { findConfigReaders } from './finish/restart-readers.ts';
 import { listCreateOnlyResources } from './plan/against-live.ts';
 import { listRelevantErrors } from './plan/backup-errors.ts';
 import { findClaimProblems } from './plan/claim-findings.ts';
+import { isClusterIdentity, isNamed } from './plan/cluster-identity.ts';
 import { checkNodePorts } from './plan/created-object.ts';
 import { findMissingCrds } from './plan/definitions.ts';
 import { listExpectations } from './plan/expectations.ts';
@@ -94,6 +95,10 @@ export async function planSaved(
   const includesFinished = ({ resource, object }: SavedObject) =>
     finishedKinds.has(resource) ||
     (isCustomResource(resource) && wantsStatus(resource, object, { restoreStatus: restoreStatus ?? [] }));
+  // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
+  const isOwnBackup = location !== null && !location.startsWith('rekindle-from-');
+  const identity = new Set(isOwnBackup ? [] : chosen.filter(isClusterIdentity));
+  const staysInSource = (one: SavedObject): boolean => identity.has(one) && !isNamed(one, input);
   const restored = chosen.filter((one) => !holdsBack(one));
   const definitions = await findMissingCrds(restored, saved, live);
   const selected = [...new Set([...chosen, ...definitions])];
@@ -107,13 +112,12 @@ export async function planSaved(
     savedAt: backupSummary(backup).startedAt,
     completedAt: backupSummary(backup).completedAt,
     claimSelector: includedResources?.includes('persistentvolumeclaims') === false ? null : (labelSelector ?? {}),
-    // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
-    isOwnBackup: location !== null && !location.startsWith('rekindle-from-'),
+    isOwnBackup,
   });
   const volumes = claims.listMethods();
   const planSelection = async (hookPods: ReadonlySet<SavedObject>) => {
     const { objects: byName, excludedResources: excludedKinds } = await planObjects(selected, {
-      ...{ cluster, live, volumes, saved, holdsBack, includesFinished, hookPods, options: input },
+      ...{ cluster, live, volumes, saved, holdsBack, includesFinished, staysInSource, hookPods, options: input },
       returning: new Set(definitions.map(({ name }) => name)),
     });
     return { planned: claims.apply(byName), excludedKinds };
@@ -193,7 +197,10 @@ export async function planSaved(
   });
   const createOnlyResources = listCreateOnlyResources(objects, input).filter((one) => !excludedResources.includes(one));
   const gitOps = await surveyGitOps({ cluster, live, savedOf }, objects, input.existing);
+  const carried =
+    identity.size === 0 ? [] : changed.filter((one) => identity.has(savedOf(one) as SavedObject)).map(nameOf);
   const survey: RestoreSurvey = {
+    ...(carried.length > 0 && { identityObjects: carried.slice(0, maxErrors) }),
     ...(gitOps !== undefined && { gitOps }),
     ...(heldBack !== undefined && { heldBack: { ...heldBack, ...(!input.holdBack && { isCopy: true }) } }),
     ...(expectations.length > 0 && {

@@ -359,6 +359,8 @@ export interface RestoreSurvey {
   /** Only if the plan changes nothing: controllers that lack the pods which the backup shows. */
   readonly missingPods?: { readonly missing: readonly string[]; readonly next: string };
   readonly sideEffects?: SideEffects;
+  /** At most 20 objects that describe the source cluster, and are restored into another because they were named. */
+  readonly identityObjects?: readonly string[];
   /** Broken in the backup, so they do not count. This and the next four are absent if empty. */
   readonly failingBefore?: readonly FailingObject[];
   /** Broken in the backup, and they count because the restore is for them. */

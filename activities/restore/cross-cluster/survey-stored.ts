@@ -126,7 +126,7 @@ export async function surveyStoredBackup(deps: RestoreDependencies, given: Surve
     neutralised: changes.slice(0, maxNamed),
     neutralisedCount: changes.length,
     ...(outward && selected.some(namesPlaceholderClass) && { needsIngressClass: true }),
-    sharedVolumes: findSharedVolumes(meant, infos, survey),
+    sharedVolumes: findSharedVolumes(selected, infos, survey),
     movedVolumes: toMove.slice(0, maxNamed),
     movedVolumeCount: toMove.length,
     movedWorkloads: moved.slice(0, maxNamed).map(({ saved: one }) => nameOf(one)),

@@ -33,6 +33,9 @@ const outwardKinds = new RegExp(
     '\\.(kustomize|helm)\\.toolkit\\.fluxcd\\.io$',
     '^(applications|applicationsets)\\.argoproj\\.io$',
     '^pushsecrets\\.external-secrets\\.io$',
+    // These databases keep the path of the original's WAL archive or backup repository, and would write to it.
+    '\\.(postgresql|barmancloud)\\.cnpg\\.io$',
+    '\\.(acid\\.zalan\\.do|postgres-operator\\.crunchydata\\.com|percona\\.com)$',
   ].join('|'),
 );
 

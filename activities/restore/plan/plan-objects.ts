@@ -14,6 +14,7 @@ import {
   getRunState,
   getSkipReason,
   hasRestoreHooks,
+  identityReason,
   recreatedPodReason,
 } from '../transform/skipped-objects.ts';
 import { explainReprovisioning } from '../transform/volumes.ts';
@@ -42,6 +43,8 @@ export interface PlanSources {
   readonly includesFinished?: (saved: SavedObject) => boolean;
   /** Pods that are restored for their init container hooks, although their controllers would recreate them. */
   readonly hookPods?: ReadonlySet<SavedObject>;
+  /** Whether an object must stay in the cluster that it was saved in; default none. */
+  readonly staysInSource?: (saved: SavedObject) => boolean;
   readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping' | 'modifiers'>;
 }
 
@@ -75,6 +78,7 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
   const why = (saved: SavedObject) => {
     const findService = (name: string) =>
       services.get(keyOf({ resource: 'services', namespace: saved.namespace, name }));
+    if (sources.staysInSource?.(saved)) return identityReason;
     if (isRecreatedForService(saved, findService)) return serviceReason;
     if (getRunState(saved) === 'finished' && !sources.includesFinished?.(saved)) return finishedReason;
     if (sources.holdsBack?.(saved)) return getSkipReason(saved, { usesCsiSnapshots }) ?? heldBackReason;
@@ -186,7 +190,8 @@ function planFromBackupAlone(
   // In a kind that Velero restores anyway, finished objects are excluded, and the cluster overwrites what it manages.
   if (
     leftBecause !== null &&
-    (excluded.has(resource) || /finished|kubelet|Kubernetes creates|its Service|its controller/.test(leftBecause))
+    (excluded.has(resource) ||
+      /finished|kubelet|Kubernetes creates|its Service|its controller|source cluster/.test(leftBecause))
   ) {
     return { action: 'leave', why: leftBecause };
   }

@@ -3,7 +3,7 @@ import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { ModifierRule, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { finishedReason, recreatedPodReason } from '../transform/skipped-objects.ts';
+import { finishedReason, identityReason, recreatedPodReason } from '../transform/skipped-objects.ts';
 
 /** The selection, with full resource names. */
 export interface Selection {
@@ -72,7 +72,10 @@ const invalidValue = 'excluded by the Rekindle plan';
 function mustExclude({ action, why, heldBack, shared, namespace }: PlannedObject): boolean {
   // Cluster-scoped objects of a copy have a Restore of their own, which never updates.
   if (action === 'keep') return shared === true && namespace !== null;
-  return action === 'leave' && (why === finishedReason || why === recreatedPodReason || heldBack === true);
+  return (
+    action === 'leave' &&
+    ([finishedReason, recreatedPodReason, identityReason].includes(why ?? '') || heldBack === true)
+  );
 }
 
 /** `isRestoredByVelero`: whether a Restore would try to create or update the object. */

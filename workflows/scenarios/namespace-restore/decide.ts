@@ -13,7 +13,14 @@ import {
   type Restart,
   refuseMismatch,
 } from './claim-data/plan.ts';
-import { describeSkippedBackups, draftPlan, extendDraft, getDataTime, planVolumes } from './draft.ts';
+import {
+  describeCarriedIdentity,
+  describeSkippedBackups,
+  draftPlan,
+  extendDraft,
+  getDataTime,
+  planVolumes,
+} from './draft.ts';
 import { listRestartApprovals } from './finish-steps.ts';
 import { adviseAllowing, describeHeldBack } from './held-back.ts';
 import { listIgnoredOptions } from './ignored-options.ts';
@@ -165,7 +172,13 @@ export function decide(
     work,
     draft: extendDraft(
       draftPlan(work, survey, facts, now),
-      [...claimPlan.approvalReasons, ...choice.approvalReasons, ...skipped, ...listRestartApprovals(survey)],
+      [
+        ...claimPlan.approvalReasons,
+        ...choice.approvalReasons,
+        ...skipped,
+        ...listRestartApprovals(survey),
+        ...describeCarriedIdentity(survey),
+      ],
       [
         ...choice.warnings,
         ...skipped,

@@ -134,6 +134,14 @@ export function describeSkippedBackups({ unreadable = [], flawed = [] }: Restore
   ];
 }
 
+/** A reason for an approval. Pure. */
+export function describeCarriedIdentity({ identityObjects }: RestoreSurvey): readonly string[] {
+  if (identityObjects === undefined) return [];
+  return [
+    `these objects describe the source cluster, and can cut off the nodes of this one: ${formatList(identityObjects)}`,
+  ];
+}
+
 /** Adds warnings, and reasons why an operator must approve. Pure. */
 export function extendDraft(draft: PlanDraft, reasons: readonly string[], warnings: readonly string[]): PlanDraft {
   const approvalBecause = [draft.approvalBecause ?? [], reasons].flat().join('; ');
