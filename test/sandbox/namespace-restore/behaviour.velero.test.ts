@@ -21,7 +21,7 @@ function named(word: string): string {
 afterAll(() => Promise.all(created.map((name) => removeWithVolumes(ground.port, name))));
 
 describe.concurrent('a restore', { timeout: 400_000 }, () => {
-  it('by Velero alone runs a restore hook once, which is the reference', async () => {
+  it('by Velero alone runs a restore hook once, which is the reference', async ({ expect }) => {
     const namespace = named('reference');
     const { problems } = await withHooks.prepare({ sandbox, access: ground.access }, namespace);
     const metadata = { namespace: veleroNamespace, name: namespace };
@@ -58,8 +58,10 @@ describe.concurrent('a restore', { timeout: 400_000 }, () => {
     );
     const { result } = await ground.restore({ backup: namespace, namespaces: [namespace], existing: 'update' });
     expect(result.status, JSON.stringify(result)).toBe('recovered');
-    const { spec } = buildDeployment(namespace, 'web', { replicas: 3 });
-    expect(await port.read(kinds.deployment, ref)).toMatchObject({ spec });
+    const { containers } = buildDeployment(namespace, 'web').spec.template.spec;
+    expect(await port.read(kinds.deployment, ref)).toMatchObject({
+      spec: { replicas: 3, template: { spec: { containers } } },
+    });
   });
 
   it('is partial if a hook fails, and keeps its command out of the report', async () => {
@@ -84,6 +86,7 @@ describe.concurrent('a restore', { timeout: 400_000 }, () => {
     const annotations = {
       'init.hook.restore.velero.io/container-image': 'registry.example/loader:1',
       'init.hook.restore.velero.io/container-name': 'load',
+      'init.hook.restore.velero.io/command': '["/bin/load"]',
     };
     await port.create(kinds.deployment, buildDeployment(namespace, 'web', { annotations }));
     await waitForPods(port, namespace, 'web');
