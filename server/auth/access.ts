@@ -7,10 +7,12 @@ import { statSync } from 'node:fs';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { Caller } from './caller.ts';
 import type { OidcVerifier } from './identity.ts';
-import { digest, type KnownCallers, readTokens } from './tokens.ts';
+import { digest, type KnownCallers, NoTokensError, readTokens } from './tokens.ts';
 
 /** Maximum delay until a token that was removed from the file is rejected. */
 const reloadIntervalMs = 2_000;
+
+const noCallers: KnownCallers = { tokens: new Map(), certificates: new Map() };
 
 /** Authenticates callers against the token file, which is reloaded when it changes, and the identity provider. */
 export class Authenticator {
@@ -21,13 +23,13 @@ export class Authenticator {
   #changed = '';
   #lookedAt = Date.now();
 
-  /** If the file becomes unusable, `trouble` is called and the previous tokens stay valid. */
+  /** Emptying or deleting the file revokes its callers; an invalid file leaves them valid. Both call `trouble`. */
   constructor(file: string | null, identity: OidcVerifier | null, trouble: (message: string) => void) {
     this.#file = file;
     this.#identity = identity;
     this.#trouble = trouble;
     this.#changed = file === null ? '' : fingerprintFile(file);
-    this.#known = file === null ? { tokens: new Map(), certificates: new Map() } : readTokens(file);
+    this.#known = file === null ? noCallers : readTokens(file);
   }
 
   /** Whether the file identifies any caller by client certificate. */
@@ -64,6 +66,13 @@ export class Authenticator {
     try {
       this.#known = readTokens(this.#file);
     } catch (error) {
+      if (state === 'gone' || error instanceof NoTokensError) {
+        this.#known = noCallers;
+        this.#trouble(
+          `the token file ${this.#file} is empty or was deleted, so all its tokens and certificates are revoked`,
+        );
+        return;
+      }
       this.#trouble(`cannot reload the token file, so the previous tokens remain valid: ${(error as Error).message}`);
     }
   }

@@ -55,7 +55,6 @@ const hashedSchema = z.strictObject({
           'either `sha256` or `certificate`',
         ),
     )
-    .min(1, 'at least one token')
     .max(1_000, 'at most 1000 tokens'),
 });
 
@@ -68,6 +67,9 @@ export interface KnownCallers {
   readonly certificates: ReadonlyMap<string, Caller>;
 }
 
+/** The file lists no caller. A running server takes this as the revocation of all of them. */
+export class NoTokensError extends PrivateFileError {}
+
 /**
  * Reads a token file: `{"viewer": "...", "operator": "...", ...}` or `{"tokens": [{"name", "role", "sha256" | "certificate"}]}`.
  * @throws PrivateFileError that never quotes a token, or RekindleError `format-unsupported`
@@ -77,7 +79,7 @@ export function readTokens(file: string): KnownCallers {
 }
 
 export function parseTokens(text: string, file: string): KnownCallers {
-  const value = parseTokenJson(text, file);
+  const value = text.trim() === '' ? {} : parseTokenJson(text, file);
   checkFormat('api-tokens', file, value);
   const hashed = typeof value === 'object' && value !== null && Object.hasOwn(value, 'tokens');
   const checked = checkInput(hashed ? hashedSchema : plainSchema, value);
@@ -90,7 +92,7 @@ export function parseTokens(text: string, file: string): KnownCallers {
   const certified = listNamedCallers(given, 'certificate');
   const known = { tokens: new Map(callers), certificates: new Map(certified) };
   if (callers.length + certified.length === 0) {
-    throw new PrivateFileError(file, `no token; expected one for any of ${roles.join(', ')}`);
+    throw new NoTokensError(file, `no token; expected one for any of ${roles.join(', ')}`);
   }
   if (known.tokens.size < callers.length || known.certificates.size < certified.length) {
     throw new PrivateFileError(file, 'a token or certificate is listed twice: each entry needs its own');
