@@ -37,11 +37,16 @@ export async function withRecoveries<T>(work: (reached: RecoveryBackend) => Prom
   return work({ recoveries, history: recoveries, steering: new RemoteSteering(client), listDeferred });
 }
 
+/** With a server, no local inventory is needed. */
+export function loadLocalSettings(): Settings | undefined {
+  return readRemoteServer() === null ? loadSettings() : undefined;
+}
+
 /** For commands that only read. Without a server they also work while Temporal is unreachable. */
-export function withHistory<T>(work: (history: HistorySource) => Promise<T>): Promise<T> {
+export function withHistory<T>(work: (history: HistorySource) => Promise<T>, given?: Settings): Promise<T> {
   const server = readRemoteServer();
   return server === null
-    ? withLocalHistory(work, loadSettings())
+    ? withLocalHistory(work, given ?? loadSettings())
     : work(new RemoteRecoveries(new ServerClient(server)));
 }
 

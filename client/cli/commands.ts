@@ -1,5 +1,6 @@
 /** Every command with its summary, in the order of `rekindle --help`. `commands/loaders.ts` loads the implementations. */
 export const commands = {
+  recover: 'Plan, approve and follow a recovery in one command',
   start: 'Start a recovery, backup or drill',
   run: 'Run a recovery locally, without a Temporal service',
   list: 'List running and recent recoveries',
@@ -34,21 +35,27 @@ const claim = 'volume-rebind/prod/shop/data-db-0';
 
 /** Shown at the end of each command's `--help`. A test parses every example. */
 export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>> = {
+  recover: [
+    'rekindle recover pvc data-db-0 -n shop',
+    'rekindle recover namespace shop --as-of 2h --dry-run',
+    'rekindle recover zone us-east-1a -c prod --incident INC-42',
+    'rekindle recover cluster',
+  ],
   start: [
-    `rekindle start volume-rebind -c prod -i '{"namespace":"shop","pvc":"data-db-0"}' --dry-run --wait`,
+    'rekindle start volume-rebind -c prod -n shop --pvc data-db-0 --dry-run --wait',
     'rekindle start volume-rebind -c prod -i pvc.json --reason "volume deleted" --incident INC-42',
     "jq '.input' alert.json | rekindle start volume-rebind -i - --wait --timeout 30m -o json",
   ],
   run: [
-    `rekindle run volume-rebind -c prod -i '{"namespace":"shop","pvc":"data-db-0"}' --dry-run`,
+    'rekindle run volume-rebind -c prod -n shop --pvc data-db-0 --dry-run',
     'rekindle run node-replacement -c prod --approval required',
   ],
   list: ['rekindle list --running', 'rekindle list -c prod -s etcd-backup -n 5 -o json'],
-  show: [`rekindle show ${claim}`],
+  show: [`rekindle show ${claim}`, 'rekindle show data-db-0'],
   watch: [`rekindle watch ${claim}`, 'rekindle watch --timeout 2h'],
   approve: [
     `rekindle approve ${claim}`,
-    `rekindle approve ${claim} --plan 3f9c… --comment "checked with the database team"`,
+    `rekindle approve ${claim} --plan f3bc40d5d039 --comment "checked with the database team"`,
     `rekindle approve ${claim} --reject --comment "the volume still exists"`,
   ],
   pause: [`rekindle pause ${claim} --comment "wait for the release to end"`],

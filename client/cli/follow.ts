@@ -91,7 +91,7 @@ export async function follow(
   return { kind: 'ended', result: await ended, last: final instanceof Error ? last : (final ?? last) };
 }
 
-function awaitsOperator(progress: Progress | null): boolean {
+export function awaitsOperator(progress: Progress | null): boolean {
   const standstill = progress?.standstill ?? null;
   return standstill === 'awaiting-approval' || standstill === 'needs-operator' || standstill === 'paused';
 }

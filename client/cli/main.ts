@@ -16,6 +16,7 @@ import { printable } from './render/format.ts';
 
 /** Commands that use `rekindle server` when one is configured. */
 const throughServer = [
+  'recover',
   'start',
   'list',
   'show',

@@ -2,10 +2,15 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Settings } from '../../config/settings.ts';
 import type { NameRule } from '../../contracts/names.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
+import { parseDurationSeconds } from '../../lib/duration.ts';
+import { formatTime } from '../../lib/text.ts';
 import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { requester } from './backend.ts';
-import { type OutputOptions, outputOption, UsageError } from './output.ts';
+import { completeInput } from './complete-input.ts';
+import { readFlags } from './input-flags.ts';
+import { type OutputOptions, outputOption, printStderr, UsageError } from './output.ts';
 import { checkedInput, findScenario, readInputText } from './read-input.ts';
+import { addScenarioFlags } from './scenario-flags.ts';
 import { renderScenarioHelp } from './scenario-help.ts';
 
 /** A parser for an option whose value is a name of the given kind. */
@@ -17,19 +22,15 @@ export function parseName(option: string, rule: NameRule): (value: string) => st
   };
 }
 
-const milliseconds: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000 };
-
 /** `--timeout` of the commands that follow a recovery, in milliseconds. */
 export function timeoutOption(): Option {
   const help =
     'Stop following after this time, such as 90s, 15m or 2h. The recovery continues (exit code 6, or 5 if it needs an operator)';
   return new Option('--timeout <time>', help).argParser((given: string) => {
-    const [, amount, unit] = /^(\d{1,6})([smh])$/.exec(given) ?? [];
-    const factor = unit === undefined ? undefined : milliseconds[unit];
-    if (factor === undefined || Number(amount) === 0) {
-      throw new InvalidArgumentError('Expected a duration such as 90s, 15m or 2h.');
-    }
-    return Number(amount) * factor;
+    const seconds = parseDurationSeconds(given);
+    if (seconds === null || seconds === 0)
+      throw new InvalidArgumentError('Expected a duration such as 90s, 15m or 1h30m.');
+    return seconds * 1_000;
   });
 }
 
@@ -52,9 +53,15 @@ export interface RecoveryOptions extends OutputOptions {
 
 /** The arguments and options that `start` and `run` share. */
 export function recoveryCommand(name: string): Command {
-  return new Command(name)
+  return addScenarioFlags(addRecoveryOptions(new Command(name)))
     .argument('<scenario>', 'Scenario to run')
-    .option('-c, --cluster <name>', 'Cluster name in the inventory')
+    .addHelpText('after', ({ command }) => renderScenarioHelp(name, command.args));
+}
+
+/** The options that every scenario has. */
+export function addRecoveryOptions(command: Command): Command {
+  return command
+    .option('-c, --cluster <name>', 'Inventory or EKS name of the cluster (default: the only cluster)')
     .option('-i, --input <file|json|->', 'Scenario input: a file, inline JSON or YAML, or - for standard input')
     .option('--dry-run', 'Show the plan and change nothing')
     .addOption(
@@ -66,8 +73,7 @@ export function recoveryCommand(name: string): Command {
     .option('--reason <text>', 'Reason, recorded in the report')
     .option('--incident <id>', 'Incident id in your own tooling')
     .option('--actor <name>', 'Requester to record (default: REKINDLE_ACTOR or user@host)')
-    .addOption(outputOption())
-    .addHelpText('after', ({ command }) => renderScenarioHelp(name, command.args));
+    .addOption(outputOption());
 }
 
 /** Validates the scenario and its input. Cluster names are checked only with an inventory. Throws UsageError. */
@@ -75,9 +81,20 @@ export function readRecovery(
   slug: string,
   options: RecoveryOptions,
   { environment, inventory }: Pick<Settings, 'environment'> & { readonly inventory: Settings['inventory'] | undefined },
+  defaults: Partial<RecoveryInput> = {},
 ): { readonly scenario: StartableScenario; readonly input: RecoveryInput } {
   const scenario = findScenario(slug);
-  const given = { ...options, ...requester(options.actor, environment.actor) };
+  const complete = (fields: Record<string, unknown>): Record<string, unknown> => {
+    const completed = completeInput(scenario.slug, { ...defaults, ...fields }, inventory);
+    if (completed.asOf !== fields.asOf) printStderr(`as of ${formatTime(String(completed.asOf))}`);
+    return completed;
+  };
+  const given = {
+    ...options,
+    ...requester(options.actor, environment.actor),
+    flags: readFlags(scenario, options),
+    complete,
+  };
   const input = checkedInput(
     scenario,
     readInputText(options.input),

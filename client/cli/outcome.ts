@@ -5,22 +5,24 @@ import { exitCodes, leftRunning, type RecoveryStatus } from '../../contracts/rec
 import { ClientError, isUnreadable } from '../recoveries/client-error.ts';
 import type { RunReader } from '../recoveries/recovery-source.ts';
 import { commands } from './commands.ts';
-import { type FollowLimits, follow, isTransient } from './follow.ts';
+import { type FollowLimits, type FollowOutcome, follow, isTransient } from './follow.ts';
+import { followWithPrompts, type Prompt } from './follow-with-prompts.ts';
 import { type OutputOptions, printJson, printStderr, printText, styleOf } from './output.ts';
-import { createPainter, type Screen } from './painters.ts';
+import { createPainter, type Painter, type Screen } from './painters.ts';
 import { printable } from './render/format.ts';
 import { renderPlan, renderResult } from './render/progress.ts';
 
 /** The worker that finished the recovery may be restarting. */
 const reportAttempts = 3;
 
-/** Follows a recovery, prints its result and sets the exit code. */
+/** Follows a recovery, prints its result and sets the exit code. `prompt` asks the operator whenever one is needed. */
 export async function followToEnd(
   recoveries: RunReader,
   workflowId: string,
   { output }: OutputOptions,
   runId?: string,
   limits: FollowLimits = {},
+  prompt?: Prompt,
 ): Promise<void> {
   const json = output === 'json';
   const stream = json ? process.stderr : process.stdout;
@@ -30,7 +32,11 @@ export async function followToEnd(
   };
   process.once('SIGINT', leave);
   const screen = createScreen(stream);
-  const ended = await follow(recoveries, workflowId, createPainter(screen), runId, limits).catch((error: unknown) => {
+  const followWith = (painter: Painter): Promise<FollowOutcome> =>
+    follow(recoveries, workflowId, painter, runId, limits);
+  const following =
+    prompt === undefined ? followWith(createPainter(screen)) : followWithPrompts(followWith, screen, prompt);
+  const ended = await following.catch((error: unknown) => {
     if (error instanceof ClientError && error.code === 'failed') return error;
     throw error;
   });

@@ -2,20 +2,21 @@ import { createInterface } from 'node:readline/promises';
 import type { Decision, Progress } from '../../contracts/recovery/progress.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { ClientError } from '../recoveries/client-error.ts';
-import type { Steering } from '../recoveries/steering.ts';
+import type { Steerer } from '../recoveries/recovery-source.ts';
 import { removeServiceCommands } from './outcome.ts';
 import { printStderr, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
 import { renderPlan } from './render/progress.ts';
 
 /** Prompts for the approval, step decision or resume that a recovery waits for. Returns false if nothing was sent. */
-export async function promptOperator(progress: Progress, steering: Steering, actor: string): Promise<boolean> {
+export async function promptOperator(progress: Progress, steering: Steerer, actor: string): Promise<boolean> {
   if (process.stdin.isTTY !== true) return false;
   const question = buildQuestion(progress, steering, actor);
   if (question === null) return false;
   printStderr(['', ...question.about].join('\n'));
-  const given =
+  const typed =
     (await promptLine(`\n${question.words} [${Object.keys(question.answers).join('/')}/later] `))?.toLowerCase() ?? '';
+  const given = typed.replace(/^y$/, 'yes').replace(/^n$/, 'no');
   const send = Object.hasOwn(question.answers, given) ? question.answers[given] : undefined;
   if (send === undefined) return false;
   try {
@@ -35,7 +36,7 @@ interface Question {
   readonly answers: Readonly<Record<string, () => Promise<string>>>;
 }
 
-function buildQuestion(progress: Progress, steering: Steering, actor: string): Question | null {
+function buildQuestion(progress: Progress, steering: Steerer, actor: string): Question | null {
   const { standstill, plan, operatorRequest, workflowId } = progress;
   const style = styleOf(process.stderr);
   if (standstill === 'awaiting-approval' && plan !== null) {

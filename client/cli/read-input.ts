@@ -1,13 +1,16 @@
 import { existsSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { checkInput } from '../../config/check-input.ts';
 import { closestName } from '../../config/closest-name.ts';
 import { ConfigError } from '../../config/config-error.ts';
+import type { InputProblem } from '../../config/explain-issues.ts';
 import { JsonError, JsonSyntaxError, maxInputLength, parseStrictJson } from '../../config/files/strict-json.ts';
 import { expandPath, readBytes, readDescriptor, TextFileError } from '../../config/files/text-file.ts';
 import { decodeYaml, type ParsedYaml, parseYaml } from '../../config/files/yaml-file.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
 import { unknownClusters } from '../recoveries/scenario-input.ts';
+import { toFlag } from './input-flags.ts';
 import { UsageError } from './output.ts';
 
 /** Options of `start` that are merged into the input. */
@@ -20,6 +23,10 @@ export interface InputOptions {
   readonly requestedBy: string;
   /** The value of `--actor`, if given. */
   readonly actor?: string;
+  /** The fields that the scenario's own flags set. */
+  readonly flags?: Readonly<Record<string, unknown>>;
+  /** Applies defaults to the merged input, before it is validated. */
+  readonly complete?: (input: Record<string, unknown>) => Record<string, unknown>;
 }
 
 export function findScenario(slug: string): StartableScenario {
@@ -65,14 +72,16 @@ export function checkedInput(
 ): RecoveryInput {
   const { value, locate } = parseInput(text);
   const parsed = requireObject(value);
-  const fields = optionFields(options);
-  const merged = { ...fields, ...parsed };
+  const fields = { ...optionFields(options), ...options.flags };
+  const given = { ...fields, ...parsed };
+  const merged = options.complete?.(given) ?? given;
   if (merged.requestedBy === undefined) merged.requestedBy = options.requestedBy;
   const checked = checkInput(scenario.schema, merged);
   const wrong = checked.ok
     ? []
     : checked.problems
         .map((problem) => locate?.(problem) ?? problem)
+        .map((problem) => (options.flags === undefined ? problem : adviseFlag(problem)))
         .map(
           ({ path, given, expected, advice }) =>
             `${path || 'the input'}: got ${given}, expected ${expected}. ${advice}`,
@@ -81,6 +90,11 @@ export function checkedInput(
   if (checked.ok && problems.length === 0) return checked.input as unknown as RecoveryInput;
   const lines = problems.map((problem) => `  ${problem}`);
   throw new UsageError([`the input of ${scenario.slug} is not valid; nothing was started:`, ...lines].join('\n'));
+}
+
+function adviseFlag(problem: InputProblem): InputProblem {
+  const isMissing = problem.given === 'nothing' && /^\w+$/.test(problem.path);
+  return isMissing ? { ...problem, advice: `Add ${toFlag(problem.path)}.` } : problem;
 }
 
 /** Valid JSON is read as JSON; anything else as YAML. */
@@ -129,15 +143,15 @@ function optionFields({ cluster, dryRun, approval, reason, incident, actor }: In
   return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
 }
 
-const optionNames: Readonly<Record<string, string>> = { dryRun: '--dry-run', requestedBy: '--actor' };
+const optionNames: Readonly<Record<string, string>> = { requestedBy: '--actor' };
 
 /** An option that contradicts the input is an error, not a silent winner. */
 function findConflicts(input: Record<string, unknown>, fields: Record<string, unknown>): string[] {
   return Object.entries(fields)
-    .filter(([name, value]) => input[name] !== undefined && input[name] !== value)
+    .filter(([name, value]) => input[name] !== undefined && !isDeepStrictEqual(input[name], value))
     .map(
       ([name, value]) =>
-        `${name}: the input has ${JSON.stringify(input[name])}, but ${optionNames[name] ?? `--${name}`} is ` +
+        `${name}: the input has ${JSON.stringify(input[name])}, but ${optionNames[name] ?? toFlag(name)} is ` +
         `${JSON.stringify(value)}. Set only one of them.`,
     );
 }

@@ -13,7 +13,7 @@ export type RunReader = Pick<Recoveries, 'progress' | 'report' | 'result'>;
 /** Finished recoveries as well as running ones, also after Temporal has deleted them. */
 export type HistorySource = Pick<
   RecoveryHistory,
-  'page' | 'describe' | 'progress' | 'report' | 'reportMarkdown' | 'result'
+  'list' | 'page' | 'describe' | 'progress' | 'report' | 'reportMarkdown' | 'result'
 >;
 
 export type Steerer = Pick<

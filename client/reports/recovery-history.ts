@@ -45,6 +45,11 @@ export class RecoveryHistory {
     this.#archive = archive;
   }
 
+  /** Only the runs that Temporal still has. `page` adds those in the bucket. */
+  list(filter: HistoryFilter): Promise<ListedRecovery[]> {
+    return this.#temporal.list(filter);
+  }
+
   page(filter: HistoryFilter): Promise<HistoryPage> {
     return listHistory({ temporal: this.#temporal, archive: this.#archive }, filter);
   }

@@ -3,6 +3,7 @@ import { loadSettings } from '../../../config/settings.ts';
 import { selectClusters } from '../../readiness/readiness.ts';
 import { BackupsClient, type BackupsRequest } from '../../readiness/restore-points.ts';
 import { withSession } from '../../session.ts';
+import { resolveClusterName } from '../complete-input.ts';
 import {
   createCheckReporter,
   type OutputOptions,
@@ -19,6 +20,7 @@ interface BackupsOptions extends OutputOptions {
   readonly cluster?: string;
   readonly namespace?: string;
   readonly claim?: string;
+  readonly pvc?: string;
 }
 
 export function backupsCommand(): Command {
@@ -31,6 +33,7 @@ export function backupsCommand(): Command {
     .option('-c, --cluster <name>', 'Only this cluster (default: all clusters)')
     .option('-n, --namespace <name>', 'Only this namespace, even if it was deleted')
     .option('--claim <name>', 'Only this PVC: <name> with --namespace, or <namespace>/<name>')
+    .option('--pvc <name>', 'Alias of --claim')
     .addOption(outputOption())
     .action(show);
 }
@@ -39,7 +42,7 @@ async function show({ cluster, output, ...asked }: BackupsOptions): Promise<void
   const scope = parseScope(asked);
   const settings = loadSettings();
   const { inventory } = settings;
-  const names = selectClusters(inventory, cluster);
+  const names = selectClusters(inventory, cluster && resolveClusterName(inventory, cluster));
   await withSession(async ({ client, recoveries, history }) => {
     const looks = new BackupsClient(client, inventory.temporal, recoveries, history);
     const answers = await Promise.all(
@@ -55,8 +58,9 @@ async function show({ cluster, output, ...asked }: BackupsOptions): Promise<void
 
 function parseScope({
   namespace,
-  claim,
-}: Pick<BackupsOptions, 'namespace' | 'claim'>): Omit<BackupsRequest, 'cluster'> {
+  pvc,
+  claim = pvc,
+}: Pick<BackupsOptions, 'namespace' | 'claim' | 'pvc'>): Omit<BackupsRequest, 'cluster'> {
   const [within, name] = claim?.includes('/') === true ? claim.split('/') : [namespace, claim];
   if (name !== undefined && within === undefined) {
     throw new UsageError('--claim requires --namespace, or the form <namespace>/<name>.');

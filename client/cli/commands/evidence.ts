@@ -14,6 +14,7 @@ import { evidencePage } from '../../reports/html/evidence-page.ts';
 import { reportPage } from '../../reports/html/report-page.ts';
 import type { RecoveryHistory } from '../../reports/recovery-history.ts';
 import { withLocalHistory } from '../../session.ts';
+import { resolveClusterName } from '../complete-input.ts';
 import { printJson, printText, printWarning, UsageError } from '../output.ts';
 import { printable } from '../render/format.ts';
 
@@ -36,11 +37,12 @@ export function evidenceCommand(): Command {
     .requiredOption('--to <date>', 'Last day (UTC), such as 2026-12-31', parseDay)
     .requiredOption('--output <folder>', 'New or empty output directory')
     .addOption(new Option('-o <format>', 'Output format').choices(['text', 'json']).default('text'))
-    .action(async ({ cluster, from, to, output, o: format }: EvidenceOptions) => {
+    .action(async ({ cluster: name, from, to, output, o: format }: EvidenceOptions) => {
       const end = new Date(to.getTime() + 86_400_000);
       if (end <= from) throw new UsageError('--to is before --from. Swap the dates.');
       await requireEmptyDirectory(output);
       const settings = loadSettings();
+      const cluster = resolveClusterName(settings.inventory, name);
       const known = ownValue(settings.inventory.clusters, cluster);
       if (known === undefined) {
         const names = Object.keys(settings.inventory.clusters).join(', ');

@@ -19,12 +19,13 @@ import {
 import { printable } from '../render/format.ts';
 import { renderListed } from '../render/list.ts';
 import { renderPlan, renderProgress } from '../render/progress.ts';
+import { withFullId } from '../short-id.ts';
 
 interface RunOptions extends OutputOptions {
   readonly run?: string;
 }
 
-export const workflowArgument = ['<workflow>', 'Workflow id from `rekindle list`'] as const;
+export const workflowArgument = ['<workflow>', 'Workflow id from `rekindle list`, or a unique part of it'] as const;
 
 export function runOption(): Option {
   const help = 'A runId from `rekindle list -o json` (default: the latest run)';
@@ -42,7 +43,9 @@ export function showCommand(): Command {
     .argument(...workflowArgument)
     .addOption(runOption())
     .addOption(outputOption())
-    .action((workflowId: string, options: RunOptions) => withHistory((history) => show(history, workflowId, options)));
+    .action((id: string, options: RunOptions) =>
+      withHistory((history) => withFullId(history, id, (workflowId) => show(history, workflowId, options))),
+    );
 }
 
 export function watchCommand(): Command {
@@ -55,13 +58,15 @@ export function watchCommand(): Command {
     .addOption(runOption())
     .addOption(timeoutOption())
     .addOption(outputOption())
-    .action((workflowId: string | undefined, options: RunOptions & { timeout?: number }) =>
+    .action((id: string | undefined, options: RunOptions & { timeout?: number }) =>
       withRecoveries(async ({ recoveries, history }) => {
         const deadline = deadlineOf(options.timeout);
-        if (workflowId !== undefined) {
-          const run = await recoveries.describe(workflowId, options.run).catch(() => null);
-          const finished = run !== null && run.status !== 'running' && run.status !== 'continued_as_new';
-          return followToEnd(finished ? history : recoveries, workflowId, options, options.run, { deadline });
+        if (id !== undefined) {
+          return withFullId(recoveries, id, async (workflowId) => {
+            const run = await recoveries.describe(workflowId, options.run).catch(() => null);
+            const finished = run !== null && run.status !== 'running' && run.status !== 'continued_as_new';
+            return followToEnd(finished ? history : recoveries, workflowId, options, options.run, { deadline });
+          });
         }
         if (options.output === 'json')
           throw new UsageError('-o json requires a workflow id. To list all recoveries, use `rekindle list -o json`.');

@@ -1,8 +1,10 @@
 import { Command, InvalidArgumentError } from 'commander';
+import type { Settings } from '../../../config/settings.ts';
 import { parseWorkflowId } from '../../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ListedRecovery, ListFilter } from '../../recoveries/listed-recovery.ts';
-import { type RecoveryBackend, withHistory, withRecoveries } from '../backend.ts';
+import { loadLocalSettings, type RecoveryBackend, withHistory, withRecoveries } from '../backend.ts';
+import { resolveClusterName } from '../complete-input.ts';
 import { type OutputOptions, outputOption, printJson, printText, printWarning } from '../output.ts';
 import { printable } from '../render/format.ts';
 import { renderList } from '../render/list.ts';
@@ -24,13 +26,15 @@ export function listCommand(): Command {
     .option('-n, --limit <count>', 'Maximum number of results', parsePositiveInteger, 50)
     .addOption(outputOption())
     .action(async ({ output, history, ...filter }: ListOptions) => {
+      const settings = loadLocalSettings();
+      if (settings && filter.cluster) filter.cluster = resolveClusterName(settings.inventory, filter.cluster);
       const found = await (history === true
-        ? listHistory(filter)
+        ? listHistory(filter, settings)
         : withRecoveries(async (reached) => {
             const runs = await reached.recoveries.list(filter);
             if (output !== 'json') await warnOfDeferred(reached, filter);
             return runs;
-          }));
+          }, settings));
       if (output === 'json') printJson(found);
       else printText(renderList(printable(found), Date.now()).join('\n'));
     });
@@ -58,8 +62,8 @@ async function warnOfDeferred({ listDeferred }: RecoveryBackend, { cluster, scen
   }
 }
 
-async function listHistory(filter: ListFilter): Promise<readonly ListedRecovery[]> {
-  const { runs, problems } = await withHistory((history) => history.page(filter));
+async function listHistory(filter: ListFilter, settings?: Settings): Promise<readonly ListedRecovery[]> {
+  const { runs, problems } = await withHistory((history) => history.page(filter), settings);
   problems.forEach(printWarning);
   return runs;
 }

@@ -3,6 +3,7 @@ import type { CommandName } from '../commands.ts';
 
 /** Commands load lazily: importing the Temporal client alone doubles the startup time. */
 export const commandLoaders: Readonly<Record<CommandName, () => Promise<Command>>> = {
+  recover: async () => (await import('./recover.ts')).recoverCommand(),
   start: async () => (await import('./start.ts')).startCommand(),
   run: async () => (await import('./run.ts')).runCommand(),
   list: async () => (await import('./list.ts')).listCommand(),

@@ -5,6 +5,7 @@ import { readinessExitCodes, worst } from '../../../workflows/services/readiness
 import { ReadinessClient, selectClusters } from '../../readiness/readiness.ts';
 import { readinessPage } from '../../reports/html/readiness-page.ts';
 import { withSession } from '../../session.ts';
+import { resolveClusterName } from '../complete-input.ts';
 import {
   createCheckReporter,
   type OutputOptions,
@@ -39,7 +40,7 @@ export function readinessCommand(): Command {
 async function show({ cluster, output, page }: ReadinessOptions): Promise<void> {
   const settings = loadSettings();
   const { inventory } = settings;
-  const names = selectClusters(inventory, cluster);
+  const names = selectClusters(inventory, cluster && resolveClusterName(inventory, cluster));
   await withSession(async ({ client, recoveries, history }) => {
     const looks = new ReadinessClient(client, inventory.temporal, recoveries, history);
     const clusters = await Promise.all(

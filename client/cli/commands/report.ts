@@ -6,6 +6,7 @@ import { reportPage } from '../../reports/html/report-page.ts';
 import { withHistory } from '../backend.ts';
 import { printStderr, printText, printWarning } from '../output.ts';
 import { printable } from '../render/format.ts';
+import { withFullId } from '../short-id.ts';
 import { runOption, workflowArgument } from './follow-commands.ts';
 import { reportIndexCommand } from './report-index.ts';
 import { collectOutput, parseReportOutput, type ReportFormat } from './report-output.ts';
@@ -30,14 +31,14 @@ export function reportCommand(): Command {
       'Format (text, json, html), or a file whose extension (.md, .json, .html) sets the format. May be repeated to set both',
       collectOutput,
     )
-    .action(async (workflowId: string, { output, run }: ReportOptions) => {
+    .action(async (id: string, { output, run }: ReportOptions) => {
       const { format, file } = parseReportOutput(output);
-      await withHistory(async (history) => {
-        const text = await renderReportAs(history, workflowId, format, run);
-        if (file === null) return printText(text);
-        await writeFile(file, text.endsWith('\n') ? text : `${text}\n`);
-        printStderr(printable(`report written to ${file}`));
-      });
+      const text = await withHistory((history) =>
+        withFullId(history, id, (workflowId) => renderReportAs(history, workflowId, format, run)),
+      );
+      if (file === null) return printText(text);
+      await writeFile(file, text.endsWith('\n') ? text : `${text}\n`);
+      printStderr(printable(`report written to ${file}`));
     })
     .addCommand(reportVerifyCommand())
     .addCommand(reportIndexCommand());

@@ -6,6 +6,7 @@ import { inventoryDigest, loadInventory } from '../../../config/load.ts';
 import { fromMarkdown } from '../../reports/html/from-markdown.ts';
 import { page } from '../../reports/html/page.ts';
 import { renderRunbook } from '../../runbook/runbook.ts';
+import { resolveClusterName } from '../complete-input.ts';
 import { createCheckReporter, printJson, printStderr, printText, UsageError } from '../output.ts';
 import { printable } from '../render/format.ts';
 
@@ -35,7 +36,7 @@ export function runbookCommand(): Command {
 
 const workers = () => import('../../runbook/through-workers.ts');
 
-async function write({ cluster, output, live, store, o: format }: RunbookOptions): Promise<void> {
+async function write({ cluster: name, output, live, store, o: format }: RunbookOptions): Promise<void> {
   if (output === 'json' || output === 'text') {
     throw new UsageError(
       `--output takes a directory here. Use \`-o ${output}\` for the format, or \`--output ./${output}\` for a directory.`,
@@ -43,6 +44,7 @@ async function write({ cluster, output, live, store, o: format }: RunbookOptions
   }
   const { inventoryPath } = readEnvironment();
   const inventory = loadInventory(inventoryPath);
+  const cluster = resolveClusterName(inventory, name);
   const inventorySha256 = inventoryDigest(inventoryPath);
   const plans =
     live && Object.hasOwn(inventory.clusters, cluster)

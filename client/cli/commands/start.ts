@@ -1,9 +1,8 @@
 import type { Command } from 'commander';
 import { readEnvironment } from '../../../config/environment/environment.ts';
-import { readRemoteServer } from '../../../config/environment/server-environment.ts';
-import { loadSettings } from '../../../config/settings.ts';
+import type { Progress } from '../../../contracts/recovery/progress.ts';
 import type { StartedRecovery } from '../../recoveries/listed-recovery.ts';
-import { withRecoveries } from '../backend.ts';
+import { actorOf, loadLocalSettings, withRecoveries } from '../backend.ts';
 import {
   deadlineOf,
   exitCodeHelp,
@@ -14,8 +13,9 @@ import {
 } from '../options.ts';
 import { followToEnd } from '../outcome.ts';
 import { printJson, printStderr, printText } from '../output.ts';
+import { promptOperator } from '../prompt.ts';
 
-interface StartOptions extends RecoveryOptions {
+export interface StartOptions extends RecoveryOptions {
   readonly wait?: boolean;
   readonly timeout?: number;
 }
@@ -29,29 +29,37 @@ export function startCommand(): Command {
     )
     .option('--wait', 'Follow the recovery until it ends or needs an operator')
     .addOption(timeoutOption())
-    .action(start);
+    .action((slug: string, options: StartOptions) => start(slug, options));
 }
 
-async function start(slug: string, options: StartOptions): Promise<void> {
-  // With a server, no local inventory is needed.
-  const settings = readRemoteServer() === null ? loadSettings() : null;
+/** With `confirm`, the plan needs an approval unless `--approval` says otherwise, and a terminal prompts for it. */
+export async function start(slug: string, options: StartOptions, { confirm = false } = {}): Promise<void> {
+  const settings = loadLocalSettings();
   const environment = settings?.environment ?? readEnvironment();
-  const { scenario, input } = readRecovery(slug, options, { environment, inventory: settings?.inventory });
-  await withRecoveries(async ({ recoveries }) => {
+  const { scenario, input } = readRecovery(
+    slug,
+    options,
+    { environment, inventory: settings?.inventory },
+    confirm ? { approval: 'required' } : {},
+  );
+  await withRecoveries(async ({ recoveries, steering }) => {
     const json = options.output === 'json';
     const started = await recoveries.start(scenario, input);
     const { workflowId, runId } = started;
     const say = json ? printStderr : printText;
     say(`started ${workflowId} (run ${runId})`);
-    if (environment.uiUrl !== null && settings !== null) {
+    if (environment.uiUrl !== null && settings !== undefined) {
       say(uiAddress(environment.uiUrl, settings.inventory.temporal.namespace, started));
     }
     if (options.wait === true) {
       const limits = { untilPerson: true, deadline: deadlineOf(options.timeout) };
-      await followToEnd(recoveries, workflowId, options, runId, limits);
+      const prompt = (progress: Progress): Promise<boolean> =>
+        promptOperator(progress, steering, actorOf(options.actor));
+      const prompts = confirm && process.stdin.isTTY && process.stderr.isTTY;
+      await followToEnd(recoveries, workflowId, options, runId, limits, prompts ? prompt : undefined);
     } else if (json) printJson(started);
     else say(`follow it: rekindle watch ${workflowId}`);
-  }, settings ?? undefined);
+  }, settings);
 }
 
 function uiAddress(url: string, namespace: string, { workflowId, runId }: StartedRecovery): string {

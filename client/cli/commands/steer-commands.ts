@@ -4,11 +4,12 @@ import type { Decision, Progress } from '../../../contracts/recovery/progress.ts
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { terminationWarning } from '../../recoveries/terminate.ts';
 import { terminationReason } from '../../recoveries/termination-record.ts';
-import { actorOf, withRecoveries } from '../backend.ts';
+import { actorOf, type RecoveryBackend, withRecoveries } from '../backend.ts';
 import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf, UsageError } from '../output.ts';
 import { promptLine } from '../prompt.ts';
 import { printable } from '../render/format.ts';
 import { renderPlan } from '../render/progress.ts';
+import { findAwaitingApproval, withFullId } from '../short-id.ts';
 
 interface SteerOptions extends OutputOptions {
   readonly actor?: string;
@@ -17,15 +18,19 @@ interface SteerOptions extends OutputOptions {
 }
 
 export function approveCommand(): Command {
-  return steeringCommand('approve', 'Approve or reject a recovery plan')
-    .option('--plan <hash>', 'Hash of the plan that you reviewed (default: show the plan and prompt)')
+  return steeringCommand('approve', 'Approve or reject a recovery plan', '[workflow]')
+    .option(
+      '--plan <hash>',
+      'Hash of the plan that you reviewed, or its first 12 characters (default: show the plan and prompt)',
+    )
     .option('--reject', 'Reject the plan; the recovery ends as refused')
-    .action((workflowId: string, options: SteerOptions & { plan?: string; reject?: boolean }) =>
-      withRecoveries(async ({ recoveries, steering }) => {
+    .action((id: string | undefined, options: SteerOptions & { plan?: string; reject?: boolean }) =>
+      withRecovery(id, async ({ recoveries, steering }, workflowId) => {
         const by = readActor(options);
         const decision = options.reject === true ? 'reject' : 'approve';
         const progress = await recoveries.progress(workflowId);
-        const planHash = options.plan ?? (await readPlan(progress, decision));
+        const planHash =
+          options.plan === undefined ? await readPlan(progress, decision) : expandHash(options.plan, progress);
         await answer(workflowId, options, steering.approve(progress, { ...by, planHash, decision }));
       }),
     );
@@ -33,22 +38,26 @@ export function approveCommand(): Command {
 
 export function pauseCommand(): Command {
   return steeringCommand('pause', 'Pause a recovery after its current step').action(
-    (workflowId: string, options: SteerOptions) =>
-      withRecoveries(({ steering }) => answer(workflowId, options, steering.pause(workflowId, readActor(options)))),
+    (id: string, options: SteerOptions) =>
+      withRecovery(id, ({ steering }, workflowId) =>
+        answer(workflowId, options, steering.pause(workflowId, readActor(options))),
+      ),
   );
 }
 
 export function resumeCommand(): Command {
-  return steeringCommand('resume', 'Resume a paused recovery').action((workflowId: string, options: SteerOptions) =>
-    withRecoveries(({ steering }) => answer(workflowId, options, steering.resume(workflowId, readActor(options)))),
+  return steeringCommand('resume', 'Resume a paused recovery').action((id: string, options: SteerOptions) =>
+    withRecovery(id, ({ steering }, workflowId) =>
+      answer(workflowId, options, steering.resume(workflowId, readActor(options))),
+    ),
   );
 }
 
 export function cancelCommand(): Command {
   return steeringCommand('cancel', 'Cancel a recovery and roll back where possible')
     .option('--through-temporal', 'Request the cancellation directly from Temporal (automatic if no worker responds)')
-    .action((workflowId: string, options: SteerOptions & { throughTemporal?: boolean }) =>
-      withRecoveries(async ({ steering }) => {
+    .action((id: string, options: SteerOptions & { throughTemporal?: boolean }) =>
+      withRecovery(id, async ({ steering }, workflowId) => {
         const by = readActor(options);
         const asked = options.throughTemporal
           ? steering.cancelThroughTemporal(workflowId, by)
@@ -91,8 +100,8 @@ export function decideCommand(): Command {
   return steeringCommand('decide', 'Retry, skip or abort a blocked step')
     .addArgument(new Argument('<decision>', 'Action for the step').choices(['retry', 'skip', 'abort']))
     .option('--step <id>', 'Step id (default: the blocked step)')
-    .action((workflowId: string, decision: Decision, options: SteerOptions & { step?: string }) =>
-      withRecoveries(async ({ recoveries, steering }) => {
+    .action((id: string, decision: Decision, options: SteerOptions & { step?: string }) =>
+      withRecovery(id, async ({ recoveries, steering }, workflowId) => {
         const by = readActor(options);
         const progress = await recoveries.progress(workflowId);
         const stepId = options.step ?? getBlockedStep(progress);
@@ -101,10 +110,27 @@ export function decideCommand(): Command {
     );
 }
 
-function steeringCommand(name: string, what: string): Command {
+/** Without an id, `work` gets the only recovery that awaits approval. */
+function withRecovery(
+  id: string | undefined,
+  work: (backend: RecoveryBackend, workflowId: string) => Promise<void>,
+): Promise<void> {
+  return withRecoveries(async (backend) =>
+    withFullId(backend.recoveries, id ?? (await findAwaitingApproval(backend.recoveries)), (workflowId) =>
+      work(backend, workflowId),
+    ),
+  );
+}
+
+/** The timeline prints the first 12 characters of a hash. The recovery refuses any other partial hash. */
+function expandHash(given: string, { plan }: Progress): string {
+  return given.length >= 12 && plan?.hash.startsWith(given) === true ? plan.hash : given;
+}
+
+function steeringCommand(name: string, what: string, argument = '<workflow>'): Command {
   return new Command(name)
     .description(`${what}. The report records the actor.`)
-    .argument('<workflow>', 'Workflow id from `rekindle list`')
+    .argument(argument, 'Workflow id from `rekindle list`, or a unique part of it')
     .option('--actor <name>', 'Actor to record (default: REKINDLE_ACTOR or user@host)')
     .option('--comment <text>', 'Comment for the report')
     .option('--reason <text>', 'Alias of --comment')

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { commandLoaders } from '../../../client/cli/commands/loaders.ts';
 import type { CommandName } from '../../../client/cli/commands.ts';
-import { checkedInput, findScenario, readInputText } from '../../../client/cli/read-input.ts';
+import { readRecovery } from '../../../client/cli/options.ts';
 import { readRepositoryFile } from '../architecture/source-file.ts';
 
 const page = readRepositoryFile('docs/on-call.md');
@@ -22,8 +22,11 @@ it.each([...new Set(lines)])('the CLI accepts the options and input of `%s`', as
   }
   await command.parseAsync(args, { from: 'user' });
   expect(accepted).toBe(1);
-  if (name !== 'start' && name !== 'run') return;
-  const { cluster, input } = command.opts<{ cluster: string; input?: string }>();
-  const checked = checkedInput(findScenario(args[0] ?? ''), readInputText(input), { cluster, requestedBy: 'test' });
-  expect(checked.cluster).toBe(cluster);
+  if (name !== 'start' && name !== 'run' && name !== 'recover') return;
+  const target = command.commands.find((one) => one.name() === args[0]);
+  const slug = target === undefined ? args[0] : /scenario ([a-z-]+)/.exec(target.description())?.[1];
+  const clusters = slug === 'cross-cluster-restore' ? { prod: {}, dr: {} } : { prod: {} };
+  const settings = { environment: { actor: 'test' }, inventory: { clusters } };
+  const { input } = readRecovery(slug, (target ?? command).opts(), settings);
+  expect(input.cluster).toBe(Object.keys(clusters).at(-1));
 });

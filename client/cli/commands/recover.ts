@@ -1,0 +1,68 @@
+import { Argument, Command } from 'commander';
+import type { Slug } from '../../../contracts/catalogue.ts';
+import { createFlags, listFlagFields } from '../input-flags.ts';
+import { addRecoveryOptions, exitCodeHelp, timeoutOption } from '../options.ts';
+import { findScenario } from '../read-input.ts';
+import { type StartOptions, start } from './start.ts';
+
+interface Target {
+  readonly slug: Slug;
+  readonly summary: string;
+  /** The input field that the argument sets. */
+  readonly argument?: { readonly field: string; readonly usage: string; readonly help: string };
+}
+
+const targets: Readonly<Record<string, Target>> = {
+  cluster: { slug: 'cluster-recovery', summary: 'Recover the control plane, nodes, volumes and critical namespaces' },
+  pvc: {
+    slug: 'volume-rebind',
+    summary: 'Restore a lost volume, or roll one back',
+    argument: { field: 'pvc', usage: '<name>', help: 'Name of the PVC, or <namespace>/<name>' },
+  },
+  namespace: {
+    slug: 'namespace-restore',
+    summary: 'Restore namespaces from a backup, or roll them back',
+    argument: { field: 'namespaces', usage: '<name...>', help: 'Namespaces, by their names in the backup' },
+  },
+  nodes: { slug: 'node-replacement', summary: 'Replace dead nodes' },
+  zone: {
+    slug: 'zone-evacuation',
+    summary: 'Move workloads and volumes out of an Availability Zone',
+    argument: { field: 'zone', usage: '<zone>', help: 'Availability Zone, such as us-east-1a' },
+  },
+  etcd: { slug: 'etcd-restore', summary: 'Replace failed etcd members, or restore a snapshot' },
+};
+
+const behaviour =
+  'Shows the plan, asks for approval and follows the recovery. Without a terminal it approves nothing and exits 5.' +
+  `\n\n${exitCodeHelp}`;
+
+export function recoverCommand(): Command {
+  const command = new Command('recover').description(behaviour);
+  for (const [name, target] of Object.entries(targets)) command.addCommand(targetCommand(name, target));
+  return command;
+}
+
+function targetCommand(name: string, { slug, summary, argument }: Target): Command {
+  const command = new Command(name).summary(summary).description(`${summary} (scenario ${slug}).\n\n${behaviour}`);
+  if (argument !== undefined) command.addArgument(new Argument(argument.usage, argument.help));
+  addRecoveryOptions(command).addOption(timeoutOption()).optionsGroup('Scenario flags:');
+  for (const [field, schema] of listFlagFields(findScenario(slug))) {
+    if (field === argument?.field) continue;
+    const help = schema.description?.replace('Required without `asOf`.', 'Default: `latest`.');
+    for (const flag of createFlags(field, schema, help, /^namespaces?$/.test(field) ? '-n' : '')) {
+      command.addOption(flag);
+    }
+  }
+  if (argument !== undefined) command.hook('preAction', () => setArgumentField(command, argument.field));
+  return command.action(() => start(slug, { ...command.opts<StartOptions>(), wait: true }, { confirm: true }));
+}
+
+/** Stores the argument as if it were the field's flag. */
+function setArgumentField(command: Command, field: string): void {
+  const [, namespace, pvc] = (field === 'pvc' && /^([^/]+)\/(.+)$/.exec(command.args[0] ?? '')) || [];
+  command.setOptionValue(field, pvc === undefined ? command.args : [pvc]);
+  if (namespace !== undefined) {
+    command.setOptionValue('namespace', [namespace, ...(command.getOptionValue('namespace') ?? [])]);
+  }
+}

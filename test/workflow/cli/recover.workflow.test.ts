@@ -1,0 +1,92 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, expect, inject, it, onTestFinished, vi } from 'vitest';
+import { startServerProcess } from '../../worlds/server-process.ts';
+import { fail } from '../engine/ladder-run.ts';
+import { CliWorld } from './cli-world.ts';
+
+const launcher = fileURLToPath(new URL('../../../bin/rekindle.js', import.meta.url));
+let world: CliWorld;
+
+vi.setConfig({ testTimeout: 150_000 });
+
+beforeEach(async () => {
+  world = await CliWorld.open(inject('temporalAddress'));
+  await world.startWorker();
+});
+afterEach(() => world?.close());
+
+const recover = (...args: string[]) => world.rekindle('recover', 'pvc', 'data-db-0', '-n', world.namespace, ...args);
+
+/** Runs `recover` in a pseudo-terminal from util-linux's `script`, and types one answer at each prompt. */
+async function recoverInTerminal(answers: string[], environment = {}) {
+  const command = `stty cols 100 rows 30; '${process.execPath}' '${launcher}' recover pvc ${world.namespace}/data-db-0 -c prod`;
+  const child = spawn('script', ['-qec', command, '/dev/null'], {
+    env: { ...process.env, ...world.environment, ...environment },
+  });
+  onTestFinished(() => void child.kill());
+  let output = '';
+  let prompts = 0;
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    output += text;
+    if (output.split('/later] ').length - 1 > prompts) child.stdin.write(answers[prompts++] ?? '\n');
+  });
+  const [code] = await once(child, 'close');
+  return { code, output, prompts };
+}
+
+it('shows the plan once, asks once and follows to the result', async () => {
+  const { code, output, prompts } = await recoverInTerminal(['y\n']);
+  expect({ code, prompts }).toEqual({ code: 0, prompts: 1 });
+  expect(output.match(/estimated duration/g)).toHaveLength(1);
+  expect(output.split('Approve this plan?')[1]).toContain('recovered');
+  expect(world.ladder.calls).toContain('climb two');
+});
+
+it('does the same through a server', async () => {
+  const [tokens, token] = ['tokens.json', 'token'].map((name) => join(dirname(world.actorKeyFile), name));
+  writeFileSync(token, 'a'.repeat(32), { mode: 0o600 });
+  writeFileSync(tokens, JSON.stringify({ admin: 'a'.repeat(32) }), { mode: 0o600 });
+  const keys = { REKINDLE_API_TOKENS: tokens, REKINDLE_ACTOR_KEY: world.actorKeyFile };
+  const server = await startServerProcess({ ...world.environment, ...keys });
+  onTestFinished(server.kill);
+  const remote = { REKINDLE_SERVER: server.url, REKINDLE_TOKEN_FILE: token, REKINDLE_CONFIG: 'missing.yaml' };
+  expect(await recoverInTerminal(['y\n'], remote)).toMatchObject({ code: 0, prompts: 1 });
+  expect(await world.rekindleWith(remote, 'show', world.namespace)).toMatchObject({ code: 0 });
+});
+
+it('asks again when a step is blocked', async () => {
+  world.ladder.onClimb = vi.fn().mockRejectedValueOnce(fail('forbidden', 'denied'));
+  expect(await recoverInTerminal(['yes\n', 'retry\n'])).toMatchObject({ code: 0, prompts: 2 });
+});
+
+it.each([
+  ['n\n', 2, 'refused'],
+  ['\n', 5, 'next: rekindle approve'],
+  ['\u0003', 5, 'next: rekindle approve'],
+])('changes nothing after the answer %j', async (answer, code, text) => {
+  expect(await recoverInTerminal([answer])).toMatchObject({ code, output: expect.stringContaining(text) });
+  expect(world.ladder.calls).toEqual([]);
+});
+
+it('approves nothing without a terminal, and a short id and hash then approve it', async () => {
+  const asked = await recover('-o', 'json');
+  expect([asked.code, JSON.parse(asked.stdout).left, world.ladder.calls]).toEqual([5, 'person', []]);
+  const { plan } = await world.untilAsked();
+  expect(asked.stderr).toContain(`rekindle approve ${world.workflowId} --plan ${plan.hash}`);
+  const approve = (length: number) => world.rekindle('approve', world.namespace, '--plan', plan.hash.slice(0, length));
+  // Temporal's list follows a moment later.
+  await expect.poll(async () => (await approve(11)).stderr, { timeout: 30_000 }).toContain('the current plan is');
+  expect((await approve(12)).code).toBe(0);
+  expect(await world.handle.result()).toMatchObject({ status: 'recovered' });
+});
+
+it('prints the plan of a dry run, and follows the inventory with --approval automatic', async () => {
+  expect(await recover('--dry-run')).toMatchObject({ code: 0, stdout: expect.stringContaining('estimated duration') });
+  expect(world.ladder.calls).toEqual([]);
+  const ran = await recover('--approval', 'automatic', '-o', 'json');
+  expect([ran.code, JSON.parse(ran.stdout).result.status]).toEqual([0, 'recovered']);
+});
