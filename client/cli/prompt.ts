@@ -1,23 +1,36 @@
 import { createInterface } from 'node:readline/promises';
 import type { Decision, Progress } from '../../contracts/recovery/progress.ts';
+import { ownValue } from '../../lib/objects.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { ClientError } from '../recoveries/client-error.ts';
 import type { Steerer } from '../recoveries/recovery-source.ts';
 import { removeServiceCommands } from './outcome.ts';
 import { printStderr, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
-import { renderPlan } from './render/progress.ts';
+import { renderBriefPlan, renderPlan } from './render/progress.ts';
+
+const abbreviations: Readonly<Record<string, string>> = { y: 'yes', n: 'no', d: 'details' };
 
 /** Prompts for the approval, step decision or resume that a recovery waits for. Returns false if nothing was sent. */
-export async function promptOperator(progress: Progress, steering: Steerer, actor: string): Promise<boolean> {
+export async function promptOperator(
+  progress: Progress,
+  steering: Steerer,
+  actor: string,
+  signal?: AbortSignal,
+): Promise<boolean> {
   if (process.stdin.isTTY !== true) return false;
   const question = buildQuestion(progress, steering, actor);
   if (question === null) return false;
-  printStderr(['', ...question.about].join('\n'));
-  const typed =
-    (await promptLine(`\n${question.words} [${Object.keys(question.answers).join('/')}/later] `))?.toLowerCase() ?? '';
-  const given = typed.replace(/^y$/, 'yes').replace(/^n$/, 'no');
-  const send = Object.hasOwn(question.answers, given) ? question.answers[given] : undefined;
+  const { about, details, words, answers } = question;
+  const choices = [...Object.keys(answers), ...(details === undefined ? [] : ['details']), 'later'];
+  const ask = async (lines: readonly string[]): Promise<string> => {
+    printStderr(['', ...lines].join('\n'));
+    const typed = (await promptLine(`\n${words} [${choices.join('/')}] `, signal))?.toLowerCase() ?? '';
+    return ownValue(abbreviations, typed) ?? typed;
+  };
+  let given = await ask(about);
+  while (given === 'details' && details !== undefined) given = await ask(details);
+  const send = ownValue(answers, given);
   if (send === undefined) return false;
   try {
     printStderr(sanitizeLine(await send()));
@@ -32,6 +45,8 @@ export async function promptOperator(progress: Progress, steering: Steerer, acto
 
 interface Question {
   readonly about: readonly string[];
+  /** Printed on request. */
+  readonly details?: readonly string[];
   readonly words: string;
   readonly answers: Readonly<Record<string, () => Promise<string>>>;
 }
@@ -43,7 +58,9 @@ function buildQuestion(progress: Progress, steering: Steerer, actor: string): Qu
     const answer = (decision: 'approve' | 'reject') => () =>
       steering.approve(progress, { actor, planHash: plan.hash, decision });
     const answers = { yes: answer('approve'), no: answer('reject') };
-    return { about: renderPlan(printable(plan), style, printable(progress)), words: 'Approve this plan?', answers };
+    const [shown, source] = printable([plan, progress] as const);
+    const about = renderBriefPlan(shown, style, source, process.stderr.columns || 80);
+    return { about, details: renderPlan(shown, style, source), words: 'Approve this plan?', answers };
   }
   if (standstill === 'needs-operator' && operatorRequest !== null) {
     const { stepId, title, code, message, next, allowed } = operatorRequest;
@@ -63,10 +80,10 @@ function buildQuestion(progress: Progress, steering: Steerer, actor: string): Qu
   };
 }
 
-/** Reads one trimmed line. Null without a terminal, or after Ctrl-C or Ctrl-D. */
-export async function promptLine(words: string): Promise<string | null> {
+/** Reads one trimmed line. Null without a terminal, or after Ctrl-C, Ctrl-D or an abort. */
+export async function promptLine(words: string, signal?: AbortSignal): Promise<string | null> {
   if (process.stdin.isTTY !== true) return null;
-  const line = createInterface({ input: process.stdin, output: process.stderr });
+  const line = createInterface({ input: process.stdin, output: process.stderr, signal });
   line.on('SIGINT', () => line.close());
   const closed = new Promise<null>((resolve) => line.once('close', () => resolve(null)));
   try {

@@ -1,7 +1,7 @@
 import { type Client, defaultPayloadConverter } from '@temporalio/client';
 import { decode } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
 import { z } from 'zod';
-import { type Progress, toChildProgress } from '../../contracts/recovery/progress.ts';
+import { type Progress, pickRequest, toChildProgress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { ReportEntry, StoredReport } from '../../contracts/recovery/stored-report.ts';
 import { checkFormat } from '../../errors/formats.ts';
@@ -116,6 +116,7 @@ export function toProgress(final: FinalReport): Progress {
   const saved = final.source === 'bucket' || final.saved;
   return {
     ...{ workflowId, recoveryId, runId, slug, cluster, target, phase: 'done', standstill: null, startedAt },
+    ...pickRequest(final.report),
     elapsedSeconds: (endedAt - startedAt) / 1000,
     etaSeconds: null,
     lateSeconds: 0,

@@ -15,6 +15,7 @@ import {
   workflowType as watchType,
 } from '../../workflows/services/readiness-alerts/contract.ts';
 import { ClientError } from '../recoveries/client-error.ts';
+import { unknownClusters } from '../recoveries/scenario-input.ts';
 import { startOptions } from '../recoveries/start-options.ts';
 
 /** Stored in a schedule's memo. Only schedules with this value are updated or deleted. */
@@ -107,6 +108,8 @@ function problemsOf(inventory: Inventory, scenario: StartableScenario, cluster: 
         `input${path === '' ? '' : `.${path}`}: got ${given}, expected ${expected}. ${advice}`,
     );
   }
+  const unknown = unknownClusters(input, Object.keys(inventory.clusters));
+  if (unknown.length > 0) return unknown.map((problem) => `input.${problem}`);
   const waits = input.approval !== 'required' && approvalFor(inventory, cluster, scenario.slug).mode === 'required';
   if (!waits) return [];
   return [

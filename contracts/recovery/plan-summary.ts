@@ -2,9 +2,10 @@
  * The six answers that an approver needs, derived from a plan. The console, the CLI and the notifications show them in
  * this order. An answer is "nothing" only if the plan proves it; anything that is planned later is unknown.
  */
+import { sanitizeLine } from '../../lib/sanitize.ts';
 import { duration, plural } from '../../lib/text.ts';
 import type { Consequence, Plan, PlanStep } from './plan.ts';
-import type { TimelineEntry } from './progress.ts';
+import type { Progress, RequestField, TimelineEntry } from './progress.ts';
 
 export const summaryLabels = {
   problem: 'What is broken',
@@ -32,7 +33,7 @@ export interface SummaryEntry extends Answer {
 }
 
 /** The recovery that shows the plan. Plans of earlier releases name neither their scenario nor the problem. */
-export interface PlanSource {
+export interface PlanSource extends Partial<Pick<Progress, 'cluster' | RequestField>> {
   readonly slug?: string;
   readonly timeline?: readonly TimelineEntry[];
 }
@@ -61,6 +62,17 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
     label: summaryLabels[topic],
     ...answers[topic],
   }));
+}
+
+/** Where, who and why, which an approver reads before the plan. Empty if none is known. Pure. */
+export function describeRequest({ cluster, requestedBy, incident, reason }: PlanSource): string {
+  const parts = [
+    cluster && `Cluster ${cluster}`,
+    requestedBy && `requested by ${requestedBy}`,
+    incident && `incident ${incident}`,
+    reason && `reason: ${reason}`,
+  ];
+  return sanitizeLine(parts.filter(Boolean).join(', '));
 }
 
 export interface PlanConsequences {

@@ -95,6 +95,12 @@ export function toChildProgress(run: ChildRun, now: number): ChildProgress {
   return { ...run, elapsedSeconds: Math.max(0, (run.endedAt ?? now) - run.startedAt) / 1000, etaSeconds: null };
 }
 
+/** The actor in the examples of the Temporal UI. A recovery refuses it. */
+export const placeholderActor = 'YOUR_NAME';
+
+const requestFields = ['requestedBy', 'reason', 'incident'] as const;
+export type RequestField = (typeof requestFields)[number];
+
 /** The result of the `progress` query, which `watch` and the API show. */
 export interface Progress {
   readonly workflowId: string;
@@ -103,6 +109,10 @@ export interface Progress {
   readonly slug: string;
   readonly cluster: string;
   readonly target: string;
+  /** From the input. Absent if not given, and from workers of earlier releases. */
+  readonly requestedBy?: string;
+  readonly reason?: string;
+  readonly incident?: string;
   readonly phase: Phase;
   readonly standstill: Standstill;
   readonly startedAt: number;
@@ -127,6 +137,11 @@ export interface Progress {
   readonly result: RecoveryResult | null;
   /** For a finished run: what is wrong with its stored report, or with the way it was found. */
   readonly warnings?: readonly string[];
+}
+
+/** The request's fields that are set, from an input or a report. Pure. */
+export function pickRequest(from: { readonly [Field in RequestField]?: string | null }): Pick<Progress, RequestField> {
+  return Object.fromEntries(requestFields.flatMap((field) => (from[field] ? [[field, from[field]]] : [])));
 }
 
 /** One line, which names the recovery if it is a child of the one that is shown. Pure. */

@@ -54,6 +54,9 @@ export const progress = z.looseObject({
   workflowId: z.string(),
   runId: z.string(),
   status: z.string().describe('Workflow status: `running`, `completed`, `failed`, `terminated`...'),
+  requestedBy: z.string().optional(),
+  reason: z.string().optional(),
+  incident: z.string().optional(),
   phase: z.string(),
   standstill: z
     .string()

@@ -1,6 +1,9 @@
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { vendorMessage } from '../../lib/vendor-message.ts';
 
+/** An open page refreshes a value well within this time after it expires. */
+const graceMs = 15_000;
+
 /** A value that is served from memory and reloaded in the background, so that a slow source never delays a page. */
 export class BackgroundValue<T> {
   /** The last value that was loaded. It is kept when a later load fails. */
@@ -21,10 +24,19 @@ export class BackgroundValue<T> {
     return this.#loading !== null;
   }
 
-  /** Reloads the value if it has expired. Returns the load that a page should wait for: only the first one. */
+  /** Whether the last load failed, or is too old to describe the present. */
+  get isStale(): boolean {
+    return this.problem !== null || this.#isOld();
+  }
+
+  #isOld(): boolean {
+    return Date.now() - this.#loadedAt > this.#ttlMs + graceMs;
+  }
+
+  /** Reloads the value if it has expired. Returns the load that a page should wait for: the first, or one after a pause. */
   refresh(): Promise<void> | null {
     if (Date.now() - this.#loadedAt >= this.#ttlMs) void this.reload();
-    return this.#loadedAt === 0 ? this.#loading : null;
+    return this.#isOld() ? this.#loading : null;
   }
 
   /** Never rejects. Concurrent callers share one load. */

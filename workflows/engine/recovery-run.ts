@@ -5,7 +5,7 @@ import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import type { Acted } from '../../contracts/recovery/messages.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
-import { type Progress, type Standstill, toChildProgress } from '../../contracts/recovery/progress.ts';
+import { type Progress, pickRequest, type Standstill, toChildProgress } from '../../contracts/recovery/progress.ts';
 import type { FourEyes } from '../../contracts/recovery/questions.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { type PartResult, partReport } from '../../contracts/recovery/report.ts';
@@ -220,6 +220,7 @@ export class RecoveryRun {
       slug: this.#slug,
       cluster: this.cluster,
       target: state.target,
+      ...pickRequest(this.#input),
       phase: state.phase,
       standstill: this.#standstill(),
       startedAt: state.startedAt,

@@ -109,7 +109,7 @@ async function recover(
     followed.kind === 'left' &&
     !signal.aborted &&
     followed.last !== null &&
-    (await promptOperator(followed.last, steering, actor))
+    (await promptOperator(followed.last, steering, actor, signal))
   );
   if (broken !== null) throw broken;
   if (followed.kind === 'left') {
@@ -127,8 +127,8 @@ async function recover(
   process.exitCode = exitCode(result.status);
   if (json) return printJson({ workflowId, runId, result, report: await recoveries.report(workflowId) });
   const labelled = { slug: scenario.slug, plan: followed.last?.plan ?? null };
-  if (screen.size() === null) printText(renderResult(printable(result), screen.style, labelled).join('\n'));
   printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
+  printText(renderResult(printable(result), screen.style, labelled).join('\n'));
 }
 
 /**

@@ -1,7 +1,9 @@
+import { Help } from 'commander';
 import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import {
+  describeRequest,
   listUnplannedSteps,
   type PlanSource,
   type SummaryEntry,
@@ -128,9 +130,11 @@ export function renderNextActions(progress: Progress, style: Style, withCommands
 /** The plan as an approver sees it: the summary, then preconditions, warnings, and each step's effect and rollback. */
 export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): string[] {
   const summary = summarizePlan(plan, source);
+  const request = describeRequest(source);
   const hasPlaceholders = listUnplannedSteps(plan).length > 0;
   return [
     `${style.bold('plan')} ${plan.hash}`,
+    ...(request === '' ? [] : [`  ${request}`]),
     ...summary.flatMap((entry) => summaryLines(entry, style)),
     `  estimated duration: ${hasPlaceholders ? 'unknown' : duration(plan.recoveryTimeSeconds)}`,
     ...(plan.approvalBecause === undefined ? [] : [`  approval required: ${plan.approvalBecause}`]),
@@ -145,6 +149,30 @@ export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): s
     ...plan.steps
       .filter(({ pointOfNoReturn }) => pointOfNoReturn !== null)
       .map(({ title, pointOfNoReturn }) => `  ${style.warn('point of no return')}: ${title} (${pointOfNoReturn})`),
+  ];
+}
+
+/** The plan for a prompt: the summary and every warning, wrapped to `width`, without steps and met preconditions. */
+export function renderBriefPlan(plan: Plan, style: Style, source: PlanSource, width: number): string[] {
+  const summary = summarizePlan(plan, source);
+  const margin = Math.max(...summary.map(({ label }) => label.length)) + 2;
+  const hang = (head: string, indent: number, text: string, paint = style.bold): string[] =>
+    new Help()
+      .boxWrap(text, width - indent)
+      .split('\n')
+      .map((line, index) => (index === 0 ? paint(head.padEnd(indent)) : ' '.repeat(indent)) + line);
+  const warnings = [
+    ...(plan.recoveryPoint.losses ?? []).map((loss) => `Loses: ${loss}`),
+    ...(plan.approvalBecause === undefined ? [] : [`Approval required: ${plan.approvalBecause}`]),
+    ...plan.preconditions.filter(({ met }) => !met).map((one) => `Not met: ${one.name}: ${explainPrecondition(one)}`),
+    ...plan.warnings,
+  ];
+  return [
+    ...hang(`Plan ${plan.hash.slice(0, 12)}`, margin, describeRequest(source)),
+    ...summary.flatMap(({ label, state, text }) =>
+      hang(label, margin, text, state === 'unknown' ? style.warn : style.bold),
+    ),
+    ...warnings.flatMap((warning) => hang('!', 2, warning, style.warn)),
   ];
 }
 

@@ -52,7 +52,10 @@ export async function showOverview(api: Api, monitor: ClusterMonitor, caller: Ca
   const attention =
     typeof running === 'string'
       ? html`<p class="problem" role="alert">Running recoveries could not be listed, so some may need attention: ${running}</p>`
-      : urgent.length === 0 && html`<p class="calm">No recovery needs attention.</p>`;
+      : urgent.length === 0 &&
+        (recent.isStale
+          ? html`<p class="quiet">Recent runs have not been read, so some may need attention.</p>`
+          : html`<p class="calm">No recovery needs attention.</p>`);
   const content = html`<h1>Overview</h1>
 <div id="live" data-state="overview" data-every="5">
 ${attention || ''}${urgent.length === 0 ? '' : section('attention', `Needs attention (${urgent.length})`, runList('urgent', urgent, now))}

@@ -2,6 +2,7 @@ import { type Html, html, type Shown, withCode } from '../../../client/reports/h
 import { list, table } from '../../../client/reports/html/page.ts';
 import { explainPrecondition, type Plan } from '../../../contracts/recovery/plan.ts';
 import {
+  describeRequest,
   listUnplannedSteps,
   type PlanSource,
   type SummaryEntry,
@@ -14,7 +15,8 @@ const maxUnfoldedLength = 70;
 
 /** The six answers of a plan. A long answer is cut to a few lines, and opens to its full text and list. */
 export function planSummary(plan: Plan, source: PlanSource): Html {
-  return html`<div class="plan-summary">\n${summarizePlan(plan, source).map(summaryRow)}</div>\n`;
+  const request = describeRequest(source);
+  return html`${request && html`<p class="quiet">${request}</p>`}<div class="plan-summary">\n${summarizePlan(plan, source).map(summaryRow)}</div>\n`;
 }
 
 function summaryRow({ topic, label, state, text, items }: SummaryEntry): Html {

@@ -23,7 +23,7 @@ const recover = (...args: string[]) => world.rekindle('recover', 'pvc', 'data-db
 
 /** Runs `recover` in a pseudo-terminal from util-linux's `script`, and types one answer at each prompt. */
 async function recoverInTerminal(answers: string[], environment = {}) {
-  const command = `stty cols 100 rows 30; '${process.execPath}' '${launcher}' recover pvc ${world.namespace}/data-db-0 -c prod`;
+  const command = `stty cols 100 rows 30; '${process.execPath}' '${launcher}' recover pvc ${world.namespace}/data-db-0 -c prod --actor jo --incident INC-42`;
   const child = spawn('script', ['-qec', command, '/dev/null'], {
     env: { ...process.env, ...world.environment, ...environment },
   });
@@ -41,9 +41,18 @@ async function recoverInTerminal(answers: string[], environment = {}) {
 it('shows the plan once, asks once and follows to the result', async () => {
   const { code, output, prompts } = await recoverInTerminal(['y\n']);
   expect({ code, prompts }).toEqual({ code: 0, prompts: 1 });
-  expect(output.match(/estimated duration/g)).toHaveLength(1);
+  expect(output.match(/What will be done/g)).toHaveLength(1);
+  expect(output).toContain('Cluster prod, requested by jo, incident INC-42');
   expect(output.split('Approve this plan?')[1]).toContain('recovered');
   expect(world.ladder.calls).toContain('climb two');
+});
+
+it('prints the steps on request, and asks again', async () => {
+  const { code, output } = await recoverInTerminal(['d\n', 'y\n']);
+  const [brief, details] = output.split('Approve this plan?');
+  expect(code).toBe(0);
+  expect(brief).not.toMatch(/step +effect/);
+  expect(details).toMatch(/step +effect/);
 });
 
 it('does the same through a server', async () => {

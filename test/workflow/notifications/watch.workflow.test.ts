@@ -101,7 +101,8 @@ beforeAll(async () => {
   const inventory = parseInventory(
     `{version: 1, temporal: {taskQueue: ${taskQueue}}, approval: {default: automatic}, clusters: {${cluster}: {
       kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc},
-      schedules: {readiness: {every: 1d}, recovery-drill: {every: 90d, input: {drillCluster: dr, backup: latest}}}}}}`,
+      schedules: {readiness: {every: 1d}, recovery-drill: {every: 90d, input: {drillCluster: dr, backup: latest}}}},
+      dr: {kind: eks, context: d, region: us-east-1, buckets: {artefacts: abc}}}}`,
     'rekindle.yaml',
   );
   schedules = new Schedules(client, inventory.temporal);

@@ -1,6 +1,7 @@
 import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
-import { summarizePlan } from '../../../contracts/recovery/plan-summary.ts';
+import { describeRequest, summarizePlan } from '../../../contracts/recovery/plan-summary.ts';
 import type { Progress, StepProgress } from '../../../contracts/recovery/progress.ts';
+import { placeholderActor } from '../../../contracts/recovery/progress.ts';
 import { describeStepState, getReportTitle } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels } from '../../../contracts/recovery/result.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
@@ -33,7 +34,7 @@ export function renderDetails(progress: Progress): string {
     '',
   ];
   if (plan !== null) {
-    lines.push(markdown`Plan \`${plan.hash}\``, '');
+    lines.push(markdown`${describeRequest(progress)}`, '', markdown`Plan \`${plan.hash}\``, '');
     for (const { topic, label, text } of summarizePlan(plan, progress)) {
       lines.push(markdown`${label}: ${text}`, '');
       if (topic === 'dataLoss') lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- ${loss}`), '');
@@ -48,7 +49,7 @@ export function renderDetails(progress: Progress): string {
     const { workflowId, recoveryId } = progress;
     lines.push('Approve it from a terminal:', '', `\`rekindle approve ${workflowId} --plan ${plan.hash}\``, '');
     lines.push('Or send the Update `approve` from the Temporal UI:', '');
-    lines.push(example({ actor: 'you', decision: 'approve', planHash: plan.hash, recoveryId }), '');
+    lines.push(example({ actor: placeholderActor, decision: 'approve', planHash: plan.hash, recoveryId }), '');
   }
   if (parked !== null) {
     lines.push(
@@ -60,7 +61,7 @@ export function renderDetails(progress: Progress): string {
     const decide = `rekindle decide ${progress.workflowId}`;
     lines.push('Decide from a terminal:', '', ...parked.allowed.map((decision) => `- \`${decide} ${decision}\``), '');
     lines.push('Without codec keys, you can also send the Update `decide` from the Temporal UI:', '');
-    lines.push(example({ actor: 'you', decision: 'retry', stepId: parked.stepId }), '');
+    lines.push(example({ actor: placeholderActor, decision: 'retry', stepId: parked.stepId }), '');
   }
   if (progress.standstill === 'paused') lines.push(`To resume: \`rekindle resume ${progress.workflowId}\``, '');
   if (progress.steps.length > 0) {

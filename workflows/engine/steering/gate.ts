@@ -2,11 +2,13 @@
  * Handles operator messages: approve, decide, pause, resume and cancel. The gate blocks the recovery, and the other
  * files authenticate and route the messages.
  */
+
 import { condition } from '@temporalio/workflow';
 import { type Account, serviceIssuer, unverifiedAccount } from '../../../contracts/recovery/actor-proof.ts';
 import type { Acted, Approval, OperatorDecision } from '../../../contracts/recovery/messages.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Decision, OperatorRequest } from '../../../contracts/recovery/progress.ts';
+import { placeholderActor } from '../../../contracts/recovery/progress.ts';
 import type { FourEyes, Question } from '../../../contracts/recovery/questions.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
@@ -188,6 +190,7 @@ export function validateActor(acted: unknown): asserts acted is Acted {
   if (typeof actor !== 'string' || sanitizeLine(actor).trim() === '') {
     throw new Error('actor: missing; for example {"actor": "jo@example.com"}');
   }
+  if (actor === placeholderActor) throw new Error(`actor: replace ${placeholderActor} with your name`);
   if (actor.length > longest.actor) throw new Error(`actor: longer than ${longest.actor} characters`);
   if (comment === undefined || comment === null) return;
   if (typeof comment !== 'string') throw new Error('comment: expected a string');

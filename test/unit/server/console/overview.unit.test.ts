@@ -92,6 +92,17 @@ it('does not claim that all is calm while Temporal is unreachable', async () => 
   expect(page).not.toContain('No recovery needs attention');
 });
 
+it('shows a failure that occurred since the last visit', async ({ onTestFinished }) => {
+  let runs = [runOf('config-backup/prod', hour)];
+  const list: ReturnType<typeof listFrom> = (filter) => listFrom(runs)(filter);
+  const { text } = await consoleOf({ recoveries: { list } });
+  expect(await text()).toContain('No recovery needs attention');
+  runs = [runOf('etcd-backup/prod', minute, { result: 'partial' }), ...runs];
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 40_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  expect(await text()).toContain('Needs attention (1) etcd-backup');
+});
+
 it('reports the RPO as not recoverable when one target has no backup', async () => {
   const { targets } = readinessOf('prod');
   const lost = { ...targets[0], name: 'billing', recoverable: 'no', ageSeconds: null } as (typeof targets)[number];

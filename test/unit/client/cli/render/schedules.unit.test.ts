@@ -37,6 +37,13 @@ describe('the schedules of an inventory', () => {
     });
   });
 
+  it('name only clusters of the inventory', () => {
+    const drill = '{recovery-drill: {every: 90d, input: {drillCluster: dr, backup: latest}}}';
+    expect(() => listDesiredSchedules(inventory(drill))).toThrow(
+      'input.drillCluster: got "dr", the inventory has prod',
+    );
+  });
+
   it('follow a cron expression in its time zone', () => {
     const text = '{etcd-backup: {cron: 17 2 * * 1-5, timeZone: Europe/Berlin, catchUpMinutes: 5, jitterMinutes: 2}}';
     const [wanted] = listDesiredSchedules(inventory(text));

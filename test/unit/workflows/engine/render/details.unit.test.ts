@@ -29,7 +29,7 @@ it('who approves in the UI of Temporal sees the hash, the losses, the warnings, 
   expect(lines.join()).not.toContain('room on host-one');
   const message = lines.find((line) => line.startsWith('`{')) ?? '';
   const { recoveryId, workflowId } = progressOf({});
-  const approval = { actor: 'you', planHash: 'abc', decision: 'approve', recoveryId };
+  const approval = { actor: 'YOUR_NAME', planHash: 'abc', decision: 'approve', recoveryId };
   expect(JSON.parse(message.replaceAll('`', ''))).toEqual(approval);
   expect(lines).toContain(`\`rekindle approve ${workflowId} --plan abc\``);
 });

@@ -92,6 +92,7 @@ describe('an approval', () => {
   });
 
   it.each([
+    ['the placeholder of the Temporal UI', { actor: 'YOUR_NAME' }, 'actor: replace YOUR_NAME'],
     ['no actor', { actor: ' ' }, 'actor: missing'],
     ['an actor that does not show', { actor: 5 }, 'actor: missing'],
     ['an actor of a thousand letters', { actor: 'x'.repeat(1_000) }, 'actor: longer'],

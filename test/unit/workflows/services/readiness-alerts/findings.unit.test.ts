@@ -73,7 +73,7 @@ it('the schedule knows where drills take place', () => {
   const wanted = (schedules: string) =>
     listDesiredSchedules(
       parseInventory(
-        `{version: 1, approval: {default: automatic}, clusters: {prod: {kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc}, schedules: ${schedules}}}}`,
+        `{version: 1, approval: {default: automatic}, clusters: {dr: {kind: eks, context: d, region: us-east-1, buckets: {artefacts: abc}}, prod: {kind: eks, context: c, region: us-east-1, buckets: {artefacts: abc}, schedules: ${schedules}}}}`,
         'rekindle.yaml',
       ),
     ).find(({ id }) => id === 'readiness/prod')?.options.action.args;
