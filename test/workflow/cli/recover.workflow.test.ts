@@ -23,9 +23,9 @@ const recover = (...args: string[]) => world.rekindle('recover', 'pvc', 'data-db
 
 /** Runs `recover` in a pseudo-terminal from util-linux's `script`, and types one answer at each prompt. */
 async function recoverInTerminal(answers: string[], environment = {}) {
-  const command = `stty cols 100 rows 30; '${process.execPath}' '${launcher}' recover pvc ${world.namespace}/data-db-0 -c prod --actor jo --incident INC-42`;
+  const command = `stty cols 100 rows 30; '${process.execPath}' '${launcher}' recover pvc ${world.namespace}/data-db-0 -c prod --incident INC-42`;
   const child = spawn('script', ['-qec', command, '/dev/null'], {
-    env: { ...process.env, ...world.environment, ...environment },
+    env: { ...process.env, ...world.environment, REKINDLE_ACTOR: 'jo', ...environment },
   });
   onTestFinished(() => void child.kill());
   let output = '';
