@@ -100,8 +100,7 @@ function usedElsewhere(
       backup: `${namespace}-rekindle-${recoveryId}-1`,
       namespaces: [namespace],
     });
-    // Its only problem: Rekindle knows no check for this data. It is compared below.
-    const wrong = unlike('the restore in dr', restored, /"problems":\[\{[^}]*no supported database[^}]*\}\]/);
+    const wrong = unlike('the restore in dr', restored, /"status":"recovered"/);
     if (wrong.length > 0) return wrong;
     const found = readMark(sandbox.context, (await whenBound(api, namespace, name)).handle);
     await api.delete(resources.namespaces, { name: namespace });

@@ -158,8 +158,7 @@ async function removeEverywhere(ports: readonly KubernetesPort[], namespace: str
 
 const situations = {
   lost: restoring(),
-  // No database runs on its claim, so that nobody can be asked whether the data is whole.
-  moved: restoring({ moved: true, end: 'partial' }),
+  moved: restoring({ moved: true }),
   'moved-cancelled': restoring({ moved: true, end: 'cancelled', cancelledIn: 'swapPersistentVolume' }),
   cancelled: restoring({ end: 'cancelled', cancelledIn: 'waitBackupSynced' }),
   'held-back': restoring({ heldBack: true }),

@@ -58,8 +58,7 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
 }
 
 const situations = {
-  // No database runs on the PVCs, so their data cannot be verified.
-  offsite: restoring('partial'),
+  offsite: restoring('recovered'),
   'offsite-cancelled': restoring('cancelled', 'swapPersistentVolume'),
 };
 

@@ -56,8 +56,7 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
 }
 
 const situations = {
-  // No database runs on the PVC, so its data cannot be verified.
-  'second-account': restoring('partial'),
+  'second-account': restoring('recovered'),
   'second-account-cancelled': restoring('cancelled', 'swapPersistentVolume'),
 };
 

@@ -125,12 +125,7 @@ export async function openRestoreBench(
       const whole = (Date.now() - since) / 1000;
       const used = usedSince();
       console.log(`  ${renderProfile(timeProfile(await handle.fetchHistory()), 12, 2)}`);
-      // No database runs on the PVCs, so only this benchmark can check their data.
-      const isUnchecked =
-        isMixed &&
-        result.status === 'partial' &&
-        result.problems.every(({ target }) => target.startsWith('restored data'));
-      if (result.status !== 'recovered' && !isUnchecked) throw new Error(`the run ended ${JSON.stringify(result)}`);
+      if (result.status !== 'recovered') throw new Error(`the run ended ${JSON.stringify(result)}`);
       await demand();
       const { steps }: Report = await handle.query(reportQuery);
       const { startedAt = 0, endedAt = 0 } = steps.find(({ id }) => id === 'apply-objects') ?? {};

@@ -40,12 +40,12 @@ afterAll(async () => {
   }
 });
 
-/** The advice for each problem. The workload runs no database, so the check of its data is always inconclusive. */
+/** Each problem with its advice. */
 function listProblems(result: RecoveryResult): string[] {
-  if (result.status !== 'partial') return [JSON.stringify(result)];
-  return result.problems
-    .filter(({ message }) => !message.includes('no supported database'))
-    .map((one) => `${one.message} ${one.next}`);
+  if (result.status === 'recovered') return [];
+  return result.status === 'partial'
+    ? result.problems.map((one) => `${one.message} ${one.next}`)
+    : [JSON.stringify(result)];
 }
 
 async function expectTunedVolume(port: KubernetesPort): Promise<string> {
