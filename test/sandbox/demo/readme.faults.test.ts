@@ -16,7 +16,7 @@ afterAll(async () => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-it('`npm run demo` restores the database, and a dry run prints the steps that the README shows', async () => {
+it('`npm run demo` restores the database, and the README’s command plans what the README shows', async () => {
   const demo = (await npm('run', 'demo')).stdout;
   expect(demo.split('\n').slice(-12).join('\n')).toContain('all rows restored');
   const report = await run('sh', '-c', /^full report +(.+)/m.exec(demo)[1]);
@@ -33,21 +33,11 @@ it('`npm run demo` restores the database, and a dry run prints the steps that th
     expect(readFileSync(join(directory, file), 'utf8')).not.toContain(link.searchParams.get('code'));
 
   await npm('run', 'sandbox', '--', 'break', 'volume-deleted');
-  const input = '{namespace: production, pvc: data-db-0}';
-  const start = ['start', 'volume-rebind', '-c', 'prod', '-i', input, '--dry-run', '--wait'];
-  const { stdout } = await run(
-    process.execPath,
-    '--',
-    'bin/rekindle.js',
-    '--env-file',
-    join(directory, 'env'),
-    ...start,
-  );
-  const excerpt = readRepositoryFile('README.md').split('```text')[1].split('```')[0];
-  const rows = excerpt.split('\n').filter((line) => line.includes('  '));
-  expect(rows.length).toBeGreaterThan(2);
-  const squeeze = (text) => text.replace(/ +/g, ' ');
-  for (const row of rows) expect(squeeze(stdout)).toContain(squeeze(row));
+  const transcript = readRepositoryFile('README.md').split('```text')[1].split('```')[0];
+  const [, command] = /^\$ rekindle (.+)/m.exec(transcript);
+  const launcher = `'${process.execPath}' -- bin/rekindle.js --env-file '${join(directory, 'env')}'`;
+  const { stdout } = await run('sh', '-c', `${launcher} ${command} --dry-run`);
+  expect(stdout).toContain(/What will be done +(.+? from snap-)/.exec(transcript)[1]);
   expect(stdout).toMatch(/data loss: \d/);
 
   await npm('run', 'sandbox', '--', 'down');

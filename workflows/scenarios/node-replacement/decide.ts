@@ -226,7 +226,7 @@ function findDrainRefusal(
   const why = unfit.map(({ state, group, node, lifecycle }) => {
     if (node.controlPlane) return 'a control-plane node';
     if (state === 'partitioned' && group !== null)
-      return 'so many unresponsive nodes suggest a network partition; name one at a time';
+      return 'several unresponsive nodes suggest a network partition; name one at a time';
     if (node.computeType === 'karpenter')
       return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it';
     return group === null ? 'not in a selected Auto Scaling group' : (lifecycle ?? state);

@@ -111,7 +111,7 @@ describe('the consumers of a claim are', () => {
       ['Job import none'],
     ],
     [
-      'a CronJob beside its unfinished Job',
+      'a CronJob and its unfinished Job',
       {
         workloads: [
           object('CronJob', 'nightly', {
