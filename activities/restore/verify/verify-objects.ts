@@ -165,7 +165,8 @@ export function describeFailure(
 
 function describeKept(planned: PlannedObject): string {
   const kept = `${nameOf(planned)} was kept as it is: ${describeDifferences(planned)}`;
-  if (planned.shared) return `${kept}. The copy shares it with the original namespace`;
+  if (planned.shared)
+    return `${kept}. The copy shares it with the original namespace. If the copy needs its own, create a separate ${planned.kind} under another name`;
   return planned.resource === 'namespaces' ? kept : `${kept}. Only \`existing: update\` or \`recreate\` reverts it`;
 }
 

@@ -164,13 +164,8 @@ describe('a namespace copy', () => {
         engine,
       });
       expect(result, JSON.stringify(result)).toMatchObject({
-        status: 'partial',
-        problems: expect.arrayContaining([
-          expect.objectContaining({
-            target: `ClusterRoleBinding ${name}`,
-            next: expect.stringContaining('create a separate'),
-          }),
-        ]),
+        status: 'recovered',
+        notes: [expect.stringMatching(`^ClusterRoleBinding ${name} was kept .*create a separate`)],
       });
       expect(await port.read(binding, { name })).toEqual(original);
       const copied = { ...settings, namespace: copy };
@@ -205,10 +200,14 @@ describe('a namespace that was changed', () => {
       { namespace: second, name: 'web' },
     );
     const kept = await ground.restore({ backup, namespaces: [second], existing: 'keep' });
-    expect(kept.result).toMatchObject({ status: 'partial' });
-    expect(problemsOf(kept.result)).toEqual(
-      expect.arrayContaining([`ConfigMap ${second}/web-settings`, `Deployment ${second}/web`]),
-    );
+    expect(kept.result, JSON.stringify(kept.result)).toMatchObject({
+      status: 'recovered',
+      notes: expect.arrayContaining(
+        [`ConfigMap ${second}/web-settings`, `Deployment ${second}/web`].map((object) =>
+          expect.stringContaining(`${object} was kept`),
+        ),
+      ),
+    });
     expect(await ground.port.read(configMapKind, settings)).toMatchObject({ data: { changed: 'by somebody' } });
 
     const updated = await ground.restore({ backup, namespaces: [second], existing: 'update' });
