@@ -85,7 +85,7 @@ export class Announcements {
   delivered({ recoveryId, noticeId, lines }: Delivered): void {
     if (recoveryId !== this.#about().recovery.recoveryId || !Array.isArray(lines)) return;
     for (const line of lines) this.#journal.hear(line);
-    this.#unanswered.delete(noticeId);
+    this.#unanswered.delete(withoutTime(String(noticeId)));
   }
 
   /** Resolves once all notices so far are in Temporal's store. */
@@ -121,13 +121,18 @@ export class Announcements {
       title: `${about}: ${title}`,
       ...text,
     };
-    this.#unanswered.add(notice.id);
+    this.#unanswered.add(withoutTime(notice.id));
     const handOver = () => CancellationScope.nonCancellable(() => handNotice(notice, settings, before === 0));
     this.#handedOver = this.#handedOver.then(handOver).catch((error: unknown) => {
-      this.#unanswered.delete(notice.id);
+      this.#unanswered.delete(withoutTime(notice.id));
       this.#journal.note(`Notifications: "${title}" could not be queued: ${failureFacts(error).message}`);
     });
   }
+}
+
+/** The workflow's clock can differ on replay after a worker took over, so the time must not decide which notice is meant. */
+function withoutTime(noticeId: string): string {
+  return noticeId.slice(0, noticeId.lastIndexOf('-'));
 }
 
 /** The content of a notice, without its recovery. */
