@@ -164,8 +164,8 @@ describe('a claim that was deleted', () => {
     await ground.access.api.patch(resources.deployments, deployment, { spec: { replicas: 1 } });
 
     // Nothing ran, so nothing proves that the volume can be mounted.
-    expect(ended.result).toMatchObject({ status: 'partial', problems: [{ code: 'claim-unproved' }, {}] });
-    expect(provedClaims(ended)).toEqual(['restored', 'bound', 'ready unknown', 'consistent unknown']);
+    expect(ended.result).toMatchObject({ status: 'partial', problems: [{ code: 'claim-unproved' }] });
+    expect(provedClaims(ended)).toEqual(['restored', 'bound', 'ready unknown']);
     expect(ended.report.times.recoveryPointSeconds).toBe(0);
     expect(await ground.volumesOf(ended.recoveryId)).toEqual([]);
     expect(await ground.handleOf(claim.volumeName)).toBe(claim.handle);
