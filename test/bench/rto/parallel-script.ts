@@ -51,7 +51,6 @@ export async function planParallelScript({ sandbox, access: { api } }: Stage, { 
       ),
       api.patch(resources.volumes, ref, { spec: { persistentVolumeReclaimPolicy: 'Retain' } }),
     ]);
-    await waitFor(`volume ${VolumeId}`, () => available.has(VolumeId), patience);
     await api.patch(resources.deployments, { namespace, name }, { spec: { replicas: 0 } });
     const listPods = () =>
       pods.list().filter((pod) => pod.metadata.namespace === namespace && pod.metadata.labels.app === name);
@@ -63,6 +62,7 @@ export async function planParallelScript({ sandbox, access: { api } }: Stage, { 
     for (const one of listAttachments().filter(isOrphan))
       await api.delete(resources.attachments, { name: one.metadata.name });
     await waitFor(`the stop of ${name}`, () => listPods().length + listAttachments().length === 0, patience);
+    await waitFor(`volume ${VolumeId}`, () => available.has(VolumeId), patience);
     await api.delete(resources.volumes, ref);
     await api.patch(resources.volumes, ref, { metadata: { finalizers: null } });
     const desired = { ...spec, persistentVolumeReclaimPolicy: 'Retain', csi: { ...spec.csi, volumeHandle: VolumeId } };
