@@ -1,3 +1,4 @@
+import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
@@ -110,7 +111,11 @@ function planReplacement(
   const terminated = findTerminated(facts, dead, input);
   if (replaced.length + outsideGroups.length + terminated.length === 0 && !growing) {
     const overview = `${summarizeStates(classified)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
-    return decideWithoutWork(extent, [...aside, ...missing, ...listKubeletMessages(classified)], overview);
+    const verdict = decideWithoutWork(extent, [...aside, ...missing, ...listKubeletMessages(classified)], overview);
+    const autoScalingGroups = scope === 'cluster' ? listUnlistedGroups(classified) : [];
+    if (verdict.kind !== 'refuse' || autoScalingGroups.length === 0) return verdict;
+    const advise = (command: string): string => `To replace the dead nodes of these groups, run: ${command}`;
+    return { ...verdict, ...adviseRecovery('node-replacement', { cluster: input.cluster, autoScalingGroups }, advise) };
   }
   const involved = groups.filter(
     ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
@@ -147,6 +152,12 @@ function planReplacement(
       : 'no node is dead';
   const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
   return { kind: 'proceed', reason: [reason, summarizeStates(classified), ...missing].join('; '), work, draft };
+}
+
+/** The Auto Scaling groups of dead workers that the inventory lacks. */
+function listUnlistedGroups(classified: readonly ClassifiedNode[]): string[] {
+  const dead = classified.filter(({ state, group, node }) => state === 'dead' && group === null && !node.controlPlane);
+  return [...new Set(dead.flatMap(({ machine }) => machine?.group ?? []))].sort();
 }
 
 /** Without groups and nodes nothing shows that the cluster is healthy, unless Karpenter has scaled it to zero. */

@@ -95,11 +95,7 @@ function summarizeWaves({ waves, groups }: ReplacementPlanData, dead: number, dr
 /** `replaced`: the dead nodes of the plan. */
 function listApprovalReasons(parts: DraftParts, replaced: readonly ClassifiedNode[]): string[] {
   const hung = replaced.filter(({ isHung }) => isHung);
-  const members = new Set(parts.facts.cloud.groups.flatMap(({ memberIds }) => memberIds));
-  // Auto Scaling has already replaced these, so only their pods and Nodes are cleaned up.
-  const isReplaced = ({ machine, group }: ClassifiedNode): boolean =>
-    group !== null && machine !== null && machine.state !== 'running' && !members.has(machine.instanceId);
-  const open = replaced.filter((one) => !isReplaced(one)).length;
+  const open = countUnreplaced(parts);
   const isMassFailure = parts.approval !== 'required' && getShare(open, parts) > parts.maxUnhealthyPercent;
   return [
     ...(hung.length === 0
@@ -109,6 +105,15 @@ function listApprovalReasons(parts: DraftParts, replaced: readonly ClassifiedNod
         ]),
     ...(isMassFailure ? [`mass failure: ${describeShare(open, parts)}`] : []),
   ];
+}
+
+/** Without the dead nodes that Auto Scaling has already replaced: only their pods and Nodes are cleaned up. */
+function countUnreplaced({ work, facts, classified }: DraftParts): number {
+  const members = new Set(facts.cloud.groups.flatMap(({ memberIds }) => memberIds));
+  const dead = new Set(listDeadInstances(work));
+  const isReplaced = ({ machine, group }: ClassifiedNode): boolean =>
+    group !== null && machine !== null && machine.state !== 'running' && !members.has(machine.instanceId);
+  return classified.filter((one) => dead.has(one.node.instanceId ?? '') && !isReplaced(one)).length;
 }
 
 function getShare(count: number, { classified }: DraftParts): number {
@@ -129,7 +134,7 @@ function listPreconditions(parts: DraftParts): Precondition[] {
       name: 'a mass failure needs approval',
       blocking: true,
       met: true,
-      detail: describeShare(listDeadInstances(work).length, parts),
+      detail: describeShare(countUnreplaced(parts), parts),
     },
     {
       name: 'no instance refresh is in progress',

@@ -31,6 +31,7 @@ export function findFenceCandidates(
       instanceId: machine.instanceId,
       instanceState: machine.state,
       controlPlane: node.controlPlane === true,
+      ...(!node.controlPlane && machine.group !== null && { unlistedGroup: machine.group }),
       notReadySince: node.since ?? null,
       workloads: [],
       pinnedPods: [],
@@ -99,7 +100,9 @@ export function listFenceWarnings(node: FencedNode): readonly string[] {
 }
 
 /** What the operator does about the node itself. */
-export function describeRepair({ instanceId, instanceState, controlPlane }: FencedNode): string {
+export function describeRepair({ instanceId, instanceState, controlPlane, unlistedGroup }: FencedNode): string {
+  if (unlistedGroup !== undefined)
+    return `To replace it, add its Auto Scaling group ${unlistedGroup} to the inventory, or re-run with \`autoScalingGroups: ["${unlistedGroup}"]\`.`;
   if (instanceState === 'terminated') {
     const etcd = controlPlane ? ', and see etcd-restore for its etcd member' : '';
     return `Instance ${instanceId} is terminated: replace the host${etcd}.`;

@@ -50,6 +50,8 @@ export interface Wave {
 export interface FencedNode extends NodeRef, NodeWorkloads {
   readonly instanceState: 'stopped' | 'terminated';
   readonly controlPlane: boolean;
+  /** Its Auto Scaling group, which the inventory lacks. */
+  readonly unlistedGroup?: string;
   /** ISO 8601; null where Kubernetes does not report it. */
   readonly notReadySince: string | null;
 }

@@ -1,3 +1,4 @@
+import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { formatList, plural } from '../../../lib/text.ts';
@@ -31,7 +32,21 @@ export function checks(work: ReplacementPlanData, memory: ReplacementStepState):
     ...createKarpenterChecks(work),
     ...createRescheduleChecks(work),
     ...createUnreplaceableChecks(work),
+    ...createUnlistedGroupChecks(work),
   ];
+}
+
+/** The group of a fenced node still lacks that capacity. */
+function createUnlistedGroupChecks({ cluster, fenced = [] }: ReplacementPlanData): readonly Check[] {
+  const autoScalingGroups = [...new Set(fenced.flatMap(({ unlistedGroup }) => unlistedGroup ?? []))];
+  if (autoScalingGroups.length === 0) return [];
+  const about = { claim: 'restored', target: `group ${formatList(autoScalingGroups)}`, source: 'none' } as const;
+  const { next, nextActions } = adviseRecovery(
+    'node-replacement',
+    { cluster, autoScalingGroups },
+    (command) => `Auto Scaling ${about.target} is not in the inventory, so its dead nodes were not replaced. Run: ${command}`,
+  );
+  return [{ ...about, run: async () => ({ ...about, notes: [next], nextActions }) }];
 }
 
 /** Replacing the other nodes does not make the run `recovered` while one of these is down. */
