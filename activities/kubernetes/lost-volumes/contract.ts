@@ -32,6 +32,8 @@ export interface ImpairedZones {
   readonly zones: readonly ImpairedZone[];
   /** The number of NotReady nodes in the other zones. */
   readonly notReadyElsewhere: number;
+  /** Other zones whose volumes have no Ready worker node; absent if there are none. */
+  readonly atRisk?: readonly string[];
 }
 
 export interface LossActivities {

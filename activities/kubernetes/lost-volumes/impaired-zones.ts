@@ -18,7 +18,7 @@ const instancesPerZone = 5;
 type Sample = 'returned' | 'omitted' | null;
 
 /** Unless an Auto Scaling group fails to launch, only this long a wait shows that no node is coming. */
-const launchPatienceMs = 300_000;
+const launchPatienceMs = 120_000;
 
 export interface ZoneSources {
   readonly machines: AutoScalingRegion;
@@ -57,6 +57,7 @@ export async function detectImpairedZones(
   const outages = zonalShift.kind === 'enabled' ? zonalShift.shifts.filter(isOutageShift) : undefined;
   const samples = await Promise.all(names.map((zone) => sampleInstances(nodesByZone.get(zone) ?? [], sources)));
   const impaired: ImpairedZone[] = [];
+  const atRisk: string[] = [];
   for (const [index, zone] of names.entries()) {
     const own = nodesByZone.get(zone) ?? [];
     const { state, because } = checkZone({
@@ -74,9 +75,26 @@ export async function detectImpairedZones(
     if (state === 'impaired') impaired.push({ ...found, because });
     else if (own.every(isControlPlane) && (await lacksCapacity(zone, claims, sources)))
       impaired.push({ ...found, because: 'it has no worker node, none is launching, and pods wait for its volumes' });
+    else if (mayLackCapacity(own, claims, sources)) atRisk.push(zone);
   }
   const isOutside = (node: Node) => !impaired.some(({ zone }) => zone === zoneOf(node));
-  return { zones: impaired, notReadyElsewhere: nodes.filter((node) => isOutside(node) && !isReady(node)).length };
+  const notReadyElsewhere = nodes.filter((node) => isOutside(node) && !isReady(node)).length;
+  return { zones: impaired, notReadyElsewhere, ...(atRisk.length > 0 && { atRisk }) };
+}
+
+function listWaitingPods(claims: readonly string[], pendingPods: readonly Pod[]): readonly Pod[] {
+  return pendingPods.filter(
+    (pod) =>
+      pod.spec.nodeName === undefined &&
+      listPvcNames(pod).some((name) => claims.includes(`${pod.metadata.namespace}/${name}`)),
+  );
+}
+
+/** Whether the volumes of a zone depend on a node that has yet to launch. */
+function mayLackCapacity(nodes: readonly Node[], claims: readonly string[], { pendingPods }: ZoneSources): boolean {
+  const workers = nodes.filter((node) => !isControlPlane(node));
+  if (claims.length === 0 || workers.some(isReady)) return false;
+  return workers.length > 0 || listWaitingPods(claims, pendingPods).length > 0;
 }
 
 /** Whether pods wait for the volumes of a zone without nodes, and no node is on its way there. */
@@ -85,11 +103,7 @@ async function lacksCapacity(
   claims: readonly string[],
   { pendingPods, readGroups, now }: ZoneSources,
 ): Promise<boolean> {
-  const waiting = pendingPods.filter(
-    (pod) =>
-      pod.spec.nodeName === undefined &&
-      listPvcNames(pod).some((name) => claims.includes(`${pod.metadata.namespace}/${name}`)),
-  );
+  const waiting = listWaitingPods(claims, pendingPods);
   if (waiting.length === 0) return false;
   const groups = (await readGroups(zone)).filter(({ zones }) => zones.includes(zone));
   if (groups.some(({ zoneMemberIds }) => zoneMemberIds.length > 0)) return false;

@@ -110,7 +110,7 @@ export function describeFailure(
     case 'keep':
       return there || silence !== null
         ? null
-        : { object, reason: 'it was deleted after the plan was made', next: 'Re-run the restore.' };
+        : { object, reason: 'it was deleted after planning', next: 'Re-run the restore.' };
     case 'conflict':
       return {
         object,

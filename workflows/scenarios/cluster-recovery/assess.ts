@@ -1,3 +1,4 @@
+import { maxFailingObjects } from '../../../activities/kubernetes/health/contract.ts';
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ImpairedZones, LossActivities, Losses } from '../../../activities/kubernetes/lost-volumes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
@@ -12,13 +13,11 @@ import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
 import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
 import { layerNames } from './model.ts';
 
-const { findImpairedZones, findLosses } = proxyReads<LossActivities>(reading);
+export const { findImpairedZones, findLosses } = proxyReads<LossActivities>(reading);
 
 /** The maximum number of concurrent plan previews. */
 const maxConcurrentPreviews = 10;
 
-/** The limit of the outcome check's input. */
-const maxFailing = 500;
 
 /** Previews the control-plane layer, which needs the host agents. */
 export async function assessHosts(
@@ -69,9 +68,14 @@ export async function assess(
   const inBackups = listParts(seen).flatMap(({ part, foreseen }) =>
     part.slug === 'namespace-restore' && foreseen.kind === 'planned' ? (foreseen.failingBefore ?? []) : [],
   );
-  const failingBefore = [...inBackups, ...(reachable ? await findFailingWorkloads(search) : [])].slice(0, maxFailing);
+  const failingBefore = [...inBackups, ...(reachable ? await findFailingWorkloads(search) : [])].slice(0, maxFailingObjects);
+  const replacesNodes = listParts(seen).some(
+    ({ part, foreseen }) => part.slug === 'node-replacement' && foreseen.kind === 'planned',
+  );
+  const { atRisk } = replacesNodes && input.layers?.includes('data') !== false ? await ground.impairedZones() : {};
   return {
     layers: seen,
+    ...(atRisk && { zonesAtRisk: atRisk }),
     criticalNamespaces,
     ...(failingBefore.length > 0 && { failingBefore }),
     ...(isEvacuating && { impaired: await ground.impairedZones() }),

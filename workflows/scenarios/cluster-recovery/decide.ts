@@ -38,6 +38,7 @@ export function decide(
     namespaces: input.namespaces ?? null,
     ...(input.layers !== undefined && { onlyLayers: input.layers }),
     ...(input.asOf !== undefined && { asOf: input.asOf }),
+    ...(facts.zonesAtRisk && { zonesAtRisk: facts.zonesAtRisk }),
     layers,
     well: facts.layers.flatMap((one) => (isHealthy(one) ? [one.layer] : [])),
     approval: approvalOf(input, facts),
@@ -164,7 +165,7 @@ function refusalCode(code: Code): RefusalCode {
 }
 
 /** What the plan hash covers. The hash of a child recovery stands for everything that the child does and loses. Pure. */
-export function identifyPlan({ onlyLayers: _input, ...work }: ClusterPlanData): unknown {
+export function identifyPlan({ onlyLayers: _input, zonesAtRisk: _zones, ...work }: ClusterPlanData): unknown {
   return {
     ...work,
     layers: work.layers.map(({ layer, parts, left }) => ({

@@ -20,6 +20,8 @@ export type LayerAssessment =
 
 /** The input of `decide`, bottom layer first. */
 export interface ClusterFacts {
+  /** Zones whose volumes are stranded unless a replacement node launches there; absent: none. */
+  readonly zonesAtRisk?: readonly string[];
   readonly layers: readonly LayerAssessment[];
   /** The critical namespaces of the inventory that the input includes. */
   readonly criticalNamespaces?: readonly string[];
@@ -62,6 +64,8 @@ export interface LayerPlanData {
 }
 
 export interface ClusterPlanData {
+  /** As in the facts. */
+  readonly zonesAtRisk?: readonly string[];
   readonly cluster: string;
   /** Null means all. */
   readonly namespaces: readonly string[] | null;

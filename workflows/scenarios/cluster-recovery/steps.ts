@@ -1,4 +1,5 @@
-import { ApplicationFailure, CancellationScope, CancelledFailure, condition } from '@temporalio/workflow';
+import { findImpairedZones } from './assess.ts';
+import { ApplicationFailure, CancellationScope, CancelledFailure, condition, sleep } from '@temporalio/workflow';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
@@ -89,6 +90,7 @@ async function recover(planned: LayerPlanData, run: LayerRun): Promise<string> {
   memory.times[layer] = { startedAt, provedAt: null };
   const isEarly = layer === 'data' && context.isStepOpen?.('nodes');
   await planAndRun(planned, run);
+  if (layer === 'nodes' && run.work.zonesAtRisk !== undefined) await evacuateZonesWithoutNodes(run);
   // A volume may have been refused only because its zone had no node, or a webhook was down. An operator's answer stands.
   const refused = endedIn(layer, memory).filter(
     ([, one]) => one.status === 'refused' && !one.detail.startsWith('approval-'),
@@ -110,6 +112,26 @@ async function recover(planned: LayerPlanData, run: LayerRun): Promise<string> {
   const ended = endedIn(layer, memory);
   if (ended.length === 0) return 'nothing is lost';
   return ended.map(([workflowId, { status }]) => `${workflowId}: ${status}`).join('; ');
+}
+
+/** Longer than a zone may be without a launch before it counts as having no capacity. */
+const capacityPolls = { count: 12, pause: '15 seconds' } as const;
+
+/** Auto Scaling launches a replacement in another zone if the node's own has no capacity, which strands that zone's volumes. */
+async function evacuateZonesWithoutNodes(run: LayerRun): Promise<void> {
+  const { work, context, open } = run;
+  const { cluster } = work;
+  for (let poll = 0; poll < capacityPolls.count; poll += 1) {
+    const { zones, atRisk } = await findImpairedZones({ cluster, region: context.settings.region });
+    const ids = zones.map(({ zone }) => startOf({ slug: 'zone-evacuation', rank: 0, input: { cluster, zone } }).workflowId);
+    if (ids.length > 0) {
+      await condition(() => !open.get('data')?.size);
+      return planAndRun({ layer: 'nodes', parts: null, left: [] }, run, ids);
+    }
+    if (atRisk === undefined) return;
+    context.report(`Waiting for a node in ${atRisk.join(', ')}`);
+    await sleep(capacityPolls.pause);
+  }
 }
 
 /** Plans the layer and asks for approval if necessary, then runs its children, or `only` those with these workflow ids. */
