@@ -1,4 +1,3 @@
-import { maxFailingObjects } from '../../../activities/kubernetes/health/contract.ts';
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ImpairedZones, LossActivities, Losses } from '../../../activities/kubernetes/lost-volumes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
@@ -18,6 +17,8 @@ export const { findImpairedZones, findLosses } = proxyReads<LossActivities>(read
 /** The maximum number of concurrent plan previews. */
 const maxConcurrentPreviews = 10;
 
+/** The limit of the outcome check's input. */
+const maxFailing = 500;
 
 /** Previews the control-plane layer, which needs the host agents. */
 export async function assessHosts(
@@ -68,7 +69,7 @@ export async function assess(
   const inBackups = listParts(seen).flatMap(({ part, foreseen }) =>
     part.slug === 'namespace-restore' && foreseen.kind === 'planned' ? (foreseen.failingBefore ?? []) : [],
   );
-  const failingBefore = [...inBackups, ...(reachable ? await findFailingWorkloads(search) : [])].slice(0, maxFailingObjects);
+  const failingBefore = [...inBackups, ...(reachable ? await findFailingWorkloads(search) : [])].slice(0, maxFailing);
   const replacesNodes = listParts(seen).some(
     ({ part, foreseen }) => part.slug === 'node-replacement' && foreseen.kind === 'planned',
   );

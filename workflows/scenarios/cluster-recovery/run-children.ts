@@ -6,7 +6,7 @@ import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
-import { runChildRecovery } from '../../engine/child-recovery.ts';
+import { isAlreadyStarted, runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
@@ -88,7 +88,7 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<
     remember(workflowId, result.report, memory);
   } catch (error) {
     if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'cancelled before it started' };
-    else if (runsAlready(error)) ended = { ...subject, ...heldByAnother };
+    else if (isAlreadyStarted(error)) ended = { ...subject, ...heldByAnother };
     else {
       const { code, message, next } = failureFacts(error);
       ended = { ...subject, status: 'failed', detail: `${code}: ${message}`, next };
@@ -98,11 +98,6 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<
   // Keep the first attempt's result: a retry finds nothing to do.
   if (before?.status === 'recovered' && ended.status === 'nothing-to-do') return;
   memory.ended[workflowId] = ended;
-}
-
-/** The SDK does not export the class to workflows. */
-function runsAlready(error: unknown): boolean {
-  return error instanceof Error && error.name === 'WorkflowExecutionAlreadyStartedError';
 }
 
 const heldByAnother = {

@@ -57,11 +57,20 @@ describe('the zones that a cluster recovery evacuates', () => {
     ['its group cannot launch a node for a waiting pod', [pod(10)], [group([])], ['us-east-1c']],
     ['an instance is launching there', [pod(900)], [group(['i-1'])], []],
     ['Karpenter may still launch a node', [pod(10)], [], []],
-    ['Karpenter has launched none for five minutes', [pod(400)], [], ['us-east-1c']],
+    ['Karpenter has launched none for two minutes', [pod(130)], [], ['us-east-1c']],
     ['a full group has its instances elsewhere', [pod(10)], [{ ...group([]), memberIds: ['i-1', 'i-2'] }], []],
     ['no pod needs its volumes', [], [group([])], []],
   ])('a zone without nodes, if %s', async (_what, pods, groups, expected) => {
     expect(await detect(pods, groups)).toEqual(expected);
+  });
+
+  it('may later include a zone whose only node is dead', async () => {
+    const dead = { ...node('us-east-1c'), status: { conditions: [{ type: 'Ready', status: 'Unknown' }] } };
+    const machines = { machines: async (ids) => ids.map((instanceId) => ({ instanceId, state: 'stopped' })) };
+    const sources = { machines, pendingPods: [], readGroups: async () => [], now: 1e12 };
+    const status = { zones: [], zonalShift: { kind: 'not-eks' } };
+    const found = await detectImpairedZones([node('us-east-1a'), dead], objects, status, sources);
+    expect(found).toMatchObject({ zones: [], atRisk: ['us-east-1c'] });
   });
 
   it('include none when EC2 omits the instances of every zone', async () => {

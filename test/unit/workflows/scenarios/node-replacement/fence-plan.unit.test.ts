@@ -90,6 +90,13 @@ describe('a dead node that is not replaced', () => {
     });
   });
 
+  it('has its unlisted group in the next action of a refusal', () => {
+    const idle = { node: { controlPlane: false }, held: { workloads: [] }, groups: ['workers-b'] };
+    const { kind, nextActions } = decideCase(idle);
+    expect(kind).toBe('refuse');
+    expect(nextActions).toMatchObject([{ input: { autoScalingGroups: ['masters'] } }]);
+  });
+
   it('is not fenced when the run names other groups', () => {
     const verdict = decideCase({ groups: ['workers-b'], input: { autoScalingGroups: ['workers-b'] } });
     expect(verdict).toMatchObject({ kind: 'nothing-to-do' });
@@ -117,7 +124,11 @@ describe('a dead node that is not replaced', () => {
 it.each<[Case, RegExp]>([
   [{}, /control-plane node.*stays down.*start-instances --instance-ids i-1.*etcd-restore/],
   [{ machine: { state: 'terminated' } }, /i-1 is terminated: replace the host/],
-  [{ node: { controlPlane: false } }, /no Auto Scaling group.*replace it and delete the Node/],
+  [{ node: { controlPlane: false } }, /add its Auto Scaling group masters to the inventory/],
+  [
+    { node: { controlPlane: false }, machine: { group: null } },
+    /no Auto Scaling group.*replace it and delete the Node/,
+  ],
   [{ held: { unmanagedPods: ['shop/debug'] } }, /will not be recreated: shop\/debug/],
 ])('the plan for %j warns %s', (testCase, warning) => {
   expect(planCase(testCase).draft.warnings).toContainEqual(expect.stringMatching(warning));
