@@ -3,6 +3,7 @@ import { quoteAll } from '../../../lib/shell-quote.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { FailingObject } from '../../kubernetes/health/contract.ts';
 import { workloadKinds } from '../../kubernetes/health/workloads.ts';
+import { imageReasons } from '../../kubernetes/nodes/scheduling.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { Expectation, PlannedObject, Readiness, ReadinessInput, RestoreSurvey } from '../core/contract.ts';
@@ -46,7 +47,7 @@ function filledClaims(planned: readonly PlannedObject[], withoutData: readonly s
 
 /**
  * Waits until every PVC is bound, every workload has its ready replicas and the expectations are met. At the limit it names what is missing. Once
- * only stalled things are left, such as a controller without any pod, it waits `stalledSeconds` at most.
+ * only stalled things are left, such as a controller without any pod or an image that cannot be pulled, it waits `stalledSeconds` at most.
  */
 export async function waitRestoredReady(deps: RestoreDependencies, input: ReadinessInput): Promise<Readiness> {
   const { regions, pace } = deps;
@@ -61,11 +62,16 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
       : await readList<Expectation>(regions, input.lists.region, input.expectations, pace.signal());
   let last: ReadinessState | null = null;
   let progressAt = pace.now();
+  let lastUnpulled = '';
   try {
     last = await poll(pace, input.limitSeconds, 'not-yet', async () => {
       last = await checkReadiness(deps, input, { planned, kept, expectations });
       const { claims, workloads, others } = last;
-      const starting = claims.missing.length + workloads.missing.length;
+      const unpulled = workloads.missing.filter((line) => [...imageReasons].some((reason) => line.includes(reason)));
+      const starting = claims.missing.length + workloads.missing.length - unpulled.length;
+      // A throttled registry lets the pods start one by one.
+      if (describeProgress(unpulled) !== lastUnpulled) progressAt = pace.now();
+      lastUnpulled = describeProgress(unpulled);
       if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
       const missing = [...claims.missing, ...workloads.missing, ...others.gaps.map(({ detail }) => detail)];
       const isOver = missing.length === 0 || pace.now() - progressAt >= stalledSeconds * 1000;
@@ -95,6 +101,11 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
     ...(retainedClaims.length > 0 && { retainedClaims }),
     ...(data !== undefined && { data }),
   };
+}
+
+/** The workloads and their replica counts, without the pod's state, which alternates between ErrImagePull and its back-off. */
+function describeProgress(lines: readonly string[]): string {
+  return lines.map((line) => line.split(';')[0]).join();
 }
 
 /** Checks once, without waiting, whether custom controllers have their pods. Undefined if they all do. */

@@ -185,3 +185,19 @@ describe('the wait for what was restored', () => {
     );
   });
 });
+
+it.each([
+  ['ImagePullBackOff', 120],
+  ['CrashLoopBackOff', 600],
+])('a pod in %s is given %i s', async (reason, seconds) => {
+  const world = new SavedBackup();
+  addWorkload(world, kinds.deployment, {
+    pods: [{ ...crashing, containerStatuses: [{ state: { waiting: { reason } } }] }],
+  });
+  const planned = { resource: 'deployments.apps', kind: 'Deployment', from: 'shop', namespace: 'shop', name: 'web' };
+  const list = await world.list([{ ...planned, action: 'create' }]);
+  const startedAt = world.pace.now();
+  const { workloads } = await waitRestoredReady(world.deps, { cluster: 'prod', lists, list, limitSeconds: 600 });
+  expect(workloads.missing).toEqual([expect.stringContaining(reason)]);
+  expect((world.pace.now() - startedAt) / 60_000).toBeCloseTo(seconds / 60, 0);
+});
