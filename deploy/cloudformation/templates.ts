@@ -19,6 +19,7 @@ const placeholders: readonly (readonly [RegExp, string])[] = [
   [/\bACCOUNT\b/g, variable('AWS::AccountId')],
   [/\bCLUSTER\b/g, variable('Cluster')],
   [/\bPEER_ID\b/g, variable('PeerAccountId')],
+  [/\bCOPY_BUCKET\b/g, variable('CopyBucket')],
   [/\bEKS_NAME\b/g, variable('EksName')],
   [/\bARTEFACT_BUCKET\b/g, variable('ArtefactBucketName')],
   [/\bETCD_BUCKET\b/g, variable('EtcdName')],
@@ -31,6 +32,12 @@ const derivedVariables = {
   EksName: when('HasEksCluster', ref('EksClusterName'), ref('Cluster')),
   EtcdName: when('HasEtcdBucket', ref('EtcdBucketName'), ref('ArtefactBucketName')),
   VeleroName: when('HasVeleroBucket', ref('VeleroBucketName'), ref('ArtefactBucketName')),
+  CopyBucket: when(
+    'HasCopyBucket',
+    ref('CopyBucketName'),
+    sub(`rekindle-copies-${variable('AWS::AccountId')}-${variable('AWS::Region')}`),
+  ),
+  SourceAccount: when('HasPeerAccount', ref('PeerAccountId'), ref('AWS::AccountId')),
   VeleroFolder: when('HasVeleroPrefix', sub(`${variable('VeleroPrefix')}/`), ''),
 };
 
@@ -50,6 +57,10 @@ function managedPolicy(description: string, policy: string, condition?: string) 
   };
 }
 
+/** A policy for the destination of off-site copies, in which the cluster and the peer are those of the source. */
+const forSource = (policy: string): string =>
+  policy.replace(/\bCLUSTER\b/g, () => variable('StandbyFor')).replace(/\bPEER_ID\b/g, () => variable('SourceAccount'));
+
 const required = (description: string, pattern: string) => ({
   Type: 'String',
   Description: description,
@@ -65,7 +76,8 @@ const flag = (description: string, initial: boolean) => ({
 const isTrue = (parameter: string) => ({ 'Fn::Equals': [ref(parameter), 'true'] });
 
 const bucketPattern = '[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]';
-const retained = { DeletionPolicy: 'Retain', UpdateReplacePolicy: 'Retain' } as const;
+/** A stack that fails to create deletes them, so that the next attempt does not collide with its buckets. */
+const retained = { DeletionPolicy: 'RetainExceptOnCreate', UpdateReplacePolicy: 'Retain' } as const;
 
 /** Versioned, encrypted with the stack's key and private. Deleted objects can be restored for 90 days. */
 function bucket(name: string, condition: string) {
@@ -210,15 +222,22 @@ const trustServiceAccount = when(
   trust({ Action: ['sts:AssumeRole', 'sts:TagSession'], Principal: { Service: 'pods.eks.amazonaws.com' } }),
 );
 
+const allowAssuming = (principal: object) => ({
+  Effect: 'Allow',
+  Action: 'sts:AssumeRole',
+  Principal: { AWS: principal },
+  Condition: when('HasExternalId', { StringEquals: { 'sts:ExternalId': ref('ExternalId') } }),
+});
+
 /** Pod Identity's session tags are transitive, so a worker that uses it also needs `sts:TagSession`. */
-const trustWorkerRole = trust(
-  {
-    Action: 'sts:AssumeRole',
-    Principal: { AWS: ref('TrustedRoleArn') },
-    Condition: when('HasExternalId', { StringEquals: { 'sts:ExternalId': ref('ExternalId') } }),
-  },
-  { Action: 'sts:TagSession', Principal: { AWS: ref('TrustedRoleArn') } },
-);
+const trustWorkerRole = {
+  Version: '2012-10-17',
+  Statement: [
+    allowAssuming(ref('TrustedRoleArn')),
+    { Effect: 'Allow', Action: 'sts:TagSession', Principal: { AWS: ref('TrustedRoleArn') } },
+    when('HasOperators', allowAssuming({ 'Fn::Split': [',', ref('OperatorArns')] })),
+  ],
+};
 
 /** RBAC groups for every recovery and backup on EKS that is safe to allow in production. */
 const defaultGroups = [
@@ -240,9 +259,12 @@ const optionalPolicies = [
   ['ChaosDrills', 'chaos-drills', 'Stop instances and delete volumes in drills. Never for production.'],
 ] as const;
 
-/** Covers the volumes that the EBS CSI driver or a recovery created in the region, and snapshots of any origin. */
+/** Covers the volumes that the EBS CSI driver, Auto Mode or a recovery created in the region, and snapshots of any origin. */
 function retentionRule(type: 'EBS_VOLUME' | 'EBS_SNAPSHOT') {
-  const csiTag = { ResourceTagKey: 'ebs.csi.aws.com/cluster', ResourceTagValue: 'true' };
+  const csiTags = ['ebs.csi.aws.com', 'ebs.csi.eks.amazonaws.com'].map((driver) => ({
+    ResourceTagKey: `${driver}/cluster`,
+    ResourceTagValue: 'true',
+  }));
   return {
     Type: 'AWS::Rbin::Rule',
     Condition: 'WithRecycleBin',
@@ -250,7 +272,7 @@ function retentionRule(type: 'EBS_VOLUME' | 'EBS_SNAPSHOT') {
       Description: sub(`Rekindle: undelete for cluster ${variable('Cluster')}`),
       ResourceType: type,
       RetentionPeriod: { RetentionPeriodValue: ref('RecycleBinDays'), RetentionPeriodUnit: 'DAYS' },
-      ...(type === 'EBS_VOLUME' && { ResourceTags: [csiTag] }),
+      ...(type === 'EBS_VOLUME' && { ResourceTags: csiTags }),
     },
   };
 }
@@ -267,6 +289,7 @@ function clusterTemplate(readPolicy: PolicyReader) {
         'Name in EKS (eks.name). Empty: no access entry is created.',
         '[0-9A-Za-z][-_0-9A-Za-z]{0,99}',
       ),
+      CreateAccessEntry: flag('false: the authentication mode is CONFIG_MAP; map the role in aws-auth instead.', true),
       KubernetesGroups: {
         Type: 'CommaDelimitedList',
         Default: defaultGroups.join(','),
@@ -282,11 +305,21 @@ function clusterTemplate(readPolicy: PolicyReader) {
         'Worker role that assumes this role; the stack name must then start with rekindle-. Empty: the ServiceAccount uses this role directly.',
         'arn:aws[-a-z]*:iam::\\d{12}:role/[\\w+=,.@/-]+',
       ),
+      OperatorArns: optional(
+        'With TrustedRoleArn: comma-separated IAM roles and users that may also assume this role, such as those of operators and of hosts that run a worker.',
+        'arn:aws[-a-z]*:iam::\\d{12}:(role|user)/[\\w+=,.@/:-]+',
+      ),
       ExternalId: optional('External ID that TrustedRoleArn must send (externalId).', '[\\w+=,.@:/-]{2,1224}'),
       PeerAccountId: optional(
         'Other account that this cluster is restored into or from: allows sharing snapshots.',
         '\\d{12}',
       ),
+      CopyToPeer: flag('With PeerAccountId: backup policies of this cluster copy to that account.', false),
+      StandbyFor: optional(
+        'Inventory name of a cluster whose backups are copied to this account and region, with this role.',
+        '[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?',
+      ),
+      CopyBucketName: optional('With StandbyFor: the bucket of its copies. Empty: the default bucket.', bucketPattern),
       RecycleBinDays: {
         Type: 'Number',
         Default: '0',
@@ -300,6 +333,11 @@ function clusterTemplate(readPolicy: PolicyReader) {
     Conditions: {
       ByIrsa: isSet('OidcProvider'),
       HasEksCluster: isSet('EksClusterName'),
+      WithAccessEntry: { 'Fn::And': [{ Condition: 'HasEksCluster' }, isTrue('CreateAccessEntry')] },
+      HasOperators: isSet('OperatorArns'),
+      HasCopyBucket: isSet('CopyBucketName'),
+      IsStandby: isSet('StandbyFor'),
+      WithCopyToPeer: { 'Fn::And': [{ Condition: 'HasPeerAccount' }, isTrue('CopyToPeer')] },
       HasVeleroBucket: isSet('VeleroBucketName'),
       HasVeleroPrefix: isSet('VeleroPrefix'),
       HasTrustedRole: isSet('TrustedRoleArn'),
@@ -329,6 +367,21 @@ function clusterTemplate(readPolicy: PolicyReader) {
         readPolicy('snapshot-share'),
         'HasPeerAccount',
       ),
+      OffsiteSourcePolicy: managedPolicy(
+        'Share snapshots for off-site copies',
+        readPolicy('offsite-source'),
+        'WithCopyToPeer',
+      ),
+      OffsiteDestinationPolicy: managedPolicy(
+        'Store the off-site copies of one cluster',
+        forSource(readPolicy('offsite-destination')),
+        'IsStandby',
+      ),
+      OffsiteReaderPolicy: managedPolicy(
+        'For the Velero that restores off-site copies',
+        forSource(readPolicy('offsite-reader')),
+        'IsStandby',
+      ),
       // IAM replaces a managed policy whose description changes, which would detach these two.
       HostAgentPolicy: managedPolicy(
         'For the role of control-plane instances that run an agent',
@@ -349,6 +402,8 @@ function clusterTemplate(readPolicy: PolicyReader) {
             ref('OrchestratorResiliencePolicy'),
             ...optionalPolicies.map(([parameter]) => when(`With${parameter}`, ref(`${parameter}Policy`))),
             when('HasPeerAccount', ref('SnapshotSharePolicy')),
+            when('WithCopyToPeer', ref('OffsiteSourcePolicy')),
+            when('IsStandby', ref('OffsiteDestinationPolicy')),
           ],
         },
       },
@@ -356,7 +411,7 @@ function clusterTemplate(readPolicy: PolicyReader) {
       SnapshotRetentionRule: retentionRule('EBS_SNAPSHOT'),
       AccessEntry: {
         Type: 'AWS::EKS::AccessEntry',
-        Condition: 'HasEksCluster',
+        Condition: 'WithAccessEntry',
         Properties: {
           ClusterName: ref('EksClusterName'),
           PrincipalArn: arn('WorkerRole'),
@@ -373,6 +428,11 @@ function clusterTemplate(readPolicy: PolicyReader) {
       HostAgentPolicy: {
         Description: 'Attach it to the role of the control-plane instances.',
         Value: ref('HostAgentPolicy'),
+      },
+      OffsiteReaderPolicy: {
+        Condition: 'IsStandby',
+        Description: 'Attach it to the role of the Velero of this cluster.',
+        Value: ref('OffsiteReaderPolicy'),
       },
       VeleroReaderPolicy: {
         Description: 'Attach it to the role of the Velero that restores these backups.',

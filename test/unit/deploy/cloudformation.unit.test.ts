@@ -34,6 +34,7 @@ function deploy(file, given) {
     if (key === 'Fn::Not') return !resolve(argument[0]);
     if (key === 'Fn::And') return argument.every(resolve);
     if (key === 'Fn::Equals') return resolve(argument[0]) === resolve(argument[1]);
+    if (key === 'Fn::Split') return resolve(argument[1]).split(argument[0]);
     if (key === 'Fn::Sub') {
       const [text, local = {}] = [argument].flat();
       return text.replaceAll(/\$\{([\w:]+)\}/g, (_all, name) => (name in local ? resolve(local[name]) : lookUp(name)));
@@ -141,6 +142,31 @@ describe('the CloudFormation templates', () => {
     expect(SnapshotSharePolicy.PolicyDocument).toContain('"ec2:Add/userId":"444455556666"');
   });
 
+  it('create no access entry for a cluster in CONFIG_MAP mode', () => {
+    const created = deploy('stack.json', { ...eks, CreateAccessEntry: 'false' });
+    expect(created.AccessEntry).toBeUndefined();
+    expect(created.OrchestratorPolicy.PolicyDocument).toContain('Shop_Prod');
+  });
+
+  it('let operators and hosts assume a cluster role', () => {
+    const operators = ['arn:aws:iam::111122223333:role/on-call', 'arn:aws:iam::111122223333:user/ci'];
+    const { WorkerRole } = deploy('stack.json', { ...eks, TrustedRoleArn: workerRole, OperatorArns: operators.join() });
+    expect(WorkerRole.AssumeRolePolicyDocument.Statement.at(-1).Principal).toEqual({ AWS: operators });
+  });
+
+  it('cover off-site copies in both directions', () => {
+    const peer = { PeerAccountId: '444455556666', CopyToPeer: 'true', StandbyFor: 'other' };
+    const { WorkerRole, OffsiteDestinationPolicy, OffsiteReaderPolicy } = deploy('stack.json', { ...eks, ...peer });
+    expect(WorkerRole.ManagedPolicyArns.slice(-2)).toEqual(['OffsiteSourcePolicy', 'OffsiteDestinationPolicy']);
+    expect(OffsiteDestinationPolicy.PolicyDocument).toContain(':444455556666:key/*');
+    expect(OffsiteReaderPolicy.PolicyDocument).toMatch(/rekindle-copies-\d{12}-[a-z0-9-]+\/velero\/other\//);
+  });
+
+  it('keep the deleted volumes of Auto Mode too', () => {
+    const { VolumeRetentionRule } = deploy('stack.json', { ...eks, RecycleBinDays: '7' });
+    expect(JSON.stringify(VolumeRetentionRule.ResourceTags)).toContain('ebs.csi.eks.amazonaws.com/cluster');
+  });
+
   it('leave the buckets to another stack on request', () => {
     const created = deploy('stack.json', { ...eks, EtcdBucketName: 'acme-etcd', CreateBuckets: 'false' });
     expect(Object.keys(created).filter((id) => /^(Key|\w+Bucket|\w+BucketPolicy)$/.test(id))).toEqual([]);
@@ -149,7 +175,7 @@ describe('the CloudFormation templates', () => {
   it.each(['stack.json', 'buckets.json'])('%s creates private, versioned buckets that outlive the stack', (file) => {
     const created = deploy(file, { ...eks, EtcdBucketName: 'acme-etcd' });
     for (const id of ['ArtefactBucket', 'EtcdBucket']) {
-      expect(templates[file].Resources[id].DeletionPolicy).toBe('Retain');
+      expect(templates[file].Resources[id].DeletionPolicy).toBe('RetainExceptOnCreate');
       expect(created[id]).toMatchObject({ ObjectLockEnabled: true, VersioningConfiguration: { Status: 'Enabled' } });
       expect(Object.values(created[id].PublicAccessBlockConfiguration)).toEqual([true, true, true, true]);
     }

@@ -13,7 +13,18 @@ const root = new URL('../../../', import.meta.url);
 
 /** The two workers, and the systems whose calls each of them makes. */
 const systemsOf = {
-  orchestrator: ['ec2', 'autoscaling', 'quotas', 's3', 'eks', 'kms', 'core', 'recycle-bin', 'zonal-shift'],
+  orchestrator: [
+    'ec2',
+    'autoscaling',
+    'quotas',
+    's3',
+    'eks',
+    'kms',
+    'core',
+    'recycle-bin',
+    'zonal-shift',
+    'references',
+  ],
   'host-agent': ['s3'],
 } as const;
 type Role = keyof typeof systemsOf;
@@ -54,7 +65,9 @@ const behindTheCall: readonly string[] = [
 ];
 const services: Readonly<Record<string, string>> = {
   ec2: 'ec2',
+  ecr: 'ecr',
   eks: 'eks',
+  iam: 'iam',
   kms: 'kms',
   rbin: 'rbin',
   s3: 's3',
@@ -120,7 +133,7 @@ describe.each(roles)('the IAM policy of the %s', (role) => {
       const everything = list(Resource).filter((arn) => /(^|:)\*$/.test(arn) && !isNamed);
       const ofOneKind = list(Resource).filter((arn) => arn.endsWith('/*') && !/CLUSTER|EKS_NAME|_BUCKET/.test(arn));
       const changing = list(Action).filter(
-        (action) => !/:Describe|:List\w+InRecycleBin$|^rbin:(List|Get)/.test(action),
+        (action) => !/:Describe|:List\w+InRecycleBin$|^rbin:(List|Get)|^iam:GetRole$/.test(action),
       );
       expect(everything.length > 0 ? changing : []).toEqual([]);
       expect(Condition === undefined && changing.length > 0 ? ofOneKind : []).toEqual([]);
