@@ -4,12 +4,15 @@ import type { Inventory } from '../../config/schema.ts';
 import { isCompleteCopy } from '../../contracts/offsite-copies.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { newestOfEach } from '../../lib/newest-of-each.ts';
+import { formatList } from '../../lib/text.ts';
 import { findCluster } from '../admission/admission.ts';
 import type { S3Regions } from '../aws/s3/port.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
+import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { KubernetesClusters } from '../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { OffsiteActivities, OffsiteCopy, OffsiteCopySummary, OffsiteTarget, OffsiteVolume } from './contract.ts';
-import { copySnapshots, type Route, releaseSource, requireOffsite } from './copy-snapshots.ts';
+import { copySnapshots, listUnshareablePvcs, type Route, releaseSource, requireOffsite } from './copy-snapshots.ts';
 import { discardCopies, expireCopies } from './expire-copies.ts';
 import { finishCopy } from './finish-copy.ts';
 import type { SiteOpener } from './port.ts';
@@ -17,6 +20,7 @@ import { getFinishedBackup, listFinishedBackups, readContent, type SourceCluster
 import {
   type Destination,
   listCopiedBackups,
+  listCopiedSnapshots,
   newestFirst,
   openDestination,
   readCopies,
@@ -115,13 +119,31 @@ export function createOffsiteActivities({
       .slice(0, maxBackupsPerRun);
   }
 
-  async function readTarget(settings: CopyDestination): Promise<OffsiteTarget> {
+  async function requireShareable(route: Route, namespaces: readonly string[]): Promise<void> {
+    const all = await clusters
+      .cluster(route.to.settings.cluster)
+      .list<PersistentVolume>(kinds.volume, {}, pace.signal());
+    const bound = all.filter(
+      ({ spec, status }) => status?.phase === 'Bound' && namespaces.includes(spec.claimRef?.namespace ?? ''),
+    );
+    const pvcs = await listUnshareablePvcs(route, bound);
+    if (pvcs.length === 0) return;
+    const message = `the snapshots of PVC ${formatList(pvcs)} are encrypted with aws/ebs and cannot be shared; set \`shareKmsKeyId\` to a customer managed key`;
+    throw new RekindleError('invalid-input', message);
+  }
+
+  async function readTarget(settings: CopyDestination, namespaces?: readonly string[]): Promise<OffsiteTarget> {
     const { id: destination, region, accountId, ttlHours, lockDays } = settings;
     const target = { destination, region, accountId, ttlHours, lockDays };
     try {
-      const { to } = await openRoute(await openDestination(openSite, settings));
+      const route = await openRoute(await openDestination(openSite, settings));
+      const { to, receiver } = route;
+      if (namespaces !== undefined && receiver !== null && settings.shareKmsKeyId === null)
+        await requireShareable(route, namespaces);
       if (settings.bucket !== null) await requireObjectLock(to);
-      return { ...target, uncopied: await listUncopied(to), problem: null };
+      const isFirst = !(await listCopiedSnapshots(to.site, to)).some(({ state }) => state === 'completed');
+      const fullCopies = receiver !== null && settings.shareKmsKeyId !== null ? 'aws-managed-key' : isFirst && 'first';
+      return { ...target, uncopied: await listUncopied(to), problem: null, ...(fullCopies && { fullCopies }) };
     } catch (error) {
       if (!(error instanceof RekindleError)) throw error;
       return { ...target, uncopied: [], problem: error.message };
@@ -130,11 +152,11 @@ export function createOffsiteActivities({
 
   return {
     /** Safe to retry: reads only. */
-    readOffsiteTargets: async ({ cluster, policy }) =>
+    readOffsiteTargets: async ({ cluster, policy, namespaces }) =>
       Promise.all(
         listDestinations(cluster)
           .filter((one) => one.policy === policy)
-          .map(readTarget),
+          .map((one) => readTarget(one, namespaces)),
       ),
 
     /** Safe to retry: creates the bucket only if it is missing. */
@@ -166,7 +188,9 @@ export function createOffsiteActivities({
     },
 
     /** Safe to retry: finds the snapshots by their tags, and deletes those last. */
-    releaseOffsiteSource: async (input) => ({ released: await releaseSource(await openRoute(await open(input))) }),
+    releaseOffsiteSource: async ({ keepsPending, ...place }) => ({
+      released: await releaseSource(await openRoute(await open(place)), keepsPending),
+    }),
 
     /** Safe to retry: deletes what is left. */
     discardOffsiteCopies: async (input) => discardCopies(await open(input), input.recoveryId),

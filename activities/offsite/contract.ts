@@ -125,6 +125,8 @@ export interface OffsiteTarget {
   readonly lockDays: number | null;
   /** The backups that the next run copies, newest first. */
   readonly uncopied: readonly string[];
+  /** Why EBS copies whole snapshots instead of their changed blocks; absent if it need not. */
+  readonly fullCopies?: 'first' | 'aws-managed-key';
   /** Why copies will fail, or null. */
   readonly problem: string | null;
 }
@@ -170,11 +172,16 @@ const place = { ...ofCluster, policy: name, destination: text } as const;
 
 export const offsiteInputs = {
   surveyOffsiteCopies: z.strictObject(ofCluster),
-  readOffsiteTargets: z.strictObject({ ...ofCluster, policy: name }),
+  /** With `namespaces`, a PVC in them that cannot be copied is a `problem`. */
+  readOffsiteTargets: z.strictObject({
+    ...ofCluster,
+    policy: name,
+    namespaces: z.exactOptional(z.array(name).readonly()),
+  }),
   prepareOffsiteBucket: z.strictObject(place),
   copyOffsiteSnapshots: z.strictObject({ ...place, backup: objectName, recoveryId }),
   finishOffsiteCopy: z.strictObject({ ...place, backup: objectName }),
-  releaseOffsiteSource: z.strictObject(place),
+  releaseOffsiteSource: z.strictObject({ ...place, keepsPending: z.exactOptional(z.literal(true)) }),
   discardOffsiteCopies: z.strictObject({ ...place, recoveryId }),
   expireOffsiteCopies: z.strictObject(place),
   listOffsiteCopies: z.strictObject({

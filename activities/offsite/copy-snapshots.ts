@@ -4,6 +4,7 @@
  * 2. A snapshot is shared with the destination's account only while its copy runs, until `releaseSource`.
  * 3. A copy in state `error` fails this run. The next run deletes it and starts again.
  */
+
 import { createHash } from 'node:crypto';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../lib/concurrency.ts';
@@ -11,6 +12,9 @@ import { groupBy } from '../../lib/objects.ts';
 import type { Ec2Snapshot } from '../aws/ec2/port.ts';
 import { shareSnapshots, unshareSnapshots } from '../aws/snapshot-sharing/activities.ts';
 import { findSnapshots } from '../aws/snapshot-sharing/plan.ts';
+import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import { readEbsVolumes } from '../kubernetes/lost-volumes/lost-claims.ts';
+import { getEbsVolumeId } from '../kubernetes/volumes/volume-state.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import type { CopyProgress } from './contract.ts';
 import type { Site } from './port.ts';
@@ -53,9 +57,7 @@ export async function inspectSnapshots({ from, to, receiver, pace }: Route, volu
     volumes.map((one) => one.sourceSnapshotId),
     pace.signal(),
   );
-  const managedKeys = new Set<string | null>();
-  for (const key of new Set(receiver === null ? [] : [...found.values()].flatMap(({ kmsKeyId }) => kmsKeyId ?? [])))
-    if (await isAwsManaged(from, key)) managedKeys.add(key);
+  const managedKeys = await filterManagedKeys(from, receiver === null ? [] : [...found.values()]);
   const sources: SourceSnapshot[] = [];
   const omitted: OmittedVolume[] = [];
   for (const volume of volumes) {
@@ -71,6 +73,32 @@ export async function inspectSnapshots({ from, to, receiver, pace }: Route, volu
     else sources.push({ volume, snapshot, needsStaging });
   }
   return { sources, omitted };
+}
+
+/** The PVCs of these PVs whose snapshots AWS cannot share, because the volume has an AWS managed key. */
+export async function listUnshareablePvcs(
+  { from, pace }: Route,
+  volumes: readonly PersistentVolume[],
+): Promise<string[]> {
+  const found = await readEbsVolumes({ volumes }, from.ec2, pace.signal());
+  const managedKeys = await filterManagedKeys(
+    from,
+    [...found.values()].map(({ shape }) => shape),
+  );
+  return volumes.flatMap((one) => {
+    const { namespace, name } = one.spec.claimRef ?? {};
+    return managedKeys.has(found.get(getEbsVolumeId(one) ?? '')?.shape.kmsKeyId ?? null) ? `${namespace}/${name}` : [];
+  });
+}
+
+async function filterManagedKeys(
+  site: Site,
+  encrypted: readonly { readonly kmsKeyId: string | null }[],
+): Promise<ReadonlySet<string | null>> {
+  const managed = new Set<string>();
+  for (const key of new Set(encrypted.flatMap(({ kmsKeyId }) => kmsKeyId ?? [])))
+    if (await isAwsManaged(site, key)) managed.add(key);
+  return managed;
 }
 
 /** If the key cannot be read, EC2 decides when the snapshot is shared. */
@@ -220,13 +248,19 @@ function getShareHolder({ settings: { cluster, policy, id } }: Destination): str
   return `offsite-${createHash('sha256').update(`${cluster}/${policy}/${id}`).digest('hex').slice(0, 32)}`;
 }
 
-/** Revokes the destination's access to the source's snapshots, and deletes the re-encrypted ones. */
-export async function releaseSource({ from, to, receiver, pace }: Route): Promise<number> {
+/**
+ * Revokes the destination's access to the source's snapshots, and deletes the re-encrypted ones. With `keepsPending` it
+ * does nothing while a copy is running, which would otherwise fail and start again from zero.
+ */
+export async function releaseSource({ from, to, receiver, pace }: Route, keepsPending = false): Promise<number> {
   if (receiver === null) return 0;
   const { cluster, policy, id, shareKmsKeyId } = to.settings;
+  const isOwn = ({ tags }: Ec2Snapshot): boolean =>
+    tags[offsiteTags.destination] === id && tags[offsiteTags.policy] === policy;
+  const own = (shareKmsKeyId === null ? [] : await listCopiedSnapshots(from, to)).filter(isOwn);
+  const watched = keepsPending ? [...own, ...(await listCopiedSnapshots(to.site, to)).filter(isOwn)] : [];
+  if (watched.some(({ state }) => state === 'pending')) return 0;
   const { released } = await unshareSnapshots({ ...from, cluster }, null, getShareHolder(to), pace);
-  const staged = shareKmsKeyId === null ? [] : await listCopiedSnapshots(from, to);
-  const own = staged.filter(({ tags }) => tags[offsiteTags.destination] === id && tags[offsiteTags.policy] === policy);
   await forEachLimited(own, callsAtOnce, ({ snapshotId }) => from.ec2.deleteSnapshot(snapshotId));
   return released;
 }

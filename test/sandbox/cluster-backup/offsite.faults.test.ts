@@ -203,7 +203,8 @@ it('expires old copies, but not the last good one', async () => {
 it('re-encrypts a snapshot under aws/ebs before it shares it, and deletes the intermediate one', async () => {
   const backup = await takeEncryptedBackup('re-encrypted');
   const after = await prod.front.journalMark();
-  const { result, text } = await run('re-encrypted', { copyOnly: true });
+  const { result, text, progress } = await run('re-encrypted', { copyOnly: true });
+  expect(progress.plan?.warnings.join()).toContain('every copy of it is a full copy');
   expect(result.status, text).toBe('recovered');
   expect(await destination.listSnapshots(backup)).toMatchObject([{ KmsKeyId: key(standbyRegion, secondAccountId) }]);
   expect(await prod.front.carriedOut('CopySnapshot', { after })).toBe(2);

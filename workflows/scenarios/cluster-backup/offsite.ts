@@ -31,7 +31,7 @@ function describeDestination({ region, accountId }: Pick<OffsiteTarget, 'region'
 
 /** The plan data, without what changes while a plan waits. Pure. */
 export function planDestinations(targets: readonly OffsiteTarget[]): OffsitePlan[] {
-  return targets.map(({ uncopied: _uncopied, problem: _problem, ...settings }) => settings);
+  return targets.map(({ uncopied: _uncopied, problem: _problem, fullCopies: _full, ...settings }) => settings);
 }
 
 export function offsiteConditions(targets: readonly OffsiteTarget[]): Precondition[] {
@@ -44,12 +44,21 @@ export function offsiteConditions(targets: readonly OffsiteTarget[]): Preconditi
   }));
 }
 
+const fullCopyWarnings = {
+  first: 'The first copy of each volume is a full copy; later ones are incremental',
+  'aws-managed-key':
+    'Each snapshot under aws/ebs is re-encrypted, so every copy of it is a full copy. Encrypt the volumes with a customer managed key to copy incrementally',
+} as const;
+
 export function offsiteWarnings(targets: readonly OffsiteTarget[]): string[] {
-  return targets.flatMap(({ lockDays, ...target }) =>
-    lockDays === null
+  return targets.flatMap(({ lockDays, fullCopies, ...target }) => [
+    ...(lockDays === null
       ? []
-      : `Copies in ${describeDestination(target)} are locked in compliance mode. They cannot be deleted, and are billed, for ${plural(lockDays, 'day')}.`,
-  );
+      : [
+          `Copies in ${describeDestination(target)} are locked in compliance mode. They cannot be deleted, and are billed, for ${plural(lockDays, 'day')}.`,
+        ]),
+    ...(fullCopies === undefined ? [] : [`${describeDestination(target)}: ${fullCopyWarnings[fullCopies]}.`]),
+  ]);
 }
 
 /** Plans a run that takes no backup. Pure. */
@@ -152,7 +161,7 @@ async function copyBackups(place: Place, own: string | null, context: ScenarioCo
     if (failure === null) copied.push(backup);
     else failures.push({ because: `${backup} was not copied: ${failure.because}`, next: failure.next });
   }
-  const released = await tryRead(() => releaseOffsiteSource(place));
+  const released = await tryRead(() => releaseOffsiteSource({ ...place, keepsPending: true }));
   if (released.kind === 'silence')
     failures.push({ because: `snapshots may still be shared: ${released.because}`, next: released.next });
   return { copied, failures };

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Ec2Snapshot, SnapshotQuery } from '../../../../activities/aws/ec2/port.ts';
-import { type CopyJob, copySnapshots } from '../../../../activities/offsite/copy-snapshots.ts';
+import { type CopyJob, copySnapshots, releaseSource } from '../../../../activities/offsite/copy-snapshots.ts';
 import type { CopyRequest, Site } from '../../../../activities/offsite/port.ts';
 import type { SourceVolume } from '../../../../activities/offsite/source-backup.ts';
-import { type Destination, offsiteTags } from '../../../../activities/offsite/stored-copies.ts';
+import { type Destination, describeCopy, offsiteTags } from '../../../../activities/offsite/stored-copies.ts';
 
 interface Behaviour {
   /** Copies that the destination accepts at once. */
@@ -107,4 +107,14 @@ it('reports a copy in state error, which the next run replaces', async () => {
   expect(await run()).toMatchObject({ pending: 0, failed: 1, failures: [expect.stringContaining('not accessible')] });
   expect(await run('second')).toMatchObject({ pending: 0, failed: 0 });
   expect([...copies.keys()]).toEqual(['copy-2']);
+});
+
+it('keeps the shares and the re-encrypted snapshot of a copy that is pending at the deadline', async () => {
+  const tags = { [offsiteTags.destination]: 'west', [offsiteTags.policy]: 'default' };
+  const siteWith = (state) => ({ ec2: { snapshots: async () => [{ state, tags, description: describeCopy('') }] } });
+  const settings = { cluster: 'prod', policy: 'default', id: 'west', shareKmsKeyId: 'key' };
+  // The sites cannot unshare or delete, so an attempt fails.
+  const route = { from: siteWith('completed'), to: { site: siteWith('pending'), settings }, receiver: '444455556666' };
+  expect(await releaseSource(route, true)).toBe(0);
+  await expect(releaseSource(route)).rejects.toThrow();
 });
