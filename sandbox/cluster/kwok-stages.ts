@@ -12,6 +12,8 @@ export const databaseAnnotation = 'sandbox.rekindle.io/database';
 export const startupSecondsAnnotation = 'sandbox.rekindle.io/startup-seconds';
 /** Next to the startup annotation: the container is in CrashLoopBackOff, on any node. */
 export const crashesAnnotation = 'sandbox.rekindle.io/crashes';
+/** With the startup annotation: the pod starts only once the emulated ECR has returned its image. */
+export const pullsImageAnnotation = 'sandbox.rekindle.io/pulls-image';
 /** Its container is really run, as a process, by the sandbox's own kubelet. */
 export const processAnnotation = 'sandbox.rekindle.io/process';
 /** No kubelet acts on a pod with this annotation. The fault `kubelet-blind` sets it at admission. */

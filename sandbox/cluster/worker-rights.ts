@@ -58,6 +58,8 @@ export function groupsOf(slug: string): readonly string[] {
     // What it breaks on purpose is recovered by these.
     'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', 'namespace-restore-existing', ...recoveries],
     'namespace-restore': ['namespace-restore-existing', 'namespace-restore-kasten', 'claim-staging'],
+    // A planned move stops workloads and takes a backup.
+    'cross-cluster-restore': ['namespace-restore-existing', 'volume-rebind', 'cluster-backup'],
     'volume-rebind': ['claim-staging'],
     'cluster-backup': ['claim-staging', 'cluster-backup-kasten'],
   };

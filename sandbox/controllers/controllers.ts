@@ -1,4 +1,5 @@
 /** All controllers of one cluster in one process. */
+
 import { join } from 'node:path';
 import type { SandboxContext } from '../context.ts';
 import { getAdminCredentials } from '../environment-file.ts';
@@ -17,6 +18,7 @@ import { createEbsDriver } from './drivers/ebs-driver.ts';
 import { createRbdDriver } from './drivers/rbd-driver.ts';
 import { runHostMachines } from './host-machines.ts';
 import { DatabaseContainer } from './kubelet/database-container.ts';
+import { createImagePuller } from './kubelet/image-pull.ts';
 import { PodController } from './kubelet/pod-controller.ts';
 import { createProcessPods } from './kubelet/process-pods.ts';
 import { createVolumesInUse } from './kubelet/volumes-in-use.ts';
@@ -86,7 +88,13 @@ export async function runControllers(
   const living = new Set(view.pods.list().map((pod) => pod.metadata?.uid ?? ''));
   await databases.takeOver(living, roots.ceph);
   const machine = (node: string) => nodes.machine(node);
-  const pods = new PodController({ view, databases, machine, podsDirectory: podsDirectory(context, cluster) });
+  const pods = new PodController({
+    view,
+    databases,
+    machine,
+    podsDirectory: podsDirectory(context, cluster),
+    pullImage: createImagePuller({ endpoint: options.endpoint, credentials }),
+  });
   const beforeDetach = (source: { handle: string; driver: string }, node: { name: string }) =>
     pods.release(source, node.name);
   const controllers = [

@@ -22,6 +22,7 @@ const actions: Readonly<Record<string, string>> = {
   'GET /clusters/*': 'DescribeCluster',
   'GET /clusters/*/node-groups': 'ListNodegroups',
   'GET /clusters/*/node-groups/*': 'DescribeNodegroup',
+  'GET /clusters/*/pod-identity-associations': 'ListPodIdentityAssociations',
   'GET /clusters/*/access-entries': 'ListAccessEntries',
   'GET /clusters/*/access-entries/*': 'DescribeAccessEntry',
 };
@@ -64,6 +65,9 @@ export function answerEks(world: World, call: EksCall): object {
     const { entries, nextToken } = getPage(cluster.nodeGroups, ({ name }) => name, call);
     return { nodegroups: entries, nextToken };
   }
+  if (call.action === 'ListPodIdentityAssociations') {
+    return { associations: (cluster.podIdentities ?? []).map((one) => ({ ...one, clusterName: cluster.name })) };
+  }
   if (cluster.authenticationMode === 'CONFIG_MAP') {
     throw new AwsFailure(
       'InvalidRequestException',
@@ -99,6 +103,13 @@ function describeCluster(cluster: EksCluster, call: EksCall): object {
     status: cluster.status,
     ...(hasControlPlane && { endpoint: cluster.endpoint }),
     certificateAuthority: hasControlPlane ? { data: Buffer.from(cluster.certificateAuthority).toString('base64') } : {},
+    ...(hasControlPlane && {
+      identity: {
+        oidc: {
+          issuer: `https://oidc.eks.${call.region}.amazonaws.com/id/${cluster.id.replaceAll('-', '').toUpperCase()}`,
+        },
+      },
+    }),
     accessConfig: { authenticationMode: cluster.authenticationMode },
     zonalShiftConfig: { enabled: cluster.zonalShift },
     computeConfig: { enabled: cluster.autoMode },

@@ -15,6 +15,7 @@ export interface EksClusterSettings {
   readonly authenticationMode: 'API' | 'API_AND_CONFIG_MAP' | 'CONFIG_MAP';
   readonly zonalShift: boolean;
   readonly autoMode: boolean;
+  readonly podIdentities?: readonly { readonly namespace: string; readonly serviceAccount: string }[];
   readonly healthIssues: readonly { readonly code: string; readonly message: string }[];
 }
 

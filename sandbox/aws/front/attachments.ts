@@ -1,6 +1,6 @@
 /** The policies of `deploy/iam` that the documentation attaches to each principal, for what a sandbox does. */
 import { allClusters, type ClusterTopology, drCluster, drInSecondAccount } from '../../topology.ts';
-import { secondAccountId, standbyRegion } from '../account.ts';
+import { accountId, homeRegion, secondAccountId, standbyRegion } from '../account.ts';
 import { clusterRole, copiesRole } from '../sts/roles.ts';
 
 /** The largest of the `up --with` options that change who needs which policy. */
@@ -45,6 +45,9 @@ export function listAttachments({ layout, attached }: IamSettings): readonly Att
       // A policy's `copies` may name a role of its own, or that of the standby.
       ...[copiesRole(), clusterRole(standby)].flatMap(({ arn }) => attach(arn, copies, 'offsite-destination')),
       ...attach('standby-velero', copies, 'offsite-reader'),
+      // For a failback, the standby's backups are copied the other way.
+      ...attachToRole(standby, 'offsite-source'),
+      ...attach(clusterRole(prod).arn, { ...standby, account: accountId, region: homeRegion }, 'offsite-destination'),
     ],
   };
   return [

@@ -42,7 +42,7 @@ export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined
   const message = describeDenial(identity, denied);
   if (call.eks !== undefined || call.arc !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   if (call.rbin !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
-  if (call.caller.service === 'kms') return new AwsFailure('AccessDeniedException', message);
+  if (/^(kms|ecr)$/.test(call.caller.service)) return new AwsFailure('AccessDeniedException', message);
   return new AwsFailure(call.caller.service === 'ec2' ? 'UnauthorizedOperation' : 'AccessDenied', message, 403);
 }
 
@@ -92,6 +92,14 @@ function requestsOf(known: Known, call: JudgedCall): readonly PolicyRequest[] {
     const context = { 'arc-zonal-shift:ResourceIdentifier': getArcResource(known, arc) };
     return [{ action: `${service}:${action}`, resource: '*', context }];
   }
+  if (service === 'iam')
+    return [
+      {
+        action: `iam:${action}`,
+        resource: `arn:aws:iam::${accountId}:role/${parameters.get('RoleName')}`,
+        context: {},
+      },
+    ];
   const requests =
     service === 'autoscaling'
       ? ofGroups(known, action, parameters)
@@ -107,9 +115,16 @@ function requestsOf(known: Known, call: JudgedCall): readonly PolicyRequest[] {
   return requests.map((request) => ({ ...request, context: { ...request.context, 'aws:RequestedRegion': region } }));
 }
 
-/** Of a call to KMS or Service Quotas. */
+/** Of a call to KMS, ECR or Service Quotas. */
 function getJsonResource(accountId: string, region: string, body = '{}'): string {
-  const { KeyId, ServiceCode, QuotaCode } = JSON.parse(body) as Readonly<Record<string, string>>;
+  const {
+    KeyId,
+    ServiceCode,
+    QuotaCode,
+    registryId = accountId,
+    repositoryName,
+  } = JSON.parse(body) as Readonly<Record<string, string>>;
+  if (repositoryName !== undefined) return `arn:aws:ecr:${region}:${registryId}:repository/${repositoryName}`;
   return KeyId ?? `arn:aws:servicequotas:${region}:${accountId}:${ServiceCode}/${QuotaCode}`;
 }
 

@@ -145,7 +145,7 @@ async function readCall(request: IncomingMessage): Promise<Call> {
       requestId,
     };
   }
-  if (caller.service === 'servicequotas' || caller.service === 'kms') {
+  if (caller.service === 'servicequotas' || caller.service === 'kms' || caller.service === 'ecr') {
     const body = await readBody(request);
     // `ServiceQuotasV20190624.GetServiceQuota`
     const action =
@@ -390,7 +390,7 @@ function sendFailure(response: ServerResponse, call: Call, failure: AwsFailure, 
   outcome.error = failure.code;
   response.setHeaders(new Headers(failure.headers));
   const { service } = call.caller;
-  if (service === 'servicequotas' || service === 'eks' || service === 'kms') {
+  if (service === 'servicequotas' || service === 'eks' || service === 'kms' || service === 'ecr') {
     const json = JSON.stringify({ __type: failure.code, message: failure.message });
     send(response, failure.status, json, call.requestId, jsonType);
     return;

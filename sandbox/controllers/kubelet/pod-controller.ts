@@ -12,6 +12,7 @@ import {
   crashesAnnotation,
   databaseAnnotation,
   processAnnotation,
+  pullsImageAnnotation,
   startupSecondsAnnotation,
   unseenAnnotation,
 } from '../../cluster/kwok-stages.ts';
@@ -25,6 +26,7 @@ import type { Machine } from '../nodes/node-controller.ts';
 import { killServer } from '../postgres/postgres-server.ts';
 import { type LookAgain, WorkQueue } from '../work-queue.ts';
 import type { DatabaseContainer } from './database-container.ts';
+import type { ImagePuller } from './image-pull.ts';
 import { awaitsFiles, mountVolumes, restoreHelper } from './mounted-volumes.ts';
 import { type ContainerPhase, podStatus, sameStatus } from './pod-status.ts';
 import { podVolumes, volumeDirectory } from './pod-volumes.ts';
@@ -34,6 +36,7 @@ export interface PodControllerOptions {
   readonly machine: (node: string) => Machine;
   readonly databases: DatabaseContainer;
   readonly podsDirectory: string;
+  readonly pullImage?: ImagePuller;
 }
 
 /** What the kubelet remembers of a pod between two looks. Lost with the process, and rebuilt from the pod's status. */
@@ -132,7 +135,7 @@ export class PodController {
     }
     const main = await this.#sync(pod, memory);
     await this.#report(pod, main);
-    if (main.phase === 'crashed') return { afterMs: 2_000 };
+    if (main.phase === 'crashed' || (main.phase === 'creating' && main.reason)) return { afterMs: 2_000 };
     return { afterMs: main.phase === 'running' && main.ready ? 2_000 : 400 };
   }
 
@@ -194,6 +197,10 @@ export class PodController {
     const paths = await mountVolumes(view, this.#options.podsDirectory, pod, needs.volumes);
     if (pod.status?.phase !== 'Running' && awaitsFiles(pod, paths))
       return { phase: 'creating', message: 'waiting for its files', initializing: true };
+    if (pod.status?.phase !== 'Running' && pullsImageAnnotation in (pod.metadata?.annotations ?? {})) {
+      const message = await this.#options.pullImage?.(pod.spec?.containers[0]?.image ?? '');
+      if (message !== undefined) return { phase: 'creating', reason: 'ImagePullBackOff', message };
+    }
     memory.attachedAt ??= Date.now();
     if (crashesAnnotation in (pod.metadata?.annotations ?? {})) return this.#crash(pod, memory, 'it exits at once');
     if (pod.metadata?.annotations?.[databaseAnnotation] === undefined) return this.#plainContainer(pod, memory);

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { V1ContainerStatus, V1Pod, V1PodCondition } from '@kubernetes/client-node';
 
 export type ContainerPhase =
-  | { readonly phase: 'creating'; readonly message: string; readonly initializing?: true }
+  | { readonly phase: 'creating'; readonly message: string; readonly reason?: string; readonly initializing?: true }
   | {
       readonly phase: 'running';
       readonly ready: boolean;
@@ -81,7 +81,7 @@ function containerState(main: ContainerPhase, before: V1ContainerStatus | undefi
       return {
         ready: false,
         started: false,
-        state: { waiting: { reason: 'ContainerCreating', message: main.message } },
+        state: { waiting: { reason: main.reason ?? 'ContainerCreating', message: main.message } },
       };
     case 'running': {
       const startedAt = main.startedAt || now;
