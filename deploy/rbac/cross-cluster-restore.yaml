@@ -1,4 +1,4 @@
-# For the target cluster. The source cluster is never contacted.
+# For the target cluster. Only a planned move contacts the source.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

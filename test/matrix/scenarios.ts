@@ -3,6 +3,7 @@ import { matrix as backupPolicies } from './backup-policies.ts';
 import { matrix as chaosDrills } from './chaos-drills.ts';
 import { matrix as etcdWhole } from './etcd-whole.ts';
 import { matrix as karpenter } from './karpenter.ts';
+import { matrix as move } from './move.ts';
 import { matrix as movedData } from './moved-data.ts';
 import { matrix as offsiteCopies } from './offsite-copies.ts';
 import { matrix as offsiteRestore } from './offsite-restore.ts';
@@ -25,6 +26,7 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   offsiteCopies,
   secondAccount,
   offsiteRestore,
+  move,
   karpenter,
 ];
 

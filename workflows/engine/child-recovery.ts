@@ -48,6 +48,11 @@ export async function runChildRecovery(
   }
 }
 
+/** The SDK does not export the class to workflows. */
+export function isAlreadyStarted(error: unknown): boolean {
+  return error instanceof Error && error.name === 'WorkflowExecutionAlreadyStartedError';
+}
+
 /** A child sees only its parent's run id, which differs from the recovery id after continue-as-new. */
 export function describeParent(): { readonly parentRecoveryId?: string } {
   const { runId, firstExecutionRunId } = workflowInfo();

@@ -1,6 +1,6 @@
 import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/workflow';
 import type { Evidence } from '../../contracts/recovery/result.ts';
-import { findAdvice } from '../../errors/advice.ts';
+import { failureDetails, findAdvice } from '../../errors/advice.ts';
 import { type Code, entryOf, isCode } from '../../errors/codes.ts';
 
 export interface FailureFacts {
@@ -89,4 +89,14 @@ export class AbortRequested extends Error {
     super(message);
     this.actor = actor;
   }
+}
+
+/** An error of workflow code that makes its step wait for an operator. */
+export function failure(type: Code, message: string, advice?: string): ApplicationFailure {
+  return ApplicationFailure.create({
+    type,
+    message,
+    nonRetryable: true,
+    ...(advice !== undefined && { details: failureDetails({}, advice) }),
+  });
 }

@@ -10,7 +10,7 @@ import { reading, waiting } from './retries.ts';
 import { problemsOf } from './verify.ts';
 
 /** A minute more than the longest wait of the activity. */
-const { checkOutcome } = proxyActivities<OutcomeActivities>(waiting(360));
+export const { checkOutcome } = proxyActivities<OutcomeActivities>(waiting(360));
 
 export const { findFailingWorkloads } = proxyReads<OutcomeActivities>(reading);
 

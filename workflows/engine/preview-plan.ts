@@ -1,5 +1,6 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { FailingObject } from '../../activities/kubernetes/health/contract.ts';
+import type { Slug } from '../../contracts/catalogue.ts';
 import { type Advice, mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan, PlanDraft, UnplannedStep } from '../../contracts/recovery/plan.ts';
@@ -33,6 +34,12 @@ export function previewPlan<Input extends RecoveryInput, Facts, Work, Memory>(
   const preview = () => previewWithFacts(scenario, input, context, () => {});
   if (!scenario.plansInActivity) return preview();
   return callPlanner('previewRecovery', preview, { slug: scenario.slug, input }, context);
+}
+
+/** For a scenario that previews itself. Only workflow code of this release calls it, so the planner always runs as an activity. */
+export function previewBySlug(slug: Slug, input: RecoveryInput, context: ScenarioContext): Promise<PlanPreview> {
+  const refuse = (): Promise<PlanPreview> => Promise.reject(new Error(`a preview of ${slug} needs its scenario`));
+  return callPlanner('previewRecovery', refuse, { slug, input }, context);
 }
 
 /** Like `previewPlan`, and `look` receives the facts. Call it inside a planner, unless the scenario plans in the workflow. */

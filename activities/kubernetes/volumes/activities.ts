@@ -17,6 +17,7 @@ import { recreateClaim, restoreClaim } from './recreate-claim.ts';
 import { restorePersistentVolume, swapPersistentVolume } from './swap-volume.ts';
 import { getEbsVolumeId } from './volume-state.ts';
 import { readBinding, readReadiness, waitClaimBound, waitWorkloadQuiet, waitWorkloadReady } from './waits.ts';
+import { releaseWriters, stopWriters, surveyWriters } from './writers.ts';
 
 export interface ClaimDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
@@ -75,6 +76,15 @@ export function createClaimActivities({
 
     /** Safe to retry: deletes by uid, and only on terminated instances. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
     waitWorkloadQuiet: async (input) => waitWorkloadQuiet(open(input), input, pace, createCleaner(input)),
+
+    /** Safe to retry: reads only. */
+    surveyWriters: async (input) => surveyWriters(open(input), input.namespaces, pace.signal()),
+
+    /** Safe to retry, as `holdWorkload`. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
+    stopWriters: async (input) => stopWriters(open(input), input, pace),
+
+    /** Safe to retry, as `releaseWorkload`. */
+    releaseWriters: async (input) => releaseWriters(open(input), input, pace),
 
     /** Safe to retry: the previous reclaim policy is recorded only once. */
     retainVolume: async (input) => retainVolume(open(input), input),

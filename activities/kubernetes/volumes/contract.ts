@@ -2,6 +2,7 @@
  * Reads, replaces and restores PVCs and PVs. The activities also stop and restart the workloads that use them, through
  * `../workloads`.
  */
+
 import { z } from 'zod';
 import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
@@ -31,6 +32,7 @@ import type {
   ReleasedWorkload,
   ReleaseWorkloadInput,
   ResumedReconcilers,
+  Writers,
 } from '../workloads/contract.ts';
 import { reconcilerKinds } from '../workloads/contract.ts';
 
@@ -135,6 +137,9 @@ export interface ClaimActivities {
   findRevertedHolds(input: Input<typeof claimInputs.findRevertedHolds>): Promise<readonly string[]>;
   resumeReconcilers(input: PauseInput): Promise<ResumedReconcilers>;
   waitWorkloadQuiet(input: WaitQuietInput): Promise<string>;
+  surveyWriters(input: Input<typeof claimInputs.surveyWriters>): Promise<Writers>;
+  stopWriters(input: StopWritersInput): Promise<string>;
+  releaseWriters(input: ReleaseWritersInput): Promise<string>;
   retainVolume(input: RetainVolumeInput): Promise<{ readonly former: string }>;
   restoreReclaimPolicy(input: RestoreReclaimPolicyInput): Promise<string>;
   swapPersistentVolume(input: SwapVolumeInput): Promise<SwappedVolume>;
@@ -292,6 +297,21 @@ export const claimInputs = {
   findRevertedPauses: pause,
   findRevertedHolds: z.strictObject({ ...ofCluster, workloads: z.array(z.object(held)) }),
   resumeReconcilers: pause,
+  surveyWriters: z.strictObject({ ...ofCluster, namespaces: z.array(name) }),
+  stopWriters: pause.extend({
+    namespaces: z.array(name),
+    workloads: z.array(z.object(workload)),
+    limitSeconds: seconds,
+  }),
+  releaseWriters: z.strictObject({
+    ...ofCluster,
+    workloads: z.array(z.object(workload)),
+    reconcilers,
+    /** The workflow IDs or recovery IDs whose holds end. */
+    holders: z.array(text),
+    /** The workloads keep their current replicas. */
+    keepsState: z.boolean(),
+  }),
   waitWorkloadQuiet: z.strictObject({
     ...ofClaim,
     /** Null if the PV is deleted, so nothing can be attached through it. */
@@ -346,6 +366,8 @@ export type SwapVolumeInput = Input<typeof swapVolume>;
 export type RestoreVolumeInput = Input<typeof restoreVolume>;
 export type DetachStrayVolumesInput = Input<typeof claimInputs.detachStrayVolumes>;
 export type WaitQuietInput = Input<typeof claimInputs.waitWorkloadQuiet>;
+export type StopWritersInput = Input<typeof claimInputs.stopWriters>;
+export type ReleaseWritersInput = Input<typeof claimInputs.releaseWriters>;
 export type WaitBoundInput = Input<typeof claimInputs.waitClaimBound>;
 export type AwaitedWorkload = Input<typeof awaited.element>;
 export type WaitReadyInput = Input<typeof claimInputs.waitWorkloadReady>;

@@ -202,7 +202,7 @@ const topControllers = [kinds.deployment, kinds.cronJob] as const;
  * Lists pods first, then their owners. An owner exists before its dependents, so each is found unless it was deleted.
  * Parallel lists could return a rollout's pod without its ReplicaSet, and the pod would seem impossible to stop.
  */
-async function readNamespaceContents(
+export async function readNamespaceContents(
   port: KubernetesPort,
   namespace: string,
   signal: AbortSignal,

@@ -1,4 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { describeObject } from '../../../lib/text.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Workload } from '../api/objects.ts';
 import { controllerOf } from '../api/objects.ts';
@@ -6,7 +7,7 @@ import type { KubernetesPort } from '../api/port.ts';
 import { isObserved } from '../health/workloads.ts';
 import type { Reconciler, WorkloadRef } from './contract.ts';
 import { holdMethodOf } from './hold-methods.ts';
-import { describeObject, describeResumed, describeWriter, findResumed } from './pause-reconcilers.ts';
+import { describeResumed, describeWriter, findResumed } from './pause-reconcilers.ts';
 
 /**
  * What must still happen before no controller creates more pods for the workload, or null. A controller may create

@@ -150,6 +150,19 @@ export interface ReleasedWorkload {
   readonly summary: string;
 }
 
+/** What runs in the namespaces of a planned move. */
+export interface Writers {
+  /** Those that a move stops. `isRestored`: a restore has created or updated it. */
+  readonly workloads: readonly (WorkloadRef & { readonly isRunning: boolean; readonly isRestored: boolean })[];
+  /** In the order of pausing. */
+  readonly reconcilers: readonly Reconciler[];
+  /** The PVCs that have a volume, as `namespace/name`. */
+  readonly claims: readonly string[];
+  /** What uses a PVC and cannot be stopped. */
+  readonly obstacles: readonly string[];
+  readonly warnings: readonly string[];
+}
+
 export const databaseKinds = ['postgresql', 'mysql', 'mariadb', 'mongodb', 'redis'] as const;
 export type DatabaseKind = (typeof databaseKinds)[number];
 

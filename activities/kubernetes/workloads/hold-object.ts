@@ -79,12 +79,13 @@ export interface Released {
   readonly state: string;
 }
 
-/** Removes a holder. Removing the last one restores the object in the same write. Idempotent. */
+/** Removes a holder. Removing the last one restores the object in the same write, unless `keepsState`. Idempotent. */
 export async function releaseObject(
   port: KubernetesPort,
   ref: HeldObjectRef,
   recoveryId: string,
   pace: ActivityRuntime,
+  keepsState = false,
 ): Promise<Released> {
   const method = holdMethodOf(ref.kind);
   for (let round = 1; ; round++) {
@@ -102,7 +103,10 @@ export async function releaseObject(
       return { restored: others.length === 0, stillHeldBy: others, state: describeHolders(others) ?? 'is not paused' };
     }
     const rest = withoutHolder(record, recoveryId);
-    const patch = rest === null ? mergePatches(method.restore(record.before, object), noRecord) : recordPatch(rest);
+    const patch =
+      rest === null
+        ? mergePatches(keepsState ? {} : method.restore(record.before, object), noRecord)
+        : recordPatch(rest);
     try {
       await write(port, ref, object, patch);
       const others = rest?.holders ?? [];
@@ -111,6 +115,12 @@ export async function releaseObject(
       await backOffOnConflict(error, round, pace);
     }
   }
+}
+
+/** The patch that ends all holds of an object; null if it has none. */
+export function buildReleasePatch(object: KubernetesObject): MergePatch | null {
+  const record = holdRecordOf(object);
+  return record && mergePatches(holdMethodOf(object.kind ?? '').restore(record.before, object), noRecord);
 }
 
 const noRecord: MergePatch = { metadata: { annotations: { [holdAnnotation]: null } } };

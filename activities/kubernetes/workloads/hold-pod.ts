@@ -5,6 +5,7 @@
 
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { describeObject } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { eagerIntervals, type PollResult, poll } from '../../runtime/polling.ts';
 import { kinds, type ObjectRef } from '../api/kinds.ts';
@@ -16,7 +17,7 @@ import { findReverted } from './check-stopped.ts';
 import type { HeldWorkload, HoldWorkloadInput, PodHold, ReleasedWorkload, ReleaseWorkloadInput } from './contract.ts';
 import { type HoldRecord, holdMethodOf, holdRecordOf, isHeldBy } from './hold-methods.ts';
 import { holdObject, releaseObject } from './hold-object.ts';
-import { describeObject, listDistinct, pauseReconcilers, resumeReconcilers } from './pause-reconcilers.ts';
+import { listDistinct, pauseReconcilers, resumeReconcilers } from './pause-reconcilers.ts';
 
 /** Per attempt. Temporal retries for five minutes before the recovery waits for an operator. */
 const limitSeconds = 60;

@@ -3,11 +3,12 @@
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
+import { describeObject } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
 import type { PauseInput, Reconciler, ResumedReconcilers } from './contract.ts';
 import { holdMethodOf } from './hold-methods.ts';
-import { type HeldObjectRef, holdObject, releaseObject } from './hold-object.ts';
+import { holdObject, releaseObject } from './hold-object.ts';
 import { findOwner } from './reconcilers.ts';
 
 /** Argo CD and Flux do not confirm a pause. A parent that works from a stale cache reverts that of its child within about this time. */
@@ -119,8 +120,4 @@ export function describeWriter({ metadata }: KubernetesObject, field: readonly s
   return last === undefined
     ? null
     : `a client that removed the field, perhaps field manager ${JSON.stringify(last.manager)}`;
-}
-
-export function describeObject({ kind, namespace, name }: HeldObjectRef): string {
-  return `${kind} ${namespace}/${name}`;
 }

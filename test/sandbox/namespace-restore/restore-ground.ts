@@ -32,14 +32,14 @@ export interface Ended {
 const mark = randomBytes(2).toString('hex');
 
 /** To be called once in a test file. */
-export function restoreGround(sandbox: Sandbox, name: string) {
+export function restoreGround(sandbox: Sandbox, name: string, configure: (plain: Sandbox) => Sandbox = (one) => one) {
   let access: ClusterAccess;
   let ground: RecoveryGround;
   let port: KubernetesPort;
   beforeAll(async () => {
     access = await openCluster(sandbox.context);
     port = openPort(sandbox);
-    ground = await openRecoveryGround(sandbox, `${name}-${mark}`);
+    ground = await openRecoveryGround(configure(sandbox), `${name}-${mark}`);
   });
   afterAll(() => ground?.close());
 

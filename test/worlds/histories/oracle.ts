@@ -14,6 +14,8 @@ export type Event =
   /** `isBinned`: a retention rule keeps the deleted volume. */
   | { readonly kind: 'lose-volume' | 'lose-namespace'; readonly isBinned?: boolean }
   | { readonly kind: 'evacuate' | 'restore-standby' }
+  /** A planned move to the standby, a write there, and a move back. */
+  | { readonly kind: 'move' }
   /** The PVC and its volume are deleted, and a new, empty one takes the name. */
   | { readonly kind: 'reinstall' };
 
@@ -28,7 +30,7 @@ export interface Recovery {
 
 export interface World {
   now(): number;
-  write(row: number): Promise<void>;
+  write(row: number, cluster?: 'standby'): Promise<void>;
   read(cluster?: 'standby'): Promise<readonly number[]>;
   /** Returns the ID of the live volume's snapshot. */
   snapshot(tool: Tool): Promise<string>;
@@ -39,6 +41,8 @@ export interface World {
     isBinned?: boolean,
   ): Promise<Recovery>;
   getVolumeId(): Promise<string>;
+  /** Only a world with two real clusters has it. */
+  move?(to?: 'standby'): Promise<Recovery>;
 }
 
 interface Copy {
@@ -101,6 +105,14 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       const known = one.by === 'volume-rebind' ? tagged : copies.filter(({ tool }) => tool === 'velero');
       const target = known.at(-1 - (one.back % known.length)) as Copy;
       rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
+    } else if (one.kind === 'move') {
+      expect((await world.move?.('standby'))?.status).toBe('recovered');
+      expect(await world.read('standby')).toEqual(rows);
+      rows = [...rows, writtenAt.length];
+      await world.write(writtenAt.length, 'standby');
+      writtenAt.push(world.now());
+      expect((await world.move?.())?.status).toBe('recovered');
+      expect(await world.read()).toEqual(rows);
     } else if (one.kind === 'restore-standby') {
       await check(await world.survive(one.kind), rows, tagged, 'standby');
     } else {

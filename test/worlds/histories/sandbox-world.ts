@@ -93,7 +93,7 @@ export async function createSandboxWorld(
   return {
     now: Date.now,
     getVolumeId: async () => (await findLiveVolume()).VolumeId,
-    write: async (row) => void (await sql(`INSERT INTO writes VALUES (${row})`)),
+    write: async (row, cluster) => void (await sql(`INSERT INTO writes VALUES (${row})`, cluster && 'dr')),
     read: async (cluster) => (await sql('SELECT n FROM writes ORDER BY n', cluster && 'dr')).map(([n]) => Number(n)),
     async snapshot(tool) {
       // `asOf` and Velero's times have whole seconds.
@@ -103,6 +103,12 @@ export async function createSandboxWorld(
     rollBack(by: Scenario, time) {
       const asOf = new Date(time).toISOString();
       return by === 'volume-rebind' ? recover(rebind, { namespace, pvc, asOf }) : recover(restore, { ...latest, asOf });
+    },
+    /** Needs a backup policy with the name of the namespace in both clusters. */
+    move(to) {
+      const [fromCluster, toCluster] = to === 'standby' ? ['prod', 'dr'] : ['dr', 'prod'];
+      const clusters = { cluster: toCluster, fromCluster, toCluster };
+      return recover(crossCluster, { ...latest, ...clusters, move: true, policy: namespace });
     },
     async survive(event, isBinned) {
       const deleteRule = isBinned ? await retainDeleted(sandbox, namespace, 'EBS_VOLUME') : undefined;

@@ -44,7 +44,7 @@ function planVolumeMove(cluster: string, moved: SnapshotVolume, snapshot: Snapsh
   };
 }
 
-export interface MoveFacts {
+interface MovedVolumes {
   readonly moved: readonly SnapshotVolume[];
   readonly count: number;
   readonly snapshots: SnapshotResults;
@@ -52,7 +52,7 @@ export interface MoveFacts {
 }
 
 /** The preconditions for creating volumes in other zones. Pure. */
-export function movePreconditions({ moved, count, snapshots, remapped }: MoveFacts): readonly Precondition[] {
+export function movePreconditions({ moved, count, snapshots, remapped }: MovedVolumes): readonly Precondition[] {
   if (count === 0) return [];
   const ofClaim = ({ claim }: SnapshotVolume) => `${claim.metadata.namespace}/${claim.metadata.name}`;
   return [

@@ -11,7 +11,7 @@ import { copySeconds, snapshotObstacle } from '../../../shared/volumes/snapshot-
 import { isForeign, isOfVolume, listClusterTagNames } from '../ebs/other-volumes.ts';
 import type { PointOf, RebindFacts, RebindPoint, RebindRequest, Refusal } from '../model.ts';
 import { isGeneratedName } from '../model.ts';
-import { getPvcIdentity } from '../storage.ts';
+import { getPvcIdentity, readLiveLineage } from '../storage.ts';
 
 /** A restored volume is usable before its blocks are fetched. */
 export const volumeSeconds = 30;
@@ -36,6 +36,7 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
     .flatMap(({ candidates }) => candidates)
     .filter((one) => one.snapshotId === request.input.snapshotId || !isForeign(one, names) || rankMatch(one) >= 2);
   const isLocal = new Set(local);
+  const sourceId = readLiveLineage(facts).lineage?.restoredFrom?.id;
   return [...local, ...elsewhere].map((snapshot) => {
     const { snapshotId, ownerAccountId, storageTier, state, sizeGiB } = snapshot;
     const isDistant = ownerAccountId !== vantage.accountId || !isLocal.has(snapshot);
@@ -44,14 +45,17 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
       ...vantage,
       accountId: trusted.includes(ownerAccountId) ? ownerAccountId : vantage.accountId,
     });
+    // After a failover or a move, the snapshot that the volume was created from has another cluster's tags.
+    const isSource = snapshotId === sourceId;
     const doubt = explainEarlierClaim(snapshot, identity);
     return {
       ...{ ...toEbsCandidate(snapshot), kind: 'ebs-snapshot', snapshot, fetch, doubt },
       ...{ obstacle: obstacle?.message, code: obstacle?.code, isFailed: state === 'error' },
-      grade: isCertain(snapshot, names) ? Number(doubt !== null) : unconfirmedGrade + 3 - rankMatch(snapshot),
+      grade:
+        isSource || isCertain(snapshot, names) ? Number(doubt !== null) : unconfirmedGrade + 3 - rankMatch(snapshot),
       delaySeconds: volumeSeconds + fetchSeconds(fetch, sizeGiB),
       isNamed: snapshotId === request.input.snapshotId,
-      isForeign: isForeign(snapshot, names),
+      isForeign: !isSource && isForeign(snapshot, names),
     };
   });
 }

@@ -1,0 +1,372 @@
+/**
+ * The steps of a planned move. Invariants:
+ * 1. The source is stopped from before its final backup on, and the target until that backup is restored.
+ * 2. A rollback restarts the source only after the target has stopped again.
+ * 3. The promotion is the point of no return, because the target accepts traffic from then on.
+ */
+
+import { sleep } from '@temporalio/workflow';
+import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
+import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
+import type { Plan } from '../../../../contracts/recovery/plan.ts';
+import type { PartResult } from '../../../../contracts/recovery/report.ts';
+import { detailOf } from '../../../../contracts/recovery/result.ts';
+import { describeObject, formatList, plural } from '../../../../lib/text.ts';
+import { isAlreadyStarted, runChildRecovery } from '../../../engine/child-recovery.ts';
+import { stopWhenCancelled } from '../../../engine/execute.ts';
+import { failure } from '../../../engine/failure.ts';
+import { checkOutcome, parentChecksOutcome } from '../../../engine/outcome.ts';
+import { previewBySlug } from '../../../engine/preview-plan.ts';
+import { acquireScopes, releaseScopes } from '../../../engine/retries.ts';
+import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { listNoteChecks } from '../../../engine/scenario.ts';
+import { checkRecovered } from '../../../shared/database-checks/check-recovered.ts';
+import { isUsable } from '../../../shared/velero/find-backup.ts';
+import { readVeleroSettings } from '../../../shared/velero/proxies.ts';
+import { findRevertedHolds } from '../../../shared/volumes/proxies.ts';
+import * as clusterBackup from '../../cluster-backup/contract.ts';
+import { describeReplacedData } from '../../namespace-restore/part.ts';
+import { type CrossClusterRestoreInput, workflowId, workflowType } from '../contract.ts';
+import { adviseRestoring, describePending } from '../held-back.ts';
+import type { CrossStepState, MovePlanData, MoveStepState } from '../model.ts';
+import {
+  findStoredBackup,
+  limits,
+  listHeldBack,
+  listNeutralised,
+  promoteNeutralised,
+  releaseWriters,
+  stopWriters,
+  surveyWriters,
+} from '../proxies.ts';
+
+const retryOrAbort = 'Fix the cause and decide `retry`. Or decide `abort`, which restarts the source.';
+
+interface Run {
+  readonly work: MovePlanData;
+  readonly state: MoveStepState;
+  readonly context: ScenarioContext;
+  readonly holder: RecoveryIdentity;
+}
+
+export function listMoveSteps(work: MovePlanData, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
+  const { recoveryId, workflowId: ownId } = context;
+  memory.move ??= {};
+  const run = { work, state: memory.move, context, holder: { recoveryId, workflowId: ownId } };
+  const { cluster, fromCluster, namespaces } = work;
+  const inCluster = (name: string): string => `${formatList(namespaces)} in ${name}`;
+  const scopes = { cluster: fromCluster, scopes: namespaces.map((name) => `namespaces/${name}`), holder: run.holder };
+  const common = { effect: 'change', skippable: false, undo: null } as const;
+  return [
+    {
+      ...{ ...common, id: 'lease-source', target: inCluster(fromCluster), expectedSeconds: 1 },
+      title: 'Keep other recoveries from changing the source',
+      undo: {
+        kind: 'put-back',
+        title: 'Release the lease on the source',
+        run: () => releaseScopes(scopes).then(() => 'released'),
+      },
+      run: async () => {
+        const answer = await acquireScopes(scopes);
+        if (answer.granted) return 'acquired';
+        throw failure(
+          'scope-held',
+          `${answer.heldBy} is changing the same part of ${fromCluster}`,
+          'Decide `retry` once it has ended.',
+        );
+      },
+    },
+    {
+      ...{ ...common, id: 'stop-target', target: inCluster(cluster), expectedSeconds: 10 },
+      title: 'Stop the workloads that the target already has',
+      undo: { kind: 'revert', title: 'Start them again, unless the restore has begun', run: () => restartTarget(run) },
+      run: () => stop(run, cluster, work.target),
+    },
+    {
+      ...{ ...common, id: 'stop-source', target: inCluster(fromCluster), expectedSeconds: 30 },
+      title: 'Scale the workloads to 0, suspend the CronJobs, and wait for their pods to end',
+      undo: { kind: 'revert', title: `Start the workloads in ${fromCluster} again`, run: () => restartSource(run) },
+      run: () => stop(run, fromCluster, work.source),
+    },
+    {
+      ...{ ...common, id: 'final-backup', target: `${fromCluster} by policy ${work.policy}`, expectedSeconds: 600 },
+      title: 'Take the final backup, and copy it if the target needs a copy',
+      effect: 'create',
+      run: () => takeFinalBackup(run),
+    },
+    {
+      ...{ ...common, id: 'restore-final-backup', target: inCluster(cluster), expectedSeconds: 120 },
+      title: 'Restore the final backup with no replicas, and replace the data of existing PVCs',
+      undo: {
+        kind: 'revert',
+        title: 'Keep the restored objects and all PVs',
+        run: async () => ({ left: `what was restored in ${cluster}, stopped` }),
+      },
+      run: () => restoreFinalBackup(run),
+    },
+    {
+      ...{ ...common, id: 'start-target', target: inCluster(cluster), expectedSeconds: 60 },
+      title: 'Start the workloads without load balancers, Ingresses and CronJobs',
+      undo: { kind: 'revert', title: `Stop the workloads in ${cluster} again`, run: () => stopStartedTarget(run) },
+      run: () => startTarget(run),
+    },
+    {
+      ...{ ...common, id: 'verify-target', target: inCluster(cluster), expectedSeconds: 30 },
+      title: 'Check the workloads and their data',
+      ...{ effect: 'read', skippable: true },
+      run: () => verifyTarget(run),
+    },
+    {
+      ...{ ...common, id: 'promote', target: inCluster(cluster), expectedSeconds: 5 },
+      title: 'Re-enable the CronJobs, load balancers, Ingresses and DNS records',
+      pointOfNoReturn: `${cluster} may have accepted writes; to return to ${fromCluster}, move back`,
+      run: () => promote(run),
+    },
+  ];
+}
+
+function stop({ work, holder }: Run, cluster: string, writers: MovePlanData['source']): Promise<string> {
+  return stopWriters({ cluster, namespaces: work.namespaces, ...writers, ...holder, limitSeconds: limits.quiet });
+}
+
+/** The workloads stay at 0 replicas, and no longer count as held by this recovery. */
+function releaseStopped(
+  { holder }: Run,
+  cluster: string,
+  workloads: MovePlanData['source']['workloads'],
+): Promise<string> {
+  return releaseWriters({ cluster, workloads, reconcilers: [], holders: [holder.workflowId], keepsState: true });
+}
+
+async function restartSource({ work, state, holder }: Run): Promise<string | { readonly left: string }> {
+  const { cluster, fromCluster, source } = work;
+  if (state.isTargetStarted) return { left: `they stay stopped, because the workloads in ${cluster} may still run` };
+  return releaseWriters({ cluster: fromCluster, ...source, holders: [holder.workflowId], keepsState: false });
+}
+
+async function restartTarget({ work, state, holder }: Run): Promise<string | { readonly left: string }> {
+  const { cluster, target } = work;
+  if (state.hasRestoreBegun)
+    return { left: `they stay stopped, because ${cluster} may have a mix of old and new data` };
+  // An earlier move may have paused the reconcilers, and its hold stays.
+  const input = { cluster, ...target, holders: [holder.recoveryId], keepsState: false };
+  return releaseWriters(input);
+}
+
+/** A scheduled run of the same policy has the same workflow ID. */
+async function takeFinalBackup({ work, state, context }: Run): Promise<string> {
+  const input = { cluster: work.fromCluster, policy: work.policy, ...describeChild(context) };
+  const child = { workflowType: clusterBackup.workflowType, workflowId: clusterBackup.workflowId(input), input };
+  let recoveryId = '';
+  let result: PartResult | undefined;
+  while (result === undefined) {
+    result = await runChildRecovery(child, context, (id) => {
+      recoveryId = id;
+    }).catch(async (error: unknown) => {
+      if (!isAlreadyStarted(error)) throw error;
+      context.report(`Waiting for ${child.workflowId}, which is already running`);
+      await sleep('15 seconds');
+      return undefined;
+    });
+  }
+  stopWhenCancelled();
+  // A backup that is partial for another namespace will do. The restore checks what it needs.
+  const names = /^(recovered|partial)$/.test(result.status)
+    ? clusterBackup.listBackupNames(work.policy, recoveryId)
+    : [];
+  for (const backup of names.toReversed()) {
+    const found = await findStoredBackup({ store: work.store, backup, namespaces: work.namespaces });
+    if (!isUsable(found)) continue;
+    state.backup = { name: backup, asOf: new Date(Math.max(Date.now(), result.report?.verifiedAt ?? 0)).toISOString() };
+    return `backup ${backup}`;
+  }
+  throw describeFailedChild(child.workflowId, result);
+}
+
+async function restoreFinalBackup(run: Run): Promise<string> {
+  const { work, state, context } = run;
+  const { cluster, fromCluster, namespaces } = work;
+  // A write since the stop would be missing from the backup.
+  const reverted = await findRevertedHolds({
+    cluster: fromCluster,
+    workloads: work.source.workloads.map((workload) => ({ workload, reconcilers: [] })),
+  });
+  if (reverted.length > 0)
+    throw failure(
+      'hold-reverted',
+      reverted.join('; '),
+      'The final backup may lack writes. Decide `abort`, pause that client, and move again.',
+    );
+  // With `asOf`, every PVC gets the backup's data, whatever it holds now.
+  const input = {
+    existing: 'update',
+    ...work.restoreInput,
+    ...{ backup: state.backup?.name, asOf: state.backup?.asOf, replicas: 'zero', ...describeChild(context) },
+  } as CrossClusterRestoreInput;
+  const preview = await previewBySlug('cross-cluster-restore', input, context);
+  const child = { workflowType, workflowId: `${context.workflowId}/restore`, memo: parentChecksOutcome };
+  if (preview.kind !== 'planned')
+    throw failure('child-not-recovered', `the restore cannot be planned: ${preview.message}`, retryOrAbort);
+  state.hasRestoreBegun = true;
+  await releaseStopped(run, cluster, work.target.workloads);
+  const result = await runChildRecovery(
+    { ...child, input: { ...input, ...findApproval(preview.plan, work) } },
+    context,
+  );
+  stopWhenCancelled();
+  if (result.status !== 'recovered') throw describeFailedChild(child.workflowId, result);
+  state.notes = result.notes ?? [];
+  const restored = await surveyWriters({ cluster, namespaces });
+  const present = new Set([
+    ...restored.workloads.map(describeObject),
+    ...restored.claims.map((claim) => `PVC ${claim}`),
+  ]);
+  const missing = [...work.source.workloads.map(describeObject), ...work.claims.map((claim) => `PVC ${claim}`)].filter(
+    (name) => !present.has(name),
+  );
+  if (missing.length === 0) return `restored backup ${state.backup?.name}`;
+  const next = `Decide \`abort\`. Then remove what excludes them from policy ${work.policy}, and move again.`;
+  throw failure('restore-failed', `the final backup lacks ${formatList(missing)}`, next);
+}
+
+/** The approval of the move covers the PVCs that its plan named. For any other reason the restore asks itself. */
+function findApproval(
+  { approvalBecause, hash: planHash }: Omit<Plan, 'steps'>,
+  { replaced }: MovePlanData,
+): Pick<RecoveryInput, 'approval' | 'planHash'> {
+  const toWords = (text: string): string => text.split(/,? /).sort().join();
+  const isCovered =
+    approvalBecause === undefined || toWords(approvalBecause) === toWords(describeReplacedData(replaced));
+  return isCovered ? { approval: 'required', planHash } : {};
+}
+
+async function startTarget({ work, state, holder }: Run): Promise<string> {
+  const { cluster, fromCluster, namespaces } = work;
+  state.isTargetStarted = true;
+  const neutralised = await listNeutralised({ cluster, fromCluster, namespaces });
+  const objects = neutralised.filter(({ kind }) => kind === 'Deployment' || kind === 'StatefulSet');
+  await promoteNeutralised({ cluster, objects, ...holder });
+  return `${plural(objects.length, 'workload')} started`;
+}
+
+async function stopStartedTarget(run: Run): Promise<string> {
+  const { cluster, namespaces } = run.work;
+  const { workloads } = await surveyWriters({ cluster, namespaces });
+  const refs = workloads.map(({ kind, namespace, name, uid }) => ({ kind, namespace, name, uid }));
+  const summary = await stop(run, cluster, { workloads: refs, reconcilers: [] });
+  await releaseStopped(run, cluster, refs);
+  delete run.state.isTargetStarted;
+  return `${summary}; anything that they wrote stays in ${cluster}`;
+}
+
+async function verifyTarget({ work, state, context }: Run): Promise<string> {
+  const { cluster, namespaces, failingBefore, claims, baselines } = work;
+  const { settings, recoveryId } = context;
+  const scope = { namespaces, failingBefore };
+  const { problems } = await checkOutcome({
+    cluster,
+    region: settings.region,
+    scope,
+    startedAt: Date.now(),
+    wait: 'after-change',
+  });
+  if (problems.length > 0)
+    throw failure(
+      'workload-not-ready',
+      problems.map(({ target, cause }) => `${target}: ${cause}`).join('; '),
+      retryOrAbort,
+    );
+  // A workload without replicas passes the outcome check.
+  const { workloads } = await surveyWriters({ cluster, namespaces });
+  const started = new Set(workloads.filter(({ isRunning }) => isRunning).map(describeObject));
+  const stopped = work.running.filter((name) => !started.has(name));
+  if (stopped.length > 0)
+    throw failure('workload-not-ready', `no pod of ${formatList(stopped)} is Ready in ${cluster}`, retryOrAbort);
+  if (claims.length === 0) return 'the workloads are available';
+  const data = {
+    cluster,
+    recoveryId,
+    claims,
+    baselines,
+    dataFrom: state.backup?.asOf ?? 'now',
+    limitSeconds: limits.database,
+  };
+  const found = await checkRecovered(data, settings);
+  if (found.outcome !== undefined && found.outcome !== 'proved')
+    throw failure('restore-failed', found.detail, retryOrAbort);
+  state.data = found;
+  return found.outcome === undefined ? 'the workloads are available, and no data check applies' : found.detail;
+}
+
+async function promote(run: Run): Promise<string> {
+  const { work, holder } = run;
+  const { cluster, fromCluster, namespaces, source, target } = work;
+  const objects = await listNeutralised({ cluster, fromCluster, namespaces });
+  const { promoted } = await promoteNeutralised({ cluster, objects, ...holder });
+  // A move in the other direction has left the target's reconcilers paused.
+  const holders = [holder.workflowId, workflowId({ cluster: fromCluster, fromCluster: cluster })];
+  await releaseWriters({ cluster, ...target, holders, keepsState: true });
+  await releaseStopped(run, fromCluster, source.workloads);
+  return `${promoted} re-enabled`;
+}
+
+function describeChild({
+  workflowId: parent,
+  requestedBy,
+}: ScenarioContext): Pick<RecoveryInput, 'reason' | 'requestedBy'> {
+  return { reason: `part of ${parent}`, requestedBy: requestedBy ?? parent };
+}
+
+function describeFailedChild(id: string, result: PartResult): Error {
+  return failure('child-not-recovered', `${id} ended ${result.status}: ${detailOf(result)}`, retryOrAbort);
+}
+
+export function listMoveChecks(work: MovePlanData, { move: state = {} }: CrossStepState): readonly Check[] {
+  const { cluster, fromCluster, namespaces, source } = work;
+  const stopped = {
+    claim: 'restored',
+    target: `workloads of ${fromCluster}`,
+    source: 'GET deployments, statefulsets',
+  } as const;
+  const data = { claim: 'consistent', target: `restored data of ${cluster}`, source: 'exec in the pods' } as const;
+  const heldBack = {
+    claim: 'restored',
+    target: `custom resources in ${cluster}`,
+    source: 'LIST of each kind',
+  } as const;
+  const paused = formatList(source.reconcilers.map(describeObject));
+  return [
+    {
+      ...stopped,
+      run: async () => {
+        const running = (await surveyWriters({ cluster: fromCluster, namespaces })).workloads.filter(
+          ({ isRunning }) => isRunning,
+        );
+        if (running.length === 0) return { ...stopped, outcome: 'proved', detail: 'all are stopped' };
+        const next = `Scale them to 0, and pause whatever started them. ${cluster} lacks what they have written.`;
+        return {
+          ...stopped,
+          outcome: 'disproved',
+          detail: `running again: ${formatList(running.map(describeObject))}`,
+          next,
+        };
+      },
+    },
+    { ...data, run: async () => ({ ...data, ...state.data }) },
+    {
+      ...heldBack,
+      run: async () => {
+        const { veleroNamespace } = await readVeleroSettings({ cluster });
+        const pending = await listHeldBack({ cluster, veleroNamespace, fromCluster, namespaces });
+        if (pending.length === 0) return heldBack;
+        const next = pending.map((one) => adviseRestoring(cluster, one)).join('\n');
+        return { ...heldBack, outcome: 'disproved', detail: pending.map(describePending).join('; '), next };
+      },
+    },
+    ...listNoteChecks([
+      `Switch DNS to ${cluster}, and back it up now: its earlier backups lack the moved data. ${fromCluster} keeps its stopped workloads and its volumes`,
+      ...(paused === '' ? [] : [`These stay paused in ${fromCluster} until you move back: ${paused}`]),
+      ...(state.notes ?? []),
+    ]),
+  ];
+}
