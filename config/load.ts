@@ -43,7 +43,8 @@ function readInventoryBytes(file: string): Buffer {
   } catch (cause) {
     if (!(cause instanceof TextFileError) || cause.code === null) throw cause;
     const reason = cause.code === 'ENOENT' ? 'there is no such file.' : cause.reason;
-    const next = 'Set REKINDLE_CONFIG to your inventory, or create one with `rekindle init`.';
+    const next =
+      'Set REKINDLE_CONFIG to your inventory, or create one with `rekindle init`. `readiness` and `backups` also take `--eks NAME` instead.';
     throw new ConfigError(file, `${reason} ${next}`, [], { cause });
   }
 }

@@ -11,6 +11,7 @@ import {
   refuseUnknownChannels,
   serverSchema,
 } from './schema/people.ts';
+import { refuseUnknownSources } from './schema/standby.ts';
 import { codecSchema, refuseQueuesWithoutCluster, temporalSchema } from './schema/temporal.ts';
 
 /**
@@ -48,6 +49,7 @@ export const inventorySchema = z
       .describe('Clusters, keyed by the name used in inputs, workflow ids and reports.'),
   })
   .superRefine(refuseUnknownChannels)
+  .superRefine(refuseUnknownSources)
   .superRefine(refuseQueuesWithoutCluster)
   .superRefine(refuseProofWithoutKeys);
 

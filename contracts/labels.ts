@@ -67,6 +67,7 @@ export const labelDefinitions: Readonly<Record<string, readonly [usedOn: string,
     'Annotation of an object restored into another cluster',
     'The patch that re-enables it. Also the controller name of the placeholder IngressClass.',
   ],
+  'rekindle.io/neutralised-from': ['Annotation of a neutralised object', 'The cluster whose backup it came from.'],
   'rekindle.io/held-back-from': ['Label of a ConfigMap', 'The source cluster of the held-back objects that it lists.'],
   'rekindle.io/shared-with': [
     'Annotation of a BackupStorageLocation',

@@ -27,3 +27,12 @@ export function formatTime(at: string | number | Date): string {
 export function formatList(names: readonly string[], most = 5): string {
   return `${names.slice(0, most).join(', ')}${names.length > most ? ` and ${names.length - most} more` : ''}`;
 }
+
+/** `Deployment shop/web` */
+export function describeObject({
+  kind,
+  namespace,
+  name,
+}: Readonly<Record<'kind' | 'namespace' | 'name', string>>): string {
+  return `${kind} ${namespace}/${name}`;
+}

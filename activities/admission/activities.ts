@@ -42,7 +42,13 @@ export function createInventoryActivities({
         const access = findOffsiteAccess(inventory, cluster, target);
         return access === undefined ? [] : [[target, access] as const];
       });
+      const standbys = Object.entries(inventory.clusters).flatMap(([name, { standbyFor = {} }]) =>
+        Object.hasOwn(standbyFor, cluster) || offsite.some(([target, { isDefault }]) => target === name && isDefault)
+          ? name
+          : [],
+      );
       return {
+        ...(standbys.length > 0 && { standbys }),
         region,
         bucket: buckets.velero ?? null,
         ...(buckets.veleroPrefix !== undefined && { prefix: buckets.veleroPrefix }),

@@ -58,6 +58,8 @@ export interface BackupStoreFacts {
   readonly artefactBucket: string;
   /** Clusters that may be in another AWS account, judging by `roleArn`. Absent: none. */
   readonly foreignClusters?: readonly string[];
+  /** The clusters that have `standbyFor` for it, or off-site copies of it. Absent: none. */
+  readonly standbys?: readonly string[];
   /** By the clusters in whose region and account a backup policy keeps copies. Absent: none. */
   readonly offsite?: Readonly<Record<string, OffsiteAccess>>;
 }

@@ -19,9 +19,10 @@ import { findConfigReaders } from './finish/restart-readers.ts';
 import { listCreateOnlyResources } from './plan/against-live.ts';
 import { listRelevantErrors } from './plan/backup-errors.ts';
 import { findClaimProblems } from './plan/claim-findings.ts';
-import { isClusterIdentity, isNamed } from './plan/cluster-identity.ts';
+import { isClusterIdentity, isFromOtherCluster, isNamed } from './plan/cluster-identity.ts';
 import { checkNodePorts } from './plan/created-object.ts';
 import { findMissingCrds } from './plan/definitions.ts';
+import { planDependencies } from './plan/dependencies.ts';
 import { listExpectations } from './plan/expectations.ts';
 import { findFailingNeighbours, findSavedFailures } from './plan/failing-before.ts';
 import { surveyGitOps } from './plan/gitops.ts';
@@ -62,17 +63,15 @@ export async function surveySaved(...args: Parameters<typeof planSaved>): Promis
   return (await planSaved(...args)).survey;
 }
 
-/** The survey, and the plan of its PVCs. */
-export async function planSaved(
-  deps: RestoreDependencies,
-  input: SurveyInput,
-  { backup, content, objects: saved, damaged, results, infos, listed = [] }: SavedBackup,
-  location: string | null = null,
-  given: Pick<GivenOptions, 'modifiers' | 'storageClasses'> = { modifiers: input.modifiers, storageClasses: {} },
-): Promise<{ readonly survey: RestoreSurvey; readonly claims: ClaimPlan }> {
-  const { clusters, regions, pace } = deps;
-  const signal = pace.signal();
-  const cluster = clusters.cluster(input.cluster);
+/** What a restore into another cluster has decided before the objects are planned. */
+export interface CrossClusterPlan {
+  readonly leftOut: ReadonlyMap<SavedObject, string>;
+  /** PVCs and PVs for which the backup promises no data. */
+  readonly withoutData: ReadonlySet<SavedObject>;
+}
+
+/** The objects that the input selects, and its filters with full names. */
+export function resolveSelection(input: SurveyInput, saved: readonly SavedObject[], live: LiveKinds) {
   const labelSelector = input.selector === null ? null : parseSelector(input.selector);
   if (input.selector !== null && labelSelector === null) {
     throw new RekindleError(
@@ -80,10 +79,26 @@ export async function planSaved(
       `selector: expected a label selector such as tier=frontend, got ${JSON.stringify(input.selector)}`,
     );
   }
-  const live = await LiveKinds.of(cluster, signal);
   const includedResources = input.resources === null ? null : resolveSelectedKinds(input.resources, live, saved);
-  const restoreStatus = input.restoreStatus && statusKinds(input.restoreStatus, live, saved);
   const chosen = selectObjects(saved, { namespaces: input.namespaces, resources: includedResources, labelSelector });
+  return { labelSelector, includedResources, chosen };
+}
+
+/** The survey, and the plan of its PVCs. */
+export async function planSaved(
+  deps: RestoreDependencies,
+  input: SurveyInput,
+  { backup, content, objects: saved, damaged, results, infos, listed = [] }: SavedBackup,
+  location: string | null = null,
+  given: Pick<GivenOptions, 'modifiers' | 'storageClasses'> = { modifiers: input.modifiers, storageClasses: {} },
+  crossing?: CrossClusterPlan & { readonly live: LiveKinds },
+): Promise<{ readonly survey: RestoreSurvey; readonly claims: ClaimPlan; readonly restored: readonly SavedObject[] }> {
+  const { clusters, regions, pace } = deps;
+  const signal = pace.signal();
+  const cluster = clusters.cluster(input.cluster);
+  const live = crossing?.live ?? (await LiveKinds.of(cluster, signal));
+  const { labelSelector, includedResources, chosen } = resolveSelection(input, saved, live);
+  const restoreStatus = input.restoreStatus && statusKinds(input.restoreStatus, live, saved);
   const allowed = deps.allowedCustomResources?.(input.cluster) ?? [];
   const copied = input.holdBack === undefined ? await listCopiedNamespaces(input.namespaceMapping, live) : [];
   const holdsBack = ({ resource, namespace }: SavedObject) =>
@@ -97,14 +112,17 @@ export async function planSaved(
     (isCustomResource(resource) && wantsStatus(resource, object, { restoreStatus: restoreStatus ?? [] }));
   // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
   const isOwnBackup = location !== null && !location.startsWith('rekindle-from-');
-  const identity = new Set(isOwnBackup ? [] : chosen.filter(isClusterIdentity));
-  const staysInSource = (one: SavedObject): boolean => identity.has(one) && !isNamed(one, input);
+  const isOtherCluster = !isOwnBackup || (await isFromOtherCluster(saved, live));
+  const identity = new Set(isOtherCluster ? chosen.filter(isClusterIdentity) : []);
+  const leftOut = new Map(crossing?.leftOut);
+  for (const one of identity) if (!isNamed(one, input)) leftOut.set(one, 'it belongs to the source cluster');
   const restored = chosen.filter((one) => !holdsBack(one));
   const definitions = await findMissingCrds(restored, saved, live);
   const selected = [...new Set([...chosen, ...definitions])];
   const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
   const claims = await ClaimPlan.create(deps, input, {
-    ...{ saved, selected, live, methods, storageClasses: given.storageClasses },
+    ...{ saved, live, methods, storageClasses: given.storageClasses },
+    selected: crossing === undefined ? selected : selected.filter((one) => !crossing.withoutData.has(one)),
     snapshots: parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`),
     infos: new Map(
       parseVolumeRecords(infos, `BackupVolumeInfos of ${input.backup}`).map((one) => [one.pvName ?? '', one]),
@@ -117,7 +135,7 @@ export async function planSaved(
   const volumes = claims.listMethods();
   const planSelection = async (hookPods: ReadonlySet<SavedObject>) => {
     const { objects: byName, excludedResources: excludedKinds } = await planObjects(selected, {
-      ...{ cluster, live, volumes, saved, holdsBack, includesFinished, staysInSource, hookPods, options: input },
+      ...{ cluster, live, volumes, saved, holdsBack, includesFinished, leftOut, hookPods, options: input },
       returning: new Set(definitions.map(({ name }) => name)),
     });
     return { planned: claims.apply(byName), excludedKinds };
@@ -199,7 +217,19 @@ export async function planSaved(
   const gitOps = await surveyGitOps({ cluster, live, savedOf }, objects, input.existing);
   const carried =
     identity.size === 0 ? [] : changed.filter((one) => identity.has(savedOf(one) as SavedObject)).map(nameOf);
+  // In its own cluster, an object that exists may have lost a binding on purpose.
+  const users = objects.flatMap((one) =>
+    one.action === 'create' || (isOtherCluster && one.action !== 'leave') ? (savedOf(one) ?? []) : [],
+  );
+  const needed = await planDependencies(users, { cluster, live, saved, selected });
   const survey: RestoreSurvey = {
+    ...(needed.objects.length > 0 && {
+      dependencies: {
+        list: await storeList(regions, input.lists, input, 'dependencies', needed.objects),
+        names: needed.objects.map(nameOf),
+      },
+    }),
+    ...(needed.requirements.length > 0 && { requirements: needed.requirements.slice(0, maxFindings) }),
     ...(carried.length > 0 && { identityObjects: carried.slice(0, maxErrors) }),
     ...(gitOps !== undefined && { gitOps }),
     ...(heldBack !== undefined && { heldBack: { ...heldBack, ...(!input.holdBack && { isCopy: true }) } }),
@@ -253,7 +283,7 @@ export async function planSaved(
       }),
     }),
   };
-  return { survey, claims };
+  return { survey, claims, restored: users };
 }
 
 /** A PVC with a reserved PV exists before Velero starts. */

@@ -54,7 +54,7 @@ export async function findUnusedOptions(
   ];
 }
 
-function listStorageClasses(saved: SavedObject): unknown[] {
+export function listStorageClasses(saved: SavedObject): unknown[] {
   if (saved.resource === 'persistentvolumeclaims') return [fieldsOf(saved.object.spec).storageClassName];
   const templates = saved.resource === 'statefulsets.apps' && fieldsOf(saved.object.spec).volumeClaimTemplates;
   return Array.isArray(templates) ? templates.map((one) => fieldsOf(fieldsOf(one).spec).storageClassName) : [];

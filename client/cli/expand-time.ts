@@ -4,11 +4,12 @@ const dayMs = 86_400_000;
 const timePattern = /^(?:(\d{4}-\d\d-\d\d)([T ]))?(\d\d:\d\d)(:\d\d(?:\.\d+)?)? ?(Z|UTC|[+-]\d\d:?\d\d)?$/;
 
 /**
- * Converts an age (`2h`, `2 h 07 min ago`) or a time as Rekindle prints it to RFC 3339. A time of day is its latest
+ * Converts `now`, an age (`2h`, `2 h 07 min ago`) or a time as Rekindle prints it to RFC 3339. A time of day is its latest
  * occurrence. Anything else is returned unchanged, for the schema to explain.
  */
 export function expandTime(text: string, now: number): string {
-  const age = parseDurationSeconds(text.replace(/ ago$/, '').replace('min', 'm').replaceAll(' ', ''));
+  const age =
+    text === 'now' ? 0 : parseDurationSeconds(text.replace(/ ago$/, '').replace('min', 'm').replaceAll(' ', ''));
   if (age !== null) return new Date(now - age * 1_000).toJSON() ?? text;
   const [, date, separator, minute, seconds, zone] = timePattern.exec(text.trim().toUpperCase()) ?? [];
   // Tables and logs print UTC without a zone. Other times without one may be local.

@@ -1,4 +1,5 @@
 /** The sections of the inventory schema, one per file. `config/schema.ts` assembles them. */
+
 import { bech32 } from '@scure/base';
 import { z } from 'zod';
 import {
@@ -22,6 +23,7 @@ import { consistencyCheckSchema } from './consistency.ts';
 import { minutes, path, text } from './names.ts';
 import { approvalSchema, contactSchema } from './people.ts';
 import { schedulesSchema } from './schedules.ts';
+import { standbySchema } from './standby.ts';
 
 const drillsSchema = z.strictObject({
   outOfReach: z
@@ -167,6 +169,11 @@ const commonFields = {
     .optional()
     .describe(
       'Custom resources that drills and unpromoted restores may create in this cluster, by API group or as `<plural>.<group>`. Others are held back unless known to act only inside the cluster.',
+    ),
+  standbyFor: standbySchema
+    .optional()
+    .describe(
+      'By source cluster: how its references are translated when it is restored into this one. Readiness checks each standby.',
     ),
   drills: drillsSchema
     .prefault({})

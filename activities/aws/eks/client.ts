@@ -6,6 +6,7 @@ import {
   EKSClient,
   paginateListAccessEntries,
   paginateListNodegroups,
+  paginateListPodIdentityAssociations,
 } from '@aws-sdk/client-eks';
 import { GetCallerIdentityCommand, STSClient } from '@aws-sdk/client-sts';
 import { defaultProvider } from '@aws-sdk/credential-provider-node';
@@ -67,6 +68,7 @@ export function connectEks(access: AwsAccess, clusterName: string): EksApi {
           endpoint: cluster.endpoint || null,
           certificateAuthority: authority ? Buffer.from(authority, 'base64').toString() : null,
           authenticationMode: cluster.accessConfig?.authenticationMode ?? 'CONFIG_MAP',
+          ...(cluster.identity?.oidc?.issuer && { oidcIssuer: cluster.identity.oidc.issuer }),
           autoMode: cluster.computeConfig?.enabled === true,
           zonalShiftEnabled: cluster.zonalShiftConfig?.enabled === true,
           healthIssues: (cluster.health?.issues ?? []).map(({ code, message }) => `${code}: ${message}`),
@@ -81,6 +83,14 @@ export function connectEks(access: AwsAccess, clusterName: string): EksApi {
       });
       return (await Promise.all(names.map(findNodeGroup))).filter((group) => group !== null);
     },
+    listPodIdentities: () =>
+      call('ListPodIdentityAssociations', async () => {
+        const found: string[] = [];
+        for await (const { associations = [] } of paginateListPodIdentityAssociations({ client }, { clusterName }))
+          found.push(...associations.map(({ namespace, serviceAccount }) => `${namespace}/${serviceAccount}`));
+        return found;
+      }),
+
     listAccessEntries: () =>
       call('ListAccessEntries', async () => {
         const found: string[] = [];

@@ -15,6 +15,8 @@ export interface EksCluster {
   /** API, API_AND_CONFIG_MAP or CONFIG_MAP. */
   readonly authenticationMode: string;
   readonly autoMode: boolean;
+  /** The URL that signs its ServiceAccount tokens. Absent until the control plane has been created. */
+  readonly oidcIssuer?: string;
   readonly zonalShiftEnabled: boolean;
   readonly healthIssues: readonly string[];
 }
@@ -35,6 +37,8 @@ export interface AccessEntry {
 export interface EksApi {
   getCluster(): Promise<EksCluster>;
   listNodeGroups(): Promise<readonly ManagedNodeGroup[]>;
+  /** The ServiceAccounts that have a Pod Identity association, as `namespace/name`. */
+  listPodIdentities(): Promise<readonly string[]>;
   /** ARNs of the principals that have an access entry. */
   listAccessEntries(): Promise<readonly string[]>;
   getAccessEntry(principalArn: string): Promise<AccessEntry>;

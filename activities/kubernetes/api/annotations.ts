@@ -54,3 +54,14 @@ export function parseJsonAnnotation<T>(
     throw new RekindleError('hold-record-damaged', `${target}: the annotation ${annotation} cannot be read`, { cause });
   }
 }
+
+/** On a neutralised object: the JSON merge patch that reverts it. */
+export const neutralisedAnnotation = 'rekindle.io/neutralised';
+/** On a neutralised object: the cluster that it was restored from. */
+export const sourceAnnotation = 'rekindle.io/neutralised-from';
+
+/**
+ * The recovery that updated an existing object. Distinct from the annotation on created objects, which a rollback may
+ * delete.
+ */
+export const changedAnnotation = 'rekindle.io/changed-by';

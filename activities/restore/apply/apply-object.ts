@@ -7,10 +7,16 @@
  * 3. Each object gets an outcome, with a code and a reason if it deviates from the plan. Only errors that affect all
  * objects are thrown.
  */
+
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
-import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
+import {
+  changedAnnotation,
+  getRecoveryId,
+  neutralisedAnnotation,
+  sourceAnnotation,
+} from '../../kubernetes/api/annotations.ts';
 import { comparable } from '../../kubernetes/api/compare-objects.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
@@ -154,12 +160,6 @@ function buildFailure(code: Code, why: string): ApplyResult {
 
 type UpdateDependencies = Pick<ApplySources, 'port' | 'bulk' | 'lanes' | 'recoveryId'>;
 
-/**
- * The recovery that updated an existing object. Distinct from the annotation on created objects, which a rollback may
- * delete.
- */
-const changedAnnotation = 'rekindle.io/changed-by';
-
 /** A controller causes a few conflicts at most. */
 const maxConflicts = 5;
 
@@ -200,10 +200,21 @@ async function updateObject(
 export function patchFor(resource: string, live: KubernetesObject, wanted: KubernetesObject): MergePatch | null {
   const { labels, annotations, ...there } = comparable(resource, live);
   const { labels: wantedLabels, annotations: wantedAnnotations, ...saved } = comparable(resource, wanted);
-  const metadata = mergePatchOf({ labels, annotations }, { labels: wantedLabels, annotations: wantedAnnotations });
+  const metadata = mergePatchOf(
+    { labels, annotations: withNeutralisation(annotations, live) },
+    { labels: wantedLabels, annotations: withNeutralisation(wantedAnnotations, wanted) },
+  );
   const patch = mergePatchOf(there, saved);
   if (Object.keys(metadata).length + Object.keys(patch).length === 0) return null;
   return { ...patch, metadata };
+}
+
+/** These annotations are not compared, but a promotion cannot re-enable an updated object without them. */
+function withNeutralisation(annotations: unknown, { metadata }: KubernetesObject): object {
+  const own = Object.entries(metadata.annotations ?? {}).filter(
+    ([name]) => name === neutralisedAnnotation || name === sourceAnnotation,
+  );
+  return { ...fieldsOf(annotations), ...Object.fromEntries(own) };
 }
 
 function withAnnotation(patch: MergePatch, name: string, value: string): MergePatch {

@@ -80,6 +80,8 @@ export interface PlannedObject {
   readonly engineWhy?: string;
   /** With `leave`: a custom resource that may act outside the cluster. */
   readonly heldBack?: true;
+  /** With `leave`: Velero must be kept from restoring it. */
+  readonly isLeftOut?: true;
   /** With `keep`: an object outside a namespace copy that the original still uses. */
   readonly shared?: true;
   /** An autoscaler sets the replicas of the existing workload, so they are neither compared nor reverted. */
@@ -297,6 +299,17 @@ export interface PlannedHooks {
   readonly workloads: readonly { readonly workload: string; readonly from: number; readonly count: number }[];
 }
 
+/** Something outside the selection that restored objects need, and that is missing, or may be. */
+export interface Requirement {
+  readonly detail: string;
+  readonly next: string;
+  /** The application cannot work without it, so the result is partial. Otherwise it is a note. */
+  readonly isUnmet: boolean;
+  readonly isUnchecked?: true;
+  /** The reference that the inventory should map. */
+  readonly unmapped?: string;
+}
+
 /** The plan of a restore. Its size is bounded, and the objects are in `list`. */
 export interface RestoreSurvey {
   readonly backup: BackupSummary;
@@ -359,6 +372,10 @@ export interface RestoreSurvey {
   /** Only if the plan changes nothing: controllers that lack the pods which the backup shows. */
   readonly missingPods?: { readonly missing: readonly string[]; readonly next: string };
   readonly sideEffects?: SideEffects;
+  /** Missing cluster-scoped objects that the selection refers to, as a list of their own; absent if there are none. */
+  readonly dependencies?: { readonly list: StoredList; readonly names: readonly string[] };
+  /** At most 50, unmet ones first; absent if there are none. */
+  readonly requirements?: readonly Requirement[];
   /** At most 20 objects that describe the source cluster, and are restored into another because they were named. */
   readonly identityObjects?: readonly string[];
   /** Broken in the backup, so they do not count. This and the next four are absent if empty. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { ownValue } from '../../../lib/objects.ts';
+import { fieldsOf, ownValue } from '../../../lib/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import type { PlannedObject } from './contract.ts';
 import { type PlannedAction, plannedActions } from './contract.ts';
@@ -108,4 +108,27 @@ function describeObject({ why, differs = [], ...object }: PlannedObject): string
 
 export function nameOf({ kind, namespace, name }: Pick<PlannedObject, 'kind' | 'namespace' | 'name'>): string {
   return `${kind} ${namespace === null ? name : `${namespace}/${name}`}`;
+}
+
+/** `Deployment shop/web` */
+export function describeSaved({ resource, namespace, name, object }: SavedObject): string {
+  return `${object.kind ?? resource} ${namespace === null ? name : `${namespace}/${name}`}`;
+}
+
+/** The path of each kind's pod spec below `spec`. */
+export const podSpecPaths: Readonly<Record<string, readonly string[]>> = {
+  pods: [],
+  'deployments.apps': ['template', 'spec'],
+  'statefulsets.apps': ['template', 'spec'],
+  'daemonsets.apps': ['template', 'spec'],
+  replicationcontrollers: ['template', 'spec'],
+  'replicasets.apps': ['template', 'spec'],
+  'jobs.batch': ['template', 'spec'],
+  'cronjobs.batch': ['jobTemplate', 'spec', 'template', 'spec'],
+};
+
+/** Undefined for a kind without pods. */
+export function findPodSpec(saved: SavedObject): Readonly<Record<string, unknown>> | undefined {
+  const path = ownValue(podSpecPaths, saved.resource);
+  return path?.reduce((fields, name) => fieldsOf(fields[name]), fieldsOf(saved.object.spec));
 }

@@ -1,3 +1,4 @@
+import { neutralisedAnnotation, sourceAnnotation } from '../../kubernetes/api/annotations.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
@@ -7,6 +8,7 @@ import { findStoreRegion, listStoredBackups, readStoredBackup } from '../../vele
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { ensureNamespace } from '../core/ensure-namespace.ts';
 import { chooseBackup } from '../velero/find-backup.ts';
+import type { Standby } from './check-standby.ts';
 import type { BackupStoreActivities } from './contract.ts';
 import { listHeldBack, recordHeldBack } from './held-back-records.ts';
 import { ensureIngressClass } from './ingress-class.ts';
@@ -23,14 +25,17 @@ import { parseJsonAnnotation, recoveryAnnotations } from '../../kubernetes/api/a
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort, MergePatch } from '../../kubernetes/api/port.ts';
 import type { NeutralisedObject } from './contract.ts';
-import { neutralisedAnnotation } from './neutralise.ts';
 
-export type BackupStoreDependencies = Omit<RestoreDependencies, 'pace'> & { readonly pace?: ActivityRuntime };
+export type BackupStoreDependencies = Omit<RestoreDependencies, 'pace'> & {
+  openStandby(source: string, target: string): Standby;
+  readonly pace?: ActivityRuntime;
+};
 
 const sourceVersion = 'velero.io/source-cluster-k8s-gitversion';
 
 export function createBackupStoreActivities({
   pace = activityRuntime,
+  openStandby,
   ...rest
 }: BackupStoreDependencies): BackupStoreActivities {
   const deps: RestoreDependencies = { ...rest, pace };
@@ -54,7 +59,8 @@ export function createBackupStoreActivities({
      * Safe to retry: only reads, and stores a content-addressed list.
      * @throws RekindleError `velero-file-missing`, `velero-file-damaged`, `invalid-input`
      */
-    surveyStoredBackup: (input) => surveyStoredBackup(deps, input),
+    surveyStoredBackup: (input) =>
+      surveyStoredBackup(deps, input, openStandby(input.fromCluster ?? input.cluster, input.cluster)),
 
     /** Safe to retry: reads only. */
     async readTarget({ cluster: name, veleroNamespace: namespace, backup }) {
@@ -92,7 +98,8 @@ export function createBackupStoreActivities({
     waitBackupSynced: (input) => waitSynced(open(input.cluster), input, pace),
 
     /** Safe to retry: reads only. */
-    listNeutralised: ({ cluster, namespaces }) => listNeutralised(open(cluster), namespaces, pace.signal()),
+    listNeutralised: ({ cluster, namespaces, fromCluster }) =>
+      listNeutralised(open(cluster), namespaces, pace.signal(), fromCluster),
 
     /** Safe to retry: skips objects without the annotation, which are already promoted. */
     promoteNeutralised: ({ cluster, objects, ...holder }) =>
@@ -116,11 +123,12 @@ const patchSchema = z.looseObject({
   metadata: z.looseObject({ annotations: z.record(z.string(), z.unknown()).optional() }).optional(),
 });
 
-/** Lists the neutralised objects in promotion order: workloads before Services and Ingresses. */
+/** Lists the neutralised objects in promotion order: workloads before Services and Ingresses. Release 0.2.0 did not record their source. */
 export async function listNeutralised(
   cluster: KubernetesPort,
   namespaces: readonly string[] | null,
   signal: AbortSignal,
+  source?: string,
 ): Promise<NeutralisedObject[]> {
   // A promotion of all namespaces must not activate those of a running drill.
   const ofDrills = new Set(
@@ -133,6 +141,7 @@ export async function listNeutralised(
     for (const { metadata } of await cluster.list<KubernetesObject>(kind, {}, signal)) {
       const { name, namespace = '', annotations = {} } = metadata;
       if (annotations[neutralisedAnnotation] === undefined || ofDrills.has(namespace)) continue;
+      if (source !== undefined && (annotations[sourceAnnotation] ?? source) !== source) continue;
       if (namespaces === null || namespaces.includes(namespace)) found.push({ kind: kind.kind, namespace, name });
     }
   }
@@ -169,6 +178,11 @@ export async function promoteNeutralised(
 }
 
 function promotion({ version: _version, ...patch }: z.infer<typeof patchSchema>, holder: RecoveryIdentity): MergePatch {
-  const annotations = { ...patch.metadata?.annotations, ...recoveryAnnotations(holder), [neutralisedAnnotation]: null };
+  const annotations = {
+    ...patch.metadata?.annotations,
+    ...recoveryAnnotations(holder),
+    [neutralisedAnnotation]: null,
+    [sourceAnnotation]: null,
+  };
   return { ...patch, metadata: { annotations } };
 }

@@ -37,6 +37,10 @@ export interface StoredSurvey extends RestoreSurvey {
   /** Up to 50 objects that are neutralised: `CronJob production/report: suspended`. */
   readonly neutralised: readonly string[];
   readonly neutralisedCount: number;
+  /** The number of objects whose references the inventory’s mapping changes; absent: none. */
+  readonly translatedCount?: number;
+  /** Present if the target has workloads at 0 replicas that only `existing: update` starts. */
+  readonly hasStoppedWorkloads?: true;
   /** Present if a neutralised Ingress names the placeholder IngressClass. */
   readonly needsIngressClass?: true;
   /** PVCs whose PV would point to the source's volume, so that both clusters would write to it. */
@@ -163,6 +167,11 @@ export const backupStoreInputs = {
     ...selection,
     store,
     neutralising,
+    /** Absent in a workflow that an earlier release started. */
+    fromCluster: z.exactOptional(name),
+    excludeNamespaces: z.exactOptional(texts),
+    /** A drill or a readiness check, for which the source counts as lost. */
+    isRehearsal: z.exactOptional(z.literal(true)),
     /** Requests `neededSnapshots`. */
     listSnapshots: z.exactOptional(z.literal(true)),
     /** Allows reserved PVs in place of `movedVolumes`, which are at most 50 and keep their namespace. */
@@ -179,7 +188,7 @@ export const backupStoreInputs = {
   }),
   removeReadOnlyLocation: location,
   waitBackupSynced: z.strictObject({ ...veleroPlace, name: objectName, backup: objectName, limitSeconds: seconds }),
-  listNeutralised: z.strictObject({ ...ofCluster, namespaces: texts.nullable() }),
+  listNeutralised: z.strictObject({ ...ofCluster, namespaces: texts.nullable(), fromCluster: z.exactOptional(name) }),
   promoteNeutralised: z.strictObject({
     ...ofCluster,
     ...identity,

@@ -1,10 +1,11 @@
+import { neutralisedAnnotation, sourceAnnotation } from '../../kubernetes/api/annotations.ts';
+import type { KubernetesObject } from '../../kubernetes/api/objects.ts';
 import { mergePatches } from '../../kubernetes/api/port.ts';
+import { buildReleasePatch } from '../../kubernetes/workloads/hold-object.ts';
 import type { ModifierRule } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { NeutraliseOptions } from './contract.ts';
 
-/** On a neutralised object: the JSON merge patch that reverts it. */
-export const neutralisedAnnotation = 'rekindle.io/neutralised';
 /** No controller serves this class or uses this name. */
 export const placeholderName = 'rekindle-neutralised';
 /** external-dns reads only one of these, depending on its version. */
@@ -33,7 +34,7 @@ export interface NeutralisedPlan {
  */
 export function neutralise(
   saved: readonly SavedObject[],
-  options: Omit<NeutraliseOptions, 'zones'>,
+  options: Omit<NeutraliseOptions, 'zones'> & { readonly source?: string | undefined },
   dependents: ReadonlyMap<SavedObject, string> = new Map(),
 ): NeutralisedPlan {
   const found = saved.flatMap((object) => {
@@ -42,7 +43,11 @@ export function neutralise(
   });
   const patched = found.map(({ saved: object, change }) => ({
     saved: object,
-    patch: mergePatches(change.patch, buildAnnotationPatch(neutralisedAnnotation, JSON.stringify(change.back))),
+    patch: mergePatches(change.patch, {
+      metadata: {
+        annotations: { [neutralisedAnnotation]: JSON.stringify(change.back), [sourceAnnotation]: options.source },
+      },
+    }),
   }));
   return {
     rules: [...mergeRules(patched), ...mergeRules(classChanges(saved, options.storageClasses))],
@@ -202,14 +207,37 @@ export function mergeRules(changes: readonly PatchedObject[]): readonly Modifier
     group.names.push(saved.name);
     groups.set(key, group);
   }
-  return [...groups.values()].map(({ saved: { resource, namespace }, patch, names }) => ({
-    conditions: {
-      groupResource: resource,
-      ...(namespace === null ? {} : { namespaces: [namespace] }),
-      resourceNameRegex: `^(${names.map((name) => name.replaceAll('.', '\\.')).join('|')})$`,
-    },
+  return [...groups.values()].map(({ saved, patch, names }) => ({
+    conditions: matchObjects(saved, names),
     mergePatches: [{ patchData: JSON.stringify(patch) }],
   }));
+}
+
+/** The conditions of a rule for these names, with the kind and namespace of `saved`. */
+export function matchObjects(
+  { resource, namespace }: SavedObject,
+  names: readonly string[],
+): ModifierRule['conditions'] {
+  return {
+    groupResource: resource,
+    ...(namespace === null ? {} : { namespaces: [namespace] }),
+    resourceNameRegex: `^(${names.map((name) => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|')})$`,
+  };
+}
+
+const heldResources = /^(deployments|statefulsets|cronjobs|horizontalpodautoscalers|scaledobjects)\./;
+
+/** A backup that was taken during a recovery or a move has its workloads stopped. The restore gives them their previous state. */
+export function releaseHolds(saved: readonly SavedObject[]): { objects: SavedObject[]; patches: PatchedObject[] } {
+  const patches: PatchedObject[] = [];
+  const objects = saved.map((one) => {
+    const patch = heldResources.test(one.resource) ? buildReleasePatch(one.object) : null;
+    if (patch === null) return one;
+    patches.push({ saved: one, patch });
+    const { resource, namespace, name, object } = one;
+    return { resource, namespace, name, object: mergePatches(object, patch) as KubernetesObject };
+  });
+  return { objects, patches };
 }
 
 export function specOf({ object }: SavedObject): Patch {

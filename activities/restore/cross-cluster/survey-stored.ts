@@ -1,5 +1,6 @@
-import { isZoneLabel } from '../../../contracts/ebs-driver.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import { formatList } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import { readyCondition } from '../../kubernetes/api/node-objects.ts';
 import type { Node, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
@@ -15,19 +16,25 @@ import {
 import { bucketFiles } from '../archive/backup-files.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { openFound } from '../archive/open-saved.ts';
-import type { RestoreSurvey, SnapshotVolume } from '../core/contract.ts';
+import type { ModifierRule, RestoreSurvey, SnapshotVolume } from '../core/contract.ts';
+import { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { findDependents } from '../plan/held-back.ts';
-import { selectObjects } from '../plan/select-objects.ts';
-import { planSaved } from '../survey.ts';
+import { describeSaved } from '../core/saved-objects.ts';
+import { isClusterIdentity } from '../plan/cluster-identity.ts';
+import { findDependents, isHeldBack } from '../plan/held-back.ts';
+import { defaultNamespaceObjects } from '../plan/namespaces.ts';
+import { planSaved, resolveSelection } from '../survey.ts';
+import { readModifiers } from '../transform/modifiers.ts';
 import { getSkipReason } from '../transform/skipped-objects.ts';
+import { listStorageClasses } from '../unused-options.ts';
 import { mapVolumeZones, snapshotVolumes } from '../velero/snapshot-volumes.ts';
+import type { Standby } from './check-standby.ts';
 import type { Relocation, StoredSurvey, SurveyStoredInput } from './contract.ts';
-import { mergeRules, namesPlaceholderClass, neutralise, type Patch, type PatchedObject, specOf } from './neutralise.ts';
+import { mergeRules, namesPlaceholderClass, neutralise, releaseHolds } from './neutralise.ts';
+import { scanReferences } from './references.ts';
 import {
   chooseStorageClasses,
   chooseZones,
-  isRegionLabel,
   listUncopiedClaims,
   listVolumeZones,
   mapClaimTemplates,
@@ -36,18 +43,32 @@ import {
   replaceSnapshots,
   storageClassResource,
 } from './relocate.ts';
+import {
+  describeSkippedDependencies,
+  describeStoppedWorkloads,
+  findStoppedWorkloads,
+  listRequirements,
+} from './requirements.ts';
+import { planSharedVolumes } from './shared-volumes.ts';
+import type { ZoneMapping } from './zones.ts';
+import { listRequiredZones, zoneChanges } from './zones.ts';
 
 const maxNamed = 50;
 
 /** Plans the restore of a backup in a bucket against the target cluster. */
-export async function surveyStoredBackup(deps: RestoreDependencies, given: SurveyStoredInput): Promise<StoredSurvey> {
+export async function surveyStoredBackup(
+  deps: RestoreDependencies,
+  request: SurveyStoredInput,
+  standby: Standby,
+): Promise<StoredSurvey> {
   const { pace, regions } = deps;
-  const { offsite } = given;
-  const file = `BackupVolumeInfos of ${given.backup}`;
-  const backup = await getStoredBackup(regions, given.store, given.backup, pace.signal());
-  const original = await openFound(deps, { backup, files: bucketFiles(deps, given.store, given.backup) });
+  const { offsite, isRehearsal = false } = request;
+  const file = `BackupVolumeInfos of ${request.backup}`;
+  const backup = await getStoredBackup(regions, request.store, request.backup, pace.signal());
+  const original = await openFound(deps, { backup, files: bucketFiles(deps, request.store, request.backup) });
   const opened = offsite ? { ...original, infos: replaceSnapshots(original.infos, file, offsite.snapshots) } : original;
   const { objects: saved, infos } = opened;
+  const given = completeRequest(request, saved, standby);
   const meant = saved.filter(
     ({ namespace }) => given.namespaces === null || namespace === null || given.namespaces.includes(namespace),
   );
@@ -58,19 +79,40 @@ export async function surveyStoredBackup(deps: RestoreDependencies, given: Surve
   const storageClasses = { ...defaults?.storageClasses, ...given.neutralising.storageClasses };
   const input = { ...given, neutralising: { ...given.neutralising, zones, storageClasses } };
   const { outward } = input.neutralising;
-  const dependents = outward ? findDependents(meant, deps.allowedCustomResources?.(input.cluster) ?? []) : undefined;
-  const { rules, changes } = neutralise(meant, input.neutralising, dependents);
+  const released = releaseHolds(meant);
+  const allowed = deps.allowedCustomResources?.(input.cluster) ?? [];
+  const dependents = outward ? findDependents(released.objects, allowed) : undefined;
+  const { rules, changes } = neutralise(
+    released.objects,
+    { ...input.neutralising, source: input.fromCluster },
+    dependents,
+  );
   // Controller-owned objects are recreated from their template, not restored.
   const made = meant.filter((saved) => getSkipReason(saved, { usesCsiSnapshots: false }) === null);
   const topology = { ...zones, ...(offsite && { [offsite.sourceRegion]: input.lists.region }) };
   const moved = zoneChanges(made, topology);
   const classes = offsite ? relocateStorageClasses(made, topology) : [];
-  const templates = offsite ? mapClaimTemplates(made, storageClasses) : [];
-  const modifiers = [...input.modifiers, ...rules, ...mergeRules([...moved, ...classes, ...templates])];
+  const templates = mapClaimTemplates(made, storageClasses);
+  const own = [...mergeRules(released.patches), ...rules, ...mergeRules([...moved, ...classes, ...templates])];
+  const live = await LiveKinds.of(cluster, pace.signal());
+  const { chosen: selected } = resolveSelection(input, saved, live);
+  const methods = parseVolumeInfos(infos, file);
+  const shared = await planSharedVolumes(cluster, selected, { ...input, methods }, standby, pace.signal());
+  const isMade = new Set(made);
+  const scanned = selected.filter(
+    (one) =>
+      isMade.has(one) &&
+      !shared.leftOut.has(one) &&
+      !isClusterIdentity(one) &&
+      !(outward && isHeldBack(one.resource, allowed)),
+  );
+  const scan = (before: readonly ModifierRule[]) => scanReferences(scanned, readModifiers(before), standby);
+  const references = await scan([...input.modifiers, ...own]);
+  const modifiers = [...input.modifiers, ...own, ...references.rules];
   const movedCount = mapVolumeZones(snapshotVolumes(meant, snapshots), zones).length;
   const isRemapped = Object.keys(input.namespaceMapping).length > 0;
   const reserveAll = offsite !== undefined || (input.mayReserve === true && movedCount > (isRemapped ? 0 : maxNamed));
-  const { survey, claims } = await planSaved(
+  const { survey, claims, restored } = await planSaved(
     deps,
     {
       ...input,
@@ -87,12 +129,19 @@ export async function surveyStoredBackup(deps: RestoreDependencies, given: Surve
     opened,
     null,
     { modifiers: input.modifiers, storageClasses: input.neutralising.storageClasses },
+    { live, leftOut: shared.leftOut, withoutData: shared.fileSystems },
   );
-  const selected = selectObjects(saved, {
-    namespaces: input.namespaces,
-    resources: survey.includedResources,
-    labelSelector: survey.labelSelector,
-  });
+  // A drill's modifiers remove the roles that a failover would need.
+  const needed = isRehearsal && input.modifiers.length > 0 ? await scan(own) : references;
+  const { dependencies, ...planned } = survey;
+  const stopped = await findStoppedWorkloads(live, selected, input);
+  const requirements = [
+    ...(isRehearsal ? describeSkippedDependencies(dependencies, input.cluster) : []),
+    ...describeStoppedWorkloads(stopped, input.cluster),
+    ...(survey.requirements ?? []),
+    ...shared.requirements,
+    ...(await listRequirements(standby, { ...needed, saved, restored }, input, pace.signal())),
+  ].sort((one, other) => Number(other.isUnmet) - Number(one.isUnmet));
   const inOthers = mapVolumeZones(claims.completeVolumes(snapshotVolumes(selected, snapshots, storageClasses)), zones);
   const toMove = await filterAbsentVolumes(cluster, inOthers, pace.signal());
   const unusedOptions = [
@@ -101,7 +150,10 @@ export async function surveyStoredBackup(deps: RestoreDependencies, given: Surve
   ];
   const { claimData } = survey;
   return {
-    ...survey,
+    ...(isRehearsal ? planned : survey),
+    ...(stopped.length > 0 && { hasStoppedWorkloads: true }),
+    ...(requirements.length > 0 && { requirements: requirements.slice(0, maxNamed) }),
+    ...(references.rules.length > 0 && { translatedCount: references.rules.length }),
     ...(reserveAll && { reservesAll: true }),
     ...(offsite &&
       claimData && {
@@ -126,12 +178,44 @@ export async function surveyStoredBackup(deps: RestoreDependencies, given: Surve
     neutralised: changes.slice(0, maxNamed),
     neutralisedCount: changes.length,
     ...(outward && selected.some(namesPlaceholderClass) && { needsIngressClass: true }),
-    sharedVolumes: findSharedVolumes(selected, infos, survey),
+    sharedVolumes: shared.blockVolumes,
     movedVolumes: toMove.slice(0, maxNamed),
     movedVolumeCount: toMove.length,
-    movedWorkloads: moved.slice(0, maxNamed).map(({ saved: one }) => nameOf(one)),
+    movedWorkloads: moved.slice(0, maxNamed).map(({ saved: one }) => describeSaved(one)),
     unplacedWorkloads: await findUnschedulableWorkloads(cluster, selected, input.neutralising.zones, pace.signal()),
   };
+}
+
+/** Resolves `excludeNamespaces` to the names of the others, and adds the inventory's mapping of the StorageClasses in use. */
+function completeRequest(
+  request: SurveyStoredInput,
+  saved: readonly SavedObject[],
+  standby: Standby,
+): SurveyStoredInput {
+  const { excludeNamespaces: excluded, neutralising } = request;
+  const listAll = (): string[] => [
+    ...new Set(
+      saved.flatMap(({ resource, namespace, name }) =>
+        defaultNamespaceObjects.has(`${resource} ${name}`) ? [] : (namespace ?? []),
+      ),
+    ),
+  ];
+  const unknown = excluded?.filter((name) => !saved.some((one) => one.namespace === name)) ?? [];
+  if (unknown.length > 0)
+    throw new RekindleError(
+      'invalid-input',
+      `excludeNamespaces: backup ${request.backup} has no namespace ${formatList(unknown)}`,
+    );
+  const namespaces =
+    excluded === undefined
+      ? request.namespaces
+      : (request.namespaces ?? listAll()).filter((name) => !excluded.includes(name));
+  const used = new Set(
+    saved.flatMap((one) => (namespaces?.includes(one.namespace ?? '') === false ? [] : listStorageClasses(one))),
+  );
+  const classes = Object.entries(standby.storageClasses).filter(([name]) => used.has(name));
+  const storageClasses = { ...Object.fromEntries(classes), ...neutralising.storageClasses };
+  return { ...request, namespaces, neutralising: { ...neutralising, storageClasses } };
 }
 
 /** The zones and StorageClasses that the target lacks and the input does not map, each with a replacement. */
@@ -193,10 +277,6 @@ function describeUnusedZones(
   return unused.length === 0 ? [] : [`\`zoneMapping\` has no effect for ${unused.join(', ')}: ${reason}`];
 }
 
-function nameOf({ resource, namespace, name, object }: SavedObject): string {
-  return `${object.kind ?? resource} ${namespace}/${name}`;
-}
-
 /** Omits volumes whose PV or PVC already exists in the target. */
 async function filterAbsentVolumes(cluster: KubernetesPort, volumes: readonly SnapshotVolume[], signal: AbortSignal) {
   if (volumes.length === 0) return [];
@@ -220,143 +300,7 @@ async function findUnschedulableWorkloads(
       const asked = listRequiredZones(saved).map((zone) => ownValue(zones, zone) ?? zone);
       return asked.length === 0 || asked.some((zone) => there.has(zone))
         ? []
-        : [`${nameOf(saved)} requires ${asked.join(', ')}`];
+        : [`${describeSaved(saved)} requires ${asked.join(', ')}`];
     })
     .slice(0, maxNamed);
-}
-
-/** A retained PV without data in the backup would point to the volume that the source still writes to. */
-function findSharedVolumes(saved: readonly SavedObject[], infos: string | null, { backup }: RestoreSurvey): string[] {
-  const data = parseVolumeInfos(infos, `volumes of ${backup.name}`);
-  const claims = new Set(
-    saved.flatMap(({ resource, namespace, name }) =>
-      resource === 'persistentvolumeclaims' ? `${namespace}/${name}` : [],
-    ),
-  );
-  return saved.flatMap(({ resource, name, object }) => {
-    const { persistentVolumeReclaimPolicy: policy, claimRef } = (object.spec ?? {}) as VolumeSpec;
-    if (resource !== 'persistentvolumes' || policy === 'Delete' || (data.get(name) ?? 'none') !== 'none') return [];
-    const claim = `${claimRef?.namespace}/${claimRef?.name}`;
-    return claims.has(claim) ? [`${claim} (volume ${name})`] : [];
-  });
-}
-
-interface VolumeSpec {
-  readonly persistentVolumeReclaimPolicy?: string;
-  readonly claimRef?: { readonly namespace?: string; readonly name?: string };
-}
-
-/** Source zone to target zone. */
-export type ZoneMapping = Readonly<Record<string, string>>;
-
-interface Requirement {
-  readonly key: string;
-  readonly operator?: string;
-  readonly values?: readonly string[];
-}
-interface Term {
-  readonly matchExpressions?: readonly Requirement[];
-}
-interface Placement {
-  readonly nodeSelector?: Readonly<Record<string, string>>;
-  readonly affinity?: {
-    readonly nodeAffinity?: {
-      readonly requiredDuringSchedulingIgnoredDuringExecution?: { readonly nodeSelectorTerms?: readonly Term[] };
-      readonly preferredDuringSchedulingIgnoredDuringExecution?: readonly { readonly preference?: Term }[];
-    };
-  };
-}
-
-/** The path of each kind's pod spec below `spec`. */
-const podSpecs: Readonly<Record<string, readonly string[]>> = {
-  pods: [],
-  'deployments.apps': ['template', 'spec'],
-  'statefulsets.apps': ['template', 'spec'],
-  'daemonsets.apps': ['template', 'spec'],
-  replicationcontrollers: ['template', 'spec'],
-  'replicasets.apps': ['template', 'spec'],
-  'jobs.batch': ['template', 'spec'],
-  'cronjobs.batch': ['jobTemplate', 'spec', 'template', 'spec'],
-};
-
-/** Patches that map the zones and regions in node selectors and node affinities. */
-export function zoneChanges(saved: readonly SavedObject[], mapping: ZoneMapping): readonly PatchedObject[] {
-  return saved.flatMap((object) => {
-    const path = podSpecs[object.resource];
-    const placement = path === undefined ? undefined : placementOf(object, path);
-    const patch = placement === undefined ? null : placementPatch(placement, mapping);
-    return path === undefined || patch === null ? [] : [{ saved: object, patch: nestPatch(['spec', ...path], patch) }];
-  });
-}
-
-/** The zones that the workload requires. Empty if it can run anywhere. */
-export function listRequiredZones(object: SavedObject): readonly string[] {
-  const path = podSpecs[object.resource];
-  const placement = path === undefined ? undefined : placementOf(object, path);
-  if (placement === undefined) return [];
-  const selected = Object.entries(placement.nodeSelector ?? {}).flatMap(([key, zone]) =>
-    isZoneLabel(key) ? zone : [],
-  );
-  const required = placement.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution;
-  const named = (required?.nodeSelectorTerms ?? []).flatMap(({ matchExpressions = [] }) =>
-    matchExpressions.flatMap(({ key, operator = 'In', values = [] }) =>
-      isZoneLabel(key) && operator === 'In' ? values : [],
-    ),
-  );
-  return [...new Set([...selected, ...named])];
-}
-
-function placementOf(object: SavedObject, path: readonly string[]): Placement | undefined {
-  let found: unknown = specOf(object);
-  for (const field of path) found = (found as Patch | undefined)?.[field];
-  return found as Placement | undefined;
-}
-
-/** Null if no mapped zone appears. Lists are written in full, because a merge patch replaces them. */
-function placementPatch({ nodeSelector = {}, affinity }: Placement, mapping: ZoneMapping): Patch | null {
-  const selector = Object.fromEntries(
-    Object.entries(nodeSelector).flatMap(([key, zone]) => {
-      const to = isZoneLabel(key) || isRegionLabel(key) ? ownValue(mapping, zone) : undefined;
-      return to === undefined ? [] : [[key, to]];
-    }),
-  );
-  const { requiredDuringSchedulingIgnoredDuringExecution: required, preferredDuringSchedulingIgnoredDuringExecution } =
-    affinity?.nodeAffinity ?? {};
-  const preferred = preferredDuringSchedulingIgnoredDuringExecution ?? [];
-  const terms = required?.nodeSelectorTerms?.map((term) => mapTermZones(term, mapping));
-  const wishes = preferred.map((wish) =>
-    wish.preference === undefined ? wish : { ...wish, preference: mapTermZones(wish.preference, mapping) },
-  );
-  const nodeAffinity = {
-    ...(differs(terms, required?.nodeSelectorTerms) && {
-      requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: terms },
-    }),
-    ...(differs(wishes, preferred) && { preferredDuringSchedulingIgnoredDuringExecution: wishes }),
-  };
-  const patch = {
-    ...(Object.keys(selector).length > 0 && { nodeSelector: selector }),
-    ...(Object.keys(nodeAffinity).length > 0 && { affinity: { nodeAffinity } }),
-  };
-  return Object.keys(patch).length === 0 ? null : patch;
-}
-
-/** Zones that map to the same target are deduplicated. */
-function mapTermZones(term: Term, mapping: ZoneMapping): Term {
-  if (term.matchExpressions === undefined) return term;
-  return {
-    ...term,
-    matchExpressions: term.matchExpressions.map((requirement) =>
-      (isZoneLabel(requirement.key) || isRegionLabel(requirement.key)) && requirement.values !== undefined
-        ? { ...requirement, values: [...new Set(requirement.values.map((zone) => ownValue(mapping, zone) ?? zone))] }
-        : requirement,
-    ),
-  };
-}
-
-function differs(after: unknown, before: unknown): boolean {
-  return JSON.stringify(after) !== JSON.stringify(before);
-}
-
-function nestPatch(path: readonly string[], patch: Patch): Patch {
-  return path.reduceRight<Patch>((inner, field) => ({ [field]: inner }), patch);
 }

@@ -32,7 +32,7 @@ export interface ComparisonContext {
 
 export type ActionDecision = Pick<
   PlannedObject,
-  'action' | 'why' | 'differs' | 'heldBack' | 'shared' | 'apiVersion' | 'keepsReplicas'
+  'action' | 'why' | 'differs' | 'heldBack' | 'isLeftOut' | 'shared' | 'apiVersion' | 'keepsReplicas'
 >;
 
 /** Deleting one of these also deletes the objects that it contains or defines. */

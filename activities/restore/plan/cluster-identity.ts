@@ -1,4 +1,5 @@
-/** Objects that describe the cluster they were saved in. In another cluster they would cut off its nodes or point them at the source. Pure. */
+/** Objects that describe the cluster they were saved in. In another cluster they would cut off its nodes or point them at the source. */
+import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 
 /** Matched against `<resource> <namespace>/<name>`. */
@@ -31,4 +32,12 @@ export function isNamed(
   selection: { readonly namespaces: readonly string[] | null; readonly resources: readonly string[] | null },
 ): boolean {
   return selection.resources !== null && (namespace === null || selection.namespaces !== null);
+}
+
+/** Velero also lists the backups of other clusters that share its bucket. The uid of `kube-system` identifies a cluster. */
+export async function isFromOtherCluster(saved: readonly SavedObject[], live: LiveKinds): Promise<boolean> {
+  const own = saved.find(({ resource, name }) => resource === 'namespaces' && name === 'kube-system')?.object.metadata
+    .uid;
+  const found = own === undefined ? null : await live.find('namespaces', null, 'kube-system');
+  return found !== null && found.metadata.uid !== own;
 }

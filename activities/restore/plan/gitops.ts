@@ -1,11 +1,11 @@
 /** Finds the GitOps controllers that would create, change or prune objects while a restore writes them. */
 import { createYielder } from '../../../lib/concurrency.ts';
+import { describeObject } from '../../../lib/text.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
 import { findMissingPermissions } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { Reconciler } from '../../kubernetes/workloads/contract.ts';
 import { holdMethodOf } from '../../kubernetes/workloads/hold-methods.ts';
-import { describeObject } from '../../kubernetes/workloads/pause-reconcilers.ts';
 import { findNamespaceChain } from '../../kubernetes/workloads/reconcilers.ts';
 import type { GitOpsSurvey, PlannedObject, SurveyInput } from '../core/contract.ts';
 import { type LiveKinds, resourceOf } from '../core/live-kinds.ts';

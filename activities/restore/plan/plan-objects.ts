@@ -14,7 +14,6 @@ import {
   getRunState,
   getSkipReason,
   hasRestoreHooks,
-  identityReason,
   recreatedPodReason,
 } from '../transform/skipped-objects.ts';
 import { explainReprovisioning } from '../transform/volumes.ts';
@@ -43,8 +42,8 @@ export interface PlanSources {
   readonly includesFinished?: (saved: SavedObject) => boolean;
   /** Pods that are restored for their init container hooks, although their controllers would recreate them. */
   readonly hookPods?: ReadonlySet<SavedObject>;
-  /** Whether an object must stay in the cluster that it was saved in; default none. */
-  readonly staysInSource?: (saved: SavedObject) => boolean;
+  /** Objects that must stay in the cluster that they were saved in, with the reason; default none. */
+  readonly leftOut?: ReadonlyMap<SavedObject, string>;
   readonly options: Pick<RestoreSelectionInput, 'existing' | 'namespaceMapping' | 'modifiers'>;
 }
 
@@ -78,7 +77,7 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
   const why = (saved: SavedObject) => {
     const findService = (name: string) =>
       services.get(keyOf({ resource: 'services', namespace: saved.namespace, name }));
-    if (sources.staysInSource?.(saved)) return identityReason;
+    if (sources.leftOut?.has(saved)) return sources.leftOut.get(saved) ?? null;
     if (isRecreatedForService(saved, findService)) return serviceReason;
     if (getRunState(saved) === 'finished' && !sources.includesFinished?.(saved)) return finishedReason;
     if (sources.holdsBack?.(saved)) return getSkipReason(saved, { usesCsiSnapshots }) ?? heldBackReason;
@@ -182,16 +181,16 @@ async function planOutdated(
 /** The action if it does not depend on the live object, or null. */
 function planFromBackupAlone(
   saved: SavedObject,
-  { live, volumes, returning, why, excluded }: PlanContext,
+  { live, volumes, returning, why, excluded, leftOut }: PlanContext,
 ): ActionDecision | null {
   const { resource, name } = saved;
   const leftBecause = why(saved);
+  if (leftBecause !== null && leftOut?.has(saved)) return { action: 'leave', why: leftBecause, isLeftOut: true };
   if (leftBecause === heldBackReason) return { action: 'leave', why: leftBecause, heldBack: true };
   // In a kind that Velero restores anyway, finished objects are excluded, and the cluster overwrites what it manages.
   if (
     leftBecause !== null &&
-    (excluded.has(resource) ||
-      /finished|kubelet|Kubernetes creates|its Service|its controller|source cluster/.test(leftBecause))
+    (excluded.has(resource) || /finished|kubelet|Kubernetes creates|its Service|its controller/.test(leftBecause))
   ) {
     return { action: 'leave', why: leftBecause };
   }

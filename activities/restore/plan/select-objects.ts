@@ -3,7 +3,7 @@ import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { ModifierRule, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
-import { finishedReason, identityReason, recreatedPodReason } from '../transform/skipped-objects.ts';
+import { finishedReason, recreatedPodReason } from '../transform/skipped-objects.ts';
 
 /** The selection, with full resource names. */
 export interface Selection {
@@ -69,12 +69,11 @@ const label = 'rekindle.io/excluded';
 const invalidValue = 'excluded by the Rekindle plan';
 
 /** Whether Velero would do harm by creating or updating the object. */
-function mustExclude({ action, why, heldBack, shared, namespace }: PlannedObject): boolean {
+function mustExclude({ action, why, heldBack, isLeftOut, shared, namespace }: PlannedObject): boolean {
   // Cluster-scoped objects of a copy have a Restore of their own, which never updates.
   if (action === 'keep') return shared === true && namespace !== null;
   return (
-    action === 'leave' &&
-    ([finishedReason, recreatedPodReason, identityReason].includes(why ?? '') || heldBack === true)
+    action === 'leave' && ([finishedReason, recreatedPodReason].includes(why ?? '') || (heldBack ?? isLeftOut ?? false))
   );
 }
 

@@ -17,8 +17,6 @@ export function hasRestoreHooks({ metadata }: KubernetesObject): boolean {
 /** Such a pod is also kept out of a Velero Restore that includes other pods. */
 export const recreatedPodReason = 'its controller recreates it';
 
-export const identityReason = 'it belongs to the source cluster';
-
 /** Why Velero skips the object, or null. */
 export function getVeleroSkipReason({ resource, object }: Pick<SavedObject, 'resource' | 'object'>): string | null {
   const { phase, completionTime } = fieldsOf(object.status);

@@ -1,3 +1,4 @@
+import { formatMappingTemplate } from '../../../contracts/aws-references.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import type { Finding } from '../../../worker/doctor/finding.ts';
 import {
@@ -49,6 +50,15 @@ export function renderReadiness(found: ClusterReadiness, style: Style): string[]
       state === 'gap' || state === 'unknown'
         ? ['', style.warn(`${title} (${state})`), `  ${detail}`, `  ${next}`]
         : ['', title, `  ${detail}`],
+    ),
+    ...(found.standbys ?? []).flatMap(({ cluster, unmapped }) =>
+      unmapped.length === 0
+        ? []
+        : [
+            '',
+            'Fill in this mapping, and add it to the inventory:',
+            ...formatMappingTemplate(found.cluster, cluster, unmapped),
+          ],
     ),
     '',
     ...columns([['', 'state', 'recovery source', 'age', 'verified (UTC)'], ...rows.map(rowOf)]),

@@ -64,6 +64,7 @@ describe('an inventory may say', () => {
 describe('an inventory is refused with', () => {
   it.each<[string, object, string]>([
     ['no cluster', inventory({ clusters: {} }), 'clusters'],
+    ['a mapping for an unknown source', cluster({ standbyFor: { prd: {} } }), 'clusters.prod.standbyFor.prd'],
     ['two hosts of one name', controlled([host, host]), 'clusters.prod.controlPlane.hosts.1.name'],
     [
       'a backup of an etcd that AWS keeps',

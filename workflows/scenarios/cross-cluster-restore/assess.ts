@@ -1,10 +1,13 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
+import type { Requirement } from '../../../activities/restore/core/contract.ts';
 import type { FoundStoredBackup, StoredSurvey } from '../../../activities/restore/cross-cluster/contract.ts';
 import { usesOffsiteCopies } from '../../../contracts/backup-source.ts';
 import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { entryOf } from '../../../errors/codes.ts';
 import { ownValue } from '../../../lib/objects.ts';
+import { admitRecovery } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { isUsable, surveyBestBackup } from '../../shared/velero/find-backup.ts';
 import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
@@ -18,7 +21,9 @@ import { chooseEngineOptions, pickDataOptions } from '../../shared/velero/select
 import { findSnapshots } from '../../shared/volumes/proxies.ts';
 import { assessClaimData } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
+import { decide } from './decide.ts';
 import { type CrossFacts, getStore } from './model.ts';
+import { assessMove } from './move/plan.ts';
 import { assessCopies, findCopyRefusal, omitCopyTags, readCopiedSnapshots, restrictToCopies } from './offsite.ts';
 import {
   findEarlierDrills,
@@ -33,11 +38,12 @@ import { assessSharing, includeShared } from './share-snapshots.ts';
 
 /**
  * Reads the source's bucket, or its off-site copies, and the target cluster. The source cluster is never contacted, and the target's Velero has
- * not synced the backup yet.
+ * not synced the backup yet. `purpose`: a drill and a readiness check assume that the source is lost, and the latter needs only the survey.
  */
-export async function assess(
+export async function assessRestore(
   { input, settings }: Admitted<CrossClusterRestoreInput>,
   context: ScenarioContext,
+  purpose: 'restore' | 'move' | 'drill' | 'readiness',
 ): Promise<CrossFacts> {
   const { recoveryId, workflowId } = context;
   const { cluster, backup = 'latest', namespaces = null } = input;
@@ -47,7 +53,9 @@ export async function assess(
   const place = { cluster, veleroNamespace };
   if (input.promote === true) {
     const mapped = namespaces?.map((name) => ownValue(input.namespaceMapping, name) ?? name) ?? null;
-    const neutralised = await listNeutralised({ cluster, namespaces: mapped });
+    const excluded = input.excludeNamespaces?.map((name) => ownValue(input.namespaceMapping, name) ?? name) ?? [];
+    const all = await listNeutralised({ cluster, namespaces: mapped, fromCluster: input.fromCluster });
+    const neutralised = all.filter(({ namespace }) => !excluded.includes(namespace));
     const pending = await listHeldBack({ ...place, fromCluster: input.fromCluster, namespaces: mapped });
     const health = { kind: 'ill', code: 'velero-down', message: 'not asked' } as const;
     return { velero, health, source, found: null, target: null, survey: null, snapshots: [], neutralised, pending };
@@ -71,6 +79,9 @@ export async function assess(
         ...place,
         ...{ recoveryId, workflowId, store, namespaces, resources },
         backup: name,
+        fromCluster: input.fromCluster,
+        ...(input.excludeNamespaces !== undefined && { excludeNamespaces: input.excludeNamespaces }),
+        ...((purpose === 'drill' || purpose === 'readiness') && { isRehearsal: true }),
         selector: input.selector ?? null,
         namespaceMapping: input.namespaceMapping ?? {},
         existing: input.existing ?? 'keep',
@@ -101,8 +112,8 @@ export async function assess(
     },
     surveyBackup,
   );
-  if (survey === null || found.backup === null) {
-    return { ...known, found, target: null, survey: null };
+  if (survey === null || found.backup === null || purpose === 'move' || purpose === 'readiness') {
+    return { ...known, found, target: null, survey };
   }
   const target = await readTarget({ ...place, backup: found.backup.name });
   if (offsite !== undefined) {
@@ -132,6 +143,38 @@ export async function assess(
     }),
   };
   return drills === null ? facts : { ...facts, drills };
+}
+
+export async function assess(
+  admitted: Admitted<CrossClusterRestoreInput>,
+  context: ScenarioContext,
+): Promise<CrossFacts> {
+  if (!admitted.input.move) return assessRestore(admitted, context, 'restore');
+  const facts = await assessRestore(admitted, context, 'move');
+  return { ...facts, move: await assessMove(admitted.input, facts.source) };
+}
+
+/** What the target lacks for the latest backup. Part of a planner. */
+export async function surveyFailover(
+  selection: Pick<CrossClusterRestoreInput, 'fromCluster' | 'toCluster' | 'namespaces'>,
+  context: ScenarioContext,
+): Promise<readonly Requirement[]> {
+  const input = { ...selection, cluster: selection.toCluster, backup: 'latest', volumeSource: 'backup' };
+  const admitted = (await admitRecovery({
+    slug: 'cross-cluster-restore',
+    input,
+  })) as Admitted<CrossClusterRestoreInput>;
+  const facts = await assessRestore(admitted, { ...context, settings: admitted.settings }, 'readiness');
+  const { survey, offsite } = facts;
+  const refusal =
+    survey === null ? decide(admitted, facts, Date.now()) : offsite && findCopyRefusal(admitted.input, offsite, facts);
+  const refused =
+    refusal?.kind === 'refuse' ? [{ detail: refusal.message, next: refusal.next ?? entryOf(refusal.code).next }] : [];
+  const shared = (survey?.sharedVolumes ?? []).map((claim) => ({
+    detail: `the backup has no data for PVC ${claim}`,
+    next: 'Back up its volume with snapshots or a file-system backup.',
+  }));
+  return [...[...refused, ...shared].map((one) => ({ ...one, isUnmet: true })), ...(survey?.requirements ?? [])];
 }
 
 /** Null if the drill reports cannot be read, which must not block a recovery. */

@@ -26,6 +26,12 @@ export interface CrossClusterRestoreInput extends RecoveryInput, RestoreSelectio
   readonly zoneMapping?: Readonly<Record<string, string>>;
   /** Restores nothing, and re-enables the objects that earlier runs neutralised. */
   readonly promote?: boolean;
+  /** Namespaces of the backup that are not restored. */
+  readonly excludeNamespaces?: readonly string[];
+  /** A planned move: stops `namespaces` in the source, takes a final backup, restores it, verifies and promotes. */
+  readonly move?: boolean;
+  /** With `move`: the source's backup policy for the final backup. Default: `default`. */
+  readonly policy?: string;
 }
 
 export const workflowType = 'crossClusterRestore';

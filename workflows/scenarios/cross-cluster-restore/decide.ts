@@ -10,6 +10,7 @@ import type { CrossClusterRestoreInput } from './contract.ts';
 import { adviseRestoring, buildRestoreInput, describePending } from './held-back.ts';
 import type { CrossFacts } from './model.ts';
 import { type CrossPlanData, getStore, locationName, type VolumeMove } from './model.ts';
+import { decideMove } from './move/plan.ts';
 import { describeMove, movePreconditions, planVolumeMoves } from './move-volumes.ts';
 import { describeCopy, findCopyRefusal, listSkippedCopies } from './offsite.ts';
 
@@ -22,6 +23,7 @@ export function decide(
   const { input } = admitted;
   const { fromCluster, toCluster } = input;
   if (facts.neutralised !== null) return decidePromotion(input, facts.neutralised, facts.pending ?? []);
+  if (facts.move !== undefined) return decideMove(input, facts, facts.move);
   const { source, found, survey, target, health, sharing, offsite } = facts;
   const store = getStore(facts);
   if (health.kind === 'ill') return refuse(health.code, health.message);
@@ -45,9 +47,14 @@ export function decide(
   }
   const none = { backup: null, others: [] };
   const rules = survey?.rules ?? [];
-  const restoring = { ...admitted, input: { ...input, modifiers: rules as NonNullable<typeof input.modifiers> } };
+  const included = input.excludeNamespaces && survey && { namespaces: survey.namespaces.map(({ from }) => from) };
+  const restoring = {
+    ...admitted,
+    input: { ...input, ...included, modifiers: rules as NonNullable<typeof input.modifiers> },
+  };
   const { snapshots: _moved, ...shared } = facts;
-  const restart = { slug: 'cross-cluster-restore', input } as const;
+  const advised = survey?.hasStoppedWorkloads ? ({ ...input, existing: 'update' } as const) : input;
+  const restart = { slug: 'cross-cluster-restore', input: advised } as const;
   const verdict = decideRestore(restoring, { ...shared, found: found ?? none }, now, restart);
   if (verdict.kind !== 'proceed') return verdict;
   // A standby may have synced the original backup. That matters only if Velero restores something.
@@ -125,6 +132,11 @@ function draftPlan(
     warnings: [
       ...base.warnings,
       ...listSharingWarnings(sharing),
+      ...(survey?.translatedCount
+        ? [
+            `The inventory’s mapping changes references to ${fromCluster} in ${plural(survey.translatedCount, 'object')}`,
+          ]
+        : []),
       ...(count === 0
         ? []
         : [
@@ -239,7 +251,7 @@ function decidePromotion(
   return {
     kind: 'proceed',
     reason: `found ${plural(objects.length, 'neutralised object')}`,
-    work: { kind: 'promote', cluster, objects, ...(pending.length > 0 && { pending }) },
+    work: { kind: 'promote', cluster, fromCluster: input.fromCluster, objects, ...(pending.length > 0 && { pending }) },
     draft: {
       summary: `Re-enable ${plural(objects.length, 'neutralised object')} in ${cluster}`,
       recoveryPoint: { seconds: 0, basis: 'no data is restored or deleted' },
@@ -256,7 +268,8 @@ function decidePromotion(
 
 /** What the plan hash covers. Neutralised and moved workloads are covered by the modifier rules of the restore. Pure. */
 export function identifyPlan(work: CrossPlanData, { found, survey }: CrossFacts): unknown {
-  if (work.kind === 'promote') return work;
+  if (work.kind === 'promote') return { ...work, fromCluster: undefined };
+  if (work.kind === 'move') return { ...work, failingBefore: undefined };
   const { rehearsed: _estimates, restore, ...rest } = work;
   return { ...rest, restore: identifyVeleroRestore(restore, found, survey), neutralised: survey?.neutralisedCount };
 }

@@ -15,9 +15,10 @@ export function buildRestoreInput(
 ): RestoreInput | undefined {
   if (heldBack === undefined) return undefined;
   const { fromCluster, toCluster, namespaces, selector, namespaceMapping, modifiers, restoreStatus } = input;
-  const { includeFinished, backupSource } = input;
+  const { includeFinished, backupSource, excludeNamespaces } = input;
   const optional = Object.entries({
     namespaces,
+    excludeNamespaces,
     selector,
     namespaceMapping,
     modifiers,

@@ -8,6 +8,11 @@ import { backupField, restoreSelectionFields } from '../../shared/velero/input-s
 const clusterName = label('the name of a cluster in the inventory');
 const className = subdomain('the name of a StorageClass');
 
+const notInMove = [
+  ...(['asOf', 'promote', 'neutralise', 'replicas', 'excludeNamespaces', 'resources', 'selector'] as const),
+  ...(['namespaceMapping', 'volumeSource', 'replaceVolumes'] as const),
+] as const;
+
 export const inputSchema = z
   .strictObject({
     ...checkpointedInputFields,
@@ -47,6 +52,26 @@ export const inputSchema = z
       .boolean()
       .optional()
       .describe('Restore nothing, and re-enable the objects that earlier runs neutralised. Default: false.'),
+    excludeNamespaces: restoreSelectionFields.namespaces.describe(
+      'Namespaces of the backup that are not restored. Of cluster-scoped objects, only those that the others need are then restored. Default: none.',
+    ),
+    move: z
+      .boolean()
+      .optional()
+      .describe(
+        'Stop `namespaces` in the source, take a final backup, restore it over the data in the target, verify and promote. Default: false.',
+      ),
+    policy: label('the name of a policy')
+      .optional()
+      .describe('With `move`: the backup policy of the source for the final backup. Default: `default`.'),
+  })
+  .superRefine((input, context) => {
+    const expect = (field: string, message: string) => context.addIssue({ code: 'custom', path: [field], message });
+    if (!input.move) return input.policy === undefined ? undefined : expect('policy', 'no value, unless `move` is set');
+    if (input.namespaces === undefined) expect('namespaces', 'the namespaces to move');
+    if ((input.backup ?? 'latest') !== 'latest') expect('backup', '`latest`, because a move takes its own backup');
+    for (const field of notInMove.filter((name) => input[name] !== undefined))
+      expect(field, 'no value, because a move restores and promotes whole namespaces with their current data');
   })
   .refine(({ cluster, toCluster }) => cluster === toCluster, {
     path: ['toCluster'],
@@ -56,7 +81,7 @@ export const inputSchema = z
     path: ['fromCluster'],
     message: 'must differ from `toCluster`; use namespace-restore within one cluster',
   })
-  .refine(({ backup, asOf }) => backup !== undefined || asOf !== undefined, {
+  .refine(({ backup, asOf, move }) => backup !== undefined || asOf !== undefined || move === true, {
     path: ['backup'],
     message: '`latest` or the name of a backup, unless `asOf` is set',
   })

@@ -1,7 +1,9 @@
-import type { BackupStoreFacts, VeleroSettings } from '../../../activities/admission/contract.ts';
+import type { BackupPolicyFacts, BackupStoreFacts, VeleroSettings } from '../../../activities/admission/contract.ts';
 import type { CreateVolumeInput, SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
 import type { SharingPlan } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
+import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
+import type { Reconciler, WorkloadRef, Writers } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { OffsiteCopySummary, OffsiteLocation } from '../../../activities/offsite/contract.ts';
 import type { NamespaceOfClaims } from '../../../activities/restore/core/contract.ts';
 import type {
@@ -13,6 +15,8 @@ import type {
 } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
+import type { Finding } from '../../../contracts/recovery/result.ts';
+import type { BaselinesOfData } from '../../shared/database-checks/check-recovered.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
 import type { ClaimDataFacts, RestorePlanData, RestoreStepState } from '../namespace-restore/part.ts';
@@ -38,6 +42,46 @@ export interface CrossFacts extends ClaimDataFacts {
   readonly pending?: readonly PendingRestore[];
   /** Earlier drills between the same two clusters; absent if they were not read. */
   readonly drills?: readonly EarlierDrill[];
+  readonly move?: MoveFacts;
+}
+
+export interface MoveFacts {
+  readonly policy: BackupPolicyFacts;
+  /** Why the final backup would not reach the target, or null. */
+  readonly copyProblem: string | null;
+  readonly source: Writers;
+  readonly target: Writers;
+  readonly failingBefore: readonly FailingObject[];
+}
+
+export interface MovePlanData extends Pick<MoveFacts, 'failingBefore'> {
+  readonly kind: 'move';
+  readonly cluster: string;
+  readonly fromCluster: string;
+  readonly namespaces: readonly string[];
+  readonly policy: string;
+  /** The source's own Velero store. */
+  readonly store: BackupStore;
+  readonly source: { readonly workloads: readonly WorkloadRef[]; readonly reconcilers: readonly Reconciler[] };
+  readonly target: MovePlanData['source'];
+  /** The source's workloads that had a Ready pod, as `Deployment shop/web`. */
+  readonly running: readonly string[];
+  /** The source's PVCs, and those of them that the target has too. */
+  readonly claims: readonly string[];
+  readonly replaced: readonly string[];
+  readonly baselines: BaselinesOfData;
+  /** The operator's options for the restore. */
+  readonly restoreInput: Readonly<Record<string, unknown>>;
+}
+
+export interface MoveStepState {
+  /** The final backup, and a time after its end. */
+  backup?: { readonly name: string; readonly asOf: string };
+  hasRestoreBegun?: true;
+  isTargetStarted?: true;
+  /** Of the restore. */
+  notes?: readonly string[];
+  data?: Finding;
 }
 
 export interface OffsiteFacts {
@@ -58,6 +102,7 @@ export type SnapshotResults = readonly SnapshotSearchResult[];
 
 /** The JSON input of the steps. */
 export type CrossPlanData =
+  | MovePlanData
   | {
       readonly kind: 'restore';
       readonly restore: RestorePlanData;
@@ -87,6 +132,8 @@ export type CrossPlanData =
     }
   | {
       readonly kind: 'promote';
+      /** Absent in plans of release 0.2.0. */
+      readonly fromCluster?: string;
       readonly cluster: string;
       readonly objects: readonly NeutralisedObject[];
       /** Held-back custom resources that the target lacks; absent: none. */
@@ -110,6 +157,7 @@ export interface CrossStepState extends RestoreStepState {
   namespaces: string[];
   /** Objects that were deleted before they could be promoted. */
   gone?: readonly string[];
+  move?: MoveStepState;
 }
 
 /** The name of the BackupStorageLocation for the source's bucket, or for that of its off-site copies. */

@@ -11,10 +11,12 @@ import type { CrossFacts, CrossPlanData, CrossStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
+export { assessRestore, surveyFailover } from './assess.ts';
 export { identifyPlan as identifyCrossRestore } from './decide.ts';
 export type { CrossFacts, CrossPlanData, CrossStepState } from './model.ts';
 export { getStore } from './model.ts';
 export { assessCopies, restrictToCopies } from './offsite.ts';
+export { listNeutralised, readBackupStore, surveyWriters } from './proxies.ts';
 export { releaseSnapshots } from './share-snapshots.ts';
 export { locationSteps } from './steps.ts';
 
@@ -25,11 +27,12 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
   target: (input) =>
     input.promote === true
       ? `what was restored from ${input.fromCluster}`
-      : restoreTarget(input, `${input.backup ?? 'latest'} of ${input.fromCluster}`),
+      : restoreTarget(input, `${input.move ? 'a final backup' : (input.backup ?? 'latest')} of ${input.fromCluster}`),
   assess,
   decide,
   identify: identifyPlan,
   scopes: (work) => {
+    if (work.kind === 'move') return work.namespaces.map((name) => `namespaces/${name}`);
     if (work.kind === 'promote')
       return [...new Set(work.objects.map(({ namespace }) => `namespaces/${namespace}`))].sort();
     return work.restore.targets?.map((name) => `namespaces/${name}`) ?? [''];
@@ -40,7 +43,8 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
   }),
   steps,
   verify,
-  outcomeScope: (input, { survey, neutralised }) => {
+  outcomeScope: (input, { survey, neutralised, move }) => {
+    if (move !== undefined) return { namespaces: input.namespaces ?? [], failingBefore: move.failingBefore };
     const promoted = [...new Set(neutralised?.map(({ namespace }) => namespace))];
     return promoted.length > 0 ? { namespaces: promoted } : getRestoreOutcomeScope(input, survey);
   },

@@ -2,6 +2,7 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { SnapshotSharingActivities } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { DrillActivities } from '../../../activities/drills/contract.ts';
+import type { ClaimActivities } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import { proxyReads } from '../../engine/reads.ts';
@@ -15,15 +16,18 @@ export const limits = {
   rehearsed: 20,
   /** A few EC2 calls for each snapshot, which AWS throttles at about five changes a second. */
   sharing: 1_200,
+  /** Pods have their grace period, and a Job that uses a PVC runs to its end. */
+  quiet: 600,
+  database: 180,
 } as const;
 
 const margin = 30;
 
 export const { findEarlierDrills } = proxyReads<DrillActivities>(waiting(limits.rehearsed));
-export const { readBackupStore } = proxyReads<InventoryActivities>(reading);
+export const { readBackupStore, readBackupPolicy } = proxyReads<InventoryActivities>(reading);
 export const { findStoredBackup, readTarget, listNeutralised, listHeldBack } =
   proxyReads<BackupStoreActivities>(reading);
-export const { listOffsiteCopies, readOffsiteCopy } = proxyReads<OffsiteActivities>(surveying);
+export const { listOffsiteCopies, readOffsiteCopy, readOffsiteTargets } = proxyReads<OffsiteActivities>(surveying);
 export const { surveyStoredBackup } = proxyReads<BackupStoreActivities>(surveying);
 export const { ensureReadOnlyLocation, ensureNamespace, ensureIngressClass, recordHeldBack, promoteNeutralised } =
   proxyActivities<BackupStoreActivities>(changing);
@@ -31,3 +35,7 @@ export const { readSnapshotSharing } = proxyReads<SnapshotSharingActivities>(sur
 export const { shareSnapshots, unshareSnapshots } = proxyActivities<SnapshotSharingActivities>(waiting(limits.sharing));
 export const { removeReadOnlyLocation } = proxyActivities<BackupStoreActivities>(undoing);
 export const { waitBackupSynced } = proxyActivities<BackupStoreActivities>(waiting(limits.sync + margin));
+
+export const { surveyWriters } = proxyReads<ClaimActivities>(surveying);
+export const { stopWriters } = proxyActivities<ClaimActivities>(waiting(limits.quiet + 4 * margin));
+export const { releaseWriters } = proxyActivities<ClaimActivities>(undoing);

@@ -13,6 +13,7 @@ import { volumeObject } from '../../shared/volumes/volume-object.ts';
 import { needsVelero, steps as restoreSteps } from '../namespace-restore/part.ts';
 import { batchVolumeSteps } from './batch-steps.ts';
 import type { CrossPlanData, CrossStepState, VolumeMove } from './model.ts';
+import { listMoveSteps } from './move/steps.ts';
 import { describeMove } from './move-volumes.ts';
 import {
   ensureIngressClass,
@@ -29,6 +30,7 @@ import { sharingSteps } from './share-snapshots.ts';
 /** Adds the source's bucket as a read-only storage location, then continues as namespace-restore does. */
 export function steps(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
   if (work.kind === 'promote') return [promoteStep(work, memory, context)];
+  if (work.kind === 'move') return listMoveSteps(work, memory, context);
   const restoring = restoreSteps(work.restore, memory, context);
   return [
     ...(needsVelero(work.restore) ? locationSteps(work, context) : []),

@@ -5,9 +5,11 @@ import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { checks as restoreChecks } from '../namespace-restore/part.ts';
 import { adviseRestoring, describePending } from './held-back.ts';
 import type { CrossPlanData, CrossStepState } from './model.ts';
+import { listMoveChecks } from './move/steps.ts';
 import { listNeutralised } from './proxies.ts';
 
 export function verify(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Check[] {
+  if (work.kind === 'move') return listMoveChecks(work, memory);
   return work.kind === 'promote'
     ? [createPromotionCheck(work, memory), ...listPendingChecks(work)]
     : restoreChecks(work.restore, memory, context);
@@ -24,7 +26,7 @@ function listPendingChecks({ cluster, pending = [] }: CrossPlanData & { kind: 'p
 
 /** Checks that no object is still annotated as neutralised. */
 function createPromotionCheck(
-  { cluster, objects }: CrossPlanData & { kind: 'promote' },
+  { cluster, objects, fromCluster }: CrossPlanData & { kind: 'promote' },
   memory: CrossStepState,
 ): Check {
   const about = {
@@ -35,7 +37,10 @@ function createPromotionCheck(
   return {
     ...about,
     run: async (): Promise<Evidence> => {
-      const left = await listNeutralised({ cluster, namespaces: [...new Set(objects.map((one) => one.namespace))] });
+      const left = await listNeutralised({
+        ...{ cluster, ...(fromCluster !== undefined && { fromCluster }) },
+        namespaces: [...new Set(objects.map((one) => one.namespace))],
+      });
       return { ...about, ...evaluatePromotion(objects.length, left, memory.gone ?? []) };
     },
   };

@@ -76,8 +76,13 @@ export function decide(
       `backup ${survey.backup.name} contains no restorable object that matches the selection${held}`,
     );
   }
-  if (changes === 0 && claimPlan.work === undefined) {
+  if (changes === 0 && claimPlan.work === undefined && survey.dependencies === undefined) {
     if (mismatchedClaims.length > 0) return refuseMismatch(mismatchedClaims);
+    const unmet = survey.requirements?.filter(({ isUnmet }) => isUnmet) ?? [];
+    if (unmet.length > 0) {
+      const message = `no restorable object in backup ${survey.backup.name} is missing, but ${unmet.map(({ detail }) => detail).join('; ')}`;
+      return refuse('nothing-restorable', message, [...new Set(unmet.map(({ next }) => next))].join('\n'));
+    }
     if (survey.missingPods !== undefined) {
       const { missing, next } = survey.missingPods;
       const message = `no object in backup ${survey.backup.name} is missing, but the application is not running: ${missing.join('; ')}`;
@@ -150,6 +155,8 @@ export function decide(
     ...(survey.hooks !== undefined && { hooks: survey.hooks }),
     ...(survey.skippedHooks !== undefined && { skippedHooks: survey.skippedHooks }),
     ...(survey.configReaders !== undefined && { configReaders: survey.configReaders }),
+    ...(survey.dependencies !== undefined && { dependencies: survey.dependencies }),
+    ...(survey.requirements !== undefined && { requirements: survey.requirements }),
     ...(survey.veleroExclusions !== undefined && { veleroExclusions: survey.veleroExclusions }),
     ...(survey.files !== undefined && { files: survey.files }),
     recreated: counts.recreate,

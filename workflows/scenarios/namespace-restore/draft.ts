@@ -19,6 +19,7 @@ import { listFinishShortfalls } from './finish-steps.ts';
 import { listHeldBackWarnings, listWithRest } from './held-back.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
 import { locateList } from './model.ts';
+import { listRequirementWarnings } from './requirements.ts';
 
 const actionLabels: Readonly<Record<PlannedAction, string>> = {
   create: 'to create',
@@ -68,6 +69,7 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
     warnings: [
       ...predictPartial(work, survey),
       ...describeObjectActions(survey),
+      ...listRequirementWarnings(work),
       ...listHeldBackWarnings(work),
       ...listSideEffectWarnings(survey),
       ...(work.waves.length > 1
@@ -104,6 +106,7 @@ function predictPartial({ emptyClaims, backupErrors }: RestorePlanData, survey: 
     ...(emptyClaims.length === 0 ? [] : [`the backup has no data for PVC ${formatList(emptyClaims)}`]),
     ...(backupErrors.length === 0 ? [] : ['the backup has errors in the selection']),
     ...listFinishShortfalls(survey),
+    ...(survey.requirements ?? []).flatMap(({ isUnmet, detail }) => (isUnmet ? detail : [])).slice(0, 3),
   ];
   const failing = formatList(failingTargets.map(({ target, cause }) => `${target} (${cause})`));
   return [

@@ -133,6 +133,8 @@ export interface RestorePlanData {
   readonly hooks?: PlannedHooks;
   readonly skippedHooks?: readonly string[];
   readonly configReaders?: readonly ConfigReader[];
+  readonly dependencies?: NonNullable<RestoreSurvey['dependencies']>;
+  readonly requirements?: NonNullable<RestoreSurvey['requirements']>;
   /** File-system backups that are read in full first; absent: none. */
   readonly files?: RestoreSurvey['files'];
   readonly recreated: number;
@@ -202,6 +204,8 @@ export interface RestoreStepState extends RevertStepState {
   /** The created EBS volume ids and the creation attempts, by PV name. */
   made?: Record<string, string>;
   volumeTries?: Record<string, number>;
+  /** The result of restoring the cluster-scoped dependencies. */
+  dependencies?: { readonly list: StoredList | null; readonly failed: number };
   /** The progress of the direct engine. */
   applied?: ApplyProgress;
   /** PVCs restored with the backup's data, as `namespace/name` in the cluster. Set during verification. */

@@ -13,6 +13,7 @@ import { chooseTool } from './tools/choose.ts';
 import { checks } from './verify.ts';
 
 export { assess, type RestoringInput } from './assess.ts';
+export { describeReplacedData } from './claim-data/plan.ts';
 export { assessClaimData } from './claim-data/verify.ts';
 export { decide } from './decide.ts';
 export { noCancelWarning } from './draft.ts';

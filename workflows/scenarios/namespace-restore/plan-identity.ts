@@ -40,6 +40,8 @@ export function identifyVeleroRestore(
     ...identity,
     ...identifyMismatches(work),
     ...(work.hooks && { hooks: work.hooks.list.sha256 }),
+    ...(work.dependencies && { dependencies: work.dependencies.names }),
+    ...(work.requirements && { requirements: work.requirements.filter(({ isUnmet }) => isUnmet).length }),
     // A record has the time of planning.
     ...(work.claimData && {
       claimData: {

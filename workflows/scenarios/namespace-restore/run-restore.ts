@@ -1,8 +1,6 @@
-import { ApplicationFailure } from '@temporalio/workflow';
 import type { RestoreProgress } from '../../../activities/restore/core/contract.ts';
-import { failureDetails } from '../../../errors/advice.ts';
-import type { Code } from '../../../errors/codes.ts';
 import { duration, plural } from '../../../lib/text.ts';
+import { failure } from '../../engine/failure.ts';
 import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createRestore, limits, watchRestore } from '../../shared/velero/proxies.ts';
@@ -95,15 +93,6 @@ async function waitForRestore(
       );
     }
   }
-}
-
-export function failure(type: Code, message: string, advice?: string): ApplicationFailure {
-  return ApplicationFailure.create({
-    type,
-    message,
-    nonRetryable: true,
-    ...(advice !== undefined && { details: failureDetails({}, advice) }),
-  });
 }
 
 /** Kopia detects corruption only on read. Reads one PVC at a time into a temporary emptyDir. */

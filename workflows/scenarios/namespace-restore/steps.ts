@@ -22,6 +22,7 @@ import { listFinishSteps } from './finish-steps.ts';
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { locateList } from './model.ts';
 import { withGitOpsPaused } from './pause-gitops.ts';
+import { listDependencySteps } from './requirements.ts';
 import { listVeleroModifiers, modifiersName } from './restore-object.ts';
 import { runRestore, verifyFileSteps, volumesStep } from './run-restore.ts';
 
@@ -31,6 +32,7 @@ export function steps(work: RestorePlanData, memory: RestoreStepState, context: 
     ...verifyFileSteps(work, context),
     ...(work.webhooks.length > 0 ? [bypassWebhooksStep(work, context)] : []),
     ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
+    ...listDependencySteps(work, memory, context),
     ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched)),
     compareObjectsStep(work, memory, context),
     ...listFinishSteps(work, memory, context),

@@ -9,6 +9,7 @@ import { evaluateBound, evaluateObjects, evaluateReady } from './evaluate-eviden
 import { listFinishChecks } from './finish-steps.ts';
 import { describeHeldBack, listDependentChecks } from './held-back.ts';
 import type { CommonRestorePlanData, RestorePlanData, RestoreStepState } from './model.ts';
+import { listRequirementChecks } from './requirements.ts';
 
 /** Timeouts in seconds if files are missing, because the pods that wait for them will never start. */
 const shortTimeouts = { ready: 10, database: 10 };
@@ -22,6 +23,7 @@ export function checks(work: RestorePlanData, memory: RestoreStepState, context:
     ...listNoteChecks(memory.judgement?.kept),
     ...listFinishChecks(work, memory),
     ...listBackupGapChecks(work),
+    ...listRequirementChecks(work, memory),
     ...listRevertChecks(memory),
     ...listDependentChecks(work),
     ...runningChecks(work, memory, context, patience),

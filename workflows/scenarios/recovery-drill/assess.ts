@@ -14,6 +14,7 @@ import { isUsable } from '../../shared/velero/find-backup.ts';
 import type { CrossClusterRestoreInput } from '../cross-cluster-restore/contract.ts';
 import {
   assessCopies,
+  assessRestore,
   type CrossFacts,
   type CrossPlanData,
   scenario as crossClusterRestore,
@@ -149,7 +150,7 @@ async function planRestore(
   };
   const request = { slug: crossClusterRestore.slug, input: wanted as unknown as Record<string, unknown> };
   const admitted = (await admitRecovery(request)) as Admitted<CrossClusterRestoreInput>;
-  const facts = await crossClusterRestore.assess(admitted, { ...context, settings: admitted.settings });
+  const facts = await assessRestore(admitted, { ...context, settings: admitted.settings }, 'drill');
   const verdict = crossClusterRestore.decide(admitted, facts, Date.now());
   // An all-namespaces backup may predate these namespaces, which only its content reveals.
   const holdsNothing = verdict.kind !== 'proceed' && verdict.code === 'nothing-selected';

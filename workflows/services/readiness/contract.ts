@@ -119,6 +119,8 @@ export interface ClusterReadiness {
   readonly recycleBin?: Outlook;
   readonly zones?: readonly ZoneOutlook[];
   readonly offsite?: OffsiteOutlook;
+  /** Absent if the cluster has no standby. */
+  readonly standbys?: readonly StandbyOutlook[];
 }
 
 /** The expected outcome of one disaster, if it happened now. */
@@ -148,16 +150,25 @@ export interface OffsiteOutlook extends Outlook {
   readonly rpoSeconds: number | null;
 }
 
+/** `targets` are the workloads that run in both clusters. */
+export interface StandbyOutlook extends Outlook {
+  readonly cluster: string;
+  /** The references to the source that the inventory does not map. */
+  readonly unmapped: readonly string[];
+}
+
 /** The outlooks of a result, each with the disaster that it describes. */
 export function listOutlooks({
   recycleBin,
   zones = [],
   offsite,
+  standbys = [],
 }: ClusterReadiness): readonly (Outlook & { readonly title: string })[] {
   return [
     ...(recycleBin === undefined ? [] : [{ ...recycleBin, title: 'If a volume is deleted' }]),
     ...zones.map((one) => ({ ...one, title: `If ${one.zone === null ? 'a zone' : `zone ${one.zone}`} is lost` })),
     ...(offsite === undefined ? [] : [{ ...offsite, title: 'If the region is lost' }]),
+    ...standbys.map((one) => ({ ...one, title: `If it fails over to ${one.cluster}` })),
   ];
 }
 

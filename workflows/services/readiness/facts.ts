@@ -4,7 +4,7 @@ import type { ClaimFinding } from '../../../activities/restore/core/contract.ts'
 import type { BackupInventory, SavedVolume, StoredRestoreTest } from '../../../activities/velero/backup/contract.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
-import type { Proof } from './contract.ts';
+import type { Proof, StandbyOutlook } from './contract.ts';
 
 /** The preview of an etcd restore, and the newest snapshot. */
 export interface EtcdPreview {
@@ -57,6 +57,7 @@ export interface KastenPreview {
 }
 
 export interface BackupPreviews {
+  readonly standbys?: readonly StandbyOutlook[];
   readonly kasten?: readonly KastenPreview[];
   readonly tests?: ReadResult<readonly StoredRestoreTest[]>;
   readonly standing: BackupInventory;

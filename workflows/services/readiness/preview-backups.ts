@@ -16,6 +16,7 @@ import { findCoveringBackups } from '../../shared/velero/coverage.ts';
 import { checkPlan } from './answer.ts';
 import { findSnapshots, readBackupStanding, readRestoreTests, readSavedVolumes, readVeleroSettings } from './assess.ts';
 import type { BackupPreview, BackupPreviews, ClaimSnapshot, KastenPreview } from './facts.ts';
+import { previewStandbys } from './standbys.ts';
 
 /** Each backup is downloaded in full. Beyond this limit, only those of the highest-priority namespaces are checked. */
 const mostBackups = 20;
@@ -52,8 +53,9 @@ export async function previewBackups(
   const volumes = backups.flatMap((backup) => (backup.volumes.kind === 'answer' ? backup.volumes.answer : []));
   const { settings } = context;
   const others = await readOtherTools(place, { standing, backups, critical }, context);
+  const standbys = await previewStandbys(cluster, critical, context);
   return {
-    ...{ standing, backups, ...others },
+    ...{ standing, backups, ...others, ...(standbys.length > 0 && { standbys }) },
     completedSnapshots: await tryRead(() => listCompletedSnapshots(settings.region, volumes)),
   };
 }

@@ -27,7 +27,9 @@ export function clusterReadiness(input: ReadinessInput): Promise<ClusterReadines
     const runbook = await getRunbookStatus(cluster);
     report('retention rules, zones and off-site copies');
     const disasters = await readDisasterFacts(cluster, facts.controlPlane.region, facts.backups);
-    return { ...scored, runbook, ...evaluateDisasters(cluster, { ...facts, ...disasters }, Date.now()) };
+    const { standbys } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
+    const outlooks = evaluateDisasters(cluster, { ...facts, ...disasters }, Date.now());
+    return { ...scored, runbook, ...outlooks, ...(standbys && { standbys }) };
   });
 }
 

@@ -62,7 +62,7 @@ export function planClaimData(
       if (means.kind !== 'none') workloads.set(uid, { workload: { kind, namespace, name, uid }, reconcilers });
     return replacement;
   });
-  const replaced = replacements.map(({ namespace, name }) => `${namespace}/${name}`).join(', ');
+  const replaced = replacements.map(({ namespace, name }) => `${namespace}/${name}`);
   const undeleted = (claimData.binnedVolumes ?? []).map(planUndeletedVolume);
   const names = [
     ...newVolumes.map(({ object }) => object.name),
@@ -82,9 +82,7 @@ export function planClaimData(
     }),
     obstacles,
     approvalReasons: [
-      ...(replaced === ''
-        ? []
-        : [`the current data of PVC ${replaced} is replaced with the saved data (the current PV is kept)`]),
+      ...(replaced.length === 0 ? [] : [describeReplacedData(replaced)]),
       ...claimData.doubts.slice(0, 5),
     ],
     warnings: [
@@ -94,6 +92,11 @@ export function planClaimData(
     ],
     isAllRetained: retainedCount > 0 && retainedCount === claimsWithData,
   };
+}
+
+/** The reason for the approval. */
+export function describeReplacedData(claims: readonly string[]): string {
+  return `the current data of PVC ${claims.join(', ')} is replaced with the saved data (the current PV is kept)`;
 }
 
 /** Continues the plan's summary. */

@@ -7,7 +7,7 @@ import type { KubernetesDefinition } from '../../../../activities/kubernetes/api
 import { toLineageTags, withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../../lib/text.ts';
 import { saveToBucket } from '../../../engine/bucket-outage.ts';
-import { failureFacts } from '../../../engine/failure.ts';
+import { failure, failureFacts } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { reserveVolumes } from '../../../shared/velero/proxies.ts';
 import { createAvailableVolume } from '../../../shared/volumes/create-volume.ts';
@@ -32,7 +32,6 @@ import { volumeObject } from '../../../shared/volumes/volume-object.ts';
 import { directInput } from '../direct-steps.ts';
 import type { RestorePlanData, RestoreStepState } from '../model.ts';
 import { directName } from '../restore-object.ts';
-import { failure } from '../run-restore.ts';
 import type { ClaimVolumesPlanData, NewVolume, Replacement } from './model.ts';
 
 /** Well below EC2's burst limit for CreateVolume. */

@@ -1,5 +1,6 @@
 import type { ActionInput, ActionState, ChosenPoint, Presence } from '../../../../activities/kasten/contract.ts';
 import { duration, plural } from '../../../../lib/text.ts';
+import { failure } from '../../../engine/failure.ts';
 import { getPollSeconds } from '../../../engine/retries.ts';
 import type { Check, ScenarioContext, Step, StepUndo } from '../../../engine/scenario.ts';
 import { buildListInput } from '../direct-steps.ts';
@@ -7,7 +8,6 @@ import type { CheckResult } from '../evaluate-evidence.ts';
 import type { KastenPlanData, RestoreStepState } from '../model.ts';
 import { locateList } from '../model.ts';
 import { restoreName } from '../restore-object.ts';
-import { failure } from '../run-restore.ts';
 import { runningChecks } from '../verify.ts';
 import { cancelKastenRestore, findKastenRestored, limits, startKastenRestore, watchKastenRestore } from './proxies.ts';
 

@@ -1,11 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import {
-  chooseEngines,
-  type EngineFacts,
-  findKindsWithoutPermission,
-} from '../../../../../activities/restore/apply/choose-engines.ts';
+import { chooseEngines, type EngineFacts } from '../../../../../activities/restore/apply/choose-engines.ts';
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
+import { findKindsWithoutPermission } from '../../../../../activities/restore/plan/permissions.ts';
 
 function planned(resource: string, name = 'one', action: PlannedObject['action'] = 'create'): PlannedObject {
   return { resource, kind: '', from: 'shop', namespace: 'shop', name, action };

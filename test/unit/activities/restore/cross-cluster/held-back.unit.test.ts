@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { neutralisedAnnotation } from '../../../../../activities/kubernetes/api/annotations.ts';
 import { kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { listNeutralised } from '../../../../../activities/restore/cross-cluster/activities.ts';
@@ -9,7 +10,6 @@ import {
   ingressClassKind,
   ingressKind,
 } from '../../../../../activities/restore/cross-cluster/ingress-class.ts';
-import { neutralisedAnnotation } from '../../../../../activities/restore/cross-cluster/neutralise.ts';
 import { isHeldBack } from '../../../../../activities/restore/plan/held-back.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
 import { clusterSchema } from '../../../../../config/schema/cluster.ts';

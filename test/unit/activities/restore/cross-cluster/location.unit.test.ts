@@ -1,4 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
+import { neutralisedAnnotation } from '../../../../../activities/kubernetes/api/annotations.ts';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import { listNeutralised, promoteNeutralised } from '../../../../../activities/restore/cross-cluster/activities.ts';
@@ -6,7 +7,6 @@ import {
   ensureReadOnlyLocation,
   removeReadOnlyLocation,
 } from '../../../../../activities/restore/cross-cluster/location.ts';
-import { neutralisedAnnotation } from '../../../../../activities/restore/cross-cluster/neutralise.ts';
 import { veleroKinds } from '../../../../../activities/velero/api/objects.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 

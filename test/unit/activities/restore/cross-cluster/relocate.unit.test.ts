@@ -11,7 +11,7 @@ import {
   removeRegion,
   replaceSnapshots,
 } from '../../../../../activities/restore/cross-cluster/relocate.ts';
-import { zoneChanges } from '../../../../../activities/restore/cross-cluster/survey-stored.ts';
+import { zoneChanges } from '../../../../../activities/restore/cross-cluster/zones.ts';
 import { parseNativeSnapshots } from '../../../../../activities/velero/api/volume-infos.ts';
 
 const regionLabel = 'topology.kubernetes.io/region';

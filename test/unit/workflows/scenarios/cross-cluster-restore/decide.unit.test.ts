@@ -278,7 +278,7 @@ describe('a promotion', () => {
 
   it('names what acts from then on', () => {
     const { work, draft } = proceeding({ neutralised: [mail] });
-    expect(work).toEqual({ kind: 'promote', cluster: 'dr', objects: [mail] });
+    expect(work).toEqual({ kind: 'promote', cluster: 'dr', fromCluster: 'prod', objects: [mail] });
     expect(draft.warnings[0]).toMatch(/CronJob shop\/mail/);
   });
 
@@ -406,4 +406,46 @@ describe('from off-site copies', () => {
     await expect(batches[0]?.run()).rejects.toThrow('no capacity');
     expect(ended).toHaveLength(24);
   });
+});
+
+describe('a planned move', () => {
+  const web = { kind: 'Deployment', namespace: 'shop', name: 'web', uid: 'u' };
+  const writers = (isRunning, changes = {}) => ({
+    ...{ workloads: [{ ...web, isRunning }], reconcilers: [], claims: ['shop/data'], obstacles: [], warnings: [] },
+    ...changes,
+  });
+  const plain = { policy: { name: 'default', namespaces: null }, copyProblem: null, failingBefore: [] };
+  const input = { move: true, namespaces: ['shop'] };
+  const moving = (changes = {}) => ({ move: { ...plain, source: writers(true), target: writers(false), ...changes } });
+  const listUnmet = (changes) =>
+    proceeding(changes, input).draft.preconditions.flatMap(({ met, detail }) => (met ? [] : detail));
+
+  it('asks for approval, and names the PVCs whose data it replaces', () => {
+    expect(proceeding(moving(), input).draft.approvalBecause).toContain('PVC shop/data in dr is replaced');
+    expect(listUnmet(moving())).toEqual([]);
+  });
+
+  it.each([
+    [moving({ policy: { name: 'default', namespaces: ['other'] } }), 'does not cover shop'],
+    [moving({ copyProblem: 'no copies' }), 'no copies'],
+    [moving({ source: writers(true, { obstacles: ['a bare pod'] }) }), 'prod: a bare pod'],
+    [{ ...moving(), survey: { ...survey, requirements: [{ isUnmet: true, detail: 'no image' }] } }, 'no image'],
+  ])('stops nothing if it could not finish: %#', (changes, detail) => {
+    expect(listUnmet(changes)).toEqual([expect.stringContaining(detail)]);
+  });
+
+  it.each([
+    [{ source: writers(false), target: writers(true) }, 'precondition-unmet'],
+    [{ source: writers(false, { workloads: [], claims: [] }) }, 'nothing-selected'],
+  ])('is refused in the wrong direction: %#', (changes, code) => {
+    expect(decided(moving(changes), input)).toMatchObject({ kind: 'refuse', code });
+  });
+
+  it.each([{ namespaces: undefined }, { backup: 'nightly' }, { selector: 'a=b' }, { move: false, policy: 'daily' }])(
+    'rejects %j',
+    (changes) => {
+      expect(inputSchema.safeParse({ ...target, ...input }).success).toBe(true);
+      expect(inputSchema.safeParse({ ...target, ...input, ...changes }).success).toBe(false);
+    },
+  );
 });
