@@ -9,6 +9,8 @@ const others = [
   ['services/notifications', 'recoveryNotifications'],
   ['services/runbook', 'clusterRunbook'],
   ['services/readiness-alerts', 'clusterWatch'],
+  ['services/lost-volumes', 'clusterLostVolumes'],
+  ['services/backup-schedules', 'clusterBackupSchedules'],
 ] as const;
 
 /**
@@ -23,6 +25,7 @@ export function workflowIndex(workflows: string): string {
     ...[...ending, ...lasting].map(([folder, name]) => `import { ${name} } from ${path(folder, 'workflow.ts')};`),
     `for (const workflow of [${ending.map(([, name]) => name).join(', ')}]) pinToWorkerBuild(workflow);`,
     `export { ${[...ending, ...lasting].map(([, name]) => name).join(', ')} };`,
+    `export { runUnknownType as default } from ${path('engine', 'unknown-type.ts')};`,
     '',
   ].join('\n');
 }

@@ -38,7 +38,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await browser?.close();
-  await recovery?.terminate('the test is over');
+  await recovery?.terminate('the test is over').catch(() => {});
   await ground?.close();
 });
 
@@ -126,4 +126,57 @@ it('with the settings of docker-compose.yml, logging in at the codec server is a
     server.closeAllConnections();
     server.close();
   }
+});
+
+it('with codec keys, the UI pauses, approves and resumes a recovery, and shows why a message is refused', async () => {
+  const page = await browser.newPage({ viewport });
+  page.setDefaultTimeout(60_000);
+  const run = `${encodeURIComponent(recovery.workflowId)}/${recovery.firstExecutionRunId}`;
+  const open = () => page.goto(`${sandbox.temporalUiUrl}/namespaces/${namespace}/workflows/${run}/user-metadata`);
+  const copy = async (update: string) => {
+    await open();
+    const offered = page.frameLocator('iframe[title="output"]').locator('code', { hasText: `"message": "${update}"` });
+    return { ...JSON.parse(await offered.textContent()), actor: 'jo@example.com' };
+  };
+  // The page has each element twice, for narrow and for wide windows.
+  const visible = (locator) => locator.filter({ visible: true }).first();
+  const send = async (update: string, message: object, answer: RegExp) => {
+    await open();
+    await visible(page.getByText('More Actions', { exact: true })).click();
+    await visible(page.getByText('Send an Update', { exact: true })).click();
+    await visible(page.getByTestId('update-select-button')).click();
+    await page.getByRole('option', { name: update }).first().click();
+    await page
+      .locator('.cm-content[contenteditable="true"]')
+      .filter({ visible: true })
+      .last()
+      .fill(JSON.stringify(message));
+    await visible(page.getByRole('button', { name: 'Submit' })).click();
+    await visible(page.getByText(answer)).waitFor();
+  };
+  const waitUntil = (standstill: string) =>
+    progressAtRest(recovery, standstill, (progress) => progress.standstill === standstill);
+
+  const pause = await copy('pause');
+  await send('pause', { actor: 'jo@example.com' }, /paste the JSON that User Metadata shows/);
+  await send('resume', pause, /this message is for pause, not for resume/);
+  await send('pause', pause, /Success/);
+  await send('approve', await copy('approve'), /Success/);
+  await waitUntil('paused');
+  await send('pause', pause, /this message was already used/);
+  await send('resume', await copy('resume'), /Success/);
+
+  expect(await recovery.result()).toMatchObject({ status: 'recovered' });
+  await page.close();
+}, 300_000);
+
+it('the name of a scenario works as its workflow type, and an unknown type does not block its target', async () => {
+  const start = (type: string) =>
+    ground.temporal.client.workflow.start(type, {
+      ...{ workflowId: workflowId(input), taskQueue: 'rekindle' },
+      args: [{ cluster: 'prod', dryRun: true }],
+    });
+  const misspelt = await start('config-bakup');
+  await expect(misspelt.result()).rejects.toMatchObject({ cause: { message: expect.stringContaining('use one of') } });
+  expect(await (await start('config-backup')).result()).toMatchObject({ status: 'planned' });
 });

@@ -1,7 +1,15 @@
+import { ensureApplicationFailure } from '@temporalio/common';
 import { ApplicationFailure, log, type WorkflowInterceptors, workflowInfo } from '@temporalio/workflow';
 import { leaseWorkflowType } from '../../../contracts/lease/contract.ts';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
-import { type Approval, approveUpdate } from '../../../contracts/recovery/messages.ts';
+import {
+  type Approval,
+  approveUpdate,
+  cancelUpdate,
+  decideUpdate,
+  pauseUpdate,
+  resumeUpdate,
+} from '../../../contracts/recovery/messages.ts';
 import { findAuthenticityProblem, unwrapAnyValue, unwrapCodecServerValue } from '../../../contracts/unauthenticated.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { getCurrentCluster, setCurrentCluster } from '../journal.ts';
@@ -9,6 +17,10 @@ import { markArguments, unmarkResult } from './run-mark.ts';
 
 /** An unauthenticated start of these could hold scopes or send notifications in Rekindle's name. */
 const internalWorkflowTypes: readonly string[] = [leaseWorkflowType, notificationsWorkflowType];
+
+const operatorUpdates: readonly string[] = [approveUpdate, decideUpdate, pauseUpdate, resumeUpdate, cancelUpdate].map(
+  ({ name }) => name,
+);
 
 /**
  * With codec keys, a workflow acts only on payloads that were encrypted for it. The exception is a scenario's input,
@@ -40,7 +52,12 @@ export function interceptors(): WorkflowInterceptors {
           else await next(input);
         },
         validateUpdate(input, next) {
-          next({ ...input, args: messageOf(input) });
+          try {
+            next({ ...input, args: messageOf(input) });
+          } catch (error) {
+            // See failure-converter.cjs.
+            throw Object.assign(ensureApplicationFailure(error), { isUpdateRefusal: true });
+          }
         },
         async handleUpdate(input, next) {
           return next({ ...input, args: messageOf(input) });
@@ -63,14 +80,21 @@ export function interceptors(): WorkflowInterceptors {
   };
 }
 
-/** An approval may come from the Temporal UI, because it names its recovery and plan and is useless anywhere else. */
+/**
+ * An operator's message may come from the Temporal UI if it is useless anywhere else: it has `singleUse`, which the
+ * recovery checks, or it is an approval, which names its plan.
+ */
 function messageOf({ name, args }: { readonly name: string; readonly args: unknown[] }): unknown[] {
-  const message = name === approveUpdate.name ? args.map(unwrapCodecServerValue) : args;
+  const message = operatorUpdates.includes(name) ? args.map(unwrapCodecServerValue) : args;
   requireAuthentic(`the update ${name}`, message);
   const { firstExecutionRunId } = workflowInfo();
   for (const [index, value] of message.entries()) {
-    if (value === args[index] || (value as Partial<Approval> | null)?.recoveryId === firstExecutionRunId) continue;
-    throw refusal(`the update ${name}`, `it must contain "recoveryId": "${firstExecutionRunId}"`);
+    const { recoveryId, singleUse }: Partial<Approval> = Object(value);
+    const isSingleUse = singleUse?.recoveryId === firstExecutionRunId && /^[\w-]{1,64}$/.test(String(singleUse.id));
+    if (value === args[index] || (isSingleUse && typeof singleUse.id === 'string')) continue;
+    if (name === approveUpdate.name && singleUse === undefined && recoveryId === firstExecutionRunId) continue;
+    const advice = 'paste the JSON that User Metadata shows for it';
+    throw refusal(`the update ${name}`, `it does not name the recovery ${firstExecutionRunId}`, advice);
   }
   return message;
 }
@@ -84,8 +108,12 @@ function requireAuthentic(what: string, values: readonly unknown[]): void {
   if (because !== null) throw refusal(what, because);
 }
 
-function refusal(what: string, because: string): ApplicationFailure {
+function refusal(
+  what: string,
+  because: string,
+  advice = 'send it with `rekindle` and the codec keys',
+): ApplicationFailure {
   const type: Code = 'codec-payload-foreign';
-  const message = `${what} was refused: ${because}; send it with \`rekindle\` and the codec keys`;
+  const message = `${what} was refused: ${because}; ${advice}`;
   return ApplicationFailure.create({ type, message, nonRetryable: true });
 }

@@ -49,7 +49,7 @@ export function renderDetails(progress: Progress): string {
     const { workflowId, recoveryId } = progress;
     lines.push('Approve it from a terminal:', '', `\`rekindle approve ${workflowId} --plan ${plan.hash}\``, '');
     lines.push('Or send the Update `approve` from the Temporal UI:', '');
-    lines.push(example({ actor: placeholderActor, decision: 'approve', planHash: plan.hash, recoveryId }), '');
+    lines.push(example(progress, 'approve', { decision: 'approve', planHash: plan.hash, recoveryId }), '');
   }
   if (parked !== null) {
     lines.push(
@@ -60,8 +60,8 @@ export function renderDetails(progress: Progress): string {
     );
     const decide = `rekindle decide ${progress.workflowId}`;
     lines.push('Decide from a terminal:', '', ...parked.allowed.map((decision) => `- \`${decide} ${decision}\``), '');
-    lines.push('Without codec keys, you can also send the Update `decide` from the Temporal UI:', '');
-    lines.push(example({ actor: placeholderActor, decision: 'retry', stepId: parked.stepId }), '');
+    lines.push('Or send the Update `decide` from the Temporal UI:', '');
+    lines.push(example(progress, 'decide', { decision: 'retry', stepId: parked.stepId }), '');
   }
   if (progress.standstill === 'paused') lines.push(`To resume: \`rekindle resume ${progress.workflowId}\``, '');
   if (progress.steps.length > 0) {
@@ -86,6 +86,10 @@ export function renderDetails(progress: Progress): string {
     const rows = progress.evidence.map((item) => [outcomeLabels[item.outcome], item.claim, item.target, item.detail]);
     lines.push(...table(['result', 'check', 'target', 'details'], rows), '');
   }
+  if (progress.result === null && plan !== null) {
+    lines.push('In the Temporal UI, send these Updates with your name. Each JSON works once.', '');
+    for (const update of ['pause', 'resume', 'cancel']) lines.push(`- \`${update}\`: ${example(progress, update)}`);
+  }
   return lines.join('\n');
 }
 
@@ -106,7 +110,9 @@ function latest({ phase, timeline }: Progress): string {
   return phase === 'assessing' && last !== undefined ? `: ${last.what}` : '';
 }
 
-/** Inline code wraps at spaces, whereas the UI clips code blocks. */
-function example(value: unknown): string {
+/** Every accepted Update changes the timeline, and so the id. Inline code wraps at spaces, whereas the UI clips code blocks. */
+function example({ recoveryId, timeline }: Progress, message: string, fields: object = {}): string {
+  const id = `${message}-${timeline.length}-${timeline.at(-1)?.at.toString(36) ?? ''}`;
+  const value = { actor: placeholderActor, ...fields, singleUse: { recoveryId, message, id } };
   return `\`${JSON.stringify(value, null, 1).replaceAll(/\n */g, ' ')}\``;
 }

@@ -30,7 +30,10 @@ it('who approves in the UI of Temporal sees the hash, the losses, the warnings, 
   const message = lines.find((line) => line.startsWith('`{')) ?? '';
   const { recoveryId, workflowId } = progressOf({});
   const approval = { actor: 'YOUR_NAME', planHash: 'abc', decision: 'approve', recoveryId };
-  expect(JSON.parse(message.replaceAll('`', ''))).toEqual(approval);
+  expect(JSON.parse(message.replaceAll('`', ''))).toEqual({
+    ...approval,
+    singleUse: expect.objectContaining({ message: 'approve' }),
+  });
   expect(lines).toContain(`\`rekindle approve ${workflowId} --plan abc\``);
 });
 

@@ -163,7 +163,11 @@ describe('the page of a recovery that runs', () => {
     const { texts, lists, code } = pageOf(renderDetails(progressOf({ standstill: 'needs-operator', operatorRequest })));
     expect(texts.slice(1, 3)).toEqual([expect.stringContaining('Bind** failed'), 'Look at it.']);
     expect(lists).toEqual([['retry', 'abort'].map((word) => `- \`rekindle decide volume-rebind/prod/a/b ${word}\``)]);
-    expect(JSON.parse(code[0] ?? '')).toEqual({ actor: 'YOUR_NAME', decision: 'retry', stepId: 'bind' });
+    expect(JSON.parse(code[0] ?? '')).toMatchObject({
+      decision: 'retry',
+      stepId: 'bind',
+      singleUse: { message: 'decide' },
+    });
   });
 
   it('shows a plan in whole, and asks for nothing that is not awaited', () => {
@@ -171,8 +175,8 @@ describe('the page of a recovery that runs', () => {
     const waiting = pageOf(renderDetails(progressOf({ plan, standstill: 'awaiting-approval' })));
     expect(waiting.code[0]).toBe('rekindle approve volume-rebind/prod/a/b --plan 4f2a90c1d7e6b35508aa');
     expect(JSON.parse(waiting.code[1] ?? '')).toMatchObject({ actor: 'YOUR_NAME', decision: 'approve' });
-    expect(waiting.lists.map((list) => list.length)).toEqual([1, 1]);
+    expect(waiting.lists.map((list) => list.length)).toEqual([1, 1, 3]);
     const running = pageOf(renderDetails(progressOf({ plan })));
-    expect([running.code, running.texts.length]).toEqual([[], 10]);
+    expect([running.code, running.texts.length]).toEqual([[], 11]);
   });
 });
