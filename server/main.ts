@@ -2,9 +2,11 @@
  * `rekindle server`: the HTTP API, the alert webhooks and the web console. The codec server for the Temporal UI, in
  * `codec/`, is a separate process that shares the code in `auth/`.
  */
+
 import { X509Certificate } from 'node:crypto';
 import { statSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
+import { LostVolumesClient } from '../client/readiness/lost-volumes.ts';
 import { ReadinessClient } from '../client/readiness/readiness.ts';
 import { BackupsClient } from '../client/readiness/restore-points.ts';
 import { readActorSigner } from '../client/recoveries/actor-signer.ts';
@@ -103,6 +105,7 @@ export async function startServer(
   const keyFiles = { codec: settings.codecKeyFile, actor: environment.actorKeyFile, tokens: tokensFile };
   const standing = new StatusMetrics({
     ...{ inventory, recoveries, schedules, readiness },
+    lostVolumes: new LostVolumesClient(client, inventory.temporal, recoveries),
     certificateEnds: served === null ? null : Date.parse(new X509Certificate(served.cert).validTo) / 1000,
     keysChanged: () => readModificationTimes(keyFiles),
   });

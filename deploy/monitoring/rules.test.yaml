@@ -216,7 +216,7 @@ tests:
                 severity: "critical",
               }
             exp_annotations:
-              summary: PVC shop/data in prod has lost its PV.
+              summary: PVC shop/data in prod has lost its volume.
               runbook_url: https://rekindle.example.com/runbook
   - name: BackupLate
     interval: 1m

@@ -75,12 +75,16 @@ groups:
         annotations:
           summary: A node in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} is not ready.
           runbook_url: https://rekindle.example.com/runbook
+      # A PVC stays Bound when its EBS volume is deleted. Only the Rekindle server reports that.
       - alert: PersistentVolumeClaimLost
-        expr: max by (cluster, namespace, persistentvolumeclaim) (kube_persistentvolumeclaim_status_phase{phase="Lost"}) == 1
+        expr: |-
+          max by (cluster, namespace, persistentvolumeclaim) (
+            kube_persistentvolumeclaim_status_phase{phase="Lost"} or rekindle_pvc_lost
+          ) == 1
         for: 1m
         labels: { severity: critical, rekindle: "true" }
         annotations:
-          summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost its PV.
+          summary: PVC {{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} in {{ or $labels.cluster $externalLabels.cluster "the cluster" }} has lost its volume.
           runbook_url: https://rekindle.example.com/runbook
       - alert: BackupLate
         expr: time() - max by (cluster, schedule) (velero_backup_last_successful_timestamp{schedule!=""}) > 26 * 3600

@@ -31,6 +31,11 @@ const definitions = {
   rekindle_workers: ['gauge', ['task_queue'], 'Workers polling the task queue.'],
   rekindle_readiness_score: ['gauge', ['cluster'], 'Recovery readiness of the cluster, from 0 to 100.'],
   rekindle_not_ready: ['gauge', ['cluster'], '1 if part of the cluster cannot be recovered or could not be checked.'],
+  rekindle_pvc_lost: [
+    'gauge',
+    ['cluster', 'namespace', 'persistentvolumeclaim'],
+    '1 for each PVC whose PV or EBS volume is gone. Checked every minute.',
+  ],
   rekindle_certificate_end_timestamp_seconds: ['gauge', [], 'Expiry time of the server certificate.'],
   rekindle_key_changed_timestamp_seconds: ['gauge', ['key'], 'Modification time of the key file.'],
   rekindle_unknown: ['gauge', ['of'], '1 if the source could not be queried, so its other metrics are missing.'],

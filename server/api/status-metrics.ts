@@ -1,3 +1,4 @@
+import type { LostVolumesClient } from '../../client/readiness/lost-volumes.ts';
 import type { ReadinessClient } from '../../client/readiness/readiness.ts';
 import type { ListedRecovery } from '../../client/recoveries/listed-recovery.ts';
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
@@ -13,11 +14,15 @@ const cacheTtlMs = 10_000;
 /** Number of finished recoveries that are searched for the latest per scenario and cluster. */
 const maxFinishedRuns = 500;
 
+/** How often a cluster's volumes are checked, and how long a result is served while the next check runs. */
+const volumeCheck = { everyMs: 60_000, validMs: 300_000 } as const;
+
 export interface StatusSources {
   readonly inventory: Pick<Inventory, 'clusters' | 'temporal'>;
   readonly recoveries: Pick<Recoveries, 'list' | 'workers'>;
   readonly schedules: Pick<Schedules, 'list'>;
   readonly readiness: Pick<ReadinessClient, 'ask'>;
+  readonly lostVolumes: Pick<LostVolumesClient, 'ask'>;
   /** Expiry of the server's certificate in Unix seconds. Null without TLS. */
   readonly certificateEnds: number | null;
   /** Modification time of each key file in Unix seconds, by purpose. */
@@ -31,6 +36,7 @@ export interface StatusSources {
 export class StatusMetrics {
   readonly #watched: StatusSources;
   readonly #now: () => number;
+  readonly #lostPvcs = new Map<string, { readonly at: number; readonly samples: readonly Sample[] }>();
   #latest: { readonly at: number; readonly text: Promise<string> } | null = null;
 
   constructor(watched: StatusSources, now: () => number = Date.now) {
@@ -43,6 +49,20 @@ export class StatusMetrics {
       this.#latest = { at: this.#now(), text: this.#look() };
     }
     return this.#latest.text;
+  }
+
+  /** A gap in the series would reset its alert. */
+  async #sampleLostPvcs(cluster: string): Promise<readonly Sample[]> {
+    const at = this.#now();
+    const found = await this.#watched.lostVolumes.ask(cluster, { maxAgeMs: volumeCheck.everyMs, deadline: at });
+    const samples = found?.map(({ namespace, name }) => ({
+      labels: { cluster, namespace, persistentvolumeclaim: name },
+      value: 1,
+    }));
+    if (samples !== undefined) this.#lostPvcs.set(cluster, { at, samples });
+    const last = this.#lostPvcs.get(cluster);
+    if (last === undefined || at - last.at > volumeCheck.validMs) throw new Error('the check has not finished');
+    return last.samples;
   }
 
   async #look(): Promise<string> {
@@ -61,12 +81,13 @@ export class StatusMetrics {
       labels: { task_queue: queue },
       value: await recoveries.workers(queue),
     }));
-    const [running, last, kept, workers, clusters] = await Promise.all([
+    const [running, last, kept, workers, clusters, ...lost] = await Promise.all([
       asked('running recoveries', recoveries.list({ running: true, limit: 2_000 })),
       asked('ended recoveries', recoveries.list({ limit: maxFinishedRuns, checkReplay: false })),
       asked('schedules', schedules.list()),
       asked('workers', Promise.all(polled)),
       asked('readiness', Promise.all(looks)),
+      ...Object.keys(inventory.clusters).map((name) => asked(`volumes of ${name}`, this.#sampleLostPvcs(name))),
     ]);
     const looked = clusters.filter((one) => one !== null);
     const keys = Object.entries(keysChanged()).map(([key, value]) => ({ labels: { key }, value }));
@@ -78,6 +99,7 @@ export class StatusMetrics {
       ...sampleSchedules(kept),
       rekindle_workers: workers,
       ...sampleReadiness(looked),
+      rekindle_pvc_lost: lost.flat(),
       rekindle_certificate_end_timestamp_seconds: ends,
       rekindle_key_changed_timestamp_seconds: keys,
       rekindle_unknown: unknown,

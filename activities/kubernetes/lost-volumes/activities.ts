@@ -47,10 +47,12 @@ export function createLossActivities({
       });
     },
 
-    async findLosses({ cluster, region, namespaces, skipZones = [] }) {
+    async findLosses({ cluster, region, namespaces, skipZones = [], volumesOnly }) {
       const [port, ec2, signal] = [clusters.cluster(cluster), regions.region(region), pace.signal()];
       // Before the PVCs: a controller creates a PVC before the pod that uses it.
-      const pending = await port.list<Pod>(kinds.pod, { fieldSelector: 'status.phase=Pending' }, signal);
+      const pending = volumesOnly
+        ? []
+        : await port.list<Pod>(kinds.pod, { fieldSelector: 'status.phase=Pending' }, signal);
       const all = await listClaimsAndVolumes(port, {}, signal);
       const objects = omitZones(all, skipZones);
       const ebsVolumes = await readEbsVolumes(objects, ec2, signal);
@@ -58,7 +60,7 @@ export function createLossActivities({
         claims: [
           ...lostClaims(objects, getStates(ebsVolumes)),
           ...findDeletedClaims(pending, all),
-          ...(await findRecreatedClaims(objects, ebsVolumes, { ec2, signal, now: pace.now() })),
+          ...(volumesOnly ? [] : await findRecreatedClaims(objects, ebsVolumes, { ec2, signal, now: pace.now() })),
         ],
         namespaces: await findLostNamespaces(namespaces, port, signal),
       };

@@ -57,6 +57,8 @@ export const lossInputs = {
     namespaces: texts,
     /** Impaired zones. Their EBS volumes are not queried, and their PVCs are not lost. */
     skipZones: z.exactOptional(texts),
+    /** Omits PVCs that were deleted or recreated, which may have been intended. */
+    volumesOnly: z.exactOptional(z.literal(true)),
   }),
 };
 

@@ -18,6 +18,7 @@ import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-a
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { type RunningServer, startServer } from '../../../server/main.ts';
 import { workflowId } from '../../../workflows/scenarios/node-replacement/contract.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
 import { type OwnNamespace, openNamespace } from '../../matrix/temporal-namespace.ts';
 import { startWorkerProcess, type WorkerProcess } from '../../matrix/worker/worker-process.ts';
 import { openBrowser } from '../../worlds/browser.ts';
@@ -47,6 +48,7 @@ let workerMetrics: string;
 /** One of its two nodes dies. */
 let nodes: NodeWorld;
 let dead: string;
+let isScraped = false;
 
 /** The server, for as long as the tests run. */
 async function serve(variables: Readonly<Record<string, string>>): Promise<RunningServer> {
@@ -98,9 +100,22 @@ beforeAll(async () => {
   ends.push(state.close);
   const authorization = { credentials: tokens.operator };
   const webhook = { url: `${server.url}/v1/alerts/alertmanager`, http_config: { authorization } };
-  const jobs = { 'kube-state-metrics': { targets: [state.target], labels: { cluster: 'prod' } } };
+  const served = await metricsOf(readLostPvcs);
+  ends.push(served.close);
+  const jobs = {
+    'kube-state-metrics': { targets: [state.target], labels: { cluster: 'prod' } },
+    'rekindle-server': { targets: [served.target] },
+  };
   ends.push(await watchWithPrometheus({ folder, ports: [await port(), await port()], jobs, webhook }));
 });
+
+/** The server's series of this file's namespace. Other tests lose volumes in the same cluster. */
+async function readLostPvcs(): Promise<string> {
+  if (!isScraped) return '';
+  const headers = { authorization: `Bearer ${tokens.viewer}` };
+  const lines = (await (await fetch(`${server.url}/metrics`, { headers })).text()).split('\n');
+  return `${lines.filter((line) => line.startsWith('rekindle_pvc_lost{') && line.includes(namespace)).join('\n')}\n`;
+}
 
 /** What kube-state-metrics says of the claim and the nodes, read from the same API server. */
 async function stateMetrics(): Promise<string> {
@@ -192,6 +207,20 @@ it('each alert has started one recovery, however often Alertmanager repeated it'
     /^rekindle_api_alerts_total\{source="alertmanager",outcome="(under-way|repeated|cooling-down)"\} [1-9]/m,
   );
   expect(metrics).toMatch(/^rekindle_workers\{task_queue="rekindle"\} 1$/m);
+});
+
+it('a deleted EBS volume fires a rule although its PVC stays Bound, and is recovered', {
+  timeout: 300_000,
+}, async () => {
+  const other = await lightWorld(access, `${namespace}-ebs`);
+  ends.push(() => removeNamespace(access, other.namespace));
+  await sandbox.break('volume-deleted', { namespace: other.namespace, pvc: other.claim });
+  isScraped = true;
+
+  const handle = temporal.client.workflow.getHandle(workflowIdOf(other));
+  await expect.poll(() => handle.describe().catch(() => null), { timeout: 150_000 }).not.toBeNull();
+  await approveWhenAsked(handle, 120_000);
+  expect(await handle.result()).toMatchObject({ status: 'recovered' });
 });
 
 it('what the dashboard asks of a worker is served by it', async () => {

@@ -97,7 +97,7 @@ it.each<[string, Series, string[]]>([
 
 it("an alert names the PVC's own namespace, and the cluster of the external label", () => {
   const exp_labels = { namespace: 'shop', persistentvolumeclaim: 'data', rekindle: 'true', severity: 'critical' };
-  const exp_annotations = { summary: 'PVC shop/data in prod has lost its PV.' };
+  const exp_annotations = { summary: 'PVC shop/data in prod has lost its volume.' };
   const alert_rule_test = [
     { eval_time: '5m', alertname: 'PersistentVolumeClaimLost', exp_alerts: [{ exp_labels, exp_annotations }] },
   ];

@@ -74,6 +74,7 @@ it('a scrape has each cluster looked at as often as the inventory says', async (
           return null;
         },
       },
+      lostVolumes: { ask: never },
       certificateEnds: null,
       keysChanged: () => ({}),
     },
@@ -96,6 +97,7 @@ it('every metric of ours that a rule or the dashboard asks for is served', async
     recoveries: { list: never, workers: never },
     schedules: { list: never },
     readiness: { ask: never },
+    lostVolumes: { ask: never },
     certificateEnds: null,
     keysChanged: () => ({}),
   });
@@ -104,7 +106,26 @@ it('every metric of ours that a rule or the dashboard asks for is served', async
   expect(asked.length).toBeGreaterThan(10);
   expect([...new Set(asked)].filter((name) => !served.includes(`# TYPE ${name} `))).toEqual([]);
   // What could not be asked is unknown, and nothing says that all is well.
-  expect(served.match(/^rekindle_unknown\{of="[\w ]+"\} 1$/gm)).toHaveLength(5);
+  expect(served.match(/^rekindle_unknown\{of="[\w ]+"\} 1$/gm)).toHaveLength(6);
   expect(served).not.toMatch(/^rekindle_(workers|certificate)/m);
   expect(served.match(/^# TYPE .*/gm)).toEqual(metricDefinitions.map(({ name, type }) => `# TYPE ${name} ${type}`));
+});
+
+it('reports a lost PVC while the next check runs, and as unknown once that result is outdated', async () => {
+  const never = () => Promise.reject(new Error('away'));
+  const answers = [[{ namespace: 'shop', name: 'data' }], null, null];
+  let now = 0;
+  const sources = {
+    inventory: { clusters: { prod: {} }, temporal: { taskQueue: 'rekindle' } },
+    ...{ recoveries: { list: never, workers: never }, schedules: { list: never }, readiness: { ask: never } },
+    ...{ lostVolumes: { ask: async () => answers.shift() }, certificateEnds: null, keysChanged: () => ({}) },
+  };
+  const metrics = new StatusMetrics(sources, () => now);
+  const lost = 'rekindle_pvc_lost{cluster="prod",namespace="shop",persistentvolumeclaim="data"} 1';
+  expect(await metrics.text()).toContain(lost);
+  now = 70_000;
+  expect(await metrics.text()).toContain(lost);
+  now = 400_000;
+  expect(await metrics.text()).not.toContain(lost);
+  expect(await metrics.text()).toContain('rekindle_unknown{of="volumes of prod"} 1');
 });
