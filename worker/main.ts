@@ -2,12 +2,14 @@
  * The worker processes: `rekindle worker` starts here, and the host agent in `agent.ts`. This folder connects
  * activities to real systems and to Temporal.
  */
+
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { loadSettings, type Settings } from '../config/settings.ts';
 import { formatWarning, redirectWarnings } from '../config/warnings.ts';
 import { createLogger } from './logger.ts';
 import { createOrchestrator, type OrchestratorOptions } from './orchestrator.ts';
+import { reloadOnChange } from './reload-inventory.ts';
 import { installRuntime } from './runtime.ts';
 import { createAllActivities } from './wiring.ts';
 
@@ -29,7 +31,7 @@ export async function runWorker(settings: Settings = loadSettings(), overrides: 
   const orchestrator = await createOrchestrator({
     settings,
     logger,
-    activities: createAllActivities,
+    activities: (first, temporal) => reloadOnChange(first, (current) => createAllActivities(current, temporal), logger),
     signal: interrupted.signal,
     ...overrides,
   });

@@ -8,6 +8,7 @@ import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { queueOf } from '../../contracts/task-queues.ts';
 import { formats } from '../../errors/formats.ts';
+import { parseDurationSeconds } from '../../lib/duration.ts';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
 import {
   type WatchInput,
@@ -167,7 +168,9 @@ function buildSchedule(
     options: {
       scheduleId: id,
       spec: {
-        ...(cron === undefined ? { intervals: [{ every: milliseconds(every ?? '') }] } : { cronExpressions: [cron] }),
+        ...(cron === undefined
+          ? { intervals: [{ every: (parseDurationSeconds(every ?? '') ?? 0) * 1000 }] }
+          : { cronExpressions: [cron] }),
         ...(timeZone !== undefined && { timezone: timeZone }),
         jitter: jitterMinutes * 60_000,
         ...(blackouts.length > 0 && { skip: blackouts.flatMap(blackoutDays) }),
@@ -182,12 +185,6 @@ function buildSchedule(
       ],
     },
   };
-}
-
-const unit: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-function milliseconds(interval: string): number {
-  return Number.parseInt(interval, 10) * (unit[interval.at(-1) ?? ''] ?? 0);
 }
 
 const months = [

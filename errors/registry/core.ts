@@ -27,7 +27,7 @@ export const coreCodes = {
     "Create the named bucket, or correct the cluster's `buckets` in the inventory. `rekindle doctor` checks each bucket.",
   ),
   'notification-refused': permanent(
-    'Correct the channel under `notifications` in the inventory and restart the worker. Until then, notify people manually.',
+    'Correct the channel under `notifications` in the inventory. Until then, notify people manually.',
   ),
   // Failures of external systems
   'not-found': permanent('The object does not exist. The report shows its last known state.'),
@@ -42,7 +42,7 @@ export const coreCodes = {
     'An object with this name exists and was not created by this recovery. Inspect it, then decide `retry` or `abort`.',
   ),
   'kubeconfig-unusable': permanent(
-    'Correct the kubeconfig, then retry. Restart the worker only if you changed the inventory or KUBECONFIG.',
+    'Correct the kubeconfig, then retry. Restart the worker only if you changed KUBECONFIG.',
   ),
   throttled: transient('The service is throttling requests. The step is retried with a longer delay.'),
   unavailable: transient(

@@ -4,6 +4,7 @@ import { listDesiredSchedules } from '../../schedules/desired-schedules.ts';
 import type { ScheduleStatus, TriggerOverlap } from '../../schedules/schedules.ts';
 import { listScheduleStatuses } from '../../schedules/schedules.ts';
 import type { StoredSchedule } from '../../schedules/stored-schedule.ts';
+import { applyVeleroSchedules, listVeleroSchedules } from '../../schedules/velero-schedules.ts';
 import { withSession } from '../../session.ts';
 import { actorOf } from '../backend.ts';
 import { type OutputOptions, outputOption, printJson, printText, printWarning, UsageError } from '../output.ts';
@@ -24,23 +25,24 @@ export function schedulesCommand(): Command {
 
 function applyCommand(): Command {
   return new Command('apply')
-    .summary('Apply the inventory’s schedules to Temporal')
+    .summary('Apply the inventory’s schedules to Temporal and Velero')
     .description(
-      'Create and update Temporal Schedules to match the inventory, and delete schedules that this command created and the inventory no ' +
+      'Create and update Temporal Schedules, and the Velero Schedules of backup policies, to match the inventory, and delete schedules that this command created and the inventory no ' +
         'longer has. Idempotent. A paused schedule stays paused.',
     )
     .option('-c, --cluster <name>', 'Only this cluster')
     .addOption(outputOption())
     .action(({ cluster, output }: OutputOptions & { cluster?: string }) =>
-      withSession(async ({ schedules, settings: { inventory } }) => {
+      withSession(async ({ client, recoveries, schedules, settings: { inventory } }) => {
         const known = Object.keys(inventory.clusters);
         if (cluster !== undefined && !known.includes(cluster)) {
           throw new UsageError(`--cluster: got ${JSON.stringify(cluster)}, the inventory has ${known.join(', ')}.`);
         }
-        const changes = await schedules.apply(
-          listDesiredSchedules(inventory, cluster),
-          cluster === undefined ? known : [cluster],
-        );
+        const clusters = cluster === undefined ? known : [cluster];
+        const changes = [
+          ...(await schedules.apply(listDesiredSchedules(inventory, cluster), clusters)),
+          ...(await applyVeleroSchedules({ client, recoveries, inventory, warn: printWarning }, clusters)),
+        ];
         listScheduleWarnings(inventory)
           .filter(({ schedule }) => changes.some(({ id }) => id === schedule))
           .map(formatScheduleWarning)
@@ -54,11 +56,14 @@ function applyCommand(): Command {
 
 function listCommand(): Command {
   return new Command('list')
-    .summary('List the schedules in the inventory and in Temporal')
+    .summary('List the schedules in the inventory, in Temporal and in Velero')
     .addOption(outputOption())
     .action(({ output }: OutputOptions) =>
-      withSession(async ({ schedules, settings: { inventory } }) => {
-        const shown = await listScheduleStatuses(inventory, schedules);
+      withSession(async ({ client, recoveries, schedules, settings: { inventory } }) => {
+        const shown = [
+          ...(await listScheduleStatuses(inventory, schedules)),
+          ...(await listVeleroSchedules({ client, recoveries, inventory, warn: printWarning })),
+        ];
         shown.flatMap(({ warnings = [] }) => warnings.map(formatScheduleWarning)).forEach(printWarning);
         if (output === 'json') printJson(shown);
         else printText(renderSchedules(printable(shown)).join('\n'));

@@ -19,3 +19,12 @@ export const workflowType = 'clusterBackup';
 export function workflowId({ cluster, policy = 'default' }: Pick<ClusterBackupInput, 'cluster' | 'policy'>): string {
   return `cluster-backup/${cluster}/${policy}`;
 }
+
+/** The Velero Backups that a run may create, one for each attempt. A retry finds its Backup by this name. */
+export function listBackupNames(policy: string, recoveryId: string): readonly string[] {
+  return [1, 2, 3].map((attempt) => formatBackupName(`rekindle-${policy}`, recoveryId, attempt));
+}
+
+export function formatBackupName(prefix: string, recoveryId: string, attempt: number): string {
+  return `${prefix}-${recoveryId.slice(0, 13)}-${attempt}`;
+}

@@ -8,15 +8,9 @@ import { refuse } from '../../engine/scenario.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { computeCoverage, describeCoverage, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
 import { evaluateVeleroHealth, listVersionWarnings } from '../../shared/velero/health.ts';
+import { backupSpec, planPolicyObjects } from '../../shared/velero/policy-objects.ts';
 import type { ClusterBackupInput } from './contract.ts';
-import {
-  backupSpec,
-  copyConditions,
-  scheduleName,
-  toolConditions,
-  volumePolicy,
-  volumePolicyName,
-} from './copy-conditions.ts';
+import { copyConditions, toolConditions } from './copy-conditions.ts';
 import type { BackupFacts, BackupPlanData, ClaimRoute, CopyPlanData, KastenPlanData } from './model.ts';
 import { offsiteConditions, offsiteWarnings, planDestinations } from './offsite.ts';
 
@@ -52,7 +46,7 @@ export function decide(
     );
   }
   const spec = backupSpec(policy, location.name, installation);
-  const { name, schedule } = policy;
+  const { name } = policy;
   return {
     kind: 'proceed',
     reason: `Velero ${health.server?.version} is running, and storage location ${location.name} is ${location.phase} and recently validated`,
@@ -63,11 +57,7 @@ export function decide(
       policy: name,
       backupPrefix: `rekindle-${name}`,
       spec,
-      volumePolicy: { name: volumePolicyName(name), text: volumePolicy(policy, installation) },
-      schedule: {
-        name: scheduleName(name),
-        spec: schedule === null ? null : { schedule, template: spec, useOwnerReferencesInBackup: false },
-      },
+      ...planPolicyObjects(policy, installation, spec),
       namespaces: policy.namespaces ?? [],
       claims,
       ...(policy.keepLastGood && { keepHours: policy.ttlHours }),

@@ -11,6 +11,7 @@ import type {
 } from '../../../activities/velero/backup/contract.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { CopyFacts } from '../../shared/restore-points/found-point.ts';
+import type { PolicyObjects } from '../../shared/velero/policy-objects.ts';
 
 /** The input of `decide`. */
 export interface BackupFacts {
@@ -60,7 +61,7 @@ export interface KastenFacts {
 }
 
 /** The plan data that the steps need. JSON. */
-export interface BackupPlanData {
+export interface BackupPlanData extends PolicyObjects {
   readonly cluster: string;
   readonly region: string;
   readonly veleroNamespace: string;
@@ -68,9 +69,6 @@ export interface BackupPlanData {
   /** The prefix of this run's Backup names. */
   readonly backupPrefix: string;
   readonly spec: Readonly<Record<string, unknown>>;
-  readonly volumePolicy: { readonly name: string; readonly text: string };
-  /** The policy's Schedule. If `spec` is null, the Schedule must not exist. */
-  readonly schedule: { readonly name: string; readonly spec: Readonly<Record<string, unknown>> | null };
   /** The namespaces that the policy names. The backup must contain objects of each. */
   readonly namespaces: readonly string[];
   /** PVCs that must be in the backup. */

@@ -6,6 +6,7 @@ import { plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { formatBackupName } from './contract.ts';
 import type { BackupPlanData, BackupStepState, ClaimRoute } from './model.ts';
 import { offsiteSteps } from './offsite.ts';
 import {
@@ -23,11 +24,6 @@ import { keepStep, waitForSnapshots } from './safeguards.ts';
 
 /** Repeated Velero restarts during one backup point to a persistent problem. */
 const mostAttempts = 3;
-
-/** Deterministic for one attempt, so that a retry finds its Backup, and unique across runs. */
-function backupName({ backupPrefix }: BackupPlanData, recoveryId: string, attempt: number): string {
-  return `${backupPrefix}-${recoveryId.slice(0, 13)}-${attempt}`;
-}
 
 export function steps(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): readonly Step[] {
   const { cluster, veleroNamespace, policy, volumePolicy, schedule } = work;
@@ -74,7 +70,7 @@ export function steps(work: BackupPlanData, memory: BackupStepState, context: Sc
       effect: 'read',
       expectedSeconds: 5,
       run: async () => {
-        const name = backupName(work, recoveryId, memory.attempt);
+        const name = formatBackupName(work.backupPrefix, recoveryId, memory.attempt);
         const outcome = await readBackupOutcome({ ...place, name });
         memory.outcome = outcome;
         const { completed, pending } = await waitForSnapshots(work.region, outcome.volumes);
@@ -102,7 +98,7 @@ async function takeBackup(work: BackupPlanData, memory: BackupStepState, context
   const { cluster, veleroNamespace, policy, spec } = work;
   const { recoveryId, workflowId } = context;
   for (;;) {
-    const name = backupName(work, recoveryId, memory.attempt);
+    const name = formatBackupName(work.backupPrefix, recoveryId, memory.attempt);
     await createBackup({
       ...{ cluster, veleroNamespace, recoveryId, workflowId, name, spec },
       labels: { [marks.backupPolicy]: policy },

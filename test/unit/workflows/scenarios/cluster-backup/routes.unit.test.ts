@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { volumePolicy } from '../../../../../workflows/scenarios/cluster-backup/copy-conditions.ts';
 import { claimsInScope, routeOf } from '../../../../../workflows/scenarios/cluster-backup/decide.ts';
+import { volumePolicy } from '../../../../../workflows/shared/velero/policy-objects.ts';
 import { claim, csi, installation, policy } from './facts.ts';
 
 const agent = { nodeAgent: { wanted: 3, ready: 3 } };
