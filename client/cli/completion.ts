@@ -1,7 +1,6 @@
 import tab from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
-import { scenarios } from '../../workflows/scenarios/index.ts';
-import { withRecoveries } from './backend.ts';
+import { catalogue } from '../../contracts/catalogue.ts';
 
 /** The shell blocks on every completion request. */
 const limitMs = 2_000;
@@ -25,7 +24,7 @@ export async function addCompletion(program: Command, args: readonly string[]): 
   const scenario = completion.commands.get('start')?.arguments.get('scenario');
   if (scenario !== undefined) {
     scenario.handler = (complete) => {
-      for (const { slug, summary } of scenarios) complete(slug, summary);
+      for (const [slug, summary] of Object.entries(catalogue)) complete(slug, summary);
     };
   }
   const command = args.slice(2).find((word) => Object.hasOwn(workflowCommands, word)) as
@@ -41,6 +40,7 @@ export async function addCompletion(program: Command, args: readonly string[]): 
 
 /** Empty on any error, because a shell cannot display one. */
 async function recentIds(running: boolean): Promise<readonly (readonly [string, string])[]> {
+  const { withRecoveries } = await import('./backend.ts');
   const late = new Promise<never>((_resolve, reject) => setTimeout(reject, limitMs).unref());
   try {
     const list = withRecoveries(({ recoveries }) => recoveries.list({ running, limit: 50, checkReplay: false }));

@@ -51,7 +51,8 @@ const program = new Command('rekindle')
 const given = process.argv.slice(2);
 const completes = given[0] === 'completion' || given[0] === 'complete';
 for (const [name, summary] of Object.entries(commands)) {
-  const command = completes || given.includes(name) ? await commandLoaders[name as CommandName]() : new Command(name);
+  const command =
+    given[0] === 'completion' || given.includes(name) ? await commandLoaders[name as CommandName]() : new Command(name);
   program.addCommand(command.summary(summary).addHelpText('after', formatExamples(name as CommandName)));
 }
 if (completes) {

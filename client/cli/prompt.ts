@@ -9,6 +9,8 @@ import { printStderr, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
 import { renderBriefPlan, renderPlan } from './render/progress.ts';
 
+/** The blank lines around a plan, and the question. */
+const promptLines = 3;
 const abbreviations: Readonly<Record<string, string>> = { y: 'yes', n: 'no', d: 'details' };
 
 /** Prompts for the approval, step decision or resume that a recovery waits for. Returns false if nothing was sent. */
@@ -59,7 +61,13 @@ function buildQuestion(progress: Progress, steering: Steerer, actor: string): Qu
       steering.approve(progress, { actor, planHash: plan.hash, decision });
     const answers = { yes: answer('approve'), no: answer('reject') };
     const [shown, source] = printable([plan, progress] as const);
-    const about = renderBriefPlan(shown, style, source, process.stderr.columns || 80);
+    const about = renderBriefPlan(
+      shown,
+      style,
+      source,
+      process.stderr.columns || 80,
+      (process.stderr.rows || 30) - promptLines,
+    );
     return { about, details: renderPlan(shown, style, source), words: 'Approve this plan?', answers };
   }
   if (standstill === 'needs-operator' && operatorRequest !== null) {

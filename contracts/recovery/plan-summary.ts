@@ -51,7 +51,7 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
   const risk = scenario === 'cluster-recovery' ? 'terminate instances and replace PVCs and PVs' : 'delete resources';
   const answers: Readonly<Record<SummaryTopic, Answer>> = {
     problem: describeProblem(plan, scenario, source),
-    action: known(plan.summary),
+    action: known(describeAction(plan, scenario)),
     dataLoss: describeDataLoss(plan),
     downtime: describeDowntime(plan, scenario, pending),
     deletions: describeConsequences(deletions, pending && `Unknown: may ${risk}`, pending),
@@ -124,6 +124,7 @@ const drillCleanup = { action: 'Delete the namespaces and volumes of this drill 
 function isUndescribedParent({ id, effect }: PlanStep, { children }: Plan, scenario: string): boolean {
   if (scenario === 'etcd-restore') return /^restore-(first|rest)-/.test(id);
   if (scenario === 'recovery-drill') return id.startsWith('recover-');
+  if (scenario === 'cross-cluster-restore') return id === 'restore-final-backup';
   return scenario === 'cluster-recovery' && children === undefined && effect !== 'read';
 }
 
@@ -179,6 +180,21 @@ function describeConsequences(all: readonly Consequence[], unknown: string, pend
 function joinFirst(parts: readonly string[], separator: string): string {
   const more = parts.length > maxNamed ? [`and ${parts.length - maxNamed} more`] : [];
   return [...parts.slice(0, maxNamed), ...more].join(separator);
+}
+
+/** The stored summary of a restore has fixed wording, which reports keep. */
+function describeAction({ summary, steps, recoveryPoint: { seconds } }: Plan, scenario: string): string {
+  if (!restoresObjects.includes(scenario)) return summary;
+  const text = summary.replace(
+    /: (create \d+ objects?, overwrite \d+, delete and recreate \d+)/,
+    (_all, counts: string) => {
+      const changes = counts.split(', ').filter((one) => !/ 0\b/.test(one));
+      return changes.length === 0 ? '' : `: ${changes.join(', ')}`;
+    },
+  );
+  const replaced = steps.filter(({ id }) => id.startsWith('replace-pvc-')).map(({ target }) => target);
+  if (scenario !== 'namespace-restore' || replaced.length === 0 || seconds === null) return text;
+  return `Rolls back ${joinFirst(replaced, ', ')} and discards ${duration(seconds)} of writes. ${text}`;
 }
 
 function describeProblem(plan: Plan, scenario: string, { timeline = [] }: PlanSource): Answer {

@@ -20,7 +20,7 @@ import {
 } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
-import { duration } from '../../../lib/text.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { columns } from './format.ts';
 
@@ -152,8 +152,20 @@ export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): s
   ];
 }
 
-/** The plan for a prompt: the summary and every warning, wrapped to `width`, without steps and met preconditions. */
-export function renderBriefPlan(plan: Plan, style: Style, source: PlanSource, width: number): string[] {
+/** The warnings of a restore that only list what it creates or leaves to controllers. */
+const objectListing = /^(\d+ objects? (to create|skipped):|Full list of objects)/;
+
+/**
+ * The plan for a prompt, wrapped to `width`, without steps and met preconditions. Losses, the reason for the approval
+ * and unmet preconditions are always shown. Other warnings beyond `height` lines are counted.
+ */
+export function renderBriefPlan(
+  plan: Plan,
+  style: Style,
+  source: PlanSource,
+  width: number,
+  height = Number.POSITIVE_INFINITY,
+): string[] {
   const summary = summarizePlan(plan, source);
   const margin = Math.max(...summary.map(({ label }) => label.length)) + 2;
   const hang = (head: string, indent: number, text: string, paint = style.bold): string[] =>
@@ -165,15 +177,28 @@ export function renderBriefPlan(plan: Plan, style: Style, source: PlanSource, wi
     ...(plan.recoveryPoint.losses ?? []).map((loss) => `Loses: ${loss}`),
     ...(plan.approvalBecause === undefined ? [] : [`Approval required: ${plan.approvalBecause}`]),
     ...plan.preconditions.filter(({ met }) => !met).map((one) => `Not met: ${one.name}: ${explainPrecondition(one)}`),
-    ...plan.warnings,
   ];
-  return [
+  const lines = [
     ...hang(`Plan ${plan.hash.slice(0, 12)}`, margin, describeRequest(source)),
     ...summary.flatMap(({ label, state, text }) =>
       hang(label, margin, text, state === 'unknown' ? style.warn : style.bold),
     ),
     ...warnings.flatMap((warning) => hang('!', 2, warning, style.warn)),
   ];
+  const own = plan.warnings.filter((warning) => !objectListing.test(warning));
+  let shown = 0;
+  for (const wrapped of own.map((warning) => hang('!', 2, warning, style.warn))) {
+    if (lines.length + wrapped.length >= height) break;
+    lines.push(...wrapped);
+    shown += 1;
+  }
+  const omitted = [
+    ...(shown < own.length ? [plural(own.length - shown, 'more warning')] : []),
+    ...(own.length < plan.warnings.length ? ['the lists of objects'] : []),
+  ];
+  return omitted.length === 0
+    ? lines
+    : [...lines, `${style.warn('!')} Answer \`details\` for ${omitted.join(' and ')}`];
 }
 
 /** A terminal has room for every item, so a list is printed in full unless its line already contains it. */

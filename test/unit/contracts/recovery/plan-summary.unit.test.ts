@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../../../client/cli/render/format.ts';
-import { renderPlan } from '../../../../client/cli/render/progress.ts';
+import { renderBriefPlan, renderPlan } from '../../../../client/cli/render/progress.ts';
 import type { Plan, PlanStep } from '../../../../contracts/recovery/plan.ts';
 import {
   listUnplannedSteps,
@@ -118,4 +118,32 @@ it('a zone evacuation names the outage, the replaced PVs and its point of no ret
   expect(dataLoss.text).toMatch(/^40 min/);
   expect(deletions.text).toMatch(/recreate the PVs.*Delete the pods/);
   expect(irreversible.text).toContain('written to the new volumes');
+});
+
+describe('a namespace restore', () => {
+  const plan = (counts: string, more = {}) => ({
+    ...getPlan('namespace-restore'),
+    ...{ summary: `Restore backup b into prod: ${counts}`, recoveryPoint: { seconds: 600, basis: 'b' }, ...more },
+  });
+
+  it('omits zero counts', () => {
+    const { action } = summarize(plan('create 10 objects, overwrite 0, delete and recreate 2'));
+    expect(action.text).toBe('Restore backup b into prod: create 10 objects, delete and recreate 2');
+  });
+
+  it('opens with the rollback', () => {
+    const steps = [step('replace-pvc-1', { target: 'PVC shop/data' })];
+    const { action } = summarize(plan('create 0 objects, overwrite 0, delete and recreate 0', { steps }));
+    expect(action.text).toBe('Rolls back PVC shop/data and discards 10 min of writes. Restore backup b into prod');
+  });
+
+  it('fits a screen by counting warnings, but never hides a loss or the reason for the approval', () => {
+    const warnings = ['9 objects to create: many', ...Array.from({ length: 40 }, (_, index) => `warning ${index}`)];
+    const recoveryPoint = { seconds: 1, basis: 'b', losses: ['a table'] };
+    const long = plan('', { warnings, recoveryPoint, approvalBecause: 'it is risky' });
+    const lines = renderBriefPlan(long, plain, {}, 100, 27);
+    expect(lines).toHaveLength(27);
+    expect(lines.at(-1)).toMatch(/^! Answer `details` for \d+ more warnings and the lists of objects$/);
+    expect(renderBriefPlan(long, plain, {}, 100, 3).join('\n')).toMatch(/Loses: a table\n.*it is risky\n.*40 more/);
+  });
 });
