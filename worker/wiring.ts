@@ -7,6 +7,7 @@ import { connectEks } from '../activities/aws/eks/client.ts';
 import type { EksApi, ManagedNodeGroup } from '../activities/aws/eks/port.ts';
 import { createQuotaActivities } from '../activities/aws/quotas/activities.ts';
 import { createRecycleBinActivities } from '../activities/aws/recycle-bin/activities.ts';
+import { keepWritesInMemory } from '../activities/aws/s3/in-memory.ts';
 import { createSnapshotSharingActivities } from '../activities/aws/snapshot-sharing/activities.ts';
 import { createZonalShiftActivities, type ZonalShiftClients } from '../activities/aws/zonal-shift/activities.ts';
 import { connectZonalShift } from '../activities/aws/zonal-shift/client.ts';
@@ -42,6 +43,7 @@ import { createS3Activities } from '../activities/storage/reports/activities.ts'
 import { createRunbookActivities } from '../activities/storage/runbooks/activities.ts';
 import { createVeleroActivities } from '../activities/velero/api/activities.ts';
 import { httpSignedFiles } from '../activities/velero/api/client.ts';
+import { createBucketReader } from '../activities/velero/api/stored-backups.ts';
 import { createBackupActivities } from '../activities/velero/backup/activities.ts';
 import { createStagingActivities } from '../activities/volume-staging/activities.ts';
 import { getAwsAccess, getAwsClusterName } from '../config/aws-access.ts';
@@ -62,12 +64,18 @@ import { createTolerantClient } from '../temporal/codec/tolerant-client.ts';
 import { findTaskFailure } from '../temporal/run-checks.ts';
 import { inputSchemas } from '../workflows/scenarios/index.ts';
 import { activityInputs, mergeActivities } from './activity-inputs.ts';
-import { backupStoresOf, clusterAddresses, connectAws } from './aws-systems.ts';
+import { backupStoresOf, clusterAddresses, connectAws, openStandby } from './aws-systems.ts';
+
+export interface WiringOptions {
+  /** For checks with read-only credentials: nothing is written to S3 or dry-run, and Velero is not asked if its bucket can be read. */
+  readonly isReadOnly?: boolean;
+}
 
 /** Creates every activity of the orchestrator with the real adapters, keyed by activity type. */
 export function createAllActivities(
   { inventory, codecKeyFile, environment }: Settings,
   { client }: Pick<TemporalClient, 'client'>,
+  { isReadOnly = false }: WiringOptions = {},
 ) {
   let ring: KeyRing | null = null;
   const keys = () => {
@@ -76,9 +84,9 @@ export function createAllActivities(
   };
   const clusters = connectKubernetes(clusterAddresses(inventory));
   const aws = connectAws(inventory);
-  const artefacts = aws.s3;
+  const artefacts = isReadOnly ? keepWritesInMemory(aws.s3) : aws.s3;
   const { ec2: volumes, machines } = withAccountCheck({ ...aws, clusters, inventory });
-  const files = httpSignedFiles();
+  const files = { ...httpSignedFiles(), ...(isReadOnly && { openInBucket: createBucketReader(artefacts) }) };
   const tolerantClient = createTolerantClient(client);
   const leases = createLeaseClient({
     client,
@@ -193,8 +201,11 @@ export function createAllActivities(
     kasten: createKastenActivities({ clusters }),
     kastenRestores: createKastenRestoreActivities(restoring),
     backups: createBackupActivities({ clusters, files, keys }),
-    backupStores: createBackupStoreActivities(restoring),
-    velero: createVeleroActivities({ clusters, files }),
+    backupStores: createBackupStoreActivities({
+      ...restoring,
+      openStandby: (source, target) => openStandby(inventory, source, target),
+    }),
+    velero: createVeleroActivities({ clusters, files, isReadOnly }),
     restores: createRestoreActivities(restoring),
     runbooks: createRunbookActivities({
       inventory,
@@ -207,8 +218,16 @@ export function createAllActivities(
       signingKey: inventory.reports === undefined ? null : readSigningKey(inventory.reports.signingKeyFile),
     }),
   };
-  return mergeActivities(systems, activityInputs);
+  return { ...mergeActivities(systems, activityInputs), ...(isReadOnly && withoutDryRuns) };
 }
+
+/** A dry run needs the permission for its change. The caller must report that these were not checked. */
+const withoutDryRuns = {
+  dryRunChanges: async () => ({ asked: 0, refused: [], unanswered: [] }),
+  rehearseCreateVolume: async () => ({ outcome: 'accepted' }),
+  rehearseSnapshotFetch: async () => ({ outcome: 'accepted' }),
+  findMissingStagingRights: async () => [],
+};
 
 /** Reads an identity file from `age-keygen`; null if none is configured. Errors never quote the file. */
 export function ageIdentities(file: string | undefined): readonly string[] | null {

@@ -1,7 +1,7 @@
 import proto from '@temporalio/proto';
-import { listTemporalFields } from '../../config/load.ts';
 import type { Settings } from '../../config/settings.ts';
 import { queuesOf } from '../../contracts/task-queues.ts';
+import { isTemporalAbsent } from '../../temporal/absence.ts';
 import { connectClient } from '../../temporal/client.ts';
 import { denialAdvice, findDenialMessage } from '../../temporal/connection-options.ts';
 import {
@@ -18,20 +18,11 @@ const { TaskQueueType, WorkerVersioningMode } = proto.temporal.api.enums.v1;
  * and the checks of Temporal apply.
  */
 export async function checkTemporalUnused(settings: Settings): Promise<Finding | null> {
-  const { temporalAddress, temporalNamespace, inventoryPath } = settings.environment;
-  // `run` also uses the task queue, so that field alone does not imply a service.
-  const inInventory = listTemporalFields(inventoryPath).some((field) => field !== 'taskQueue');
-  if (temporalAddress !== null || temporalNamespace !== null || inInventory) return null;
-  try {
-    await (await connectClient(settings, 5_000)).close();
-    return null;
-  } catch (error) {
-    if (findDenialMessage(error) !== null) return null;
-  }
+  if (!(await isTemporalAbsent(settings))) return null;
   return warn(
     'Temporal',
     `not configured, and ${settings.inventory.temporal.address} is unreachable: workers, host agents and runs were not checked`,
-    '`rekindle run` works without it. For schedules, the API and shared recoveries, set temporal.address or TEMPORAL_ADDRESS.',
+    '`rekindle run`, `recover`, `readiness` and `backups` work without it. For schedules, the API and shared recoveries, set temporal.address or TEMPORAL_ADDRESS.',
   );
 }
 

@@ -15,7 +15,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createLogger } from '../logger.ts';
 import { createOrchestrator } from '../orchestrator.ts';
 import { installRuntime } from '../runtime.ts';
-import { createAllActivities } from '../wiring.ts';
+import { createAllActivities, type WiringOptions } from '../wiring.ts';
 import { findTemporalCli } from './program.ts';
 import { startServer } from './server.ts';
 
@@ -34,7 +34,11 @@ export interface Embedded {
  * Each inventory has its own database, because two inventories may use one name for different clusters. Throws
  * `precondition-unmet` if another command holds it, or if the Temporal CLI is unavailable.
  */
-export async function openEmbedded(given: Settings, report: (line: string) => void): Promise<Embedded> {
+export async function openEmbedded(
+  given: Settings,
+  report: (line: string) => void,
+  options: WiringOptions = {},
+): Promise<Embedded> {
   const { environment, inventory } = given;
   const name = createHash('sha256').update(environment.inventoryPath).digest('hex').slice(0, 12);
   const folder = join(environment.stateFolder, name);
@@ -64,7 +68,7 @@ export async function openEmbedded(given: Settings, report: (line: string) => vo
       const orchestrator = await createOrchestrator({
         settings,
         logger,
-        activities: (...args) => withLocalAdvice(createAllActivities(...args)),
+        activities: (...args) => withLocalAdvice(createAllActivities(...args, options)),
       });
       shutdown = () => orchestrator.shutdown();
       worked = orchestrator.run();

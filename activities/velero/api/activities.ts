@@ -2,11 +2,13 @@ import { randomUUID } from 'node:crypto';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { getRecoveryId, recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
-import type { KubernetesClusters, KubernetesObject } from '../../kubernetes/api/port.ts';
+import { kinds } from '../../kubernetes/api/kinds.ts';
+import type { Workload } from '../../kubernetes/api/objects.ts';
+import type { KubernetesClusters, KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { eagerIntervals, poll } from '../../runtime/polling.ts';
 import { confirmApproved } from './approved-content.ts';
-import type { CreateRunInput, VeleroActivities } from './contract.ts';
+import type { CreateRunInput, VeleroActivities, VeleroHealth } from './contract.ts';
 import type { SignedFiles } from './download.ts';
 import { explainMissingVelero } from './download.ts';
 import type { BackupObject, ServerStatusObject, StorageLocationObject } from './objects.ts';
@@ -18,12 +20,15 @@ export type { VeleroActivities } from './contract.ts';
 export interface VeleroDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
   readonly files: SignedFiles;
+  /** Creates no ServerStatusRequest. */
+  readonly isReadOnly?: boolean;
   readonly pace?: ActivityRuntime;
 }
 
 export function createVeleroActivities({
   clusters,
   files,
+  isReadOnly = false,
   pace = activityRuntime,
 }: VeleroDependencies): VeleroActivities {
   async function find<T extends KubernetesObject>(kind: Kind, input: { cluster: string } & Named): Promise<T> {
@@ -62,6 +67,7 @@ export function createVeleroActivities({
     async readVeleroHealth(input) {
       const cluster = clusters.cluster(input.cluster);
       const { veleroNamespace: namespace } = input;
+      if (isReadOnly) return inferHealth(cluster, namespace, pace);
       const ref = { namespace, name: `rekindle-${randomUUID()}` };
       const metadata = { ...ref, annotations: recoveryAnnotations(input) };
       try {
@@ -145,4 +151,18 @@ function describeMissingInstallation({ details }: RekindleError, namespace: stri
 interface Named {
   readonly veleroNamespace: string;
   readonly name: string;
+}
+
+/** A recent validation of a storage location shows that the server runs and has that location's plugin. */
+async function inferHealth(cluster: KubernetesPort, namespace: string, pace: ActivityRuntime): Promise<VeleroHealth> {
+  const found = await cluster.list<StorageLocationObject>(veleroKinds.storageLocation, { namespace }, pace.signal());
+  const locations = found.map((location) => locationSummary(location, pace.now()));
+  if (found.length === 0)
+    return { absent: `namespace ${namespace} has no BackupStorageLocation`, server: null, locations };
+  const deployment = await cluster.read<Workload>(kinds.deployment, { namespace, name: 'velero' }, pace.signal());
+  const version = /:(v[\d.]+)/.exec(JSON.stringify(deployment?.spec.template?.spec?.containers ?? []))?.[1] ?? '';
+  const plugins = locations.map(
+    ({ provider }) => `ObjectStore ${provider.includes('/') ? '' : 'velero.io/'}${provider}`,
+  );
+  return { server: { version, plugins }, locations };
 }

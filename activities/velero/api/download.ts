@@ -21,6 +21,12 @@ export interface SignedFiles {
    * `listCaBundles` returns PEM bundles, and is called only if the worker does not trust the store's certificate.
    */
   open(url: string, signal: AbortSignal, listCaBundles?: () => Promise<readonly string[]>): Promise<Readable | null>;
+  /** Avoids the DownloadRequest, which read-only credentials cannot create. Undefined if the bucket cannot be read. */
+  openInBucket?(
+    cluster: KubernetesPort,
+    target: Omit<DownloadTarget, 'holder'>,
+    signal: AbortSignal,
+  ): Promise<Readable | null | undefined>;
 }
 
 export type FileKind =
@@ -51,6 +57,8 @@ export async function openFile(
   { cluster, files, pace }: DownloadSources,
   { veleroNamespace, kind, name, holder }: DownloadTarget,
 ): Promise<Readable | null> {
+  const stored = await files.openInBucket?.(cluster, { veleroNamespace, kind, name }, pace.signal());
+  if (stored !== undefined) return stored;
   const ref = { namespace: veleroNamespace, name: `rekindle-${randomUUID()}` };
   try {
     await cluster.create(veleroKinds.downloadRequest, {

@@ -1,9 +1,11 @@
+import * as names from '../../../contracts/names.ts';
+import { isBucketFailure } from '../../../errors/advice.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { folderOf } from '../../aws/s3/keys.ts';
 import type { LargeStoredObject, S3Regions } from '../../aws/s3/port.ts';
 import type { BackupStore } from './contract.ts';
-import type { FileKind } from './download.ts';
-import type { BackupObject } from './objects.ts';
+import type { FileKind, SignedFiles } from './download.ts';
+import { type BackupObject, type StorageLocationObject, veleroKinds } from './objects.ts';
 
 /** Velero stores a backup's record at `<prefix>/backups/<name>/velero-backup.json`, next to its other files. */
 const record = 'velero-backup.json';
@@ -79,6 +81,25 @@ export function openStored(
 ): Promise<LargeStoredObject | null> {
   const key = `${folderOf(place, 'backups')}${backup}/${backup}${suffixes[kind]}`;
   return stores.region(place.region).download(place.bucket, key, signal);
+}
+
+/** Finds a backup's bucket through its BackupStorageLocation. */
+export function createBucketReader(stores: S3Regions): NonNullable<SignedFiles['openInBucket']> {
+  return async (cluster, { veleroNamespace: namespace, kind, name }, signal) => {
+    const backup = await cluster.read<BackupObject>(veleroKinds.backup, { namespace, name }, signal);
+    const ref = { namespace, name: backup?.spec.storageLocation ?? 'default' };
+    const { spec } = (await cluster.read<StorageLocationObject>(veleroKinds.storageLocation, ref, signal)) ?? {};
+    const { bucket, prefix = '' } = spec?.objectStorage ?? {};
+    const region = spec?.config?.region ?? '';
+    if (kind === 'RestoreResults' || bucket === undefined || !names.region.accepts(region)) return undefined;
+    const store = { region, bucket, prefix: prefix.replaceAll(/^\/+|\/+$/g, '') };
+    try {
+      return (await openStored(stores, store, name, kind, signal))?.body ?? null;
+    } catch (error) {
+      if (error instanceof RekindleError && isBucketFailure(error.code)) return undefined;
+      throw error;
+    }
+  };
 }
 
 /** `s3://acme-velero/prod` */

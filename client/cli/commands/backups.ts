@@ -1,9 +1,6 @@
 import { Command } from 'commander';
-import { loadSettings } from '../../../config/settings.ts';
-import { selectClusters } from '../../readiness/readiness.ts';
 import { BackupsClient, type BackupsRequest } from '../../readiness/restore-points.ts';
-import { withSession } from '../../session.ts';
-import { resolveClusterName } from '../complete-input.ts';
+import { addCheckOptions, type CheckOptions, withCheckSession } from '../check-session.ts';
 import {
   createCheckReporter,
   type OutputOptions,
@@ -16,21 +13,19 @@ import {
 import { renderBackups } from '../render/backups.ts';
 import { printable } from '../render/format.ts';
 
-interface BackupsOptions extends OutputOptions {
-  readonly cluster?: string;
+interface BackupsOptions extends OutputOptions, CheckOptions {
   readonly namespace?: string;
   readonly claim?: string;
   readonly pvc?: string;
 }
 
 export function backupsCommand(): Command {
-  return new Command('backups')
+  return addCheckOptions(new Command('backups'))
     .description(
       'List restore points, newest first: Velero backups, file-system backups, VolumeSnapshots and EBS snapshots. ' +
         'Shows the location of each, whether it is usable and when it was last restored. Also lists PVCs with no usable ' +
-        'backup, or none outside the cluster’s region. Requires a worker.',
+        'backup, or none outside the cluster’s region. Without a Temporal service it needs only read-only credentials.',
     )
-    .option('-c, --cluster <name>', 'Only this cluster (default: all clusters)')
     .option('-n, --namespace <name>', 'Only this namespace, even if it was deleted')
     .option('--claim <name>', 'Only this PVC: <name> with --namespace, or <namespace>/<name>')
     .option('--pvc <name>', 'Alias of --claim')
@@ -38,13 +33,10 @@ export function backupsCommand(): Command {
     .action(show);
 }
 
-async function show({ cluster, output, ...asked }: BackupsOptions): Promise<void> {
-  const scope = parseScope(asked);
-  const settings = loadSettings();
-  const { inventory } = settings;
-  const names = selectClusters(inventory, cluster && resolveClusterName(inventory, cluster));
-  await withSession(async ({ client, recoveries, history }) => {
-    const looks = new BackupsClient(client, inventory.temporal, recoveries, history);
+async function show({ output, ...options }: BackupsOptions): Promise<void> {
+  const scope = parseScope(options);
+  await withCheckSession(options, async ({ client, recoveries, history, settings, names }) => {
+    const looks = new BackupsClient(client, settings.inventory.temporal, recoveries, history);
     const answers = await Promise.all(
       names.map((name) =>
         looks.ask({ cluster: name, ...scope }, { maxAgeMs: 0, deadline: null, report: createCheckReporter(name) }),
@@ -53,7 +45,7 @@ async function show({ cluster, output, ...asked }: BackupsOptions): Promise<void
     const found = answers.filter((one) => one !== null);
     if (output === 'json') printJson({ clusters: found });
     else printText(found.map((one) => renderBackups(printable(one), styleOf(process.stdout)).join('\n')).join('\n\n'));
-  }, settings);
+  });
 }
 
 function parseScope({

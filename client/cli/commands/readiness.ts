@@ -1,11 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
-import { loadSettings } from '../../../config/settings.ts';
 import { readinessExitCodes, worst } from '../../../workflows/services/readiness/contract.ts';
-import { ReadinessClient, selectClusters } from '../../readiness/readiness.ts';
+import { ReadinessClient } from '../../readiness/readiness.ts';
 import { readinessPage } from '../../reports/html/readiness-page.ts';
-import { withSession } from '../../session.ts';
-import { resolveClusterName } from '../complete-input.ts';
+import { addCheckOptions, type CheckOptions, withCheckSession } from '../check-session.ts';
 import {
   createCheckReporter,
   type OutputOptions,
@@ -19,34 +17,29 @@ import {
 import { printable } from '../render/format.ts';
 import { renderReadiness } from '../render/readiness.ts';
 
-interface ReadinessOptions extends OutputOptions {
-  readonly cluster?: string;
+interface ReadinessOptions extends OutputOptions, CheckOptions {
   readonly page?: string;
 }
 
 export function readinessCommand(): Command {
-  return new Command('readiness')
+  return addCheckOptions(new Command('readiness'))
     .description(
       'Check whether etcd, the critical namespaces and their PVCs can be recovered now, how old their backups are, and when a restore was ' +
-        'last verified. Runs dry runs on a worker and changes nothing.\n\nExit codes: 0 ready, 2 not recoverable or not checked, 3 backups are ' +
+        'last verified. Changes nothing. Without a Temporal service it needs only read-only credentials.\n\nExit codes: 0 ready, 2 not recoverable or not checked, 3 backups are ' +
         'late, unverified or have problems, 1 the check could not run.',
     )
-    .option('-c, --cluster <name>', 'Only this cluster (default: all clusters)')
     .option('--page <file>', 'Also write the result to this HTML file, overwriting it')
     .addOption(outputOption())
     .action(show);
 }
 
-async function show({ cluster, output, page }: ReadinessOptions): Promise<void> {
-  const settings = loadSettings();
-  const { inventory } = settings;
-  const names = selectClusters(inventory, cluster && resolveClusterName(inventory, cluster));
-  await withSession(async ({ client, recoveries, history }) => {
-    const looks = new ReadinessClient(client, inventory.temporal, recoveries, history);
+async function show({ output, page, ...options }: ReadinessOptions): Promise<void> {
+  await withCheckSession(options, async ({ client, recoveries, history, settings, names, excluded }) => {
+    const looks = new ReadinessClient(client, settings.inventory.temporal, recoveries, history);
     const clusters = await Promise.all(
       names.map((name) => looks.ask(name, { maxAgeMs: 0, deadline: null, report: createCheckReporter(name) })),
     );
-    const found = clusters.filter((one) => one !== null);
+    const found = clusters.flatMap((one) => (one === null ? [] : { ...one, excluded: [...one.excluded, ...excluded] }));
     const readiness = worst(found.map((one) => one.readiness));
     if (page !== undefined) {
       await writeFile(page, readinessPage(found)).catch((error: Error) => {
@@ -60,5 +53,5 @@ async function show({ cluster, output, page }: ReadinessOptions): Promise<void> 
       printText(found.map((one) => renderReadiness(printable(one), style).join('\n')).join('\n\n'));
     }
     process.exitCode = readinessExitCodes[readiness];
-  }, settings);
+  });
 }

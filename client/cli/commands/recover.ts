@@ -1,8 +1,11 @@
 import { Argument, Command } from 'commander';
 import type { Slug } from '../../../contracts/catalogue.ts';
+import { isTemporalAbsent } from '../../../temporal/absence.ts';
+import { loadLocalSettings } from '../backend.ts';
 import { createFlags, listFlagFields } from '../input-flags.ts';
 import { addRecoveryOptions, exitCodeHelp, timeoutOption } from '../options.ts';
 import { findScenario } from '../read-input.ts';
+import { run, type UnfinishedOptions, unfinishedOption } from './run.ts';
 import { type StartOptions, start } from './start.ts';
 
 interface Target {
@@ -34,7 +37,7 @@ const targets: Readonly<Record<string, Target>> = {
 };
 
 const behaviour =
-  'Shows the plan, asks for approval and follows the recovery. Without a terminal it approves nothing and exits 5.' +
+  'Shows the plan, asks for approval and follows the recovery. Without a terminal it approves nothing and exits 5. Where no Temporal is configured, it runs one itself, like `run`.' +
   `\n\n${exitCodeHelp}`;
 
 export function recoverCommand(): Command {
@@ -46,7 +49,7 @@ export function recoverCommand(): Command {
 function targetCommand(name: string, { slug, summary, argument }: Target): Command {
   const command = new Command(name).summary(summary).description(`${summary} (scenario ${slug}).\n\n${behaviour}`);
   if (argument !== undefined) command.addArgument(new Argument(argument.usage, argument.help));
-  addRecoveryOptions(command).addOption(timeoutOption()).optionsGroup('Scenario flags:');
+  addRecoveryOptions(command).addOption(timeoutOption()).addOption(unfinishedOption()).optionsGroup('Scenario flags:');
   for (const [field, schema] of listFlagFields(findScenario(slug))) {
     if (field === argument?.field) continue;
     const help = schema.description?.replace('Required without `asOf`.', 'Default: `latest`.');
@@ -55,7 +58,13 @@ function targetCommand(name: string, { slug, summary, argument }: Target): Comma
     }
   }
   if (argument !== undefined) command.hook('preAction', () => setArgumentField(command, argument.field));
-  return command.action(() => start(slug, { ...command.opts<StartOptions>(), wait: true }, { confirm: true }));
+  return command.action(() => recover(slug, command.opts()));
+}
+
+async function recover(slug: Slug, options: StartOptions & UnfinishedOptions): Promise<void> {
+  const settings = loadLocalSettings();
+  if (settings !== undefined && (await isTemporalAbsent(settings))) return run(slug, options, { approval: 'required' });
+  return start(slug, { ...options, wait: true }, { confirm: true });
 }
 
 /** Stores the argument as if it were the field's flag. */

@@ -39,12 +39,16 @@ export function runCommand(): Command {
         ' 5 means that an operator is needed and did not answer.',
     )
     .addOption(unfinishedOption())
-    .action(run);
+    .action((slug: string, options: RecoveryOptions & UnfinishedOptions) => run(slug, options));
 }
 
-async function run(slug: string, options: RecoveryOptions & UnfinishedOptions): Promise<void> {
+export async function run(
+  slug: string,
+  options: RecoveryOptions & UnfinishedOptions,
+  defaults: Partial<RecoveryInput> = {},
+): Promise<void> {
   const configured = loadSettings();
-  const { scenario, input } = readRecovery(slug, options, configured);
+  const { scenario, input } = readRecovery(slug, options, configured, defaults);
   refuseHostScenario(configured, scenario.slug, input);
   await refuseIfRunningElsewhere(configured, scenario.workflowId(input));
   const { openEmbedded } = await import('../../../worker/embedded/main.ts');
@@ -166,7 +170,7 @@ export interface UnfinishedOptions {
   readonly unfinished?: 'go-on' | 'cancel';
 }
 
-function unfinishedOption(): Option {
+export function unfinishedOption(): Option {
   const what = 'Resume (go-on) or cancel other unfinished recoveries of `run`';
   return new Option('--unfinished <action>', what).choices(['go-on', 'cancel']);
 }

@@ -136,7 +136,7 @@ const workerCommand: Rule = (files) =>
     (path) => area(path) === 'client',
     (imported) =>
       area(imported.target) === 'worker' &&
-      !/^worker\/(main|agent|doctor\/|host-files\/|reports\/main|embedded\/main)/.test(imported.target),
+      !/^worker\/(main|agent|doctor\/|host-files\/|reports\/main|embedded\/(main|checks))/.test(imported.target),
     'the command line starts programs of worker/ and uses nothing else of it',
   );
 

@@ -9,8 +9,7 @@ import { prepareData, swapData } from '../../../../../../activities/etcd/agent/d
 import { testRestore } from '../../../../../../activities/etcd/agent/data/snapshot-files.ts';
 import { entryOf } from '../../../../../../errors/codes.ts';
 import { toApplicationFailure } from '../../../../../../worker/interceptors/failure.ts';
-import { type FailureFacts, failureFacts } from '../../../../../../workflows/engine/failure.ts';
-import { failure } from '../../../../../../workflows/scenarios/namespace-restore/run-restore.ts';
+import { type FailureFacts, failure, failureFacts } from '../../../../../../workflows/engine/failure.ts';
 import { TestPace } from '../../../../../adapters/test-pace.ts';
 import { etcdManifest, type HostFolder, hostFolder } from '../../../../../worlds/etcd/host-folder.ts';
 
