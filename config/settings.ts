@@ -9,7 +9,7 @@ import { type Environment, readEnvironment } from './environment/environment.ts'
 import { loadInventory } from './load.ts';
 import type { Inventory } from './schema.ts';
 
-/** The inventory with the environment's overrides applied. Read once at startup. */
+/** The inventory with the environment's overrides applied. */
 export interface Settings {
   readonly environment: Environment;
   readonly inventory: Inventory;

@@ -1,4 +1,4 @@
-/** The checks of a standby, with the real SDK against the sandbox's IAM, ECR and EKS. */
+/** The checks of a standby, with the real SDK and the documented policies against the sandbox's IAM, ECR and EKS. */
 import { randomUUID } from 'node:crypto';
 import { CreateRoleCommand, IAMClient } from '@aws-sdk/client-iam';
 import { expect, it, vi } from 'vitest';
@@ -14,11 +14,9 @@ const sandbox = sharedSandbox();
 it('reports the image, roles and Pod Identity association that the standby lacks', async () => {
   for (const [name, value] of Object.entries(sandbox.env)) vi.stubEnv(name, value);
   const [name, region, accountId] = [randomUUID(), 'us-east-1', '123456789012'];
-  await frontAdmin(sandbox.context).setEksCluster(name, {
-    ...{ endpoint: 'https://127.0.0.1', certificateAuthority: 'PEM', stsEndpoint: sandbox.awsEndpoint },
-    podIdentities: [{ namespace: 'shop', serviceAccount: 'web' }],
-  });
-  const eks = connectEks({ region, role: null }, name);
+  const podIdentities = [{ namespace: 'shop', serviceAccount: 'web' }];
+  await frontAdmin(sandbox.context).setEksCluster('prod', { podIdentities });
+  const eks = connectEks({ region, role: null }, 'prod');
   const iam = new IAMClient({ endpoint: sandbox.awsEndpoint, region, credentials: sandboxCredentials });
   const createRole = async (prefix, issuer) => {
     const Principal = { Federated: `arn:aws:iam::${accountId}:oidc-provider/${issuer.replace('https://', '')}` };
