@@ -140,7 +140,7 @@ it('with codec keys, the UI pauses, approves and resumes a recovery, and shows w
   };
   // The page has each element twice, for narrow and for wide windows.
   const visible = (locator) => locator.filter({ visible: true }).first();
-  const send = async (update: string, message: object, answer: RegExp) => {
+  const send = async (update: string, message: object, refusal?: RegExp) => {
     await open();
     await visible(page.getByText('More Actions', { exact: true })).click();
     await visible(page.getByText('Send an Update', { exact: true })).click();
@@ -150,9 +150,13 @@ it('with codec keys, the UI pauses, approves and resumes a recovery, and shows w
       .locator('.cm-content[contenteditable="true"]')
       .filter({ visible: true })
       .last()
-      .fill(JSON.stringify(message));
+      // The editor would otherwise reformat it on the click, which moves the button.
+      .fill(JSON.stringify(message, null, 2));
+    const answered = page.waitForResponse(new RegExp(`/update/${update}`));
     await visible(page.getByRole('button', { name: 'Submit' })).click();
-    await visible(page.getByText(answer)).waitFor();
+    const { outcome } = await (await answered).json();
+    if (refusal === undefined) expect(outcome).toHaveProperty('success');
+    else await visible(page.getByText(refusal)).waitFor();
   };
   const waitUntil = (standstill: string) =>
     progressAtRest(recovery, standstill, (progress) => progress.standstill === standstill);
@@ -160,11 +164,11 @@ it('with codec keys, the UI pauses, approves and resumes a recovery, and shows w
   const pause = await copy('pause');
   await send('pause', { actor: 'jo@example.com' }, /paste the JSON that User Metadata shows/);
   await send('resume', pause, /this message is for pause, not for resume/);
-  await send('pause', pause, /Success/);
-  await send('approve', await copy('approve'), /Success/);
+  await send('pause', pause);
+  await send('approve', await copy('approve'));
   await waitUntil('paused');
   await send('pause', pause, /this message was already used/);
-  await send('resume', await copy('resume'), /Success/);
+  await send('resume', await copy('resume'));
 
   expect(await recovery.result()).toMatchObject({ status: 'recovered' });
   await page.close();
