@@ -1,11 +1,10 @@
-import { findImpairedZones } from './assess.ts';
 import { ApplicationFailure, CancellationScope, CancelledFailure, condition, sleep } from '@temporalio/workflow';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
 import { callPlanner } from '../../engine/planner.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { type AssessmentScope, assessLayer } from './assess.ts';
+import { type AssessmentScope, assessLayer, findImpairedZones } from './assess.ts';
 import { type ChildSpec, startOf, subjectOf } from './children.ts';
 import type { Layer } from './contract.ts';
 import { anyChildNeedsApproval, leftParts, plannedParts } from './decide.ts';
@@ -123,7 +122,9 @@ async function evacuateZonesWithoutNodes(run: LayerRun): Promise<void> {
   const { cluster } = work;
   for (let poll = 0; poll < capacityPolls.count; poll += 1) {
     const { zones, atRisk } = await findImpairedZones({ cluster, region: context.settings.region });
-    const ids = zones.map(({ zone }) => startOf({ slug: 'zone-evacuation', rank: 0, input: { cluster, zone } }).workflowId);
+    const ids = zones.map(
+      ({ zone }) => startOf({ slug: 'zone-evacuation', rank: 0, input: { cluster, zone } }).workflowId,
+    );
     if (ids.length > 0) {
       await condition(() => !open.get('data')?.size);
       return planAndRun({ layer: 'nodes', parts: null, left: [] }, run, ids);

@@ -1,5 +1,5 @@
-import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
+import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import type { Check } from '../../engine/scenario.ts';
@@ -44,7 +44,8 @@ function createUnlistedGroupChecks({ cluster, fenced = [] }: ReplacementPlanData
   const { next, nextActions } = adviseRecovery(
     'node-replacement',
     { cluster, autoScalingGroups },
-    (command) => `Auto Scaling ${about.target} is not in the inventory, so its dead nodes were not replaced. Run: ${command}`,
+    (command) =>
+      `Auto Scaling ${about.target} is not in the inventory, so its dead nodes were not replaced. Run: ${command}`,
   );
   return [{ ...about, run: async () => ({ ...about, notes: [next], nextActions }) }];
 }
