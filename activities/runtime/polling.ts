@@ -18,6 +18,11 @@ const defaultIntervals: PollIntervals = { firstMs: 200, longestMs: 1_000, perLoo
 export const eagerIntervals: PollIntervals = { firstMs: 20, longestMs: 1_000, perLook: 0 };
 const maxLoadPauseMs = 5_000;
 
+/** From this many waits in one worker on, all poll on the same ticks, so that they share their reads (`lib/shared-reads.ts`). */
+const crowd = { size: 10, tickMs: 500 } as const;
+
+let sleepingPolls = 0;
+
 /**
  * Polls until done, at least once, and reports what is missing. Throws `code` after `limitSeconds` since `began`, or
  * just before Temporal's timeout. Outages and throttling count as not done.
@@ -40,7 +45,15 @@ export async function poll<T>(
     if (pace.now() >= deadline)
       throw new RekindleError(code, `${seen.missing} (waited ${duration((pace.now() - began) / 1000)})`);
     pace.report(seen.missing);
-    await pace.sleep(Math.min(Math.max(pause, rest), Math.max(0, deadline - pace.now())));
+    const ownMs = Math.max(pause, rest);
+    const isCrowded = perLook > 0 && sleepingPolls >= crowd.size;
+    const toTickMs = isCrowded ? crowd.tickMs - ((pace.now() + ownMs) % crowd.tickMs) : 0;
+    sleepingPolls += 1;
+    try {
+      await pace.sleep(Math.min(ownMs + toTickMs, Math.max(0, deadline - pace.now())));
+    } finally {
+      sleepingPolls -= 1;
+    }
     pause = Math.min(longestMs, pause * 1.4);
   }
 }

@@ -189,18 +189,12 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     },
 
     /**
-     * Safe to retry: reads only. `available` means attachable, not fully initialized; see `initialization` in the
-     * result.
+     * Safe to retry: reads only. `available` means attachable, not fully initialized.
      * @throws RekindleError `not-yet` on timeout
      */
     async waitVolumeAvailable(input) {
-      const region = regions.region(input.region);
-      const vantage = await vantageOf(region);
-      const settlement = await waitForVolumeState(region, input, pace);
-      const volume = await factsOf(region, input.volumeId, vantage);
-      return settlement === 'available'
-        ? { outcome: 'available', volume }
-        : { outcome: 'failed', state: settlement, volume };
+      const state = await waitForVolumeState(regions.region(input.region), input, pace);
+      return state === 'available' ? { outcome: state } : { outcome: 'failed', state };
     },
 
     /** Safe to retry: deletes only volumes with this recovery's tags, and ignores those already deleted. */

@@ -28,6 +28,7 @@ import { roleConnection } from '../core/connection.ts';
 import type { AwsAccess } from '../core/port.ts';
 import { awsErrorName, translateAwsError } from '../core/translate.ts';
 import type { SnapshotFetch, VolumeFacts, VolumeHealth } from './contract.ts';
+import { MergedQueries } from './merged-queries.ts';
 import type {
   Ec2Region,
   Ec2Regions,
@@ -73,6 +74,12 @@ class AwsEc2Region implements Ec2Region {
   readonly #sts: STSClient;
   readonly #shared = new SharedReads();
   readonly #volumes = new BatchedReads<VolumeLookup>((ids) => this.#volumesById(ids));
+  readonly #volumeQueries = new MergedQueries((filters, signal) =>
+    this.#volumesWhere(filters, JSON.stringify(filters), signal),
+  );
+  readonly #snapshotQueries = new MergedQueries((filters, signal) =>
+    this.#listSnapshots({ Filters: filtersOf(filters), ...ownersOf('self') }, signal),
+  );
   readonly #snapshots = new SnapshotLookup({
     getAll: (ids, signal) =>
       this.#listSnapshots({ SnapshotIds: [...ids] }, signal).catch((error: unknown) => {
@@ -141,11 +148,11 @@ class AwsEc2Region implements Ec2Region {
 
   volumesTagged(tags: Readonly<Record<string, string>>, signal?: AbortSignal): Promise<readonly Ec2Volume[]> {
     const wanted = Object.entries(tags).map(([key, value]) => [`tag:${key}`, [value]] as const);
-    return this.#volumesWhere(Object.fromEntries(wanted), describeTags(tags), signal);
+    return this.volumesLike(Object.fromEntries(wanted), signal);
   }
 
   volumesLike(query: VolumeQuery, signal?: AbortSignal): Promise<readonly Ec2Volume[]> {
-    return this.#volumesWhere(query, JSON.stringify(query), signal);
+    return this.#volumeQueries.read(query, signal);
   }
 
   #volumesWhere(
@@ -197,7 +204,9 @@ class AwsEc2Region implements Ec2Region {
     return this.#call('EC2 DescribeSnapshots', JSON.stringify(filters), false, () =>
       owner === 'anyone'
         ? this.#snapshots.find(filters['snapshot-id'] ?? [], signal)
-        : this.#listSnapshots({ Filters: filtersOf(filters), ...ownersOf(owner) }, signal, mostPages),
+        : owner === 'self' && mostPages === undefined
+          ? this.#snapshotQueries.read(filters, signal)
+          : this.#listSnapshots({ Filters: filtersOf(filters), ...ownersOf(owner) }, signal, mostPages),
     );
   }
 
@@ -341,11 +350,6 @@ function filtersOf(filters: Readonly<Record<string, readonly string[]>>): Filter
 
 function ownersOf(owner: 'self' | readonly string[]) {
   return owner === 'self' ? { OwnerIds: ['self'] } : { OwnerIds: [...owner], RestorableByUserIds: ['self'] };
-}
-
-function describeTags(tags: Readonly<Record<string, string>>): string {
-  const words = Object.entries(tags).map(([key, value]) => `${key}=${value}`);
-  return `volumes tagged ${words.join(', ')}`;
 }
 
 function toCreateVolumeCommand(request: VolumeRequest): CreateVolumeCommandInput {

@@ -201,12 +201,8 @@ export interface CreatedVolume {
 
 /** `failed` is a result instead of an error, because the workflow decides whether to try again. */
 export type VolumeWaitResult =
-  | { readonly outcome: 'available'; readonly volume: VolumeFacts }
-  | {
-      readonly outcome: 'failed';
-      readonly state: 'error' | 'missing' | 'deleting' | 'deleted';
-      readonly volume: VolumeFacts;
-    };
+  | { readonly outcome: 'available' }
+  | { readonly outcome: 'failed'; readonly state: 'error' | 'missing' | 'deleting' | 'deleted' };
 
 export interface DeletedVolumes {
   readonly deleted: readonly string[];

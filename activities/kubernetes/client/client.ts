@@ -2,6 +2,7 @@
  * Implements the Kubernetes port over HTTP. This folder handles login (kubeconfig, exec plugins, EKS), connections and
  * error translation.
  */
+
 import { Agent as HttpAgent } from 'node:http';
 import { type AgentOptions, Agent as HttpsAgent } from 'node:https';
 import { Duplex, PassThrough } from 'node:stream';
@@ -43,6 +44,7 @@ import { type EksAddress, eksCredentials, eksEndpoint } from './eks-login.ts';
 import { execCredentials } from './exec-plugin.ts';
 import { OutputBuffer, parseExecStatus } from './exec-stream.ts';
 import { type HttpExchange, type HttpReply, httpExchange, retryAfterOf, traceRequest } from './http-exchange.ts';
+import { MergedGets } from './merged-gets.ts';
 import { retryWhileCacheWarms, ServerStartupGuard } from './server-startup.ts';
 import {
   type KubernetesCall,
@@ -378,13 +380,20 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
     else await call('PATCH', path, target, { body: change.body, contentType: 'application/merge-patch+json' });
   }
 
+  const get = (kind: Kind, ref: ObjectRef, signal?: AbortSignal): Promise<KubernetesObject | null> =>
+    orNull(
+      () =>
+        call('GET', objectPath(kind, ref), describeRef(kind, ref), {
+          ...(signal && { signal }),
+        }) as Promise<KubernetesObject>,
+    );
+  const gets = new MergedGets(get, (kind, selection = {}) => list(kind, selection));
+
   const port: KubernetesPort = {
     cluster,
     getServer: () => api.getServer(),
     async read<T extends KubernetesObject>(kind: Kind, ref: ObjectRef, signal?: AbortSignal) {
-      return orNull(
-        () => call('GET', objectPath(kind, ref), describeRef(kind, ref), { ...(signal && { signal }) }) as Promise<T>,
-      );
+      return gets.read(kind, ref, signal) as Promise<T | null>;
     },
     async list<T extends KubernetesObject>(kind: Kind, selection: ListSelection = {}, signal?: AbortSignal) {
       return (await orNull(() => list<T>(kind, selection, signal))) ?? [];
@@ -395,7 +404,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
     watch: (kind, selection, signal) => watch(kind, selection, signal),
     async serves(kind, signal) {
       const isThere = async (path: string) =>
-        (await orNull(() => call('GET', path, kind.plural, { ...(signal && { signal }) }))) !== null;
+        (await shared.read(path, () => orNull(() => call('GET', path, kind.plural)), signal)) !== null;
       try {
         return await isThere(`${collectionPath(kind)}?limit=1`);
       } catch (error) {

@@ -182,6 +182,7 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
   if (foreign !== undefined) {
     throw new RekindleError('volume-object-guarded', `PV ${name} has the finalizer ${foreign}`);
   }
+  if (seen.metadata.deletionTimestamp === undefined) await port.remove(kinds.volume, { name }, { uid });
   await poll(
     pace,
     limitSeconds,
@@ -189,11 +190,7 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
     async () => {
       const volume = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
       if (volume === null || volume.metadata.uid !== uid) return { done: true };
-      if (volume.metadata.deletionTimestamp === undefined) {
-        await port.remove(kinds.volume, { name }, { uid });
-      } else if ((volume.metadata.finalizers ?? []).length > 0) {
-        await removeFinalizers(port, volume);
-      }
+      if ((volume.metadata.finalizers ?? []).length > 0) await removeFinalizers(port, volume);
       return { missing: `PV ${name} is being deleted` };
     },
     pace.now(),

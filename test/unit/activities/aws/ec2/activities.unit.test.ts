@@ -163,7 +163,7 @@ describe('waiting for a volume', () => {
   it('ends when the volume is available', async () => {
     const { volumeId } = ec2.addVolume({ state: 'creating' });
     becomes(volumeId, 'available', 40_000);
-    expect(await wait(volumeId)).toMatchObject({ outcome: 'available', volume: { volumeId, state: 'available' } });
+    expect(await wait(volumeId)).toEqual({ outcome: 'available' });
     expect(pace.reports.at(-1)).toMatch(/is creating in us-east-1$/);
   });
 
