@@ -33,6 +33,7 @@ import { planObjects } from './plan/plan-objects.ts';
 import { buildExclusionRules, selectObjects } from './plan/select-objects.ts';
 import { findUnreachableWebhooks } from './plan/webhooks.ts';
 import { readModifiers } from './transform/modifiers.ts';
+import { mergeRules, releaseHolds } from './transform/patches.ts';
 import { type PrepareContext, wantsStatus } from './transform/prepare-object.ts';
 import { getVeleroSkipReason, onlyHooks } from './transform/skipped-objects.ts';
 import { classifyVolumes, type RestoredVolumes } from './transform/volumes.ts';
@@ -55,7 +56,15 @@ const maxFindings = 50;
 /** Reads the backup and the cluster, and plans every object. Writes only the stored lists. */
 export async function surveyRestore(deps: RestoreDependencies, input: SurveyInput): Promise<RestoreSurvey> {
   const saved = await openSaved(deps, input);
-  return surveySaved(deps, input, saved, backupSummary(saved.backup).storageLocation);
+  const isSelected = ({ namespace }: SavedObject): boolean => input.namespaces?.includes(namespace ?? '') ?? true;
+  const releaseRules = mergeRules(releaseHolds(saved.objects.filter(isSelected)).patches);
+  const released = { ...input, modifiers: [...releaseRules, ...input.modifiers] };
+  const { storageLocation } = backupSummary(saved.backup);
+  const survey = await surveySaved(deps, released, saved, storageLocation, {
+    modifiers: input.modifiers,
+    storageClasses: {},
+  });
+  return { ...survey, ...(releaseRules.length > 0 && { releaseRules }) };
 }
 
 /** Plans an opened backup against the live cluster. `location` is set for this cluster's own backups. */

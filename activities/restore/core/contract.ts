@@ -390,6 +390,8 @@ export interface RestoreSurvey {
   readonly gitOps?: GitOpsSurvey;
   /** Modifiers that keep single objects out of Velero's Restores; absent if none are needed. */
   readonly veleroExclusions?: readonly ModifierRule[];
+  /** Modifiers that come before the input's. They start the workloads that a recovery had stopped at the time of the backup. */
+  readonly releaseRules?: readonly ModifierRule[];
 }
 
 export interface FoundBackup {

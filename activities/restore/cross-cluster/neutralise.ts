@@ -1,9 +1,8 @@
 import { neutralisedAnnotation, sourceAnnotation } from '../../kubernetes/api/annotations.ts';
-import type { KubernetesObject } from '../../kubernetes/api/objects.ts';
 import { mergePatches } from '../../kubernetes/api/port.ts';
-import { buildReleasePatch } from '../../kubernetes/workloads/hold-object.ts';
 import type { ModifierRule } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
+import { mergeRules, type Patch, type PatchedObject } from '../transform/patches.ts';
 import type { NeutraliseOptions } from './contract.ts';
 
 /** No controller serves this class or uses this name. */
@@ -187,57 +186,6 @@ function classChanges(
 
 function buildAnnotationPatch(name: string, value: string | null): Patch {
   return { metadata: { annotations: { [name]: value } } };
-}
-
-/** A JSON merge patch. */
-export type Patch = Readonly<Record<string, unknown>>;
-
-/** A patch that is applied to an object before it is created. */
-export interface PatchedObject {
-  readonly saved: SavedObject;
-  readonly patch: Patch;
-}
-
-/** Builds one rule for all objects with the same kind, namespace and patch. */
-export function mergeRules(changes: readonly PatchedObject[]): readonly ModifierRule[] {
-  const groups = new Map<string, PatchedObject & { readonly names: string[] }>();
-  for (const { saved, patch } of changes) {
-    const key = JSON.stringify([saved.resource, saved.namespace, patch]);
-    const group = groups.get(key) ?? { saved, patch, names: [] };
-    group.names.push(saved.name);
-    groups.set(key, group);
-  }
-  return [...groups.values()].map(({ saved, patch, names }) => ({
-    conditions: matchObjects(saved, names),
-    mergePatches: [{ patchData: JSON.stringify(patch) }],
-  }));
-}
-
-/** The conditions of a rule for these names, with the kind and namespace of `saved`. */
-export function matchObjects(
-  { resource, namespace }: SavedObject,
-  names: readonly string[],
-): ModifierRule['conditions'] {
-  return {
-    groupResource: resource,
-    ...(namespace === null ? {} : { namespaces: [namespace] }),
-    resourceNameRegex: `^(${names.map((name) => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')).join('|')})$`,
-  };
-}
-
-const heldResources = /^(deployments|statefulsets|cronjobs|horizontalpodautoscalers|scaledobjects)\./;
-
-/** A backup that was taken during a recovery or a move has its workloads stopped. The restore gives them their previous state. */
-export function releaseHolds(saved: readonly SavedObject[]): { objects: SavedObject[]; patches: PatchedObject[] } {
-  const patches: PatchedObject[] = [];
-  const objects = saved.map((one) => {
-    const patch = heldResources.test(one.resource) ? buildReleasePatch(one.object) : null;
-    if (patch === null) return one;
-    patches.push({ saved: one, patch });
-    const { resource, namespace, name, object } = one;
-    return { resource, namespace, name, object: mergePatches(object, patch) as KubernetesObject };
-  });
-  return { objects, patches };
 }
 
 export function specOf({ object }: SavedObject): Patch {

@@ -11,8 +11,8 @@ import type { SavedObject } from '../core/saved-objects.ts';
 import { describeSaved } from '../core/saved-objects.ts';
 import { crdResource } from '../plan/definitions.ts';
 import type { Modifiers, PatchOperation } from '../transform/modifiers.ts';
+import { matchObjects } from '../transform/patches.ts';
 import { withModifiers } from '../transform/prepare-object.ts';
-import { matchObjects } from './neutralise.ts';
 
 /** Where a cluster runs. The account is null if the inventory does not show it. */
 export interface AwsPlace {

@@ -25,12 +25,13 @@ import { findDependents, isHeldBack } from '../plan/held-back.ts';
 import { defaultNamespaceObjects } from '../plan/namespaces.ts';
 import { planSaved, resolveSelection } from '../survey.ts';
 import { readModifiers } from '../transform/modifiers.ts';
+import { mergeRules, releaseHolds } from '../transform/patches.ts';
 import { getSkipReason } from '../transform/skipped-objects.ts';
 import { listStorageClasses } from '../unused-options.ts';
 import { mapVolumeZones, snapshotVolumes } from '../velero/snapshot-volumes.ts';
 import type { Standby } from './check-standby.ts';
 import type { Relocation, StoredSurvey, SurveyStoredInput } from './contract.ts';
-import { mergeRules, namesPlaceholderClass, neutralise, releaseHolds } from './neutralise.ts';
+import { namesPlaceholderClass, neutralise } from './neutralise.ts';
 import { scanReferences } from './references.ts';
 import {
   chooseStorageClasses,

@@ -4,7 +4,7 @@ import { isZoneLabel } from '../../../contracts/ebs-driver.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { findPodSpec, podSpecPaths } from '../core/saved-objects.ts';
-import type { Patch, PatchedObject } from './neutralise.ts';
+import type { Patch, PatchedObject } from '../transform/patches.ts';
 import { isRegionLabel } from './relocate.ts';
 /** Source zone to target zone. */
 export type ZoneMapping = Readonly<Record<string, string>>;

@@ -14,6 +14,7 @@ const [write, move, lose] = [{ kind: 'write' }, { kind: 'move' }, { kind: 'lose-
 const rollback = { kind: 'rollback', by: 'namespace-restore', back: 0 };
 const cases = [
   ['moves over an earlier restore, and back', [{ kind: 'restore-standby' }, write, move], [0, 1, 2]],
+  ['moves, and then loses its namespace', [write, move, { kind: 'lose-namespace' }], [0, 1, 2]],
   ['moves after a rollback, and then loses its volume', [write, rollback, move, lose], [0, 2]],
 ];
 

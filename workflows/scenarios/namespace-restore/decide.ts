@@ -146,7 +146,7 @@ export function decide(
     labelSelector: survey.labelSelector,
     namespaceMapping: input.namespaceMapping ?? {},
     existing,
-    modifiers: (input.modifiers ?? []) as RestorePlanData['modifiers'],
+    modifiers: [...(survey.releaseRules ?? []), ...(input.modifiers ?? [])] as RestorePlanData['modifiers'],
     ...planNodePorts(input, survey),
     ...(survey.restoreStatus !== undefined && { restoreStatus: survey.restoreStatus }),
     list: survey.list,

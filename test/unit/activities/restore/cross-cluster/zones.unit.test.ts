@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { SavedObject } from '../../../../../activities/restore/core/saved-objects.ts';
-import { mergeRules } from '../../../../../activities/restore/cross-cluster/neutralise.ts';
 import { listRequiredZones, zoneChanges } from '../../../../../activities/restore/cross-cluster/zones.ts';
+import { mergeRules } from '../../../../../activities/restore/transform/patches.ts';
 import { mapVolumeZones, snapshotVolumes } from '../../../../../activities/restore/velero/snapshot-volumes.ts';
 import { parseNativeSnapshots } from '../../../../../activities/velero/api/volume-infos.ts';
 
