@@ -70,3 +70,9 @@ export function listOwnNames(
 ): readonly string[] {
   return [...new Set([awsClusterName ?? cluster, cluster])].filter((name) => !otherClusters.includes(name));
 }
+
+/** The provisioner tags volumes and snapshots with their PVC. */
+export const claimTags = {
+  namespace: 'kubernetes.io/created-for/pvc/namespace',
+  name: 'kubernetes.io/created-for/pvc/name',
+} as const;

@@ -1,10 +1,11 @@
+import { claimTags } from '../../contracts/cluster-tags.ts';
 import { drillLabel } from '../../contracts/marks.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../lib/concurrency.ts';
 import { plural } from '../../lib/text.ts';
 import type { AutoScalingRegion } from '../aws/autoscaling/port.ts';
 import type { Ec2Region } from '../aws/ec2/port.ts';
-import { claimTags, recoveryTags } from '../aws/ec2/tags.ts';
+import { recoveryTags } from '../aws/ec2/tags.ts';
 import { getRecoveryId } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';

@@ -1,5 +1,5 @@
 import { backedUpVolume, snapshotMaker, unrelatedVolume } from '../../../contracts/backup-tools.ts';
-import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { newestOfEach } from '../../../lib/newest-of-each.ts';
@@ -18,7 +18,7 @@ import type {
   WaitSnapshotsInput,
 } from './contract.ts';
 import type { Ec2Region, Ec2Snapshot, SnapshotQuery } from './port.ts';
-import { claimTags, copyTags } from './tags.ts';
+import { copyTags } from './tags.ts';
 
 /** EC2 takes at most 200 values in one filter. */
 const valuesPerFilter = 200;

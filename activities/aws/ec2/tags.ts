@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { clustersOf, getRequiredTags } from '../../../contracts/cluster-tags.ts';
+import { claimTags, clustersOf, getRequiredTags } from '../../../contracts/cluster-tags.ts';
 import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 import { marks } from '../../../contracts/marks.ts';
 import type { VolumeMatch, VolumeSearch } from './contract.ts';
@@ -11,12 +11,6 @@ export const recoveryTags = {
   workflowId: marks.workflow,
   attempt: 'rekindle.io/attempt',
   pv: marks.persistentVolume,
-} as const;
-
-/** The provisioner tags volumes and snapshots with their PVC. */
-export const claimTags = {
-  namespace: 'kubernetes.io/created-for/pvc/namespace',
-  name: 'kubernetes.io/created-for/pvc/name',
 } as const;
 
 /** Without it AmazonEBSCSIDriverPolicy does not let the driver manage the volume. */

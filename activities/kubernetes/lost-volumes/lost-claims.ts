@@ -1,9 +1,9 @@
-import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import { marks } from '../../../contracts/marks.ts';
+import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
-import { claimTags } from '../../aws/ec2/tags.ts';
 import type { PersistentVolumeClaim, Pod } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import type { ClaimsAndVolumes } from '../volumes/volume-state.ts';
@@ -144,9 +144,7 @@ export async function findRecreatedClaims(
   return recent.flatMap(({ namespace, name, createdAt, volume }) => {
     const ownClusters = clustersOf(volume.tags);
     const older = byClaim.get(`${namespace}/${name}`)?.find(({ volumeId, at, tags }) => {
-      const clusters = clustersOf(tags);
-      const isForeign =
-        ownClusters.length > 0 && clusters.length > 0 && !clusters.some((one) => ownClusters.includes(one));
+      const isForeign = ownClusters.length > 0 && classifyOwner(clustersOf(tags), ownClusters) === 'foreign';
       return volumeId !== volume.volumeId && Date.parse(at ?? '') < createdAt && !isForeign;
     });
     return older === undefined

@@ -1,5 +1,5 @@
 import { dataTime } from '../../../contracts/backup-tools.ts';
-import { clusterTags } from '../../../contracts/cluster-tags.ts';
+import { claimTags, clusterTags } from '../../../contracts/cluster-tags.ts';
 import { fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
@@ -7,7 +7,7 @@ import { groupBy } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import type { Ec2Region, Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks, newestFirst, queriesById } from '../../aws/ec2/snapshot-search.ts';
-import { claimTags, recoveryResourceTags, recoveryTags } from '../../aws/ec2/tags.ts';
+import { recoveryResourceTags, recoveryTags } from '../../aws/ec2/tags.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import type {
   FreshSnapshots,

@@ -166,7 +166,8 @@ async function judgeBoundVolume(
 ): Promise<'holds' | 'older' | 'other'> {
   const { point = null, abandoned = [] } = history ?? {};
   if (!isInPlace && point !== null && abandoned.length > 0 && !isAbandoned(point, abandoned)) {
-    // The original was rolled back after this copy was restored.
+    // The original was rolled back after this copy was restored, or after a move had brought this volume's writes to it.
+    if (abandoned.some((entry) => entry.volume === getHandle(volume))) return 'other';
     const [source] = await ebs.listSources(volume);
     if (source?.snapshot && isAbandoned(fromEbsSnapshot(source.snapshot), abandoned)) return 'other';
   }

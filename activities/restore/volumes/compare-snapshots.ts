@@ -1,4 +1,4 @@
-import { epoch, recordRestore, withSource } from '../../../contracts/restore-points/lineage.ts';
+import { epoch, listForgotten, recordRestore, withSource } from '../../../contracts/restore-points/lineage.ts';
 import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
@@ -84,11 +84,13 @@ export function withHistory(
   const bound = pvs.get(current?.spec.volumeName ?? '');
   const replaced = bound === undefined ? [] : [getHandle(bound)];
   // A copy or a standby starts a history of its own, and the original keeps its volume.
-  const earlier = isInPlace ? history.abandoned : (readLineage([bound]).lineage?.abandoned ?? []);
+  const { lineage: own } = readLineage([bound]);
+  const earlier = isInPlace ? history.abandoned : (own?.abandoned ?? []);
   const givenUp = isInPlace
     ? withSource([...history.newerVolumes, ...replaced, ...(choice.unusedVolumes ?? [])], point)
     : replaced;
-  const lineage = recordRestore(earlier, point, givenUp, new Date(now).toISOString());
+  const forgotten = listForgotten(own, earlier, point);
+  const lineage = recordRestore(earlier, point, [...forgotten, ...givenUp], new Date(now).toISOString());
   return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && lineage.abandoned.length > 0) };
 }
 

@@ -1,6 +1,7 @@
 /** Whether a live volume holds the data that a backup saved. A PVC's name does not show it: GitOps recreates the name with an empty volume. */
 
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
+import { isGeneratedName } from '../../../contracts/pv-rules.ts';
 import { timeOf } from '../../../contracts/restore-points/lineage.ts';
 import { type RestorePoint, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { toEbsCandidate } from '../../../contracts/restore-points/select.ts';
@@ -186,9 +187,4 @@ export async function isFilledByRestore(
   if (saved.method !== 'native-snapshot') return true;
   // A restore from a backup without data labels its empty PVCs too.
   return volume !== undefined && (await ebs.getSourceSnapshot(volume)) !== null;
-}
-
-/** Provisioners name a PV `pvc-<uid>`, so only a restore of that PV repeats the name. */
-function isGeneratedName(name: string): boolean {
-  return /^pvc-[0-9a-f-]{36}$/.test(name);
 }

@@ -94,17 +94,28 @@ export async function findBinnedVolume(
   const found = isCurrent(volumeId) ? await ebs.getById(volumeId) : 'missing';
   const state = typeof found === 'string' ? found : found.state;
   const isOnNode = ({ instanceId }: { readonly instanceId: string }): boolean => isNodeOf(live, instanceId);
-  if (
-    users.length === 0 &&
-    typeof found === 'object' &&
-    /^(available|in-use)$/.test(state) &&
-    found.attachments.every(isOnNode)
-  )
-    return ask([
-      `its volume ${volumeId} still exists without a PV and may hold newer data; to use it, run volume-rebind with \`volumeId\` and \`force\` afterwards`,
-    ]);
-  if (state === 'available' || state === 'in-use')
-    return isReleased(deleter) && (await bin.retainsVolumes()) ? { isLeaving: true } : {};
+  // A namespace copy creates such volumes too, so only an operator can tell whose data they hold.
+  const describeSuccessors = (all: readonly BinnedVolume[], since = point?.time ?? ''): string[] =>
+    all
+      .filter(({ sourceSnapshotId: id }) => id !== null && (id === saved.snapshotId || snapshotIds.includes(id)))
+      .filter((one) => isCurrent(one.volumeId) && one.deletedAt > since)
+      .sort((one, other) => other.deletedAt.localeCompare(one.deletedAt))
+      .slice(0, 3)
+      .map(
+        (one) =>
+          `${one.volumeId} in the Recycle Bin was restored from ${one.sourceSnapshotId} and deleted at ${formatTime(one.deletedAt)}, so it may hold newer data; it is not used`,
+      );
+  if (typeof found === 'object' && /^(available|in-use)$/.test(state)) {
+    if (isReleased(deleter) && (await bin.retainsVolumes())) return { isLeaving: true };
+    // After a move, the volume that exists is the other cluster's, and the PVC's own may be in the Recycle Bin.
+    const listed = history?.isOther ? await bin.listVolumes() : [];
+    const unbound = `its volume ${volumeId} still exists without a PV and may hold newer data; to use it, run volume-rebind with \`volumeId\` and \`force\` afterwards`;
+    const lines = [
+      ...(listed instanceof RekindleError ? [] : describeSuccessors(listed)),
+      ...(users.length === 0 && found.attachments.every(isOnNode) ? [unbound] : []),
+    ];
+    return lines.length === 0 ? {} : ask(lines);
+  }
   const binned = await bin.listVolumes();
   if (binned instanceof RekindleError) {
     const unread = [describeUnread(binned, volumeId)];
@@ -114,16 +125,7 @@ export async function findBinnedVolume(
       : { warnings: unread };
   }
   const volume = binned.find((one) => one.volumeId === volumeId && isCurrent(volumeId));
-  // A namespace copy creates such volumes too, so only an operator can tell whose data they hold.
-  const successors = binned
-    .filter(({ sourceSnapshotId: id }) => id !== null && (id === saved.snapshotId || snapshotIds.includes(id)))
-    .filter((one) => isCurrent(one.volumeId) && one.deletedAt > (volume?.deletedAt ?? point?.time ?? ''))
-    .sort((one, other) => other.deletedAt.localeCompare(one.deletedAt))
-    .slice(0, 3)
-    .map(
-      (one) =>
-        `${one.volumeId} in the Recycle Bin was restored from ${one.sourceSnapshotId} and deleted at ${formatTime(one.deletedAt)}, so it may hold newer data; it is not used`,
-    );
+  const successors = describeSuccessors(binned, volume?.deletedAt);
   if (volume === undefined)
     return { ...ask(successors), ...(state === 'deleting' && (await bin.retainsVolumes()) && { isLeaving: true }) };
   if (deleter === undefined) return { volume, doubts: successors };

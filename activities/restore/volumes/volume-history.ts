@@ -1,7 +1,7 @@
 /** Reads what EC2 and the cluster know of the saved PVCs since the backup: their lineage, and the snapshots of every tool. */
 
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
-import { clustersOf } from '../../../contracts/cluster-tags.ts';
+import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import { marks } from '../../../contracts/marks.ts';
 import type { CurrentVolume } from '../../../contracts/restore-points/lineage.ts';
 import {
@@ -11,10 +11,10 @@ import {
   listAncestors,
 } from '../../../contracts/restore-points/lineage.ts';
 import { type AbandonedData, parseLineageTags, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
 import { type Candidate, sortNewestFirst, toEbsCandidate } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
-import { claimTags } from '../../aws/ec2/tags.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import { getHandle, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
@@ -109,7 +109,9 @@ async function readBatch(
     if (!onEbs.includes(saved)) return { candidates: [], abandoned: findNewestRecord(records), problem };
     const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
     const ofOwn = own.flatMap((id) => ofVolume.get(id) ?? []);
-    const names = new Set(ofOwn.flatMap(({ tags }) => clustersOf(tags)));
+    // An earlier volume of the PVC may be in another cluster, whose other volumes have a history of their own.
+    const ofSaved = ofVolume.get(saved.volume ? getEbsVolumeId(saved.volume) : null) ?? ofOwn;
+    const names = new Set(ofSaved.flatMap(({ tags }) => clustersOf(tags)));
     const isOurs = ({ tags }: { readonly tags: Tags }) => isOfOrigin(clustersOf(tags), names, origin);
     const others = (taggedVolumes.get(path) ?? []).filter(isOurs);
     const ours = (ofPvc.get(path) ?? []).filter(isOurs);
@@ -123,6 +125,8 @@ async function readBatch(
     ]);
     const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
     const recorded = findNewestRecord([...records, ...tagged]);
+    // After a move, the record names a volume that has another cluster's tags.
+    for (const snapshot of recorded.flatMap(({ volume }) => ofVolume.get(volume) ?? [])) all.add(snapshot);
     // Rekindle tags a volume with the PVC that it created it for. Velero leaves the tags of the original on a copy.
     const restored = [...others, ...all].filter(
       ({ tags }) => tags[marks.recovery] !== undefined && tags['velero.io/pv'] === undefined,
@@ -212,9 +216,8 @@ function isOfOrigin(
   ownNames: ReadonlySet<string>,
   { targetNames, isTarget }: BackupOrigin,
 ): boolean {
-  if (clusters.length === 0) return true;
-  if (clusters.some((name) => targetNames.includes(name))) return isTarget;
-  return clusters.some((name) => ownNames.has(name)) || (!isTarget && ownNames.size === 0);
+  if (classifyOwner(clusters, targetNames) === 'own') return isTarget;
+  return classifyOwner(clusters, ownNames) !== 'foreign' || (!isTarget && ownNames.size === 0);
 }
 
 function toCandidate(snapshot: Ec2Snapshot, isCertain: boolean): Candidate {

@@ -2,7 +2,7 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { createEc2Activities } from '../../../activities/aws/ec2/activities.ts';
 import type { Ec2Snapshot, SnapshotQuery } from '../../../activities/aws/ec2/port.ts';
-import { claimTags } from '../../../activities/aws/ec2/tags.ts';
+import { claimTags } from '../../../contracts/cluster-tags.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { TestPace } from '../../adapters/test-pace.ts';

@@ -73,18 +73,18 @@ export class FakeWorld implements World {
   now = () => Date.now();
   getVolumeId = () => this.#volumeId();
 
-  async write(row: number) {
+  async write(row: number, cluster: 'prod' | 'standby' = 'prod') {
     tick();
-    this.#rows.set(await this.#volumeId(), [...(await this.read()), row]);
+    this.#rows.set(await this.#volumeId(cluster), [...(await this.read(cluster)), row]);
   }
 
   async read(cluster: 'prod' | 'standby' = 'prod') {
     return this.#rows.get(await this.#volumeId(cluster)) ?? [];
   }
 
-  async snapshot(tool: Tool) {
+  async snapshot(tool: Tool, source = 'prod') {
     tick();
-    const { claim, volume } = await this.#bound();
+    const { claim, volume } = await this.#bound(source);
     const live = this.ec2.volumes.get(volume.spec.csi.volumeHandle);
     const backup = `nightly-${this.#backups.size}`;
     const tags = {
@@ -94,7 +94,7 @@ export class FakeWorld implements World {
       velero: { ...live.tags, 'velero.io/backup': backup, 'velero.io/pv': volume.metadata.name },
     }[tool];
     const { snapshotId } = this.#snapshotVolume(live.volumeId, tags);
-    if (tool === 'velero') this.#addBackup(backup, claim, volume, snapshotId);
+    if (tool === 'velero') this.#addBackup(backup, source, claim, volume, snapshotId);
     if (tool === 'dlm') {
       vi.setSystemTime(Date.now() + 2_000);
       for (const other of this.ec2.volumes.values())
@@ -128,6 +128,17 @@ export class FakeWorld implements World {
     await this.#bind();
     if (event === 'reinstall') await this.#install();
     return this.#restore('prod');
+  }
+
+  /** A final backup of the source, restored over the target's data. */
+  async move(to?: 'standby') {
+    const [source, target] = to ? ['prod', 'standby'] : ['standby', 'prod'];
+    const backup = `nightly-${this.#backups.size}`;
+    const snapshotId = await this.snapshot('velero', source);
+    const recovery = await this.#restore(target, { backup, asOf: iso() });
+    if (!to) await this.clusters.prod.remove(veleroKinds.backup, { namespace: 'velero', name: backup });
+    if (!to) await this.clusters.standby.remove(veleroKinds.backup, { namespace: 'velero', name: backup });
+    return { ...recovery, snapshotId };
   }
 
   #provisionerTags(pvName: string) {
@@ -199,7 +210,7 @@ export class FakeWorld implements World {
     return snapshot;
   }
 
-  #addBackup(name: string, claim, volume, snapshotId: string) {
+  #addBackup(name: string, source: string, claim, volume, snapshotId: string) {
     const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: pvc.namespace } };
     const files = Object.entries({
       'resources/namespaces/cluster/shop.json': namespace,
@@ -209,7 +220,8 @@ export class FakeWorld implements World {
     const tarball = tarballOf(files.map(([path, object]) => ({ path, content: JSON.stringify(object) })));
     this.#backups.set(name, { claim, volume, snapshotId, tarball });
     const status = { phase: 'Completed', startTimestamp: kubernetesTime(), completionTimestamp: kubernetesTime() };
-    for (const [cluster, storageLocation] of Object.entries({ prod: 'default', standby: 'rekindle-from-prod' })) {
+    for (const cluster of Object.keys(this.clusters)) {
+      const storageLocation = cluster === source ? 'default' : `rekindle-from-${source}`;
       const spec = { includedNamespaces: [pvc.namespace], storageLocation };
       this.#add(cluster, veleroKinds.backup, { metadata: { namespace: 'velero', name }, spec, status });
     }
@@ -292,7 +304,10 @@ export class FakeWorld implements World {
         awsClusterName: (name) => name,
       }),
       readVeleroSettings: async () => ({ veleroNamespace: 'velero', priorities: [], criticalNamespaces: [] }),
-      readVeleroHealth: async () => ({ ...health, locations: [location, { ...location, name: 'rekindle-from-prod' }] }),
+      readVeleroHealth: async () => ({
+        ...health,
+        locations: ['default', 'rekindle-from-prod', 'rekindle-from-standby'].map((name) => ({ ...location, name })),
+      }),
       listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
       findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
       findFastRestores: async () => [],

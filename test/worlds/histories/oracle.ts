@@ -26,6 +26,8 @@ export interface Recovery {
   readonly approval: string;
   /** The time of the data according to the plan; null if it states none. */
   readonly dataAt: number | null;
+  /** Of a move: its final snapshot. */
+  readonly snapshotId?: string;
 }
 
 export interface World {
@@ -41,8 +43,7 @@ export interface World {
     isBinned?: boolean,
   ): Promise<Recovery>;
   getVolumeId(): Promise<string>;
-  /** Only a world with two real clusters has it. */
-  move?(to?: 'standby'): Promise<Recovery>;
+  move(to?: 'standby'): Promise<Recovery>;
 }
 
 interface Copy {
@@ -54,7 +55,7 @@ interface Copy {
 
 const tools = fc.constantFrom<Tool>('dlm', 'csi', 'untagged', 'velero');
 const scenarios = fc.constantFrom<Scenario>('volume-rebind', 'namespace-restore');
-const losses = fc.constantFrom('lose-volume', 'lose-namespace', 'evacuate', 'restore-standby', 'reinstall');
+const losses = fc.constantFrom('lose-volume', 'lose-namespace', 'evacuate', 'restore-standby', 'reinstall', 'move');
 const event: fc.Arbitrary<Event> = fc.oneof(
   { weight: 4, arbitrary: fc.constant({ kind: 'write' as const }) },
   { weight: 4, arbitrary: tools.map((tool) => ({ kind: 'snapshot' as const, tool })) },
@@ -92,6 +93,12 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     return found;
   }
 
+  async function move(to: 'standby' | undefined, tool: Tool) {
+    const { status, snapshotId: id } = await world.move(to);
+    expect(status).toBe('recovered');
+    if (id !== undefined) copies.push({ id, tool, rows, doneAt: world.now() });
+  }
+
   for (const one of [{ kind: 'write' }, { kind: 'snapshot', tool: 'velero' }, ...events] as const) {
     // Nothing links an untagged snapshot to a PVC once its volume and PV are gone.
     const tagged = copies.filter(({ tool }) => tool !== 'untagged');
@@ -106,12 +113,13 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       const target = known.at(-1 - (one.back % known.length)) as Copy;
       rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
     } else if (one.kind === 'move') {
-      expect((await world.move?.('standby'))?.status).toBe('recovered');
+      await move('standby', 'velero');
       expect(await world.read('standby')).toEqual(rows);
       rows = [...rows, writtenAt.length];
       await world.write(writtenAt.length, 'standby');
       writtenAt.push(world.now());
-      expect((await world.move?.())?.status).toBe('recovered');
+      // Its backup belongs to the standby, so only its snapshot is a restore point here.
+      await move(undefined, 'csi');
       expect(await world.read()).toEqual(rows);
     } else if (one.kind === 'restore-standby') {
       await check(await world.survive(one.kind), rows, tagged, 'standby');
@@ -177,6 +185,19 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
       { kind: 'evacuate' },
       rollback('volume-rebind', 0),
     ],
+    [0, 1],
+  ],
+  ['it moved to the standby and back', [write, { kind: 'move' }], [0, 1, 2]],
+  ['a move was rolled back', [{ kind: 'move' }, rollback('namespace-restore', 0)], [0]],
+  ['a rollback returned to the end of a move', [{ kind: 'move' }, write, rollback('volume-rebind', 0)], [0, 1]],
+  [
+    'the standby was restored after a move',
+    [{ kind: 'move' }, rollback('volume-rebind', 0), { kind: 'restore-standby' }],
+    [0, 1],
+  ],
+  [
+    'a rollback returned to a move after the Recycle Bin',
+    [{ kind: 'move' }, snapshot('dlm'), { kind: 'lose-namespace', isBinned: true }, rollback('volume-rebind', 1)],
     [0, 1],
   ],
   ['an evacuation was rolled back', [write, { kind: 'evacuate' }, rollback('namespace-restore', 0)], [0]],

@@ -1,9 +1,10 @@
 import type { ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { ExposedClaim, FailureDomain } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { type FoundPoint, pathOf } from './found-point.ts';
+import { type FoundPoint, pathOf, toCandidate } from './found-point.ts';
 
 /** From least to most resilient. */
 const domains: readonly FailureDomain[] = ['storage', 'unknown', 'region', 'elsewhere'];
@@ -24,7 +25,8 @@ export function exposedClaims(facts: PointFacts, points: readonly FoundPoint[]):
     const path = pathOf(claim);
     const copies = byClaim.get(path) ?? [];
     // A copy that may belong to another PVC is no protection.
-    const usable = copies.filter(({ usable: can, certain }) => can && certain);
+    const candidates = copies.map((copy) => ({ ...toCandidate(copy), domain: copy.domain }));
+    const usable = rankRestorePoints({ candidates }).filter(({ doubt }) => !doubt);
     if (usable.length === 0) return [{ claim: path, domain: null, because: explainMissingCopy(claim, copies, facts) }];
     const best = domains.findLast((domain) => usable.some((point) => point.domain === domain)) ?? 'unknown';
     return best === 'elsewhere' ? [] : [{ claim: path, domain: best, because: lostWith[best] }];

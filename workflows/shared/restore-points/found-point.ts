@@ -5,7 +5,8 @@ import type { CsiSnapshotSummaries } from '../../../activities/kubernetes/csi-sn
 import type { OffsiteSurvey } from '../../../activities/offsite/contract.ts';
 import type { StorageLocationSummary } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
-import { explainEarlierPvc, isAbandoned, listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import { epoch, explainEarlierPvc, isAbandoned, listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import type { RestorePoint, RestoreProof } from './contract.ts';
@@ -31,15 +32,28 @@ export function pathOf({ namespace, name }: { readonly namespace: string; readon
   return `${namespace}/${name}`;
 }
 
+/** The point as the selector sees it. */
+export function toCandidate({ name, volume = null, takenAt, isCopy, usable, certain, because }: FoundPoint): Candidate {
+  return {
+    id: name,
+    volume,
+    time: takenAt ?? epoch,
+    backup: null,
+    isUndated: isCopy === true || takenAt === null,
+    obstacle: usable ? null : (because ?? 'it is not usable'),
+    doubt: certain ? null : (because ?? 'it may belong to another PVC'),
+  };
+}
+
 /** Applies the rules by which a recovery ignores a copy: a rollback abandoned it, or it is of an earlier PVC of that name. */
 export function flagOtherLineage(claims: readonly ScopeClaim[]): (point: FoundPoint) => FoundPoint {
   const byPath = new Map(claims.map((claim) => [pathOf(claim), claim]));
   return (point) => {
-    const { name: id, claim, takenAt: time, ofVolume = false, volume = null, because } = point;
-    const { createdAt = null, lineage } = byPath.get(claim ?? '') ?? {};
-    if (ofVolume || time === null) return point;
+    const { claim, takenAt: time, ofVolume = false, volume = null, because } = point;
+    if (ofVolume || time === null || claim === null) return point;
+    const { createdAt = null, lineage } = byPath.get(claim) ?? {};
     const identity = { claimCreatedAt: createdAt, pvName: null, volumeId: null, ancestors: listAncestors(lineage) };
-    const why = isAbandoned({ id, volume, time, backup: null }, lineage?.abandoned ?? [])
+    const why = isAbandoned(toCandidate(point), lineage?.abandoned ?? [])
       ? 'an earlier recovery abandoned its data, so it is restored only by name'
       : explainEarlierPvc({ id: 'it', time, volume }, identity);
     return why === null ? point : { ...point, certain: false, because: because === null ? why : `${because}. ${why}` };

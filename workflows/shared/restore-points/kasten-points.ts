@@ -3,18 +3,23 @@ import type { KastenPoint } from '../../../activities/kasten/contract.ts';
 import { kastenKey } from '../../../contracts/restore-point-key.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { PointFacts } from './found-point.ts';
-import { type FoundPoint, flagOtherLineage, noLocation } from './found-point.ts';
+import { type FoundPoint, noLocation } from './found-point.ts';
 
 const mostNamed = 5;
 
 /** Each K10 restore point is listed for its namespace, and again for each PVC that it is known to contain. */
-export function kastenPoints({ kasten, standing }: PointFacts): readonly FoundPoint[] {
-  const inLife = flagOtherLineage(standing.claims);
+export function kastenPoints({ kasten }: PointFacts): readonly FoundPoint[] {
   return (kasten.kind === 'answer' ? kasten.answer.points : []).flatMap((point) => {
     const keysOf = (claim: string | null) => (point.content === null ? [] : [kastenKey(point.content, claim)]);
     const whole = { ...pointOf(point), keys: keysOf(null) };
-    const ofClaim = (claim: string) =>
-      inLife({ ...whole, claim, namespaces: [], sizeBytes: null, because: null, keys: keysOf(claim) });
+    const ofClaim = (claim: string) => ({
+      ...whole,
+      claim,
+      namespaces: [],
+      sizeBytes: null,
+      because: null,
+      keys: keysOf(claim),
+    });
     return [whole, ...(point.claims ?? []).map((name) => ofClaim(`${point.namespace}/${name}`))];
   });
 }

@@ -14,19 +14,21 @@ import { snapshotPoints } from './snapshot-points.ts';
 export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
   const { standing, files, saved } = facts;
   const copies = files.kind === 'answer' ? files.answer.copies : [];
-  const inLife = flagOtherLineage(standing.claims);
   const points = [
     ...standing.backups.map((backup) => backupPoint(backup, facts, proofs)),
-    ...copies.map((copy) => inLife(fileCopyPoint(copy, facts))),
+    ...copies.map((copy) => fileCopyPoint(copy, facts)),
     ...snapshotPoints(facts, proofs),
     ...kastenPoints(facts),
-    ...offsitePoints(facts).map(inLife),
+    ...offsitePoints(facts),
   ];
   const known = new Set([...points.map(({ name }) => name), ...copies.flatMap(({ handle }) => handle ?? [])]);
   const byVelero = Object.entries(saved).flatMap(([backup, volumes]) =>
-    (volumes ?? []).flatMap((volume) => savedPoint(volume, backup, known, facts)).map(inLife),
+    (volumes ?? []).flatMap((volume) => savedPoint(volume, backup, known, facts)),
   );
-  return [...points, ...byVelero].map(provedBy(proofs, facts)).toSorted(newestFirst);
+  return [...points, ...byVelero]
+    .map(flagOtherLineage(standing.claims))
+    .map(provedBy(proofs, facts))
+    .toSorted(newestFirst);
 }
 
 function backupPoint(backup: ListedBackup, facts: PointFacts, proofs: readonly RestoreProof[]): FoundPoint {

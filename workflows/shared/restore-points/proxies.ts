@@ -6,7 +6,7 @@ import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snap
 import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
-import { proxyReads } from '../../engine/reads.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { shortReadOptions } from '../../engine/retries.ts';
 
 /** A running Velero server responds within 2 s, unless it is busy with a large backup. */

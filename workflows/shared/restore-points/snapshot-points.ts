@@ -5,10 +5,11 @@ import { inferClusterName } from '../../../contracts/cluster-tags.ts';
 import { isEbsSnapshot } from '../../../contracts/ebs-driver.ts';
 import { snapshotKey } from '../../../contracts/restore-point-key.ts';
 import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
 import { copyAdvice, snapshotObstacle } from '../volumes/snapshot-volume.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { driverOf, type FoundPoint, flagOtherLineage, lastOf, noLocation, pathOf } from './found-point.ts';
+import { driverOf, type FoundPoint, lastOf, noLocation, pathOf } from './found-point.ts';
 import { volumeIdOf } from './list-volume-copies.ts';
 
 /** Lists each volume snapshot once. For a VolumeSnapshot backed by EBS, EC2's state is used. */
@@ -19,8 +20,7 @@ export function snapshotPoints(facts: PointFacts, proofs: readonly RestoreProof[
   const missing = new Set(survey?.missing);
   // A snapshot that EC2 has is either in its listing or older than the listed ones of its volume.
   const isLeft = ({ handle }: CsiSnapshotSummary) => !isEbsSnapshot(handle) || survey === null || missing.has(handle);
-  const points = [...ebsPoints(facts, objects, proofs), ...objects.filter(isLeft).map((one) => heldPoint(one, facts))];
-  return points.map(flagOtherLineage(facts.standing.claims));
+  return [...ebsPoints(facts, objects, proofs), ...objects.filter(isLeft).map((one) => heldPoint(one, facts))];
 }
 
 function heldPoint(held: CsiSnapshotSummary, { standing, region, ebs }: PointFacts): FoundPoint {
@@ -74,6 +74,8 @@ interface Owners {
   readonly backedUp: ReadonlyMap<string, string>;
   /** The PVC of each volume that a recovery has replaced. */
   readonly ancestors: ReadonlyMap<string, string>;
+  /** The PVC of each snapshot that its volume was created from. */
+  readonly sources: ReadonlyMap<string | undefined, string>;
   /** This cluster's names in tags. */
   readonly names: ReadonlySet<string>;
 }
@@ -111,7 +113,14 @@ function ownersOf(
   const ancestors = new Map(
     standing.claims.flatMap((claim) => listAncestors(claim.lineage).map((id) => [id, pathOf(claim)] as const)),
   );
-  return { claims, backedUp, ancestors, names: new Set([...ownNames, ...inferClusterName(ofVolumes, otherClusters)]) };
+  const sources = new Map(standing.claims.map((claim) => [claim.lineage?.restoredFrom?.id, pathOf(claim)]));
+  return {
+    claims,
+    backedUp,
+    ancestors,
+    sources,
+    names: new Set([...ownNames, ...inferClusterName(ofVolumes, otherClusters)]),
+  };
 }
 
 interface SnapshotContext {
@@ -130,9 +139,11 @@ function pointOf(
 ): FoundPoint[] {
   const { snapshotId, volumeId, claim: tagged, clusters, startedAt, sizeGiB, maker, ownerAccountId, isCopy } = snapshot;
   const byRecord = owners.claims.get(volumeId ?? '') ?? owners.claims.get(snapshotId) ?? null;
-  if (byRecord === null && clusters.length > 0 && !clusters.some((name) => owners.names.has(name))) return [];
-  const known = byRecord ?? owners.ancestors.get(volumeId ?? '') ?? owners.backedUp.get(snapshotId) ?? null;
-  const certain = known !== null || clusters.length > 0;
+  const linked = byRecord ?? owners.sources.get(snapshotId) ?? null;
+  const owner = classifyOwner(clusters, owners.names, linked !== null);
+  if (owner === 'foreign') return [];
+  const known = linked ?? owners.ancestors.get(volumeId ?? '') ?? owners.backedUp.get(snapshotId) ?? null;
+  const certain = known !== null || owner === 'own';
   const obstacle = snapshotObstacle(snapshot, survey.vantage);
   const notes = [
     ...(obstacle === null ? [] : [`${obstacle.message}. ${obstacle.next}`]),

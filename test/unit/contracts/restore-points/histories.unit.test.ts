@@ -62,6 +62,16 @@ it('names a newer snapshot of doubtful origin if the standby already has the dat
   expect(await world.survive('restore-standby')).toMatchObject({ approval: expect.stringContaining(id) });
 });
 
+it('names the deleted volume that came back from the standby', async () => {
+  const events = [{ kind: 'move' }, { kind: 'write' }, { kind: 'lose-namespace', isBinned: true }];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
+it('names the snapshot of the first of two moves in a rollback to its time', async () => {
+  const events = [{ kind: 'move' }, { kind: 'move' }, { kind: 'rollback', by: 'volume-rebind', back: 2 }];
+  await expect(runHistory(await FakeWorld.create(), events)).resolves.toContain(0);
+});
+
 it('remembers a volume through two losses, so that a rollback abandons its untagged snapshot', async () => {
   const [rollback, loss] = [{ kind: 'rollback', by: 'volume-rebind', back: 0 }, { kind: 'lose-volume' }];
   const events = [

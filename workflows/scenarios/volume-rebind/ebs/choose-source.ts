@@ -4,6 +4,7 @@ import type { Consumer } from '../../../../activities/kubernetes/workloads/contr
 import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import { marks } from '../../../../contracts/marks.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { getClaimLifecycle } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
@@ -12,7 +13,7 @@ import { type BinnedChoice, chooseBinnedVolume, createdMs } from '../recycle-bin
 import { chooseVolume } from './choose-volume.ts';
 import { describeHealth, refuseImpaired } from './impaired.ts';
 import { chooseFreshSnapshot } from './move-zone.ts';
-import { explainIfRecreatedEmpty, listClusterTagNames } from './other-volumes.ts';
+import { explainIfRecreatedEmpty, isLinkedToPvc, listClusterTagNames } from './other-volumes.ts';
 import { classifyLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
 
 /**
@@ -86,6 +87,7 @@ function undeleteVolume(
   const basis = `${volumeId} was deleted at ${formatTime(deletedAt)}, and is in the Recycle Bin`;
   const warnings = [
     `AWS deletes ${volumeId} permanently at ${formatTime(expiresAt)} unless it is restored before then; a rollback does not delete it again`,
+    ...(isLinkedToPvc(binned, facts) ? [] : [`no tag or record confirms that ${volumeId} belongs to this PVC`]),
   ];
   return { ...choice, binned, loss: { kind: 'lost', basis }, reason: basis, warnings };
 }
@@ -106,7 +108,7 @@ function rebindVolume(
   if (use.kind === 'taken')
     return stopWithRefusal('volume-shared', `${volumeId} has the PVC's data, but is used by ${use.by}`);
   const { clusters = [] } = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId) ?? {};
-  const foreign = clusters.length > 0 && !listOwnNames(cluster, settings).some((name) => clusters.includes(name));
+  const foreign = classifyOwner(clusters, listOwnNames(cluster, settings)) === 'foreign';
   const loss = classifyLoss(own, null);
   return {
     kind: 'volume',

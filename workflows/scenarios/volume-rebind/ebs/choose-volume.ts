@@ -1,9 +1,9 @@
 import type { VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import { marks } from '../../../../contracts/marks.ts';
+import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { RebindFacts } from '../model.ts';
-import { isGeneratedName } from '../model.ts';
 import { knownVolumeId } from '../storage.ts';
 
 export type VolumeChoice =

@@ -2,6 +2,7 @@ import type { SnapshotCandidate, SnapshotMatch, VolumeCandidate } from '../../..
 import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
 import { clustersOf, inferClusterName, listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
@@ -16,6 +17,20 @@ export function listOtherVolumes(facts: RebindFacts, ownId: string | null): read
 
 export function describeBinnedVolume({ volumeId, expiresAt }: BinnedVolume): string {
   return `${volumeId} (in the Recycle Bin until ${formatTime(expiresAt)})`;
+}
+
+const maxGuesses = 10;
+
+/** The Recycle Bin lists no tags, so only a snapshot can show whose volume it was. */
+export function isLinkedToPvc(
+  { volumeId }: BinnedVolume,
+  { ec2Volume, ec2Snapshots, clusterSnapshots }: RebindFacts,
+): boolean {
+  return (
+    ec2Volume?.volumeId === volumeId ||
+    clusterSnapshots.snapshots.some(({ content }) => content.volumeHandle === volumeId) ||
+    (ec2Snapshots?.candidates ?? []).some((one) => one.volumeId === volumeId && one.matches.join() !== 'named')
+  );
 }
 
 /** A suffix for a refusal that names volumes which may hold the data. Empty if there are none. */
@@ -46,17 +61,23 @@ export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly strin
   }
   const binned = (facts.recycleBin?.volumes ?? [])
     .filter(({ createdAt, deletedAt }) => before(createdAt ?? deletedAt))
-    .toSorted((one, other) => other.deletedAt.localeCompare(one.deletedAt))[0];
-  if (binned !== undefined) {
-    return `. The PVC (created ${formatTime(created)}) is newer than ${describeBinnedVolume(binned)}, which may have been its volume before: ${again} volumeId ${binned.volumeId}`;
-  }
+    .toSorted((one, other) => other.deletedAt.localeCompare(one.deletedAt));
+  const linked = binned.find((one) => isLinkedToPvc(one, facts));
+  if (linked !== undefined)
+    return `. The PVC (created ${formatTime(created)}) is newer than ${describeBinnedVolume(linked)}, whose snapshots link it to a PVC of this name: ${again} volumeId ${linked.volumeId}`;
   const older = ec2Snapshots?.candidates.find(
     (one) => before(one.startedAt) && one.volumeId !== ec2Volume?.volumeId && !isForeign(one, ours),
   );
-  if (older === undefined) return '';
+  const guesses = binned.map((one) => `${describeBinnedVolume(one)}, deleted at ${formatTime(one.deletedAt)}`);
+  const guess =
+    guesses.length === 0
+      ? ''
+      : `. The PVC (created ${formatTime(created)}) may have had a deleted volume before, but only size and time suggest which: ${guesses.slice(0, maxGuesses).join('; ')}${guesses.length > maxGuesses ? `; ${guesses.length - maxGuesses} more` : ''}. ` +
+        `Such a volume may belong to another application, so check its CreateVolume event in CloudTrail. Then, ${again} ${binned.length === 1 ? `volumeId ${binned[0]?.volumeId}` : 'its volumeId'}`;
+  if (older === undefined) return guess;
   return (
     `. The PVC (created ${formatTime(created)}) is newer than snapshot ${older.snapshotId} of another volume (${formatTime(older.startedAt ?? 'age unknown')}): ` +
-    `${again} snapshotId ${older.snapshotId}`
+    `${again} snapshotId ${older.snapshotId}${guess}`
   );
 }
 
@@ -88,6 +109,5 @@ export function isOfVolume({ matches }: SnapshotCandidate): boolean {
 
 /** Whether its tags name only other clusters. `ours`: this cluster's names in tags. */
 export function isForeign(snapshot: SnapshotCandidate, ours: readonly string[]): boolean {
-  const { clusters } = snapshot;
-  return clusters.length > 0 && !clusters.some((name) => ours.includes(name)) && !isOfVolume(snapshot);
+  return classifyOwner(snapshot.clusters, ours, isOfVolume(snapshot)) === 'foreign';
 }

@@ -1,6 +1,7 @@
 import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import { dataTime, quiesceFailed, unarchivedDays, unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { PointOf, RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
 import { describeOwnership } from '../restore-points/ebs-snapshots.ts';
@@ -27,7 +28,7 @@ export function toSnapshotSource(
   const { reason, doubt, warning } = describeOwnership(chosen, eligible);
   // With no PV or PVC reference and no matching cluster tag, a volume that seems foreign may be this cluster's under
   // another name.
-  const isTagged = listOwnNames(input.cluster, settings).some((name) => snapshot.clusters.includes(name));
+  const isTagged = classifyOwner(snapshot.clusters, listOwnNames(input.cluster, settings)) === 'own';
   const unsure = volume === null && !facts.cluster.claim?.volumeName && !isTagged;
   // A volume that another recovery created from the same snapshot has no newer data.
   const newer = others.filter(

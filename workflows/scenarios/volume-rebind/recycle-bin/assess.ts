@@ -1,8 +1,15 @@
 import type { Unread } from '../../../../activities/aws/recycle-bin/contract.ts';
+import type { VolumeUsers } from '../../../../activities/kubernetes/volumes/contract.ts';
 import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
+import { claimTags } from '../../../../contracts/cluster-tags.ts';
 import { volumeId as volumeIdRule } from '../../../../contracts/names.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { listBinnedSnapshots, listBinnedVolumes, readVolumeUsers } from '../../../shared/volumes/proxies.ts';
+import {
+  findMoreSnapshots,
+  listBinnedSnapshots,
+  listBinnedVolumes,
+  readVolumeUsers,
+} from '../../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
@@ -58,7 +65,36 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
   // Another PV may still refer to a deleted volume.
   const users = await readVolumeUsers({ cluster, volumeIds: volumes.map((one) => one.volumeId), instanceIds: [] });
   const objects = [...(volumeUsers?.objects ?? []), ...users.objects];
-  return { ...found, volumeUsers: { ...(volumeUsers ?? users), objects } };
+  const guessed = volumes.map((one) => one.volumeId).filter((id) => !deletedIds.includes(id));
+  const others = await listVolumesOfOthers(admitted, guessed, users, unread);
+  return {
+    ...found,
+    recycleBin: { volumes: volumes.filter((one) => !others.includes(one.volumeId)), snapshots },
+    volumeUsers: { ...(volumeUsers ?? users), objects },
+  };
+}
+
+/** Each costs a snapshot search. */
+const maxGuesses = 50;
+
+/** Of the volumes that only their size and time link to the PVC: those that a PV or a snapshot links to another PVC. */
+async function listVolumesOfOthers(
+  { input: { namespace, pvc }, settings: { region } }: Admitted<VolumeRebindInput>,
+  volumeIds: readonly string[],
+  users: VolumeUsers,
+  unread: string[],
+): Promise<readonly string[]> {
+  const isOther = (
+    claim: { readonly namespace?: string | undefined; readonly name?: string | undefined } | null,
+  ): boolean => claim?.name !== undefined && (claim.name !== pvc || claim.namespace !== namespace);
+  const isOfOther = async (volumeId: string): Promise<boolean> => {
+    if (users.objects.some((user) => user.volumeId === volumeId && isOther(user.claim))) return true;
+    const find = async () => (await findMoreSnapshots({ region, volumeId })).candidates;
+    const snapshots = await readOptional(`snapshots of ${volumeId}`, find, [], unread);
+    return snapshots.some(({ tags }) => isOther({ namespace: tags[claimTags.namespace], name: tags[claimTags.name] }));
+  };
+  const verdicts = await Promise.all(volumeIds.slice(0, maxGuesses).map(isOfOther));
+  return volumeIds.filter((_id, index) => verdicts[index]);
 }
 
 /** A bound PVC whose volume was created empty, as after a reinstall. Reads of earlier releases lack the time of its PV. */

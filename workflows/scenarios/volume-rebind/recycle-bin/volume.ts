@@ -4,6 +4,7 @@ import type { VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
 import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { Amendment } from '../draft.ts';
@@ -75,7 +76,11 @@ function listOwnershipDoubts(
   if (claimCreatedAt !== null && Date.parse(deletedAt) < Date.parse(claimCreatedAt))
     return [`${volumeId} was deleted before the PVC was created, so it belongs to an earlier PVC of this name`];
   const own = snapshots.filter((one) => one.volumeId === volumeId);
-  if (own.some(({ clusters, matches }) => matches.includes('csi-snapshot-handle') || isTagged(clusters, names)))
+  if (
+    own.some(
+      ({ clusters, matches }) => classifyOwner(clusters, names, matches.includes('csi-snapshot-handle')) === 'own',
+    )
+  )
     return [];
   if (facts.clusterSnapshots.snapshots.some(({ content }) => content.volumeHandle === volumeId)) return [];
   return [
@@ -83,10 +88,6 @@ function listOwnershipDoubts(
       ? `only a saved definition links ${volumeId} to the PVC, which may have had another volume since`
       : `the snapshots of ${volumeId} have no tag of this cluster, and another cluster may have a PVC of this name`,
   ];
-}
-
-function isTagged(clusters: readonly string[], names: readonly string[]): boolean {
-  return clusters.some((name) => names.includes(name));
 }
 
 /** Names deleted volumes that have newer data than the plan restores. Approval is required unless that data was given up. */

@@ -2,15 +2,16 @@
 
 import type { SnapshotCandidate, SnapshotMatch } from '../../../../activities/aws/ec2/contract.ts';
 import { snapshotMaker, snapshotMakers } from '../../../../contracts/backup-tools.ts';
+import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
 import type { PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
 import { explainEarlierPvc } from '../../../../contracts/restore-points/lineage.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { fromEbsSnapshot, toEbsCandidate } from '../../../../contracts/restore-points/select.ts';
 import { plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import { copySeconds, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
 import { isForeign, isOfVolume, listClusterTagNames } from '../ebs/other-volumes.ts';
 import type { PointOf, RebindFacts, RebindPoint, RebindRequest, Refusal } from '../model.ts';
-import { isGeneratedName } from '../model.ts';
 import { getPvcIdentity, readLiveLineage } from '../storage.ts';
 
 /** A restored volume is usable before its blocks are fetched. */
@@ -36,7 +37,9 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
     .flatMap(({ candidates }) => candidates)
     .filter((one) => one.snapshotId === request.input.snapshotId || !isForeign(one, names) || rankMatch(one) >= 2);
   const isLocal = new Set(local);
-  const sourceId = readLiveLineage(facts).lineage?.restoredFrom?.id;
+  // A PV that was recreated for a volume from the Recycle Bin has no record, but EC2 knows the source.
+  const sourceId =
+    readLiveLineage(facts).lineage?.restoredFrom?.id ?? (identity.volumeId && facts.ec2Volume?.sourceSnapshotId);
   return [...local, ...elsewhere].map((snapshot) => {
     const { snapshotId, ownerAccountId, storageTier, state, sizeGiB } = snapshot;
     const isDistant = ownerAccountId !== vantage.accountId || !isLocal.has(snapshot);
@@ -45,17 +48,16 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
       ...vantage,
       accountId: trusted.includes(ownerAccountId) ? ownerAccountId : vantage.accountId,
     });
-    // After a failover or a move, the snapshot that the volume was created from has another cluster's tags.
-    const isSource = snapshotId === sourceId;
+    const owner = classifyOwner(snapshot.clusters, names, snapshotId === sourceId);
+    const isCertain = owner === 'own' || (owner === 'untagged' && rankMatch(snapshot) >= 2);
     const doubt = explainEarlierClaim(snapshot, identity);
     return {
       ...{ ...toEbsCandidate(snapshot), kind: 'ebs-snapshot', snapshot, fetch, doubt },
       ...{ obstacle: obstacle?.message, code: obstacle?.code, isFailed: state === 'error' },
-      grade:
-        isSource || isCertain(snapshot, names) ? Number(doubt !== null) : unconfirmedGrade + 3 - rankMatch(snapshot),
+      grade: isCertain ? Number(doubt !== null) : unconfirmedGrade + 3 - rankMatch(snapshot),
       delaySeconds: volumeSeconds + fetchSeconds(fetch, sizeGiB),
       isNamed: snapshotId === request.input.snapshotId,
-      isForeign: !isSource && isForeign(snapshot, names),
+      isForeign: owner === 'foreign' && !isOfVolume(snapshot),
     };
   });
 }
@@ -120,12 +122,6 @@ function rankMatch(candidate: SnapshotCandidate): number {
   if (isOfVolume(candidate)) return 3;
   if ((has('created-for-pv') || has('velero-pv')) && Object.values(tags).some(isGeneratedName)) return 2;
   return 1;
-}
-
-function isCertain(candidate: SnapshotCandidate, ours: readonly string[]): boolean {
-  const { clusters } = candidate;
-  if (clusters.length > 0) return clusters.some((name) => ours.includes(name));
-  return rankMatch(candidate) >= 2;
 }
 
 const matchLabels: Readonly<Record<SnapshotMatch, string>> = {

@@ -4,6 +4,7 @@ import type { CurrentVolume } from '../../../../contracts/restore-points/lineage
 import { findNewestRecord, inferLineage, isAbandoned } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { parseLineageTags, readSavedLineage } from '../../../../contracts/restore-points/lineage-record.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { fromEbsSnapshot } from '../../../../contracts/restore-points/select.ts';
 import { formatList } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
@@ -46,7 +47,7 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
   const [live, saved] = [readLiveLineage(facts), readSavedLineage(facts.saved as readonly never[])];
   const names = listClusterTagNames(request, facts);
   const volumes = (facts.volumes?.candidates ?? []).filter(
-    ({ clusters }) => clusters.length === 0 || clusters.some((name) => names.includes(name)),
+    ({ clusters }) => classifyOwner(clusters, names) !== 'foreign',
   );
   const snapshots = points.flatMap((one) => (one.kind === 'ebs-snapshot' ? one.snapshot : []));
   const tagged = [facts.ec2Volume ?? [], volumes, snapshots].flat();

@@ -86,6 +86,42 @@ describe('a volume in the Recycle Bin', () => {
     expect(proceeding(facts, { force: true, volumeId: 'vol-01' }).work.source).toEqual(undeleted);
   });
 
+  describe('that only its size and time link to a recreated PVC', () => {
+    const guesses = ['vol-0a', 'vol-0b', 'vol-0c'].map((volumeId) => ({ ...binnedVolume, volumeId }));
+    const recreated = {
+      ...{ ...searched(), ec2Volume: { ...alive, volumeId: 'vol-02', sourceSnapshotId: null }, ec2Snapshots: none },
+      seen: { claim: { ...claim, createdAt: at(51) } },
+    };
+
+    it('is one of several that the refusal lists, without a recommendation', () => {
+      const facts = { ...recreated, recycleBin: { volumes: guesses, snapshots: [] } };
+      const { message } = verdict(facts);
+      expect(message).toMatch(/vol-0a.*vol-0b.*vol-0c.*may belong to another application.*its volumeId$/);
+      expect(proceeding(facts, { force: true, volumeId: 'vol-0b' }).draft.warnings).toContain(
+        'no tag or record confirms that vol-0b belongs to this PVC',
+      );
+    });
+
+    it('is left out if a PV or a snapshot links it to another PVC', async () => {
+      const tags = {
+        'kubernetes.io/created-for/pvc/namespace': 'other',
+        'kubernetes.io/created-for/pvc/name': 'data-db-0',
+      };
+      const activities = {
+        listBinnedVolumes: () => ({ volumes: guesses }),
+        readVolumeUsers: () => ({ objects: [{ volumeId: 'vol-0a', claim: { namespace: 'production', name: 'wal' } }] }),
+        findSnapshots: ({ volumeId }) => ({ candidates: volumeId === 'vol-0b' ? [{ tags }] : [] }),
+      };
+      const { seen, ...rest } = recreated;
+      const volume = { ...usual.cluster.volume, createdAt: at(51), claimUid: claim.uid };
+      const facts = { ...usual, ...rest, cluster: { ...usual.cluster, ...seen, volume } };
+      const admitted = { input: { cluster: 'prod', namespace: 'production', pvc: 'data-db-0' }, settings: {} };
+      const answer = async (name, [input]) => activities[name](input);
+      const { recycleBin } = await withActivities({ answer }, () => withRecycleBin(admitted, facts));
+      expect(recycleBin.volumes.map(({ volumeId }) => volumeId)).toEqual(['vol-0c']);
+    });
+  });
+
   it('makes the snapshot of another PVC of the pod need approval', () => {
     const siblings = [{ claim: 'wal', facts: { ...usual, ...volumeInBin } }];
     expect(proceeding({ seen: { siblings: ['wal'] }, siblings }).draft.approvalBecause).toContain(

@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { KubernetesDefinition } from '../../../../../activities/kubernetes/api/objects.ts';
 import { autoModeDriver, ebsDriver } from '../../../../../contracts/ebs-driver.ts';
-import { isGeneratedName } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
+import { isGeneratedName } from '../../../../../contracts/pv-rules.ts';
 import {
   dropStaleVolume,
   knownVolumeId,
