@@ -14,13 +14,13 @@ import type { TemporalClient } from '../temporal/client.ts';
 import { createDataConverter } from '../temporal/data-converter.ts';
 import { ensureSearchAttributes } from '../temporal/ensure-search-attributes.ts';
 import { connect } from './connect.ts';
+import { withDirectActivities } from './direct/activities.ts';
 import { attemptFenceInterceptor, followsTimeoutInterceptor } from './interceptors/attempt-fence.ts';
 import { authenticityInterceptor } from './interceptors/authenticity.ts';
 import { failureInterceptor } from './interceptors/failure.ts';
 import { heartbeatInterceptor, heartbeatTimeoutInterceptor } from './interceptors/heartbeat.ts';
 import type { Logger } from './logger.ts';
 import { createEventLister, defineMigratingWorker, migrateWaitingRuns } from './migration/migrating-worker.ts';
-import { withPlanners } from './planning/activities.ts';
 import { openTraces } from './traces/open.ts';
 import { builtWorkflows } from './workflow-bundle.ts';
 
@@ -76,7 +76,7 @@ export async function createOrchestrator(options: OrchestratorOptions): Promise<
     dataConverter,
     ...(deployment !== null && { workerDeploymentOptions: toDeploymentOptions(deployment) }),
     workflowBundle: options.workflowBundle ?? { codePath: builtWorkflows },
-    activities: withPlanners(options.activities(settings, temporal), innermost),
+    activities: withDirectActivities(options.activities(settings, temporal), innermost),
     interceptors: {
       activity: [
         heartbeatInterceptor(heartbeat),

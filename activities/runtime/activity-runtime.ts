@@ -2,12 +2,14 @@
  * Infrastructure that every activity uses. This folder provides heartbeats, time, polling, input validation and the
  * fence against stale attempts.
  */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { Context } from '@temporalio/activity';
+import type { HeartbeatDetail } from '../../contracts/recovery/progress.ts';
 import { throwIfAttemptRefused } from './attempt-fence.ts';
 
-const latest = new WeakMap<Context, string>();
+const latest = new WeakMap<Context, HeartbeatDetail>();
 /** Activities for which a timer sends the heartbeats. */
 const timed = new WeakSet<Context>();
 
@@ -15,7 +17,7 @@ const timed = new WeakSet<Context>();
  * Reports one line of progress to operators; never include a secret. The first line is sent at once, later ones with
  * the next heartbeat. Use this instead of `Context.heartbeat`, whose details the next heartbeat overwrites.
  */
-export function reportDetail(detail: string): void {
+export function reportDetail(detail: HeartbeatDetail): void {
   const context = Context.current();
   const canWait = timed.has(context) && latest.has(context);
   latest.set(context, detail);
@@ -23,7 +25,7 @@ export function reportDetail(detail: string): void {
 }
 
 /** What the activity reported last; undefined before its first report. */
-export function latestDetail(context: Context): string | undefined {
+export function latestDetail(context: Context): HeartbeatDetail | undefined {
   return latest.get(context);
 }
 

@@ -1,4 +1,5 @@
 /** Adds to a recovery's progress what only Temporal knows: pending activities, child recoveries and the current time. */
+
 import { type Client, defaultPayloadConverter, type WorkflowHandle } from '@temporalio/client';
 import {
   decode,
@@ -10,6 +11,7 @@ import { notificationsWorkflowType } from '../../contracts/notifications/contrac
 import { progressQuery } from '../../contracts/recovery/messages.ts';
 import { describeWait, type Progress, type StepProgress, type Wait } from '../../contracts/recovery/progress.ts';
 import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
+import { fieldsOf } from '../../lib/objects.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { addChildren, advanceClock, noAnswer } from './progress-times.ts';
 
@@ -109,15 +111,18 @@ async function readActivity(
   pending: PendingActivity,
   now: number,
 ): Promise<Omit<Wait, 'workflowId' | 'step'> | null> {
-  const activity = pending.activityType?.name ?? 'an activity';
-  const attempt = pending.attempt ?? 1;
   const isQueued = pending.state === PENDING_ACTIVITY_STATE_SCHEDULED;
   const since = optionalTsToMs(isQueued ? pending.scheduledTime : pending.lastStartedTime) ?? now;
   const isLong = now - since > silentMs;
-  const [reported, failure] = await Promise.all([
-    readHeartbeat(client, pending).catch(() => null),
+  const [heartbeat, failure] = await Promise.all([
+    readHeartbeat(client, pending).catch((): Heartbeat => ({})),
     decodeOptionalFailureToOptionalError(client.options.loadedDataConverter, pending.lastFailure).catch(() => null),
   ]);
+  // While the activity itself is queued or repeated, that matters more than the state of its last direct call.
+  const call = isQueued || ((pending.attempt ?? 1) > 1 && (heartbeat.attempt ?? 1) === 1) ? {} : heartbeat;
+  const activity = call.activity ?? pending.activityType?.name ?? 'an activity';
+  const attempt = call.attempt ?? pending.attempt ?? 1;
+  const reported = heartbeat.detail ?? null;
   if (reported === null && attempt === 1 && !isLong) return null;
   const state = isQueued && isLong ? 'no-worker' : attempt > 1 ? 'retrying' : 'running';
   const queue = pending.activityOptions?.taskQueue?.name;
@@ -125,16 +130,29 @@ async function readActivity(
     state === 'no-worker'
       ? `no worker has picked up ${activity}${queue ? ` from task queue ${queue}` : ''}`
       : (reported ?? `${activity} ${attempt > 1 ? 'is being retried' : 'is still running'}`);
-  const lastError = failure ? bound(failure.message) : undefined;
+  const lastError = call.lastError ?? (failure ? bound(failure.message) : undefined);
   const retry = attempt > 1 ? ` (attempt ${attempt}${lastError ? `, last error: ${lastError}` : ''})` : '';
   return { detail: `${status}${retry}`, activity, state, attempt, ...(lastError !== undefined && { lastError }) };
 }
 
-async function readHeartbeat(client: Client, { heartbeatDetails }: PendingActivity): Promise<string | null> {
+interface Heartbeat {
+  readonly activity?: string | undefined;
+  readonly attempt?: number | undefined;
+  readonly detail?: string | undefined;
+  readonly lastError?: string | undefined;
+}
+
+/** Reads a `HeartbeatDetail`. Any Temporal client can send a heartbeat, so each field is checked. */
+async function readHeartbeat(client: Client, { heartbeatDetails }: PendingActivity): Promise<Heartbeat> {
   const [payload] = await decode(client.options.loadedDataConverter.payloadCodecs, heartbeatDetails?.payloads ?? []);
-  const detail: unknown = payload === undefined ? null : defaultPayloadConverter.fromPayload(payload);
-  // Rekindle's activities report only strings.
-  return typeof detail === 'string' && detail !== '' ? bound(detail) : null;
+  const sent: unknown = payload === undefined ? null : defaultPayloadConverter.fromPayload(payload);
+  const { activity, attempt, detail = sent, lastError } = fieldsOf(sent);
+  const toText = (value: unknown): string | undefined =>
+    typeof value === 'string' && value !== '' ? bound(value) : undefined;
+  return {
+    ...{ activity: toText(activity), detail: toText(detail), lastError: toText(lastError) },
+    attempt: Number.isSafeInteger(attempt) ? Number(attempt) : undefined,
+  };
 }
 
 function bound(text: string): string {

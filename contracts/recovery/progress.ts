@@ -66,6 +66,16 @@ export interface Wait {
   readonly lastError?: string;
 }
 
+/** What an activity reports: one line, or the state of an activity that it calls directly. */
+export type HeartbeatDetail =
+  | string
+  | {
+      readonly activity: string;
+      readonly attempt: number;
+      readonly detail?: string;
+      readonly lastError?: string | undefined;
+    };
+
 /** A child recovery as its parent records it. Times are milliseconds since the epoch. */
 export interface ChildRun {
   readonly workflowId: string;

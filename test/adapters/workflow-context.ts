@@ -3,7 +3,7 @@
  * replay here: `*.workflow.test.ts` has the real ones.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { withPlannerRuntime } from '../../workflows/engine/reads.ts';
+import { withDirectRuntime } from '../../workflows/engine/direct-calls.ts';
 
 export interface AnsweringActivities {
   answer(name: string, args: readonly unknown[], options: { readonly taskQueue?: string }): Promise<unknown>;
@@ -38,7 +38,7 @@ export async function withActivities<T>(activities: AnsweringActivities, run: ()
   };
   try {
     const read = (name, args, options) => activities.answer(name, args, options);
-    return await withPlannerRuntime(AsyncLocalStorage, { read, sleep: async () => {} }, run);
+    return await withDirectRuntime(AsyncLocalStorage, { read, sleep: async () => {} }, run);
   } finally {
     place.__TEMPORAL_ACTIVATOR__ = undefined;
   }

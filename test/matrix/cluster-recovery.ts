@@ -1,9 +1,11 @@
 import { approveUpdate, progressQuery } from '../../contracts/recovery/messages.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
+import { deployLightWorkloads } from '../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/cluster-recovery/contract.ts';
+import { maxSingleVolumes } from '../../workflows/scenarios/cluster-recovery/run-children.ts';
 import { recoveredProblems, undoneProblems } from '../worlds/claim-problems.ts';
-import { lightWorld, lose, workflowIdOf } from '../worlds/claim-world.ts';
+import { lightWorld, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 /** A claim of a namespace has lost its volume; the whole finds it and has it recovered. */
@@ -46,7 +48,35 @@ function situation({ cancelledIn, approveEach }: { cancelledIn?: string; approve
   };
 }
 
+/** Enough lost volumes for a batch. `isChildStruck`: the worker dies in one of their recoveries. */
+function batchSituation(isChildStruck: boolean): Situation {
+  return {
+    workflowId: situation().workflowId,
+    ...(isChildStruck && { struckWorkflowId: (name) => `volume-rebind/prod/${name}/*` }),
+    async prepare({ sandbox, access, temporal }, namespace) {
+      const worlds = (await deployLightWorkloads(access, namespace, maxSingleVolumes + 1)).map(worldOfLight);
+      for (const world of worlds) await lose(sandbox, world);
+      const findProblems = async (world) => {
+        const { raw } = await temporal.client.workflow.getHandle(workflowIdOf(world)).describe();
+        return recoveredProblems(access, world, raw.workflowExecutionInfo?.firstRunId ?? '');
+      };
+      return {
+        input: { cluster: 'prod', approval: 'automatic', layers: ['data'], namespaces: [namespace] },
+        problems: async (result) =>
+          result.status === 'recovered'
+            ? (await Promise.all(worlds.map(findProblems))).flat()
+            : [`the run ended ${JSON.stringify(result)}`],
+        remove: () => removeNamespace(access, namespace),
+      };
+    },
+  };
+}
+
+const inBatch = [{ situation: 'batch-child', points: ['effect'] }] as const;
+
 const situations = {
+  batch: batchSituation(false),
+  'batch-child': batchSituation(true),
   'volume-deleted': situation(),
   'each-layer': situation({ approveEach: true }),
   cancelled: situation({ cancelledIn: 'holdWorkload' }),
@@ -60,6 +90,10 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   entries: {
     findImpairedZones: [{ situation: 'volume-deleted' }],
     planRecovery: [{ situation: 'volume-deleted' }],
+    planBatch: [{ situation: 'batch', points: ['effect'] }],
+    waitWorkloadQuiet: inBatch,
+    waitClaimBound: inBatch,
+    waitWorkloadReady: inBatch,
     previewLayer: [{ situation: 'each-layer' }],
     findFailingWorkloads: [{ situation: 'volume-deleted' }],
     findLosses: [{ situation: 'volume-deleted' }],

@@ -98,7 +98,8 @@ function plan(lane: Lane, planned: MatrixCase | undefined): PlannedCase | undefi
 
 /** The workflow whose activity the worker dies in. */
 function struck({ situation, name }: PlannedCase): string {
-  return situation.struckWorkflowId ?? situation.workflowId(name);
+  const { struckWorkflowId = situation.workflowId } = situation;
+  return typeof struckWorkflowId === 'string' ? struckWorkflowId : struckWorkflowId(name);
 }
 
 /** The promise is looked at only when its case is run; until then a failure must not end the process. */

@@ -27,7 +27,7 @@ export interface Situation {
   /** Id of the workflow that recovers the world of that name: known before the world is made. */
   workflowId(name: string): string;
   /** The workflow in whose activity the worker dies, where that is another one. */
-  readonly struckWorkflowId?: string;
+  readonly struckWorkflowId?: string | ((name: string) => string);
   /** An activity in which the run is held until it has been cancelled. */
   readonly cancelledIn?: string;
   /** What the sandbox must have beyond the usual, where that is other than for the rest of the matrix. */

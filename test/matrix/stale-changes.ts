@@ -29,5 +29,7 @@ export async function findStaleChanges({ context }: Sandbox, markers: readonly s
 
 export async function isCurrentAttempt(handle: WorkflowHandle, frozen: FrozenAttempt): Promise<boolean> {
   const pending = (await handle.describe()).raw.pendingActivities ?? [];
-  return pending.some(({ activityId, attempt }) => activityId === frozen.activityId && attempt === frozen.attempt);
+  return pending.some(
+    ({ activityId, attempt }) => activityId === frozen.activityId.split('/')[0] && attempt === frozen.attempt,
+  );
 }

@@ -241,6 +241,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     saveCheckpoint: everyTime,
     sendNotification: [{ situation: 'asked' }],
     planRecovery: everyTime,
+    runSteps: [1, 4].map((call) => ({ situation: 'volume-deleted', call })),
     readClaimFacts: everyTime,
     readDefinitions: withoutClaim,
     listClusterSnapshots: everyTime,

@@ -215,6 +215,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     holdZoneVolumes: [{ situation: 'zone-planned', writes: pvDeletion }],
     stopZonePods: everyTime,
     snapshotZoneVolumes: everyTime,
+    createVolumeFromSnapshot: [{ situation: 'zone-down', points: ['effect'] }],
     moveZoneVolumes: [{ situation: 'zone-down', writes: pvDeletion }],
     waitZoneEvacuated: once,
     returnZoneVolumes: [{ situation: 'zone-unschedulable', writes: pvDeletion }],

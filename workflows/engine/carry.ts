@@ -21,10 +21,12 @@ interface ExecutionState {
   readonly scopes: readonly string[];
 }
 
-/** The state that a recovery carries through continue-as-new. JSON only. */
+/** The state that a recovery carries through continue-as-new, or with which its parent starts it (`batch.ts`). JSON only. */
 export type ContinueAsNewState = (PlanningState | ExecutionState) & {
   /** Version of the `recovery-state` format. Version 1 is always an `ExecutionState`. */
   readonly version?: number;
+  /** The only run whose child may start with this state. */
+  readonly parentRunId?: string;
   readonly journal: JournalState;
   readonly admitted: Admitted<RecoveryInput>;
 };

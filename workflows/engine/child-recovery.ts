@@ -12,13 +12,15 @@ import { holdSignal } from '../../contracts/recovery/messages.ts';
 import type { PartResult } from '../../contracts/recovery/report.ts';
 import type { ScenarioContext } from './scenario.ts';
 
-type Recovery = (input: RecoveryInput) => Promise<PartResult>;
+type Recovery = (input: RecoveryInput, state?: object) => Promise<PartResult>;
 
 export interface ChildRecovery {
   readonly workflowType: string;
   readonly workflowId: string;
   readonly input: RecoveryInput;
   readonly memo?: Readonly<Record<string, unknown>>;
+  /** Its confirmed plan, from `requestBatch`. */
+  readonly state?: object | null | undefined;
 }
 
 /**
@@ -26,16 +28,17 @@ export interface ChildRecovery {
  * and its questions are forwarded here. `begun` receives its recovery id as soon as it has started.
  */
 export async function runChildRecovery(
-  { workflowType, workflowId, input, memo }: ChildRecovery,
+  { workflowType, workflowId, input, memo, state }: ChildRecovery,
   context: ScenarioContext,
   begun: (recoveryId: string) => void = () => {},
 ): Promise<PartResult> {
   context.partBegun(workflowId);
+  const requested = { ...input, ...context.requester?.() };
   let result: PartResult | undefined;
   try {
     const child = await startChild<Recovery>(workflowType, {
       workflowId,
-      args: [{ ...input, ...context.requester?.() }],
+      args: state ? [requested, state] : [requested],
       memo: { ...memo, ...describeParent() },
       cancellationType: ChildWorkflowCancellationType.WAIT_CANCELLATION_COMPLETED,
       parentClosePolicy: ParentClosePolicy.REQUEST_CANCEL,

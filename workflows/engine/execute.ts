@@ -19,25 +19,42 @@ export interface Execution {
   readonly atBoundary: () => Continuation;
   /** Called before each step, and with null after the last. Null if the run saves no checkpoints. */
   readonly checkpoints: { before(step: Step | null): Promise<void> } | null;
+  /** Runs steps inside one activity. Absent if every step runs in the workflow. */
+  readonly direct?: {
+    /** Null unless the step at `index` can run there. Ends with that step done or skipped, or with an operator's `retry`. */
+    run(steps: readonly Step[], index: number): Promise<void> | null;
+  };
 }
 
 /** Runs the remaining steps in order, then restores everything that was suspended. */
 export async function executeSteps(steps: readonly Step[], execution: Execution): Promise<void> {
   const { journal, gate, undo, checkpoints } = execution;
+  let wasDirect = false;
   for (const [index, step] of steps.entries()) {
-    const { state } = journal.step(step.id);
-    if (state === 'done' || state === 'skipped') continue;
-    await gate.pass();
-    await execution.atBoundary();
-    if (checkpoints !== null) await checkpoints.before(step);
-    stopWhenCancelled();
-    if (steps[index + 1]?.concurrent && patched('concurrent-steps')) {
-      await runConcurrently(groupConcurrent(steps.slice(index))[0] ?? [], execution);
-    } else {
-      endStep(step, await beginStep(step, execution, execution.atBoundary), journal);
+    while (!['done', 'skipped'].includes(journal.step(step.id).state)) {
+      await gate.pass();
+      await execution.atBoundary();
+      const direct = execution.direct?.run(steps, index);
+      wasDirect = Boolean(direct);
+      if (direct) {
+        await direct;
+        continue;
+      }
+      if (checkpoints !== null) await checkpoints.before(step);
+      stopWhenCancelled();
+      if (steps[index + 1]?.concurrent && patched('concurrent-steps')) {
+        const [group = []] = groupConcurrent(steps.slice(index));
+        await runConcurrently(
+          group.filter(({ id }) => !journal.isOver(id)),
+          execution,
+        );
+      } else {
+        endStep(step, await beginStep(step, execution, execution.atBoundary), journal);
+      }
     }
   }
-  if (checkpoints !== null) await checkpoints.before(null);
+  // A successor repeats the last direct steps instead, which saves an activity.
+  if (checkpoints !== null && !wasDirect) await checkpoints.before(null);
   for (const { step, undo: putBack } of undo.putBacks()) {
     setActivitySummary(putBack.title);
     const detail = await runUntilResolved(step.id, putBack.title, ['retry', 'skip', 'abort'], execution, putBack.run);
@@ -55,7 +72,7 @@ function beginStep(step: Step, execution: Execution, beforeRetry?: () => Continu
 }
 
 /** `detail` is null if an operator skipped the step. */
-function endStep(step: Step, detail: string | null, journal: Journal): void {
+export function endStep(step: Step, detail: string | null, journal: Journal): void {
   journal.end(step.id, detail === null ? 'skipped' : 'done', detail ?? 'skipped by an operator');
   if (detail === null) journal.state.problems.push(toSkippedProblem(step.target, step.title));
 }
@@ -87,7 +104,7 @@ export function stopWhenCancelled(): void {
   if (CancellationScope.current().consideredCancelled) throw new CancelledFailure('cancelled between two steps');
 }
 
-function allowedFor(step: Step): readonly Decision[] {
+export function allowedFor(step: Step): readonly Decision[] {
   return step.skippable ? ['retry', 'skip', 'abort'] : ['retry', 'abort'];
 }
 

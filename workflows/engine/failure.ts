@@ -23,7 +23,8 @@ export function failureFacts(error: unknown): FailureFacts {
 }
 
 /** Temporal's message does not say which timeout expired, so name it and add the last heartbeat. */
-function describeTimeout({ timeoutType, lastHeartbeatDetails: seen }: TimeoutFailure): string {
+function describeTimeout({ timeoutType, lastHeartbeatDetails }: TimeoutFailure): string {
+  const seen: unknown = Object(lastHeartbeatDetails).detail ?? lastHeartbeatDetails;
   const last = typeof seen === 'string' && seen !== '' ? `; last status: ${seen}` : '';
   return `${overrun[timeoutType ?? ''] ?? 'the operation timed out'}${last}`;
 }

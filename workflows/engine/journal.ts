@@ -62,6 +62,8 @@ export interface JournalState {
   savedElsewhere?: readonly string[];
   /** After a takeover: the recovery id on the changed resources. */
   effectsOf?: string;
+  /** Its parent confirmed the plan with those of many others, and holds the lease. */
+  isBatched?: true;
   /** Added to the result. */
   remarks?: Remarks;
 }
@@ -118,8 +120,8 @@ export class Journal {
     this.#changed();
   }
 
-  note(what: string, actor: string | null = null): void {
-    this.#append(what, actor);
+  note(what: string, actor: string | null = null, at?: number): void {
+    this.#append(what, actor, at);
     this.#changed();
   }
 
@@ -141,9 +143,9 @@ export class Journal {
     this.note(`Plan ${hash.slice(0, 12)}: ${what}`);
   }
 
-  #append(what: string, actor: string | null): TimelineEntry {
+  #append(what: string, actor: string | null, at = this.#now()): TimelineEntry {
     const proved = actor === null || this.#proof === null ? {} : { actorProof: this.#proof };
-    const entry = { at: this.#now(), what, actor, ...proved };
+    const entry = { at, what, actor, ...proved };
     if (this.state.timeline.length < timelineLimit) this.state.timeline.push(entry);
     return entry;
   }
@@ -236,12 +238,12 @@ export class Journal {
     this.#changed();
   }
 
-  end(id: string, state: Exclude<StepState, 'pending' | 'running'>, detail: string): void {
+  end(id: string, state: Exclude<StepState, 'pending' | 'running'>, detail: string, at = this.#now()): void {
     const step = this.step(id);
     step.state = state;
-    step.endedAt = this.#now();
+    step.endedAt = at;
     step.detail = detail;
-    this.note(`${step.title}: ${detail}`);
+    this.note(`${step.title}: ${detail}`, null, at);
   }
 }
 

@@ -2,9 +2,9 @@ import { isCancellation, patched, proxyActivities, workflowInfo } from '@tempora
 import type { Outcome, OutcomeActivities } from '../../activities/kubernetes/outcome/contract.ts';
 import { mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Evidence } from '../../contracts/recovery/result.ts';
+import { proxyReads } from './direct-calls.ts';
 import { failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
-import { proxyReads } from './reads.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import { reading, waiting } from './retries.ts';
 import { problemsOf } from './verify.ts';

@@ -1,18 +1,18 @@
 /**
  * A planner reads and decides inside one activity. The history has only its result, so a planner can change without a patch
- * (docs/decisions/plans-are-data.md). `worker/planning/` runs the planners.
+ * (docs/decisions/plans-are-data.md). `worker/direct/` runs the planners.
  */
 import { proxyActivities } from '@temporalio/workflow';
 import type { DrillRecord } from '../../contracts/recovery/drill.ts';
 import { checkFormat } from '../../errors/formats.ts';
+import { findDirectRuntime } from './direct-calls.ts';
 import { findMigration } from './migration/migration.ts';
 import { replayPlanner } from './migration/replay-planner.ts';
-import { findPlannerRuntime } from './reads.ts';
-import { planning } from './retries.ts';
+import { type CallOptions, planning } from './retries.ts';
 import type { ScenarioContext } from './scenario.ts';
 
 /** The activity types. */
-export type PlannerName = 'planRecovery' | 'previewRecovery' | 'previewLayer' | 'previewBackups';
+export type PlannerName = 'planRecovery' | 'previewRecovery' | 'previewLayer' | 'previewBackups' | 'planBatch';
 
 export interface PlannerInput<Request> {
   readonly request: Request;
@@ -25,6 +25,8 @@ export interface PlannerResult<Value> {
   readonly value: Value;
   /** The lines that the planner passed to `context.report`. */
   readonly notes: readonly string[];
+  /** An earlier attempt of the activity may have run, in whole or in part. */
+  readonly isRepeated?: true;
   /** Its last call of `context.record`. */
   readonly recorded?: { readonly drill: DrillRecord; readonly target?: string | undefined };
 }
@@ -36,18 +38,27 @@ export async function callPlanner<Request, Value>(
   request: Request,
   context: ScenarioContext,
 ): Promise<Value> {
-  if (findPlannerRuntime() !== undefined) return plan(request, context);
+  if (findDirectRuntime() !== undefined) return plan(request, context);
   const migration = findMigration();
   if (migration !== null && !migration.hasCalled(name)) {
     const replayed = migration.isExecuting ? await replayPlanner(migration, () => plan(request, context)) : null;
     if (replayed !== null) return replayed;
   }
-  type Activities = Record<PlannerName, (input: PlannerInput<Request>) => Promise<PlannerResult<Value>>>;
-  const { workflowId, recoveryId, settings, requestedBy, isPart } = context;
-  const activity = proxyActivities<Activities>(planning)[name];
-  const result = await activity({ request, context: { workflowId, recoveryId, settings, requestedBy, isPart } });
+  const result = await callDirectActivity<Value>(name, request, context, planning);
   checkFormat('plan', `the result of ${name}`, result);
   for (const note of result.notes) context.report(note);
   if (result.recorded !== undefined) context.record(result.recorded.drill, result.recorded.target);
   return result.value;
+}
+
+/** Calls an activity of `worker/direct/`. */
+export function callDirectActivity<Value>(
+  name: PlannerName | 'runSteps',
+  request: unknown,
+  { workflowId, recoveryId, settings, requestedBy, isPart }: ScenarioContext,
+  options: CallOptions,
+): Promise<PlannerResult<Value>> {
+  type Activities = Record<typeof name, (input: PlannerInput<unknown>) => Promise<PlannerResult<Value>>>;
+  const activity = proxyActivities<Activities>(options)[name];
+  return activity({ request, context: { workflowId, recoveryId, settings, requestedBy, isPart } });
 }

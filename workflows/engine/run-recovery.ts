@@ -22,6 +22,7 @@ import { isOutageAccepted, withSavedLocations } from './bucket-outage.ts';
 import { type ContinueAsNewState, continueIfHistoryIsLong } from './carry.ts';
 import { Checkpoints, supersededFailure } from './checkpoints/checkpoints.ts';
 import { openingOf, resume, takeOver } from './checkpoints/take-over.ts';
+import { DirectSteps } from './direct-steps.ts';
 import { executeSteps } from './execute.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
@@ -124,14 +125,19 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   // A lost run's changes may be rolled back only after this run has acquired the scopes.
   run.undo = undo;
   if (run.journal.state.checkpoints !== undefined) {
-    const opening = executing === null ? openingOf(run, admitted.input, work, taken) : {};
+    const isFirstRun = workflowInfo().continuedFromExecutionRunId === undefined;
+    const opening = executing === null || isFirstRun ? openingOf(run, admitted.input, work, taken) : {};
     run.checkpoints = new Checkpoints(run, admitted.settings, { memory, undo: undo.record }, opening);
   }
   if (taken !== null) resume(taken, steps, undo, run);
 
   run.journal.enter('executing');
   run.journal.state.executionStartedAt ??= Date.now();
+  const context = run.context(admitted.settings);
+  const { slug, verifiesDirectly = false } = scenario;
+  const direct = new DirectSteps(run, { slug, work, memory, context, undo, verifiesDirectly });
   await executeSteps(steps, {
+    direct,
     journal: run.journal,
     gate: run.gate,
     undo,
@@ -143,8 +149,9 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   run.journal.enter('verifying');
   await run.gate.pass();
   setActivitySummary('Verify');
-  const checks = scenario.verify(work, memory, run.context(admitted.settings));
-  const { evidence, ...remarks } = await verifyAll(checks, run.gate);
+  const verified = direct.verify();
+  const { evidence, ...remarks } =
+    (verified && (await verified)) ?? (await verifyAll(scenario.verify(work, memory, context), run.gate));
   run.remark(remarks);
   run.journal.state.evidence.push(...evidence);
   const { evidence: allEvidence, problems, plan } = run.journal.state;

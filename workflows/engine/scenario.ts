@@ -19,6 +19,8 @@ export interface ScenarioContext extends RecoveryIdentity {
   requester?(): Pick<RecoveryInput, 'requestedBy' | 'requesterAccount'>;
   /** Whether this is a child recovery. The parent then checks everything outside the child's scope. */
   readonly isPart: boolean;
+  /** Whether the assessment only confirms an approved plan. If the plan has changed, a full assessment follows. */
+  readonly isConfirmation?: true;
   /** Whether an operator has paused the recovery. Steps forward this to their child recoveries. */
   paused(): boolean;
   /** Call at the start and end of a child recovery. In between, its questions are shown here. */
@@ -79,6 +81,11 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   readonly pointOfNoReturn?: string;
   /** Whether an operator may decide `skip` after the step has exhausted its retries. */
   readonly skippable: boolean;
+  /**
+   * It runs inside the `runSteps` activity, with its checkpoint (docs/decisions/direct-steps.md). It may then use only `proxyReads`
+   * and `proxyChanges`, and a lost worker also loses its changes to `memory`, unless it calls `saveMemory`.
+   */
+  readonly direct?: true;
   /** Must be idempotent. Returns one line for the timeline. */
   run(): Promise<string>;
 }
@@ -108,8 +115,10 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
    * half done.
    */
   readonly checkpointed?: true;
-  /** `assess` and `decide` run in the `planRecovery` activity. List the scenario in `worker/planning/activities.ts` too. */
+  /** `assess` and `decide` run in the `planRecovery` activity. List the scenario in `worker/direct/activities.ts` too. */
   readonly plansInActivity?: true;
+  /** Its checks run inside the `runSteps` activity. */
+  readonly verifiesDirectly?: true;
   /** The facts are recorded with the plan, and `assess` receives them after the approval. */
   readonly reusesFacts?: true;
   /** The display name of the target: `PVC production/data-db-0`. */

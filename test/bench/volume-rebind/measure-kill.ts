@@ -72,10 +72,10 @@ async function series(ground: BenchGround, rounds: number, withSecond: boolean) 
       if (world === undefined) throw new Error('no world');
       const handle = await ground.startRecovery(world);
       const struck = await waitFor(
-        'the wait for the volume',
+        'the creation of the volume',
         async () => {
           const running = await runningActivity(handle);
-          return running?.activity === 'waitVolumeAvailable' && running;
+          return running?.activity === 'runSteps' && running;
         },
         { timeoutMs: 60_000, intervalMs: 50 },
       );

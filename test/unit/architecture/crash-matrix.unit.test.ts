@@ -2,7 +2,7 @@ import { Client, Connection } from '@temporalio/client';
 import { describe, expect, it } from 'vitest';
 import { readEnvironment } from '../../../config/environment/environment.ts';
 import { loadSettings } from '../../../config/settings.ts';
-import { withPlanners } from '../../../worker/planning/activities.ts';
+import { withDirectActivities } from '../../../worker/direct/activities.ts';
 import { createAllActivities } from '../../../worker/wiring.ts';
 import { matrixCases, sampleOf } from '../../matrix/matrix-case.ts';
 import type { ScenarioMatrix } from '../../matrix/scenario-matrix.ts';
@@ -11,7 +11,7 @@ import { repositoryRoot } from './source-file.ts';
 
 const settings = loadSettings(readEnvironment({ REKINDLE_CONFIG: `${repositoryRoot}/config/rekindle.example.yaml` }));
 const client = new Client({ connection: Connection.lazy() });
-const registered = Object.keys(withPlanners(createAllActivities(settings, { client })));
+const registered = Object.keys(withDirectActivities(createAllActivities(settings, { client })));
 
 function withoutCase(activities: readonly string[], matrices: readonly ScenarioMatrix[]): string[] {
   const covered = new Set(matrixCases(matrices).map(({ activity }) => activity));

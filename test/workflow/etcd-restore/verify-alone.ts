@@ -17,7 +17,9 @@ export async function verifyRestore(
   const plan = { recoveryPoint: { seconds: 0, basis: '', losses } } as unknown as Plan;
   const settings = {} as never;
   const run = { ...readOnlyContext, recoveryId: 'r', workflowId: 'w' };
-  return verifyAll(checks(work, memory, { ...run, settings, plan: () => plan, report: () => {} }));
+  return verifyAll(checks(work, memory, { ...run, settings, plan: () => plan, report: () => {} })).then(
+    ({ evidence }) => evidence,
+  );
 }
 
 export async function verifyBackup(
@@ -25,5 +27,7 @@ export async function verifyBackup(
   memory: BackupStepState,
   preconditions: readonly Precondition[],
 ): Promise<readonly Evidence[]> {
-  return verifyAll(backup.checks(work, memory, { plan: () => ({ preconditions }) as unknown as Plan }));
+  return verifyAll(backup.checks(work, memory, { plan: () => ({ preconditions }) as unknown as Plan })).then(
+    ({ evidence }) => evidence,
+  );
 }

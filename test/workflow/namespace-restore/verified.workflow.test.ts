@@ -16,8 +16,8 @@ import type {
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { withDirectActivities } from '../../../worker/direct/activities.ts';
 import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
-import { withPlanners } from '../../../worker/planning/activities.ts';
 import { health } from '../../unit/workflows/scenarios/cluster-backup/facts.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
 import { checkOutcome } from '../../worlds/passing-outcome.ts';
@@ -69,7 +69,7 @@ async function restored(answers: Answers, workflowType = 'namespaceRestore'): Pr
     taskQueue,
     workflowBundle: bundle,
     interceptors: { activity: [authenticityInterceptor(false)] },
-    activities: withPlanners({
+    activities: withDirectActivities({
       checkOutcome,
       admitRecovery: async (asked: { input: object }) => {
         const admitted = await admitRecovery({ input: { rungs: ['any'], ...asked.input } as never });

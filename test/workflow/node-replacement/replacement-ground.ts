@@ -10,10 +10,10 @@ import { createAutoscalingActivities } from '../../../activities/kubernetes/node
 import { createNodeActivities } from '../../../activities/kubernetes/nodes/activities.ts';
 import type { SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
+import { withDirectActivities } from '../../../worker/direct/activities.ts';
 import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import { withPlanners } from '../../../worker/planning/activities.ts';
 import type { NodeReplacementInput } from '../../../workflows/scenarios/node-replacement/contract.ts';
 import type { nodeReplacement } from '../../../workflows/scenarios/node-replacement/workflow.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
@@ -60,7 +60,7 @@ export async function openReplacementGround(
     workflowBundle: await bundledWorkflows(
       new URL('../../../workflows/scenarios/node-replacement/workflow.ts', import.meta.url),
     ),
-    activities: withPlanners(
+    activities: withDirectActivities(
       {
         ...createNodeActivities({ clusters, regions }),
         ...createKarpenterActivities({ clusters, regions }),

@@ -9,10 +9,10 @@ import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.t
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { activityInputs } from '../../../worker/activity-inputs.ts';
+import { withDirectActivities } from '../../../worker/direct/activities.ts';
 import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
 import { heartbeatInterceptor } from '../../../worker/interceptors/heartbeat.ts';
-import { withPlanners } from '../../../worker/planning/activities.ts';
 import { incidentOf } from '../../../workflows/services/readiness-alerts/findings.ts';
 import { LookedAt } from '../../unit/workflows/services/readiness/looked-at.ts';
 import { bundledWorkflows } from '../../worlds/bundled-workflows.ts';
@@ -71,7 +71,7 @@ beforeAll(async () => {
         authenticityInterceptor(false),
       ],
     },
-    activities: withPlanners({
+    activities: withDirectActivities({
       ...Object.fromEntries(names.map((name) => [name, answer(name)])),
       sendNotification: ladder.activities().sendNotification,
       async readBackupStanding(input: object) {

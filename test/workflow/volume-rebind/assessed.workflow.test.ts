@@ -10,9 +10,9 @@ import type { S3Activities } from '../../../activities/storage/reports/contract.
 import { parseInventory } from '../../../config/load.ts';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { withDirectActivities } from '../../../worker/direct/activities.ts';
 import { authenticityInterceptor } from '../../../worker/interceptors/authenticity.ts';
 import { failureInterceptor } from '../../../worker/interceptors/failure.ts';
-import { withPlanners } from '../../../worker/planning/activities.ts';
 import { workflowType } from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { inputSchema } from '../../../workflows/scenarios/volume-rebind/input-schema.ts';
 import {
@@ -66,7 +66,7 @@ async function run(answers: Answers, input: object): Promise<Report> {
     taskQueue,
     workflowBundle: bundle,
     interceptors: { activity: [failureInterceptor, authenticityInterceptor(false)] },
-    activities: withPlanners({
+    activities: withDirectActivities({
       checkOutcome,
       admitRecovery,
       findLostRun: async () => null,

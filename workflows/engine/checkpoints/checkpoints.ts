@@ -2,7 +2,7 @@
  * Checkpoints record a recovery outside Temporal, so that another run can finish it (docs/temporal-loss.md).
  * Invariants:
  * 1. A checkpoint is saved before each step that changes anything, so a successor repeats at most that step and those
- * that run concurrently with it.
+ * that run with it.
  * 2. The checkpoint records the start of a rollback, so a successor never continues from reverted changes.
  * 3. A superseded run neither continues nor rolls back: its changes belong to its successor.
  */
@@ -48,7 +48,7 @@ interface Run extends Pick<Execution, 'gate' | 'journal'> {
   readonly identity: RecoveryIdentity;
 }
 
-const title = 'Save the checkpoint';
+export const checkpointStep = { id: 'checkpoint', title: 'Save the checkpoint' } as const;
 
 export function placeOf({ cluster, identity }: Run, { region, artefactBucket }: RunSettings): CheckpointPlace {
   return { region, bucket: artefactBucket, cluster, workflowId: identity.workflowId };
@@ -68,6 +68,7 @@ export class Checkpoints {
   readonly #live: Pick<Position, 'memory' | 'undo'>;
   #opening: Opening;
   #superseded = false;
+  #isClosed = false;
 
   constructor(run: Run, settings: RunSettings, live: Pick<Position, 'memory' | 'undo'>, opening: Opening) {
     this.#run = run;
@@ -90,19 +91,33 @@ export class Checkpoints {
    * checkpoints.
    */
   async before(step: Step | null): Promise<void> {
-    const { journal, gate } = this.#run;
-    const harmless = step?.effect === 'read' && step.undo === null && step.pointOfNoReturn === undefined;
-    if (journal.state.checkpoints !== 'kept' || (harmless && this.opened)) return;
+    if (!this.#isNeeded(step)) return;
+    const { id, title } = checkpointStep;
     setActivitySummary(title);
     const save = () => this.#save(this.#position(false));
-    if ((await runUntilResolved('checkpoint', title, ['retry', 'skip', 'abort'], this.#run, save)) === null) {
-      journal.state.checkpoints = 'given-up';
-      journal.note(
-        'Continuing without checkpoints. If Temporal is lost before this run ends, discard the last checkpoint',
-      );
-    }
+    if ((await runUntilResolved(id, title, ['retry', 'skip', 'abort'], this.#run, save)) === null) this.giveUp();
     if (this.#superseded) throw supersededFailure();
-    if (step !== null) await gate.pass();
+    if (step !== null) await this.#run.gate.pass();
+  }
+
+  /** For the activity of direct steps: what to save before this step, or with null after a passed verification. */
+  describe(step: Step | null): SaveCheckpointInput | undefined {
+    return this.#isNeeded(step) ? this.#toInput(step && this.#position(false)) : undefined;
+  }
+
+  /** Records the outcome of a save. */
+  accept({ position }: SaveCheckpointInput, outcome: 'saved' | 'superseded'): void {
+    this.#superseded = outcome === 'superseded';
+    this.#isClosed = position === null;
+    this.#opening = {};
+  }
+
+  giveUp(): void {
+    const { journal } = this.#run;
+    journal.state.checkpoints = 'given-up';
+    journal.note(
+      'Continuing without checkpoints. If Temporal is lost before this run ends, discard the last checkpoint',
+    );
   }
 
   async undoing(): Promise<void> {
@@ -121,10 +136,18 @@ export class Checkpoints {
     return JSON.stringify({ ...this.#live, through, skipped, undoing, problems } satisfies Position);
   }
 
+  #isNeeded(step: Step | null): boolean {
+    const isHarmless = step?.effect === 'read' && step.undo === null && step.pointOfNoReturn === undefined;
+    return this.#run.journal.state.checkpoints === 'kept' && !(isHarmless && this.opened);
+  }
+
+  #toInput(position: string | null): SaveCheckpointInput {
+    return { ...this.#place, ...this.#run.identity, ...this.#opening, position };
+  }
+
   async #save(position: string | null, save = saveCheckpoint): Promise<void> {
-    if (this.#superseded) return;
-    const outcome = await save({ ...this.#place, ...this.#run.identity, ...this.#opening, position });
-    this.#superseded = outcome === 'superseded';
-    this.#opening = {};
+    if (this.#superseded || this.#isClosed) return;
+    const input = this.#toInput(position);
+    this.accept(input, await save(input));
   }
 }

@@ -32,10 +32,11 @@ export function interceptors(): WorkflowInterceptors {
       {
         async execute(input, next) {
           const [first, ...rest] = input.args;
-          const { workflowType } = workflowInfo();
+          const { workflowType, parent, continuedFromExecutionRunId } = workflowInfo();
           if (internalWorkflowTypes.includes(workflowType)) requireAuthentic(`the start of ${workflowType}`, [first]);
           requireAuthentic('the continue-as-new state', rest);
-          if (rest.length > 0 && workflowInfo().continuedFromExecutionRunId === undefined) {
+          const isFromParent = parent !== undefined && Object(rest[0]).parentRunId === parent.runId;
+          if (rest.length > 0 && continuedFromExecutionRunId === undefined && !isFromParent) {
             // The state contains an approved plan, so a recorded copy must not start a new run.
             throw refusal('the continue-as-new state', 'this run does not continue an earlier run');
           }

@@ -2,7 +2,7 @@ import { AsyncLocalStorage, isCancellation, proxyActivities } from '@temporalio/
 import { getSubject } from '../../../contracts/migration.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
 import { ownValue } from '../../../lib/objects.ts';
-import { type PlannerRuntime, withPlannerRuntime } from '../reads.ts';
+import { type DirectRuntime, withDirectRuntime } from '../direct-calls.ts';
 import type { Migration } from './migration.ts';
 
 /** For each read that an earlier release did not make: the result that leaves its plan as it was. */
@@ -24,7 +24,7 @@ export async function replayPlanner<Value>(migration: Migration, plan: () => Pro
   /** A planner may repeat a read that the earlier release made once. */
   const results = new Map<string, unknown>();
   let isIncomplete = false;
-  const runtime: PlannerRuntime = {
+  const runtime: DirectRuntime = {
     async read(name, args, options) {
       const call = { kind: 'activity', name, subject: getSubject(args[0]), digest: hashJson(args) } as const;
       const recorded = migration.isLive ? undefined : migration.takeRead(call, fromTask, untilTask);
@@ -42,7 +42,7 @@ export async function replayPlanner<Value>(migration: Migration, plan: () => Pro
     },
   };
   try {
-    const value = await withPlannerRuntime(AsyncLocalStorage, runtime, plan);
+    const value = await withDirectRuntime(AsyncLocalStorage, runtime, plan);
     return migration.isLive ? null : value;
   } catch (error) {
     if (isIncomplete && !isCancellation(error)) return null;

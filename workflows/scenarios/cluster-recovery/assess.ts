@@ -1,8 +1,8 @@
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ImpairedZones, LossActivities, Losses } from '../../../activities/kubernetes/lost-volumes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { findFailingWorkloads } from '../../engine/outcome.ts';
-import { proxyReads } from '../../engine/reads.ts';
 import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
@@ -11,11 +11,12 @@ import { type ChildSpec, previewChild, startOf } from './children.ts';
 import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
 import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
 import { layerNames } from './model.ts';
+import { maxSingleVolumes } from './run-children.ts';
 
 export const { findImpairedZones, findLosses } = proxyReads<LossActivities>(reading);
 
 /** The maximum number of concurrent plan previews. */
-const maxConcurrentPreviews = 10;
+const maxConcurrentPreviews = 50;
 
 /** The limit of the outcome check's input. */
 const maxFailing = 500;
@@ -84,7 +85,7 @@ export async function assess(
 }
 
 /**
- * The approved plans of many volumes. Each child plans again and asks if its hash has changed, so a second preview would only delay all of
+ * The approved plans of many volumes. Each is confirmed before its child starts, which asks if its hash has changed, so a second preview would only delay all of
  * them. Damage in a lower layer can change every plan, and one question is then better than many.
  */
 function findReusable(
@@ -96,7 +97,7 @@ function findReusable(
   const lower = listParts([...below, ...approved.layers.slice(0, below.length)]);
   const parts = listParts(approved.layers.filter((one) => one.layer === layer));
   const isReusable =
-    parts.length > maxConcurrentPreviews &&
+    parts.length > maxSingleVolumes &&
     parts.every(({ foreseen }) => foreseen.kind === 'planned') &&
     lower.every(({ foreseen }) => foreseen.kind === 'nothing-to-do');
   return isReusable ? parts : [];

@@ -6,8 +6,10 @@ import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
-import { isAlreadyStarted, runChildRecovery } from '../../engine/child-recovery.ts';
+import { type BatchRequest, requestBatch } from '../../engine/batch.ts';
+import { type ChildRecovery, isAlreadyStarted, runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
+import { mayRunDirectly } from '../../engine/direct-steps.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -31,8 +33,14 @@ const mostEntries = 1_000;
 
 /** The maximum number of concurrent child recoveries of one rank. */
 const maxConcurrentChildren = 20;
-/** The same for volumes, of any rank. A worker runs 400 activities at once, and a volume-rebind up to three. */
+/** The same for volumes, of any rank. A worker runs 400 activities at once. */
 const maxConcurrentVolumes = 100;
+
+/** More volumes than this are recovered as a batch. */
+export const maxSingleVolumes = 10;
+
+/** The plans that one activity confirms. */
+const batchSize = 50;
 
 /**
  * Stores the children's results in `memory`. A failed child does not throw. Volumes do not depend on each other, so their ranks only order
@@ -51,6 +59,7 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   const ordered = parts.toSorted((one, other) => one.part.rank - other.part.rank);
   if (parts.length > 1 && parts.every(({ part }) => part.slug === 'volume-rebind')) {
     report(ordered);
+    if (parts.length > maxSingleVolumes && mayRunDirectly()) return runBatch(layer, ordered, run);
     return runLimited(ordered, maxConcurrentVolumes, (planned) => runChild(layer, planned, run));
   }
   for (const rank of new Set(ordered.map(({ part }) => part.rank))) {
@@ -67,13 +76,32 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   }
 }
 
+/** Each volume advances independently. Its plan is confirmed when the first of its batch is due, so it is recent. */
+function runBatch(layer: Layer, ordered: readonly PlannedChild[], run: Run): Promise<void> {
+  const { context } = run;
+  const batches = new Map<number, ReturnType<typeof requestBatch>>();
+  return runLimited([...ordered.entries()], maxConcurrentVolumes, async ([index, planned]) => {
+    await condition(() => !context.paused());
+    const from = index - (index % batchSize);
+    const listMembers = (): BatchRequest['members'] =>
+      ordered.slice(from, from + batchSize).map((one) => ({
+        workflowId: startOf(one.part).workflowId,
+        input: { ...inputOf(one, run), ...context.requester?.() },
+      }));
+    const batch = batches.get(from) ?? requestBatch({ slug: 'volume-rebind', members: listMembers() }, context);
+    if (index === from + batchSize - 1) batches.delete(from);
+    else batches.set(from, batch);
+    await runChild(layer, planned, run, (await batch)[index - from]);
+  });
+}
+
 function awaitsVolumes(rank: number, { context, open }: Run): boolean {
   if (!context.isStepOpen?.('data')) return false;
   const volumes = open.get('data');
   return volumes === undefined || [...volumes].some(({ part }) => part.rank < rank);
 }
 
-async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<void> {
+async function runChild(layer: Layer, planned: PlannedChild, run: Run, state?: ChildRecovery['state']): Promise<void> {
   const { memory, context } = run;
   const { workflowType, workflowId } = startOf(planned.part);
   const before = memory.ended[workflowId];
@@ -82,7 +110,7 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run): Promise<
   try {
     // A workload may need several child recoveries before it works.
     const memo = layer === 'control-plane' && context.isStepOpen?.('nodes') ? parentRecoversNodes : parentChecksOutcome;
-    const child = { workflowType, workflowId, input: inputOf(planned, run), memo };
+    const child = { workflowType, workflowId, input: inputOf(planned, run), memo, state };
     const result = await runChildRecovery(child, context);
     ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
     remember(workflowId, result.report, memory);

@@ -1,7 +1,7 @@
 import type { NodesView, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { sleepBetweenReads } from '../../engine/direct-calls.ts';
 import { findFailingWorkloads } from '../../engine/outcome.ts';
-import { sleepBetweenReads } from '../../engine/reads.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
   type ClassifiedNode,

@@ -5,7 +5,7 @@ import type { AutoscalingActivities } from '../../../activities/kubernetes/node-
 import type { NodeActivities } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
-import { proxyReads } from '../../engine/reads.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */

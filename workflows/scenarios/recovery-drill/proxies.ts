@@ -3,7 +3,7 @@ import type { InventoryActivities } from '../../../activities/admission/contract
 import type { DrillActivities } from '../../../activities/drills/contract.ts';
 import type { AutoscalingActivities } from '../../../activities/kubernetes/node-groups/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
-import { proxyReads } from '../../engine/reads.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts in seconds. */

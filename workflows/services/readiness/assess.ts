@@ -2,8 +2,8 @@ import type { InventoryActivities } from '../../../activities/admission/contract
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
 import type { BackedBy, BackupActivities } from '../../../activities/velero/backup/contract.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { previewPlan, previewWithFacts } from '../../engine/preview-plan.ts';
-import { proxyReads } from '../../engine/reads.ts';
 import { shortReadOptions, tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import type { RestoreFacts } from '../../scenarios/etcd-restore/part.ts';

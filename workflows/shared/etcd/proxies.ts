@@ -1,6 +1,6 @@
 import { type ActivityOptions, proxyActivities } from '@temporalio/workflow';
 import type { EtcdActivities } from '../../../activities/etcd/cluster/contract.ts';
-import { proxyReads } from '../../engine/reads.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, waiting } from '../../engine/retries.ts';
 
 /** Timeouts in seconds. */

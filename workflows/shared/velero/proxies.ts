@@ -6,7 +6,7 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { RestoreActivities, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
-import { proxyReads, sleepBetweenReads } from '../../engine/reads.ts';
+import { proxyReads, sleepBetweenReads } from '../../engine/direct-calls.ts';
 import { changing, reading, surveying, undoing, waiting, writingInBulk } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 

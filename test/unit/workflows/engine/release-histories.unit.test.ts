@@ -4,7 +4,7 @@ import { hostInputSchemas } from '../../../../activities/etcd/agent/host/contrac
 import { plainInput } from '../../../../activities/runtime/checked-inputs.ts';
 import { slugs, workflowTypeOf } from '../../../../contracts/catalogue.ts';
 import { activityInputs } from '../../../../worker/activity-inputs.ts';
-import { plannerInputs } from '../../../../worker/planning/activities.ts';
+import { plannerInputs } from '../../../../worker/direct/activities.ts';
 import {
   getReleaseRun,
   listReleases,

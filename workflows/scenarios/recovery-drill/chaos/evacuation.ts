@@ -2,8 +2,8 @@
 import { proxyActivities, sleep } from '@temporalio/workflow';
 import type { DrillActivities } from '../../../../activities/drills/contract.ts';
 import type { ZoneActivities } from '../../../../activities/kubernetes/zones/contract.ts';
+import { proxyReads } from '../../../engine/direct-calls.ts';
 import { EndedByStep } from '../../../engine/failure.ts';
-import { proxyReads } from '../../../engine/reads.ts';
 import { reading, undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
 import type { DrillPlanData, DrillStepState, EvacuatedZone } from '../model.ts';

@@ -1,5 +1,10 @@
-/** The planners as activities (`workflows/engine/planner.ts`). Safe to retry: a planner only reads. */
+/**
+ * The activities that run workflow code and call other activities directly: the planners (`workflows/engine/planner.ts`) and `runSteps`.
+ * Safe to retry: a planner only reads, and steps are idempotent.
+ */
+
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { Context } from '@temporalio/activity';
 import { ApplicationFailure, TimeoutFailure } from '@temporalio/common';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { z } from 'zod';
@@ -7,11 +12,13 @@ import { type InputSchemas, withCheckedInputs } from '../../activities/runtime/c
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { failureDetails } from '../../errors/advice.ts';
 import { formats } from '../../errors/formats.ts';
+import { type BatchRequest, planBatch } from '../../workflows/engine/batch.ts';
 import { createPlan, type PlanRequest } from '../../workflows/engine/create-plan.ts';
+import { withDirectRuntime } from '../../workflows/engine/direct-calls.ts';
 import { failureFacts } from '../../workflows/engine/failure.ts';
 import type { PlannerInput, PlannerName, PlannerResult } from '../../workflows/engine/planner.ts';
 import { previewPlan } from '../../workflows/engine/preview-plan.ts';
-import { withPlannerRuntime } from '../../workflows/engine/reads.ts';
+import { runSteps, type StepsRequest } from '../../workflows/engine/run-steps.ts';
 import { readOnlyContext, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
 import { assessLayer } from '../../workflows/scenarios/cluster-recovery/assess.ts';
 import { layers } from '../../workflows/scenarios/cluster-recovery/contract.ts';
@@ -24,7 +31,7 @@ import { scenario as volumeRebind } from '../../workflows/scenarios/volume-rebin
 import { scenario as zoneEvacuation } from '../../workflows/scenarios/zone-evacuation/part.ts';
 import { previewBackups } from '../../workflows/services/readiness/preview-backups.ts';
 import type { Activities } from '../activity-inputs.ts';
-import { DirectReads } from './direct-reads.ts';
+import { DirectCalls } from './direct-calls.ts';
 
 type AnyScenario = Scenario<RecoveryInput, unknown, unknown, unknown>;
 
@@ -42,6 +49,8 @@ const scenarios: readonly AnyScenario[] = [
 const getScenario = (wanted: string): AnyScenario => scenarios.find((one) => one.slug === wanted) as AnyScenario;
 
 interface Planner {
+  /** Only `runSteps` may change anything. */
+  readonly changes?: true;
   /** Covers what selects the code to run. Each read validates its own input. */
   readonly request: z.ZodType;
   plan(request: never, context: ScenarioContext): Promise<unknown>;
@@ -56,7 +65,7 @@ const context = z.strictObject({
   ...{ requestedBy: z.string().nullable(), isPart: z.boolean() },
 });
 
-const planners: Readonly<Record<PlannerName, Planner>> = {
+const planners: Readonly<Record<PlannerName | 'runSteps', Planner>> = {
   planRecovery: {
     request: z.looseObject({ slug, admitted: z.looseObject({ input, settings }), lostRunUnknown: z.boolean() }),
     plan: (request: PlanRequest<RecoveryInput, unknown>, own) => createPlan(getScenario(request.slug), request, own),
@@ -70,6 +79,15 @@ const planners: Readonly<Record<PlannerName, Planner>> = {
     request: z.strictObject({ layer: z.enum(layers).exclude(['control-plane']), scope: input }),
     plan: assessLayer,
   },
+  planBatch: {
+    request: z.strictObject({ slug, members: z.array(z.strictObject({ workflowId: name, input })).max(100) }),
+    plan: (request: BatchRequest, own) => planBatch(getScenario(request.slug), request, own),
+  },
+  runSteps: {
+    changes: true,
+    request: z.looseObject({ slug, stepIds: z.array(name), putBacks: z.array(name) }),
+    plan: (request: StepsRequest, own) => runSteps(getScenario(request.slug), request, own),
+  },
   previewBackups: { request: z.strictObject({ cluster: name, critical: z.array(name) }), plan: previewBackups },
 };
 
@@ -80,23 +98,23 @@ export const plannerInputs: Readonly<Record<string, z.ZodType>> = Object.fromEnt
 /** A planner that waits reports a line for each poll. */
 const maxNotes = 100;
 
-/** Adds the planners to the activities that they call. `interceptors` also wrap each of those calls. */
-export function withPlanners(
+/** Adds them to the activities that they call. `interceptors` also wrap each of those calls. */
+export function withDirectActivities(
   activities: object,
   interceptors: readonly ActivityInterceptorsFactory[] = [],
 ): Activities {
   const own: Record<string, Activities[string]> = {};
   for (const [type, planner] of Object.entries(planners)) {
     own[type] = (given: PlannerInput<never>) =>
-      runPlanner(planner, given, new DirectReads(activities as Activities, interceptors));
+      runPlanner(planner, given, new DirectCalls(activities as Activities, interceptors));
   }
   return { ...activities, ...withCheckedInputs(own, plannerInputs as InputSchemas<typeof own>) };
 }
 
 async function runPlanner(
-  { plan }: Planner,
+  { plan, changes }: Planner,
   given: PlannerInput<never>,
-  reads: DirectReads,
+  calls: DirectCalls,
 ): Promise<PlannerResult<unknown>> {
   const notes = new Set<string>();
   let recorded: PlannerResult<unknown>['recorded'];
@@ -104,7 +122,7 @@ async function runPlanner(
     ...readOnlyContext,
     ...given.context,
     report(detail) {
-      reads.report(detail);
+      calls.report(detail);
       if (notes.size < maxNotes) notes.add(detail);
     },
     record(drill, target) {
@@ -112,14 +130,19 @@ async function runPlanner(
     },
   };
   try {
-    const value = await withPlannerRuntime(AsyncLocalStorage, reads, () => plan(given.request, own));
-    return { version: formats.plan.current, value, notes: [...notes], ...(recorded && { recorded }) };
+    const value = await withDirectRuntime(AsyncLocalStorage, calls.getRuntime(changes), () => plan(given.request, own));
+    const isRepeated = Context.current().info.attempt > 1;
+    return {
+      ...{ version: formats.plan.current, value, notes: [...notes] },
+      ...(recorded && { recorded }),
+      ...(isRepeated && { isRepeated }),
+    };
   } catch (error) {
     if (!(error instanceof TimeoutFailure || (error instanceof ApplicationFailure && !error.nonRetryable))) throw error;
     // The read has used up its own retries, so Temporal must not repeat the planner.
     const { code: type, message, next } = failureFacts(error);
     throw ApplicationFailure.create({ type, message, nonRetryable: true, details: failureDetails({}, next) });
   } finally {
-    reads.close();
+    calls.close();
   }
 }

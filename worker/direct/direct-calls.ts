@@ -1,4 +1,8 @@
-/** Runs a planner's reads inside its activity, each with the retries, time limits and errors that it would have as an activity. */
+/**
+ * Runs activities inside another one, each with the retries, time limits and errors that it would have in a workflow. They share the attempt
+ * fence of the outer activity.
+ */
+
 import { setMaxListeners } from 'node:events';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { asyncLocalStorage, Context, type Info } from '@temporalio/activity';
@@ -8,34 +12,49 @@ import { msToNumber } from '@temporalio/common/lib/time.js';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { getAwsCluster, withAwsCluster } from '../../activities/aws/core/cluster-scope.ts';
 import { getAttemptStart, latestDetail, reportDetail } from '../../activities/runtime/activity-runtime.ts';
+import { throwIfAttemptRefused } from '../../activities/runtime/attempt-fence.ts';
+import type { HeartbeatDetail } from '../../contracts/recovery/progress.ts';
 import { ownValue } from '../../lib/objects.ts';
-import type { PlannerRuntime } from '../../workflows/engine/reads.ts';
+import type { DirectRuntime } from '../../workflows/engine/direct-calls.ts';
 import type { Activities } from '../activity-inputs.ts';
-import { attemptFenceInterceptor } from '../interceptors/attempt-fence.ts';
 import { failureInterceptor } from '../interceptors/failure.ts';
 
-export class DirectReads implements PlannerRuntime {
+interface Attempt {
+  readonly limitMs: number;
+  readonly isChange: boolean;
+  readonly lastError: string | undefined;
+}
+
+export class DirectCalls {
   readonly #activities: Activities;
   readonly #interceptors: readonly ActivityInterceptorsFactory[];
-  readonly #planner = Context.current();
+  readonly #outer = Context.current();
   readonly #closed = new AbortController();
   #count = 0;
 
-  /** Create it inside the planner's activity. `interceptors` see each read as an activity with the ID `PLANNER/N`. */
+  /** Create it inside the outer activity. `interceptors` see each call as an activity with the ID `OUTER/N`. */
   constructor(activities: Activities, interceptors: readonly ActivityInterceptorsFactory[]) {
     this.#activities = activities;
-    this.#interceptors = [failureInterceptor, attemptFenceInterceptor, ...interceptors];
+    this.#interceptors = [failureInterceptor, ...interceptors];
     setMaxListeners(0, this.#closed.signal);
-    this.#planner.cancelled.catch((error: unknown) => this.#closed.abort(error));
+    this.#outer.cancelled.catch((error: unknown) => this.#closed.abort(error));
   }
 
-  async read(name: string, args: readonly unknown[], options: ActivityOptions): Promise<unknown> {
+  getRuntime(mayChange = false): DirectRuntime {
+    return {
+      read: (name, args, options) => this.#call(name, args, options, false),
+      change: mayChange ? (name, args, options) => this.#call(name, args, options, true) : undefined,
+      sleep: (milliseconds) => this.#sleep(milliseconds),
+    };
+  }
+
+  async #call(name: string, args: readonly unknown[], options: ActivityOptions, isChange: boolean): Promise<unknown> {
     const { initialInterval = 1000, backoffCoefficient = 2, maximumInterval, maximumAttempts } = options.retry ?? {};
     this.#count += 1;
     const info = {
-      ...this.#planner.info,
+      ...this.#outer.info,
       activityType: name,
-      activityId: `${this.#planner.info.activityId}/${this.#count}`,
+      activityId: `${this.#outer.info.activityId}/${this.#count}`,
       scheduledTimestampMs: Date.now(),
       scheduleToCloseTimeoutMs: msToNumber(options.scheduleToCloseTimeout ?? Infinity),
       startToCloseTimeoutMs: msToNumber(options.startToCloseTimeout ?? Infinity),
@@ -46,40 +65,43 @@ export class DirectReads implements PlannerRuntime {
       // Reads that need no I/O must not delay the heartbeats.
       await setImmediate();
       this.#closed.signal.throwIfAborted();
+      throwIfAttemptRefused();
       try {
         const limitMs = Math.min(info.startToCloseTimeoutMs, deadline - Date.now());
-        return await this.#attempt({ ...info, attempt, currentAttemptScheduledTimestampMs: Date.now() }, args, limitMs);
+        const own = { ...info, attempt, currentAttemptScheduledTimestampMs: Date.now() };
+        return await this.#attempt(own, args, { limitMs, isChange, lastError: lastFailure?.message });
       } catch (error) {
         if (error instanceof ApplicationFailure && !error.nonRetryable) lastFailure = error;
         else if (!(error instanceof TimeoutFailure)) throw error;
         const growingMs = msToNumber(initialInterval) * backoffCoefficient ** (attempt - 1);
         const pauseMs = Math.min(growingMs, msToNumber(maximumInterval ?? Infinity));
         if (attempt === maximumAttempts || Date.now() + pauseMs >= deadline) throw lastFailure ?? error;
-        this.report(`${name} is being retried (attempt ${attempt + 1}, last error: ${error.message})`);
-        await this.sleep(pauseMs);
+        throwIfAttemptRefused();
+        this.report({ activity: name, attempt: attempt + 1, lastError: error.message });
+        await this.#sleep(pauseMs);
       }
     }
   }
 
-  async sleep(milliseconds: number): Promise<void> {
+  async #sleep(milliseconds: number): Promise<void> {
     const { signal } = this.#closed;
     await sleep(milliseconds, undefined, { signal }).catch(() => signal.throwIfAborted());
   }
 
-  /** Shows a line to operators, in the planner's heartbeat. */
-  report(detail: string): void {
-    if (!this.#closed.signal.aborted) asyncLocalStorage.run(this.#planner, () => reportDetail(detail));
+  /** Shows a line to operators, in the heartbeat of the outer activity. */
+  report(detail: HeartbeatDetail): void {
+    if (!this.#closed.signal.aborted) asyncLocalStorage.run(this.#outer, () => reportDetail(detail));
   }
 
-  /** Cancels the reads that the planner started and no longer needs. */
+  /** Cancels the calls whose results are no longer needed. */
   close(): void {
-    this.#closed.abort(new CancelledFailure('the planner has ended'));
+    this.#closed.abort(new CancelledFailure('the activity has ended'));
   }
 
-  async #attempt(info: Info, args: readonly unknown[], limitMs: number): Promise<unknown> {
+  async #attempt(info: Info, args: readonly unknown[], { limitMs, isChange, lastError }: Attempt): Promise<unknown> {
     const ended = new AbortController();
-    const abort = (): void => ended.abort(this.#closed.signal.reason ?? new CancelledFailure('the read timed out'));
-    const context = this.#createContext(info, ended.signal);
+    const abort = (): void => ended.abort(this.#closed.signal.reason ?? new CancelledFailure('the call timed out'));
+    const context = this.#createContext(info, ended.signal, lastError);
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise<never>((_resolve, reject) => {
       timer = setTimeout(() => {
@@ -88,21 +110,26 @@ export class DirectReads implements PlannerRuntime {
       }, limitMs);
     });
     this.#closed.signal.addEventListener('abort', abort);
+    const result = asyncLocalStorage.run(context, () => this.#execute(context, args));
     try {
-      return await Promise.race([timeout, asyncLocalStorage.run(context, () => this.#execute(context, args))]);
+      return await Promise.race([timeout, result]);
     } finally {
       clearTimeout(timer);
+      // A change that has timed out must not overlap with its retry or its rollback.
+      if (isChange) await result.catch(() => {});
       this.#closed.signal.removeEventListener('abort', abort);
     }
   }
 
-  #createContext(info: Info, signal: AbortSignal): Context {
+  #createContext(info: Info, signal: AbortSignal, lastError: string | undefined): Context {
     const cancelled = new Promise<never>((_resolve, reject) => {
       signal.addEventListener('abort', () => reject(signal.reason));
     });
     cancelled.catch(() => {});
-    const { client, log, metricMeter } = this.#planner;
-    return new Context(info, cancelled, signal, (detail) => this.report(detail), client, log, metricMeter, {});
+    const { client, log, metricMeter } = this.#outer;
+    const report = (detail: string): void =>
+      this.report({ activity: info.activityType, attempt: info.attempt, detail, lastError });
+    return new Context(info, cancelled, signal, report, client, log, metricMeter, {});
   }
 
   async #execute(context: Context, args: readonly unknown[]): Promise<unknown> {

@@ -6,8 +6,8 @@ import { expect, it, vi } from 'vitest';
 import { getAwsCluster, withAwsCluster } from '../../../../activities/aws/core/cluster-scope.ts';
 import { activityRuntime } from '../../../../activities/runtime/activity-runtime.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
-import { withPlanners } from '../../../../worker/planning/activities.ts';
-import { DirectReads } from '../../../../worker/planning/direct-reads.ts';
+import { withDirectActivities } from '../../../../worker/direct/activities.ts';
+import { DirectCalls } from '../../../../worker/direct/direct-calls.ts';
 
 const options = { startToCloseTimeout: 60_000, retry: { initialInterval: 1, maximumAttempts: 3 } };
 const createEnvironment = () =>
@@ -17,7 +17,9 @@ const createEnvironment = () =>
   );
 const runRead = (read, own = {}, environment = createEnvironment(), input = {}) =>
   environment.run(() =>
-    withAwsCluster('prod', () => new DirectReads({ read }, []).read('read', [input], { ...options, ...own })),
+    withAwsCluster('prod', () =>
+      new DirectCalls({ read }, []).getRuntime().read('read', [input], { ...options, ...own }),
+    ),
   );
 const failWith = (code) => vi.fn().mockRejectedValue(new RekindleError(code, 'no answer'));
 
@@ -26,7 +28,7 @@ it('retries an outage, and shows it in the heartbeat', async () => {
   environment.on('heartbeat', (detail) => heartbeats.push(detail));
   const read = vi.fn().mockRejectedValueOnce(new RekindleError('unavailable', 'no answer')).mockResolvedValue(7);
   expect(await runRead(read, {}, environment)).toBe(7);
-  expect(heartbeats).toEqual(['read is being retried (attempt 2, last error: no answer)']);
+  expect(heartbeats).toEqual([{ activity: 'read', attempt: 2, lastError: 'no answer' }]);
 });
 
 it.each([
@@ -51,6 +53,23 @@ it('aborts a read that hangs', async () => {
   expect(signal.aborted).toBe(true);
 });
 
+it('retries a change only after the attempt that timed out has ended', async () => {
+  const events = [];
+  const change = async () => {
+    events.push('began');
+    if (events.length === 1) await new Promise((resolve) => setTimeout(resolve, 100));
+    events.push('ended');
+  };
+  await createEnvironment().run(() =>
+    new DirectCalls({ change }, []).getRuntime(true).change('change', [{}], { ...options, startToCloseTimeout: 10 }),
+  );
+  expect(events).toEqual(['began', 'ended', 'began', 'ended']);
+});
+
+it('gives a planner no way to change anything', async () => {
+  expect(await createEnvironment().run(async () => new DirectCalls({}, []).getRuntime().change)).toBeUndefined();
+});
+
 it('passes the cancellation of the planner on', async () => {
   const environment = createEnvironment();
   const read = () => {
@@ -68,7 +87,7 @@ it.each([
 });
 
 it.each([null, {}, { request: { slug: 'etcd-restore' } }])('a planner rejects the input %j', async (input) => {
-  const planners = Object.values(withPlanners({}));
-  expect(planners).toHaveLength(4);
+  const planners = Object.values(withDirectActivities({}));
+  expect(planners).toHaveLength(6);
   for (const plan of planners) await expect(plan(input)).rejects.toMatchObject({ code: 'invalid-input' });
 });

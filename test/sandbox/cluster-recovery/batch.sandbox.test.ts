@@ -1,0 +1,129 @@
+/** More lost volumes than `cluster-recovery` plans one by one. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { approveUpdate, cancelUpdate, decideUpdate, reportQuery } from '../../../contracts/recovery/messages.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
+import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
+import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
+import { workflowId, workflowType } from '../../../workflows/scenarios/cluster-recovery/contract.ts';
+import { maxSingleVolumes } from '../../../workflows/scenarios/cluster-recovery/run-children.ts';
+import { recoveredProblems, undoneProblems } from '../../worlds/claim-problems.ts';
+import { lose, workflowIdOf, worldOfLight } from '../../worlds/claim-world.ts';
+import {
+  awaitsApproval,
+  openRecoveryGround,
+  progressAtRest,
+  progressUntil,
+  type RecoveryGround,
+  resultOf,
+} from '../../worlds/recovery-in-namespace.ts';
+import { sharedSandbox } from '../shared-sandbox.ts';
+
+const sandbox = sharedSandbox();
+const namespaces = ['batch', 'batch-cancelled'].map((name) => `${name}-${process.pid}`);
+let ground: RecoveryGround;
+let access: ClusterAccess;
+
+beforeAll(async () => {
+  access = await openCluster(sandbox.context);
+  ground = await openRecoveryGround(sandbox, `batch-${process.pid}`);
+});
+
+afterAll(async () => {
+  await ground?.close();
+  for (const namespace of namespaces) await removeNamespace(access, namespace);
+});
+
+async function loseVolumes(namespace) {
+  const apps = await deployLightWorkloads(access, namespace, maxSingleVolumes + 1);
+  const worlds = apps.map((app) => ({ ...app, ...worldOfLight(app) }));
+  for (const world of worlds) await lose(sandbox, world);
+  return worlds;
+}
+
+const start = (namespace, approval) =>
+  ground.start(workflowType, workflowId({ cluster: 'prod' }), {
+    ...{ cluster: 'prod', approval, requestedBy: 'jo', layers: ['data'], namespaces: [namespace] },
+  });
+const getChild = (world) => ground.temporal.client.workflow.getHandle(workflowIdOf(world));
+const getRecoveryId = async (world) => (await getChild(world).describe()).raw.workflowExecutionInfo.firstRunId;
+const approve = (handle, { hash }) =>
+  handle.executeUpdate(approveUpdate, { args: [{ actor: 'sam', planHash: hash, decision: 'approve' }] });
+
+it('one approval covers the batch, and a volume that is stuck or has changed holds up no other', async () => {
+  const worlds = await loseVolumes(namespaces[0]);
+  const [stuck, changed, ...others] = worlds;
+  await access.front.failNextVolumesOf(stuck.snapshotId, 3);
+  const handle = await start(namespaces[0], 'required');
+  const { plan } = await progressAtRest(handle, 'the plan', awaitsApproval);
+  await access.api.patch(
+    resources.deployments,
+    { namespace: changed.namespace, name: changed.name },
+    { spec: { replicas: 2 } },
+  );
+  await approve(handle, plan);
+
+  for (const world of others) {
+    await expect
+      .poll(
+        () =>
+          getChild(world)
+            .describe()
+            .then(Boolean, () => false),
+        { timeout: 120_000 },
+      )
+      .toBe(true);
+    expect(await resultOf(getChild(world))).toMatchObject({ status: 'recovered' });
+  }
+  const { events } = await getChild(others[0]).fetchHistory();
+  const activities = events.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType.name ?? []);
+  expect(activities).toEqual(['runSteps', 'runSteps', 'runSteps', 'saveReport']);
+  const report = await getChild(others[0]).query(reportQuery);
+  expect(report).toMatchObject({ requestedBy: 'jo', parentWorkflowId: handle.workflowId });
+  expect(report.steps.filter(({ state, startedAt, endedAt }) => state !== 'done' || endedAt < startedAt)).toEqual([]);
+  expect(report.evidence.map(({ claim, outcome }) => `${claim} ${outcome}`)).toEqual([
+    'restored proved',
+    'bound proved',
+    'ready proved',
+  ]);
+
+  const asked = await progressAtRest(getChild(changed), 'the changed plan', awaitsApproval);
+  await approve(handle, asked.plan);
+  await progressAtRest(handle, 'the stuck volume', ({ operatorRequest }) => operatorRequest !== null);
+  const stepId = `${workflowIdOf(stuck)}#create-volume`;
+  await handle.executeUpdate(decideUpdate, { args: [{ actor: 'sam', stepId, decision: 'retry' }] });
+  await progressUntil(getChild(changed), 'the start', ({ steps }) =>
+    steps.some(({ id, state }) => id === 'start-workload' && state === 'done'),
+  );
+  await access.api.patch(
+    resources.deployments,
+    { namespace: changed.namespace, name: changed.name },
+    { spec: { replicas: 1 } },
+  );
+
+  expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
+  const { layers, recoveryPoints } = await handle.query(reportQuery);
+  expect(layers[0].recoveries.map((one) => one.workflowId).sort()).toEqual(worlds.map(workflowIdOf).sort());
+  expect(recoveryPoints.filter(({ of }) => of === 'claim')).toHaveLength(worlds.length);
+  for (const world of [stuck, ...others])
+    expect(await recoveredProblems(access, world, await getRecoveryId(world))).toEqual([]);
+});
+
+it('a cancel rolls back each volume that has not passed its point of no return', async () => {
+  const worlds = await loseVolumes(namespaces[1]);
+  const handle = await start(namespaces[1], 'automatic');
+  await progressUntil(handle, 'the children', ({ children = [] }) => children.length === worlds.length);
+  const isStopped = async () =>
+    (await access.api.list(resources.deployments)).items.some(
+      ({ metadata, spec }) => metadata.namespace === namespaces[1] && spec.replicas === 0,
+    );
+  await expect.poll(isStopped, { timeout: 120_000, interval: 50 }).toBe(true);
+  await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'sam' }] });
+
+  expect(await resultOf(handle)).toMatchObject({ status: 'cancelled' });
+  const results = await Promise.all(worlds.map((world) => resultOf(getChild(world))));
+  const rolledBack = worlds.filter((_, index) => results[index].left?.length === 0);
+  expect(rolledBack.length).toBeGreaterThan(0);
+  for (const world of rolledBack) expect(await undoneProblems(access, world, await getRecoveryId(world))).toEqual([]);
+  expect(await isStopped()).toBe(false);
+});
