@@ -24,8 +24,8 @@ import type { DisplacedPod, Place } from './placement.ts';
 import { Placement } from './placement.ts';
 import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
 
-/** The plan data of this many PVCs is about 1 MB, half of Temporal's payload limit. */
-export const maxPvcsPerRun = 400;
+/** The plan data of this many PVCs is about 2.5 MB, and fits into a Temporal payload because it is compressed. */
+export const maxPvcsPerRun = 1_000;
 const maxOwners = 2_000;
 const maxListed = 20;
 
