@@ -3,8 +3,9 @@
  * 1. The patch that assigns it to the real PVC also sets `Retain`.
  * 2. `Delete` is set only on a volume that was provisioned for the scratch PVC and still belongs to it.
  */
+import { getFormerPolicy } from '../../contracts/pv-rules.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
-import { formerPolicyAnnotation, getRecoveryId } from '../kubernetes/api/annotations.ts';
+import { getRecoveryId } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../kubernetes/api/port.ts';
@@ -36,11 +37,11 @@ export async function moveVolume({ port, pace }: StagingContext, input: MoveVolu
     throw new RekindleError('drifted', `${target} is missing or was not created by this recovery`);
   const { uid = '' } = claim.metadata;
   const volume = await port.read<PersistentVolume>(kinds.volume, { name: volumeName }, pace.signal());
-  const { claimRef, persistentVolumeReclaimPolicy: policy = 'Retain' } = volume?.spec ?? {};
+  const { claimRef } = volume?.spec ?? {};
   if (claimRef?.uid !== uid) {
     if (volume === null || claimRef?.namespace !== from || claimRef.name !== name)
       throw new RekindleError('drifted', `PV ${volumeName} no longer belongs to PVC ${from}/${name}`);
-    const former = volume.metadata.annotations?.[formerPolicyAnnotation] ?? policy;
+    const former = getFormerPolicy(volume);
     await change(port, volume, {
       ...retainPatch(input, former),
       spec: {

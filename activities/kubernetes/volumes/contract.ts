@@ -369,6 +369,5 @@ export type WaitQuietInput = Input<typeof claimInputs.waitWorkloadQuiet>;
 export type StopWritersInput = Input<typeof claimInputs.stopWriters>;
 export type ReleaseWritersInput = Input<typeof claimInputs.releaseWriters>;
 export type WaitBoundInput = Input<typeof claimInputs.waitClaimBound>;
-export type AwaitedWorkload = Input<typeof awaited.element>;
 export type WaitReadyInput = Input<typeof claimInputs.waitWorkloadReady>;
 export type ReadinessInput = Input<typeof claimInputs.readClaimUse>;

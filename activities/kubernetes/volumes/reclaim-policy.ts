@@ -1,3 +1,4 @@
+import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import {
@@ -21,7 +22,7 @@ export async function retainVolume(port: KubernetesPort, input: RetainVolumeInpu
     throw new RekindleError('drifted', `PV ${input.name} was deleted or recreated after planning`);
   }
   const policy = volume.spec.persistentVolumeReclaimPolicy ?? 'Retain';
-  const former = volume.metadata.annotations?.[formerPolicyAnnotation] ?? policy;
+  const former = getFormerPolicy(volume);
   if (policy === 'Retain') return { former };
   await port.patch(kinds.volume, input, retainPatch(input, former), {
     uid: volume.metadata.uid ?? '',

@@ -8,6 +8,7 @@
 
 import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { marks } from '../../../contracts/marks.ts';
+import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
@@ -82,8 +83,7 @@ async function replaceVolume(
     claimRef: { ...desired.spec.claimRef, namespace, name, uid },
     persistentVolumeReclaimPolicy: 'Retain',
   };
-  const formerPolicy =
-    pv.metadata.annotations?.[formerPolicyAnnotation] ?? pv.spec.persistentVolumeReclaimPolicy ?? 'Retain';
+  const formerPolicy = getFormerPolicy(pv);
   const swap = { ...holder, oldUid, claim: { namespace, name, uid }, desired: { ...desired, spec }, formerPolicy };
   await swapPersistentVolume(port, swap, pace, 'attached-in-fenced-zone');
 }

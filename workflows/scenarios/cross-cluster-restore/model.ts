@@ -1,5 +1,5 @@
 import type { BackupPolicyFacts, BackupStoreFacts, VeleroSettings } from '../../../activities/admission/contract.ts';
-import type { CreateVolumeInput, SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
+import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
 import type { SharingPlan } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
 import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
@@ -18,7 +18,7 @@ import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Finding } from '../../../contracts/recovery/result.ts';
 import type { BaselinesOfData } from '../../shared/database-checks/check-recovered.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
-import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
+import type { VolumeReplacement } from '../../shared/volumes/executor.ts';
 import type { ClaimDataFacts, RestorePlanData, RestoreStepState } from '../namespace-restore/part.ts';
 
 /** The input of `decide`. */
@@ -141,13 +141,9 @@ export type CrossPlanData =
     };
 
 /** A PVC with its PV and EBS volume, without the ids that are assigned on creation. */
-export interface VolumeMove {
+export interface VolumeMove extends VolumeReplacement {
   readonly namespace: NamespaceOfClaims;
   readonly claim: PersistentVolumeClaim;
-  readonly object: VolumeObjectPlan;
-  /** Reclaim policy of the former PersistentVolume; the new one is `Retain`. */
-  readonly formerPolicy: string;
-  readonly volume: Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
 }
 
 export interface CrossStepState extends RestoreStepState {

@@ -5,7 +5,7 @@ import type { DrillActivities } from '../../../activities/drills/contract.ts';
 import type { ClaimActivities } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
-import { proxyReads } from '../../engine/reads.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, surveying, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */

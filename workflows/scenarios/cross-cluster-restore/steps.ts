@@ -1,15 +1,8 @@
 import { plural } from '../../../lib/text.ts';
 import { withMeasuredDuration } from '../../engine/eta.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
-import {
-  deleteRecoveryVolume,
-  recreateClaim,
-  restoreClaim,
-  restorePersistentVolume,
-  swapPersistentVolume,
-} from '../../shared/volumes/proxies.ts';
-import { volumeObject } from '../../shared/volumes/volume-object.ts';
+import { VolumeExecutor } from '../../shared/volumes/executor.ts';
+import { recreateClaim, restoreClaim } from '../../shared/volumes/proxies.ts';
 import { needsVelero, steps as restoreSteps } from '../namespace-restore/part.ts';
 import { batchVolumeSteps } from './batch-steps.ts';
 import type { CrossPlanData, CrossStepState, VolumeMove } from './model.ts';
@@ -152,15 +145,14 @@ function volumeStep(
   const identity = { cluster, recoveryId, workflowId };
   const { name, namespace = '' } = move.claim.metadata;
   const { pvName, zone } = move.volume;
+  const executor = new VolumeExecutor({ cluster, region }, context);
   const rollBack = async () => {
     // Restored objects that remain still use the volume.
     const { restores, applied } = memory;
     if (restores.length > 0 || (applied !== undefined && applied.left !== 0))
       return { left: `PV ${pvName} and its EBS volume in ${zone}, bound to ${namespace}/${name}` };
     const claim = await restoreClaim({ ...identity, namespace, name, original: null });
-    await restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
-    const { deleted } = await deleteRecoveryVolume({ region, recoveryId, workflowId, pvName, volumeId: null });
-    const outcome = `${claim}; deleted ${deleted.join(', ') || 'no volume'}`;
+    const outcome = `${claim}; ${await executor.rollBack(move)}`;
     return memory.namespaces.includes(namespace) ? { left: `namespace ${namespace}; ${outcome}` } : outcome;
   };
   return {
@@ -173,27 +165,12 @@ function volumeStep(
     skippable: false,
     undo: { kind: 'revert', title: 'Delete the PVC, PV and EBS volume', run: rollBack },
     run: async () => {
-      const attempts = { attempt: memory.volumeAttempts[index] ?? 1 };
-      try {
-        const { volumeId, summary } = await createAvailableVolume(
-          { ...move.volume, region, recoveryId, workflowId },
-          attempts,
-          context,
-        );
-        const made = await ensureNamespace({ ...identity, namespace: move.namespace });
-        if (made === 'created') memory.namespaces.push(namespace);
-        const { uid } = await recreateClaim({ ...identity, desired: move.claim, replaceUid: null });
-        await swapPersistentVolume({
-          ...identity,
-          oldUid: null,
-          claim: { namespace, name, uid },
-          desired: volumeObject(move.object, { volumeId, zone, claimUid: uid }),
-          formerPolicy: move.formerPolicy,
-        });
-        return `${summary}; created PV ${pvName}`;
-      } finally {
-        memory.volumeAttempts[index] = attempts.attempt;
-      }
+      const { volumeId, summary } = await executor.create(move, [memory.volumeAttempts, index]);
+      const made = await ensureNamespace({ ...identity, namespace: move.namespace });
+      if (made === 'created') memory.namespaces.push(namespace);
+      const { uid } = await recreateClaim({ ...identity, desired: move.claim, replaceUid: null });
+      await executor.bind(move, volumeId, { namespace, name, uid });
+      return `${summary}; created PV ${pvName}`;
     },
   };
 }

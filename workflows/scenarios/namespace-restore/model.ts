@@ -18,8 +18,8 @@ import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { TimedPoint } from '../../../contracts/restore-points/as-of.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
-import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
 import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
+import type { RevertStepState } from '../../shared/volumes/workload-holds.ts';
 import type { ClaimVolumesPlanData, MismatchProblem } from './claim-data/model.ts';
 
 /** Each list is in the order of the survey's `claimData`, and absent if it would be empty. */
@@ -212,8 +212,6 @@ export interface RestoreStepState extends RevertStepState {
   filledClaims?: readonly string[];
   /** A PVC may be bound to a new PV, so an undo must keep the new PVs. */
   hasReserved?: true;
-  /** Another client restarted a stopped workload, so a retry stops the workloads again. */
-  isStopReverted?: true;
   /** By workload: the pods that were given the hook, the problem or null of each that has ended, and a lower number of desired pods. */
   hooks?: Record<string, { pods: HookPod[]; results: (string | null)[]; desired?: number }>;
   /** By workload: the uids of the pods that still use replaced configuration. */

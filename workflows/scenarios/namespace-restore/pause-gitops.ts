@@ -5,8 +5,8 @@ import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts
 import { failureFacts } from '../../engine/failure.ts';
 import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { describeExternalManager, recordRevert } from '../../shared/volumes/paused-workloads.ts';
 import { endedHolders, findRevertedPauses, pauseReconcilers, resumeReconcilers } from '../../shared/volumes/proxies.ts';
+import { describeExternalManager, recordRevert } from '../../shared/volumes/workload-holds.ts';
 import { listWithRest } from './held-back.ts';
 import type { RestorePlanData, RestoreStepState } from './model.ts';
 

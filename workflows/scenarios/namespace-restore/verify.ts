@@ -3,7 +3,7 @@ import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
 import { limits, waitRestoredReady } from '../../shared/velero/proxies.ts';
-import { listRevertChecks } from '../../shared/volumes/paused-workloads.ts';
+import { listRevertChecks } from '../../shared/volumes/workload-holds.ts';
 import { evaluateClaimData, listMismatchChecks } from './claim-data/verify.ts';
 import { evaluateBound, evaluateObjects, evaluateReady } from './evaluate-evidence.ts';
 import { listFinishChecks } from './finish-steps.ts';

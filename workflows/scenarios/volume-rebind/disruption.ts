@@ -2,7 +2,7 @@
 
 import type { Consumer } from '../../../activities/kubernetes/workloads/contract.ts';
 import { plural } from '../../../lib/text.ts';
-import { describeExternalManager } from '../../shared/volumes/paused-workloads.ts';
+import { describeExternalManager } from '../../shared/volumes/workload-holds.ts';
 import type { HeldWorkloadPlan } from './model.ts';
 
 export interface Disruption {

@@ -2,18 +2,15 @@ import type { DryRunInput } from '../../../activities/kubernetes/volumes/contrac
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { claimToCreate } from '../../shared/volumes/claim-object.ts';
-import { volumeObject, zoneOfTemplate } from '../../shared/volumes/volume-object.ts';
-import type { EbsPlanData, HeldWorkloadPlan, RebindPlanData } from './model.ts';
+import { toPv } from '../../shared/volumes/executor.ts';
+import { toHoldInput } from '../../shared/volumes/workload-holds.ts';
+import type { EbsPlanData, RebindPlanData } from './model.ts';
 import { identityOf } from './model.ts';
 
 /**
  * Inputs of the activities that change the cluster, shared by the steps and the dry run. Null if the plan does not
  * make that change. Pure.
  */
-
-export function holdInput({ workload, reconcilers, pod }: HeldWorkloadPlan): DryRunInput['holds'][number] {
-  return { workload, reconcilers, ...(pod !== undefined && { pod }) };
-}
 
 /** A PVC from a volumeClaimTemplate belongs to one pod, so there is at most one. */
 export function findHeldPod({ workloads }: RebindPlanData): { readonly heldPod?: string } {
@@ -68,7 +65,7 @@ export function swapInput(
     ...identityOf(work, context),
     oldUid: oldVolume?.uid ?? null,
     claim: { namespace, name, uid: claimUid },
-    desired: withLineage(volumeObject(plan, { volumeId, zone: zoneOfTemplate(plan), claimUid }), work.lineage),
+    desired: toPv({ object: plan, lineage: work.lineage }, volumeId, claimUid),
     formerPolicy: oldVolume?.reclaimPolicy ?? null,
   };
 }
@@ -96,7 +93,7 @@ export function dryRunInput(work: RebindPlanData, context: RecoveryIdentity): Dr
   return {
     ...identityOf(work, context),
     retain: retainInput(work, context),
-    holds: work.workloads.map(holdInput),
+    holds: work.workloads.map(toHoldInput),
     importSnapshot: importInput(work, context),
     recreateClaim: recreateClaimInput(work, context, null),
     restoreClaim: work.newClaim === null ? null : restoreClaimInput(work, context),

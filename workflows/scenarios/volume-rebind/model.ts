@@ -1,5 +1,4 @@
 import type {
-  CreateVolumeInput,
   Ec2DryRunResult,
   SnapshotCandidate,
   SnapshotFetch,
@@ -29,8 +28,9 @@ import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
-import type { RevertStepState } from '../../shared/volumes/paused-workloads.ts';
+import type { VolumeReplacement } from '../../shared/volumes/executor.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
+import type { RevertStepState } from '../../shared/volumes/workload-holds.ts';
 import type { VolumeRebindInput } from './contract.ts';
 
 /** The input of `decide`. */
@@ -142,7 +142,7 @@ export interface FreshSnapshot {
 export type DataSource =
   | {
       readonly kind: 'ebs-snapshot';
-      readonly volume: Omit<CreateVolumeInput, 'recoveryId' | 'workflowId' | 'attempt' | 'region'>;
+      readonly volume: VolumeReplacement['volume'];
       /** Absent where the snapshot can be used as it is. */
       readonly fetch?: SnapshotFetch;
       readonly undelete?: SnapshotUndelete;
@@ -248,8 +248,6 @@ export interface RebindStepState extends RevertStepState {
   volumeName: string | null;
   snapshotName: string | null;
   definitionsUri: string | null;
-  /** A pod may have started since the workloads were stopped, so they are stopped again before each further change. */
-  isStopUnsure?: true;
   /** The unarchived snapshot, or its copy. */
   fetchedId?: string;
   /** The snapshot that replaces the planned one: a fresh one, or one from the Recycle Bin. Checkpoints store this name. */
@@ -267,9 +265,4 @@ export function identityOf({ cluster }: RebindPlanData, { recoveryId, workflowId
 
 export function claimTarget({ namespace, claim }: RebindPlanData): string {
   return `PVC ${namespace}/${claim}`;
-}
-
-/** Matches `pvc-<uid>`, the unique name that provisioners give a PV. */
-export function isGeneratedName(value: string): boolean {
-  return /^pvc-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/.test(value);
 }

@@ -17,6 +17,7 @@ export { quiesce } from './quiesce.ts';
 export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, RebindStepState> = {
   slug: 'volume-rebind',
   plansInActivity: true,
+  verifiesDirectly: true,
   checkpointed: true,
   target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
   assess,

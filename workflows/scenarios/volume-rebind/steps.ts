@@ -14,11 +14,18 @@ import { importSnapshot, replaceClaim } from './csi/steps.ts';
 import { listFreshSnapshotSteps, unlessRestarted } from './ebs/move-zone.ts';
 import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
 import { retainInput } from './effects.ts';
-import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
+import {
+  claimTarget,
+  type EbsPlanData,
+  identityOf,
+  isCopyPlan,
+  type RebindPlanData,
+  type RebindStepState,
+} from './model.ts';
 import { listBatchWorkloads, listParts } from './pod-batch.ts';
 import { undeleteSnapshots, undeleteVolume } from './recycle-bin/steps.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
-import { holdSteps, startWorkloads, thenWaitDetached, waitQuiet, waitReady, whileStopped } from './steps-workload.ts';
+import { createWorkloadSteps, type WorkloadSteps } from './steps-workload.ts';
 
 /**
  * The workload is untouched until the new volume exists, unless that needs a fresh snapshot. Nothing is deleted until its definition is saved and the PV
@@ -63,10 +70,7 @@ function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: Sc
   // The saved copy of the lineage outlives the PVC, the PV and the new volume.
   const save = work.save.map((definition) => withLineage(definition, work.lineage));
   const before = [...saveObjects({ ...work, save }, memory, context), ...retainOldVolume(work, context)];
-  const stop = [...holdSteps(work, memory, context), waitQuiet(work, memory, context)];
-  const guard = (step: Step) => whileStopped(step, work, memory, context);
-  const start = startWorkloads(work, memory, context);
-  const ready = waitReady(work, context);
+  const { stop, start, ready, guard, waitUnused } = createWorkloadSteps(work, memory, context);
   const bound = waitBound(work, memory);
   if (isCopyPlan(work)) {
     return [
@@ -90,7 +94,7 @@ function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: Sc
   // After the PV is set to Retain, so that the driver does not delete the volume again.
   const fetch = [...undeleteVolume(work), ...fetchSnapshot(work, memory, context)];
   const create = source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : [];
-  const swap = thenWaitDetached(guard(swapVolumeObject(work, memory, context)), work, memory, context);
+  const swap = thenWaitDetached(guard(swapVolumeObject(work, memory, context)), work, waitUnused);
   if (source.kind === 'ebs-snapshot' && source.fresh !== undefined) {
     const [early, final] = listFreshSnapshotSteps(work, memory, context, source.fresh);
     const exchange = [...claimSteps(work, memory, context).map(guard), swap].map((step) =>
@@ -114,12 +118,28 @@ function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: Sc
   ];
 }
 
+/**
+ * An undeleted volume keeps its id, so a VolumeAttachment that outlived the PV would pass for its attachment, and Kubernetes would never
+ * attach it. After `step` has created the PV, this waits until that attachment is deleted.
+ */
+function thenWaitDetached(step: Step, work: EbsPlanData, waitUnused: WorkloadSteps['waitUnused']): Step {
+  const { oldVolume, source, volumeObject } = work;
+  if (oldVolume !== null || source.kind !== 'ebs-volume' || !source.undelete) return step;
+  const run = async (): Promise<string> => {
+    const detail = await step.run();
+    await waitUnused(volumeObject.name);
+    return detail;
+  };
+  return { ...step, run };
+}
+
 /** Saves the definitions outside the cluster before anything is deleted. */
 function saveObjects(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   if (work.save.length === 0) return [];
   return [
     {
       id: 'save-definitions',
+      direct: true,
       title: 'Save the PVC and PV definitions',
       target: claimTarget(work),
       effect: 'create',
@@ -162,6 +182,7 @@ function retainOldVolume(work: RebindPlanData, context: ScenarioContext): readon
   return [
     {
       id: 'retain-old-volume',
+      direct: true,
       title: 'Set the reclaim policy of the PV to Retain',
       target: `PV ${name}`,
       effect: 'change',
@@ -184,6 +205,7 @@ function waitBound(work: RebindPlanData, memory: RebindStepState): Step {
   const { cluster, namespace, claim, volumeObject } = work;
   return {
     id: 'wait-bound',
+    direct: true,
     title: 'Wait until the PVC is Bound',
     target: claimTarget(work),
     effect: 'read',

@@ -1,8 +1,8 @@
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered, listUncheckedNotes } from '../../shared/database-checks/check-recovered.ts';
-import { listRevertChecks } from '../../shared/volumes/paused-workloads.ts';
 import { limits, readClaimUse, readVolume } from '../../shared/volumes/proxies.ts';
+import { listRevertChecks } from '../../shared/volumes/workload-holds.ts';
 import {
   evaluateBinding,
   evaluateCsiRestore,

@@ -2,7 +2,7 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { ZonalShiftActivities } from '../../../activities/aws/zonal-shift/contract.ts';
 import type { AutoscalingActivities } from '../../../activities/kubernetes/node-groups/contract.ts';
 import type { ZoneActivities } from '../../../activities/kubernetes/zones/contract.ts';
-import { proxyReads } from '../../engine/reads.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, shortReadOptions, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */

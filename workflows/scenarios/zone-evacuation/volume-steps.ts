@@ -1,5 +1,4 @@
 import { isCancellation } from '@temporalio/workflow';
-import type { CreateVolumeInput } from '../../../activities/aws/ec2/contract.ts';
 import type { KubernetesDefinition, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type {
   MoveZoneVolumesInput,
@@ -9,13 +8,13 @@ import type {
 } from '../../../activities/kubernetes/zones/contract.ts';
 import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, ebsDriver } from '../../../contracts/ebs-driver.ts';
+import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { findNewestRecord, listForgotten, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import {
   type Lineage,
   parseLineageTags,
   readLineage,
-  toLineageTags,
   withLineage,
 } from '../../../contracts/restore-points/lineage-record.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -24,10 +23,10 @@ import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { createAvailableVolume } from '../../shared/volumes/create-volume.ts';
+import { concurrentVolumes, toPv, VolumeExecutor, type VolumeReplacement } from '../../shared/volumes/executor.ts';
 import { createSnapshotFailure, takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
-import { deleteRecoveryVolume, saveDefinitions } from '../../shared/volumes/proxies.ts';
-import { planVolumeObject, volumeObject } from '../../shared/volumes/volume-object.ts';
+import { saveDefinitions } from '../../shared/volumes/proxies.ts';
+import { planVolumeObject } from '../../shared/volumes/volume-object.ts';
 import { planNewVolume } from '../../shared/volumes/volume-request.ts';
 import {
   type EvacuationPlanData,
@@ -40,8 +39,6 @@ import {
 } from './model.ts';
 import { moveZoneVolumes } from './proxies.ts';
 
-/** Volumes in creation at one time, well below EC2's burst limit for CreateVolume. */
-const concurrency = 20;
 /** PVs per activity. Each activity lists the cluster's pods and PVs. */
 const batchSize = 100;
 
@@ -151,28 +148,23 @@ export async function deleteVolumes(
   work: EvacuationPlanData,
   moves: readonly PlannedMove[],
   memory: ZoneStepState,
-  { recoveryId, workflowId }: ScenarioContext,
+  context: ScenarioContext,
 ): Promise<string> {
-  let count = 0;
-  await runLimited(moves, concurrency, async (move) => {
-    const state = stateOf(memory, move);
-    const ours = { region: work.region, recoveryId, workflowId, pvName: move.pv.metadata.name };
-    const { deleted } = await deleteRecoveryVolume({ ...ours, volumeId: state.volumeId ?? null });
-    delete state.volumeId;
-    count += deleted.length;
-  });
-  return `deleted ${plural(count, 'EBS volume')}`;
+  const volumes = moves.map((move) => ({ pvName: move.pv.metadata.name, volumeId: stateOf(memory, move).volumeId }));
+  // Forgotten first: after a failure, a volume may be deleted already.
+  for (const move of moves) delete stateOf(memory, move).volumeId;
+  const { deleted } = await new VolumeExecutor(work, context).deleteVolumes(volumes);
+  return `deleted ${plural(deleted.length, 'EBS volume')}`;
 }
 
 function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
-  const { recoveryId, workflowId } = context;
+  const executor = new VolumeExecutor(work, context);
   const create = async (restore: Restore) => {
     const state = stateOf(memory, restore.move);
     if (state.volumeId !== undefined || state.failure !== undefined) return;
     state.creation ??= { attempt: 1 };
     try {
-      const volume = { ...planVolume(work, restore), recoveryId, workflowId };
-      state.volumeId = (await createAvailableVolume(volume, state.creation, context)).volumeId;
+      state.volumeId = (await executor.create(planReplacement(work, restore), [state.creation, 'attempt'])).volumeId;
     } catch (error) {
       const { code, message } = failureFacts(error);
       // A problem of one snapshot must not block the other workloads. Any other error waits for an operator.
@@ -182,10 +174,11 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
   };
   return {
     id: 'create-volumes',
+    direct: true,
     title: 'Create EBS volumes from the snapshots in the other zones',
     target: plural(work.moves.length, 'EBS volume'),
     effect: 'create',
-    expectedSeconds: 15 * Math.ceil(work.moves.length / concurrency),
+    expectedSeconds: 15 * Math.ceil(work.moves.length / concurrentVolumes),
     skippable: true,
     undo: {
       kind: 'revert',
@@ -200,7 +193,7 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
     },
     run: async () => {
       const sets = listRestorableSets(work, memory);
-      await runLimited(sets.flat(), concurrency, create);
+      await runLimited(sets.flat(), concurrentVolumes, create);
       const failed = sets.filter((set) => !hasVolumes(set, memory)).flatMap((set) => set.map(({ move }) => move));
       await deleteVolumes(
         work,
@@ -222,10 +215,10 @@ function hasVolumes(set: readonly Restore[], memory: ZoneStepState): boolean {
 }
 
 /** The same request on every call, because EC2 compares it with the first one that had its client token. Pure. */
-export function planVolume(
+export function planReplacement(
   work: EvacuationPlanData,
   restore: Restore,
-): Omit<CreateVolumeInput, 'attempt' | 'recoveryId' | 'workflowId'> {
+): VolumeReplacement & { readonly formerPolicy: string } {
   const { move, snapshot } = restore;
   const { pv, namespace, name: claimName, tags, shape, attributes, requestBytes, targetZone: zone } = move;
   const awsClusterName = tags[autoModeClusterTag] ?? work.clusterName;
@@ -236,7 +229,10 @@ export function planVolume(
     storageClass: work.storageClasses.find((one) => one.name === pv.spec.storageClassName) ?? null,
     capacityBytes: quantityBytes(pv.spec.capacity?.storage),
   });
-  return { ...volume, region: work.region, lineageTags: toLineageTags(recordLineage(work, restore).abandoned) };
+  const { pvName: name, sizeGiB } = volume;
+  const { attributesClassName } = move;
+  const object = planVolumeObject(pv, { name, namespace, claim: claimName, zone, sizeGiB, attributesClassName });
+  return { volume, object, formerPolicy: getFormerPolicy(pv), lineage: recordLineage(work, restore) };
 }
 
 /** Marks the old volume's later writes as abandoned, so that no later recovery prefers them to the new volume's. */
@@ -311,26 +307,10 @@ function createMoveStep(
 ): Step {
   const { cluster, zone } = work;
   const toMove = (restore: Restore): MoveZoneVolumesInput['moves'][number] => {
-    const { namespace, name, pv, claimUid, pvUid, targetZone, attributesClassName } = restore.move;
-    const { sizeGiB } = planVolume(work, restore);
-    const plan = planVolumeObject(pv, {
-      name: pv.metadata.name,
-      namespace,
-      claim: name,
-      zone: targetZone,
-      sizeGiB,
-      attributesClassName,
-    });
-    const volumeId = stateOf(memory, restore.move).volumeId ?? '';
-    const desired = withLineage(
-      volumeObject(plan, { volumeId, zone: targetZone, claimUid }),
-      recordLineage(work, restore),
-    );
-    const formerPolicy =
-      pv.metadata.annotations?.['rekindle.io/former-reclaim-policy'] ??
-      pv.spec.persistentVolumeReclaimPolicy ??
-      'Retain';
-    return { namespace, name, set: restore.move.set, claimUid, oldUid: pvUid, formerPolicy, desired };
+    const { namespace, name, set, claimUid, pvUid: oldUid } = restore.move;
+    const replacement = planReplacement(work, restore);
+    const desired = toPv(replacement, stateOf(memory, restore.move).volumeId ?? '', claimUid);
+    return { namespace, name, set, claimUid, oldUid, formerPolicy: replacement.formerPolicy, desired };
   };
   return {
     id: 'move-pvcs',

@@ -2,7 +2,6 @@
  * Workflow code shared by the scenarios that restore volumes. It builds PVCs, PVs and EBS volumes, stops workloads,
  * and proxies the activities for them.
  */
-import { proxyActivities } from '@temporalio/workflow';
 import type { Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import type { RecycleBinActivities } from '../../../activities/aws/recycle-bin/contract.ts';
 import type { BackupToolActivities } from '../../../activities/backup-tools/contract.ts';
@@ -12,7 +11,7 @@ import type { ClaimActivities } from '../../../activities/kubernetes/volumes/con
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import type { StagingActivities } from '../../../activities/volume-staging/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
-import { proxyReads } from '../../engine/reads.ts';
+import { proxyChanges, proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, shortReadOptions, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
@@ -56,29 +55,27 @@ export const { readDefinitions } = proxyReads<S3Activities>(withBucketRetries(re
 export const { listClusterSnapshots } = proxyReads<SnapshotActivities>(reading);
 
 export function saveDefinitions(input: SaveDefinitionsInput, isOutageKnown: boolean) {
-  return proxyActivities<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
+  return proxyChanges<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
 }
 
 export const {
   createVolumeFromSnapshot,
   startSnapshotFetch,
   deleteRecoveryVolume: deleteFailedVolume,
-} = proxyActivities<Ec2Activities>(changing);
+} = proxyChanges<Ec2Activities>(changing);
 export const { retainVolume, holdWorkload, swapPersistentVolume, recreateClaim, releaseWorkload, pauseReconcilers } =
-  proxyActivities<ClaimActivities>(changing);
-export const { importClusterSnapshot } = proxyActivities<SnapshotActivities>(changing);
+  proxyChanges<ClaimActivities>(changing);
+export const { importClusterSnapshot } = proxyChanges<SnapshotActivities>(changing);
 
-export const { endedHolders } = proxyActivities<CoordinationActivities>(waiting(120));
-export const { waitWorkloadQuiet } = proxyActivities<ClaimActivities>(wait(limits.quiet));
-export const { detachStrayVolumes } = proxyActivities<ClaimActivities>(wait(limits.quiet));
-export const { waitClaimBound } = proxyActivities<ClaimActivities>(wait(limits.bound));
-export const { waitWorkloadReady } = proxyActivities<ClaimActivities>(wait(limits.ready));
-export const { waitVolumeAvailable } = proxyActivities<Ec2Activities>(wait(limits.volume));
-export const { restoreBinnedVolume, restoreBinnedSnapshot } = proxyActivities<RecycleBinActivities>(
-  wait(limits.volume),
-);
-export const { waitSnapshotFetched } = proxyActivities<Ec2Activities>(wait(limits.fetch));
-export const { waitClusterSnapshotReady } = proxyActivities<SnapshotActivities>(wait(limits.snapshot));
+export const { endedHolders } = proxyChanges<CoordinationActivities>(waiting(120));
+export const { waitWorkloadQuiet } = proxyChanges<ClaimActivities>(wait(limits.quiet));
+export const { detachStrayVolumes } = proxyChanges<ClaimActivities>(wait(limits.quiet));
+export const { waitClaimBound } = proxyChanges<ClaimActivities>(wait(limits.bound));
+export const { waitWorkloadReady } = proxyChanges<ClaimActivities>(wait(limits.ready));
+export const { waitVolumeAvailable } = proxyChanges<Ec2Activities>(wait(limits.volume));
+export const { restoreBinnedVolume, restoreBinnedSnapshot } = proxyChanges<RecycleBinActivities>(wait(limits.volume));
+export const { waitSnapshotFetched } = proxyChanges<Ec2Activities>(wait(limits.fetch));
+export const { waitClusterSnapshotReady } = proxyChanges<SnapshotActivities>(wait(limits.snapshot));
 
 export const {
   restoreReclaimPolicy,
@@ -86,14 +83,14 @@ export const {
   restoreClaim,
   releaseWorkload: putWorkloadBack,
   resumeReconcilers,
-} = proxyActivities<ClaimActivities>(undoing);
-export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyActivities<Ec2Activities>(undoing);
-export const { removeImportedSnapshot } = proxyActivities<SnapshotActivities>(undoing);
+} = proxyChanges<ClaimActivities>(undoing);
+export const { deleteRecoveryVolume, deleteSnapshotCopies } = proxyChanges<Ec2Activities>(undoing);
+export const { removeImportedSnapshot } = proxyChanges<SnapshotActivities>(undoing);
 
 export const { findClaimCopies, readClaimShape, findMissingStagingRights } =
   proxyReads<StagingActivities>(shortReadOptions);
 export const { findMirroredPools } = proxyReads<BackupToolActivities>(shortReadOptions);
-export const { startStaging, moveStagedVolume } = proxyActivities<StagingActivities>(changing);
+export const { startStaging, moveStagedVolume } = proxyChanges<StagingActivities>(changing);
 export const watchStaging: StagingActivities['watchStaging'] = (input) =>
-  proxyActivities<StagingActivities>(waiting(input.limitSeconds + 4 * limits.stagingLook)).watchStaging(input);
-export const { removeStaging } = proxyActivities<StagingActivities>(undoing);
+  proxyChanges<StagingActivities>(waiting(input.limitSeconds + 4 * limits.stagingLook)).watchStaging(input);
+export const { removeStaging } = proxyChanges<StagingActivities>(undoing);

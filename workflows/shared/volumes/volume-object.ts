@@ -100,7 +100,7 @@ export function newVolumeObject(
 /** Completes the PV with the volume id and the PVC's uid. Pure. */
 export function volumeObject(
   { template, handleForm }: VolumeObjectPlan,
-  volume: { readonly volumeId: string; readonly zone: string; readonly claimUid: string },
+  volume: { readonly volumeId: string; readonly zone: string; readonly claimUid: string | undefined },
 ): PersistentVolume {
   const { volumeId, zone, claimUid } = volume;
   const { csi, awsElasticBlockStore, claimRef } = template.spec;
@@ -111,7 +111,7 @@ export function volumeObject(
       ...template.spec,
       ...(csi && { csi: { ...csi, volumeHandle: volumeId } }),
       ...(awsElasticBlockStore && { awsElasticBlockStore: { ...awsElasticBlockStore, volumeID } }),
-      claimRef: { ...claimRef, uid: claimUid },
+      claimRef: { ...claimRef, ...(claimUid !== undefined && { uid: claimUid }) },
     },
   };
 }

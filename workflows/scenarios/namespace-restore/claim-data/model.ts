@@ -1,16 +1,14 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
 import type { Advice } from '../../../../contracts/recovery/advice.ts';
-import type { Lineage } from '../../../../contracts/restore-points/lineage-record.ts';
-import type { VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
-import type { PlannedVolume } from '../../../shared/volumes/volume-request.ts';
+import type { VolumeReplacement } from '../../../shared/volumes/executor.ts';
 
 /** The PVs that this recovery reserves for PVCs before either engine starts. */
 export interface ClaimVolumesPlanData {
   /** The stored plan names each PV; the digest puts them into the plan hash. */
   readonly reserved: { readonly count: number; readonly sha256: string };
   readonly retainedCount: number;
-  readonly newVolumes: readonly NewVolume[];
+  readonly newVolumes: readonly VolumeReplacement[];
   /** Volumes from the Recycle Bin, which `retainedCount` includes; absent: none. */
   readonly undeleted?: readonly UndeletedVolume[];
   readonly replacements: readonly Replacement[];
@@ -18,14 +16,6 @@ export interface ClaimVolumesPlanData {
   readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
   /** They stay stopped until the objects are restored. */
   readonly startsLast?: true;
-}
-
-export interface NewVolume {
-  readonly volume: PlannedVolume;
-  readonly object: VolumeObjectPlan;
-  readonly formerPolicy: string;
-  /** Plans of earlier releases lack it. */
-  readonly lineage?: Lineage;
 }
 
 export interface UndeletedVolume {

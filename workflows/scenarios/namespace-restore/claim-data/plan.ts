@@ -19,11 +19,12 @@ import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RestoreSelection } from '../../../../contracts/restore-selection.ts';
 import { plural } from '../../../../lib/text.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
+import { toPv, type VolumeReplacement } from '../../../shared/volumes/executor.ts';
 import { planVolumeFromSnapshot, usableSnapshot } from '../../../shared/volumes/snapshot-volume.ts';
-import { planVolumeObject, volumeObject } from '../../../shared/volumes/volume-object.ts';
+import { planVolumeObject } from '../../../shared/volumes/volume-object.ts';
 import { quiesce } from '../../volume-rebind/part.ts';
 import type { ClaimDataFacts } from '../model.ts';
-import type { ClaimVolumesPlanData, MismatchProblem, NewVolume, Replacement, UndeletedVolume } from './model.ts';
+import type { ClaimVolumesPlanData, MismatchProblem, Replacement, UndeletedVolume } from './model.ts';
 
 export interface ClaimDataPlan {
   /** Absent if the engines restore every PVC. */
@@ -108,7 +109,7 @@ export function summarizeClaimData(work: ClaimVolumesPlanData | undefined): stri
   return `${retained}${binned}${replacements.length === 0 ? '' : `; replace the data of ${plural(replacements.length, 'existing PVC')}`}`;
 }
 
-function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: SnapshotCandidate): NewVolume {
+function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: SnapshotCandidate): VolumeReplacement {
   const { volume: saved, claim, zone, lineage } = wanted;
   const volume = planVolumeFromSnapshot(cluster, wanted, snapshot);
   const { namespace = '', name } = claim.metadata;
@@ -129,9 +130,12 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
 
 function planUndeletedVolume({ volumeId, volume, hasPv, ...wanted }: BinnedClaimVolume): UndeletedVolume {
   const object = planVolumeObject(volume, { ...wanted, name: volume.metadata.name });
-  const bound = volumeObject(object, { volumeId, zone: wanted.zone, claimUid: '' });
-  const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
-  return { volumeId, desired, hasPv, formerPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain' };
+  return {
+    volumeId,
+    desired: toPv({ object }, volumeId),
+    hasPv,
+    formerPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain',
+  };
 }
 
 /** Keeps the live definition, so that GitOps finds its PVC. Returns the reason if the PVC cannot be replaced. */

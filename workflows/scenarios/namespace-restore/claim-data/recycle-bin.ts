@@ -1,20 +1,22 @@
 /** Restores deleted volumes and snapshots from the EBS Recycle Bin. A rollback never deletes them again. */
-import { proxyActivities } from '@temporalio/workflow';
+
 import type { SnapshotSearchResult } from '../../../../activities/aws/ec2/contract.ts';
-import type { RecycleBinActivities } from '../../../../activities/aws/recycle-bin/contract.ts';
 import type { RestoreSurvey, SnapshotVolume } from '../../../../activities/restore/core/contract.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
 import { plural } from '../../../../lib/text.ts';
-import { waiting } from '../../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
-import { limits, readVolume, restorePersistentVolume, swapPersistentVolume } from '../../../shared/volumes/proxies.ts';
+import {
+  limits,
+  readVolume,
+  restoreBinnedSnapshot,
+  restoreBinnedVolume,
+  restorePersistentVolume,
+  swapPersistentVolume,
+} from '../../../shared/volumes/proxies.ts';
 import type { RestorePlanData } from '../model.ts';
 import type { UndeletedVolume } from './model.ts';
 
 const limitSeconds = limits.volume;
-const { restoreBinnedVolume, restoreBinnedSnapshot } = proxyActivities<RecycleBinActivities>(
-  waiting(limitSeconds + 30),
-);
 
 /**
  * Plans with a snapshot in the Recycle Bin as it will be after its restore. EC2 reports neither its size nor its key until

@@ -4,38 +4,26 @@
  */
 
 import type { KubernetesDefinition } from '../../../../activities/kubernetes/api/objects.ts';
-import { toLineageTags, withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../../lib/text.ts';
 import { saveToBucket } from '../../../engine/bucket-outage.ts';
-import { failure, failureFacts } from '../../../engine/failure.ts';
+import { failure } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { reserveVolumes } from '../../../shared/velero/proxies.ts';
-import { createAvailableVolume } from '../../../shared/volumes/create-volume.ts';
-import { omitShared, recordRevert, startWorkload } from '../../../shared/volumes/paused-workloads.ts';
+import { concurrentVolumes, toPv, VolumeExecutor, type VolumeReplacement } from '../../../shared/volumes/executor.ts';
 import {
-  deleteRecoveryVolume,
   findRevertedHolds,
-  holdWorkload,
   limits,
-  putWorkloadBack,
   readClaimUse,
   recreateClaim,
-  releaseWorkload,
-  restorePersistentVolume,
   retainVolume,
   saveDefinitions,
-  swapPersistentVolume,
   waitClaimBound,
-  waitWorkloadQuiet,
 } from '../../../shared/volumes/proxies.ts';
-import { volumeObject } from '../../../shared/volumes/volume-object.ts';
+import { describeHeld, recordRevert, type UnusedPvc, WorkloadHolds } from '../../../shared/volumes/workload-holds.ts';
 import { directInput } from '../direct-steps.ts';
 import type { RestorePlanData, RestoreStepState } from '../model.ts';
 import { directName } from '../restore-object.ts';
-import type { ClaimVolumesPlanData, NewVolume, Replacement } from './model.ts';
-
-/** Well below EC2's burst limit for CreateVolume. */
-const concurrentVolumes = 25;
+import type { ClaimVolumesPlanData, Replacement } from './model.ts';
 
 interface Run {
   readonly work: RestorePlanData;
@@ -59,24 +47,27 @@ export function listClaimDataSteps(
   const { newVolumes, replacements, workloads } = claimData;
   const { recoveryId, workflowId } = context;
   const run = { work, memory, context, identity: { cluster, recoveryId, workflowId } };
-  const start = workloads.length === 0 ? [] : [startWorkloadsStep(run, claimData)];
+  const holds = new WorkloadHolds(run.identity, workloads, memory, work.reconcilers);
+  const start = workloads.length === 0 ? [] : [startWorkloadsStep(holds, claimData)];
   return [
     ...newVolumes.map((volume, index) => createVolumeStep(run, volume, index)),
-    ...workloads.map((held, index) => stopWorkloadStep(run, held, index)),
-    ...(replacements.length === 0 ? [] : [waitUnusedStep(run, claimData)]),
+    ...workloads.map((held, index) =>
+      holds.createStopStep(held, `stop-workload-${index + 1}`, 'Scale the workload to 0, or suspend it'),
+    ),
+    ...(replacements.length === 0 ? [] : [waitUnusedStep(holds, claimData)]),
     reserveStep(run, claimData),
-    ...replacements.map((replacement, index) => replaceClaimStep(run, replacement, index)),
+    ...replacements.map((one, index) => holds.guard(replaceClaimStep(run, one, index), toUnusedPvc(one))),
     ...(claimData.startsLast
       ? [checkStoppedStep(run, claimData), ...objectSteps, checkRevertedStep(run), ...start]
       : [...start, ...objectSteps]),
   ];
 }
 
-function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewVolume, index: number): Step {
+function createVolumeStep({ work, memory, context, identity }: Run, wanted: VolumeReplacement, index: number): Step {
   const { volume, object, formerPolicy, lineage } = wanted;
   const { pvName, snapshotId, zone } = volume;
   const { namespace = '', name = '' } = object.template.spec.claimRef ?? {};
-  const holder = { region: work.region, recoveryId: identity.recoveryId, workflowId: identity.workflowId };
+  const executor = new VolumeExecutor(work, context);
   const undo = async () => {
     // A PVC that is waiting for a volume binds to the PV at once.
     const { binding } = await readClaimUse({
@@ -88,9 +79,7 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
     });
     if (binding?.volumeName === pvName || memory.hasReserved)
       return { left: `PV ${pvName} and its EBS volume, for PVC ${namespace}/${name}` };
-    await restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
-    const { deleted } = await deleteRecoveryVolume({ ...holder, pvName, volumeId: null });
-    return `deleted ${deleted.join(', ') || 'no volume'}`;
+    return executor.rollBack(wanted);
   };
   return {
     id: `create-volume-${index + 1}`,
@@ -103,75 +92,27 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: NewV
     undo: { kind: 'revert', title: 'Delete the new PV and EBS volume, unless the PVC uses them', run: undo },
     run: async () => {
       memory.volumeTries ??= {};
-      const tries = { attempt: memory.volumeTries[pvName] ?? 1 };
-      try {
-        const tags = lineage && { lineageTags: toLineageTags(lineage.abandoned) };
-        const { volumeId } = await createAvailableVolume({ ...volume, ...holder, ...tags }, tries, context);
-        const bound = withLineage(volumeObject(object, { volumeId, zone, claimUid: '' }), lineage);
-        // Without a uid the claimRef reserves the PV for the next PVC of that name.
-        const desired = { ...bound, spec: { ...bound.spec, claimRef: { ...object.template.spec.claimRef } } };
-        if (lineage?.abandoned.length) {
-          // The record must outlive the PV and the new volume.
-          const saved = { ...desired, spec: { ...desired.spec, persistentVolumeReclaimPolicy: formerPolicy } };
-          const input = { ...identity, ...holder, bucket: work.artefactBucket, claim: { namespace, name } };
-          await saveToBucket(context.bucketOutage, 'keep the lineage only on the PV and its volume', (isOutageKnown) =>
-            saveDefinitions({ ...input, objects: [saved as KubernetesDefinition] }, isOutageKnown),
-          );
-        }
-        await swapPersistentVolume({ ...identity, oldUid: null, claim: null, desired, formerPolicy });
-        return `created PV ${pvName} for EBS volume ${volumeId}`;
-      } finally {
-        memory.volumeTries[pvName] = tries.attempt;
+      const { volumeId } = await executor.create(wanted, [memory.volumeTries, pvName]);
+      if (lineage?.abandoned.length) {
+        // The record must outlive the PV and the new volume.
+        const pv = toPv(wanted, volumeId);
+        const saved = { ...pv, spec: { ...pv.spec, persistentVolumeReclaimPolicy: formerPolicy } };
+        const input = { ...identity, region: work.region, bucket: work.artefactBucket, claim: { namespace, name } };
+        await saveToBucket(context.bucketOutage, 'keep the lineage only on the PV and its volume', (isOutageKnown) =>
+          saveDefinitions({ ...input, objects: [saved as KubernetesDefinition] }, isOutageKnown),
+        );
       }
+      await executor.bind(wanted, volumeId, null);
+      return `created PV ${pvName} for EBS volume ${volumeId}`;
     },
   };
 }
 
-/** Without the reconcilers that an earlier workload or the whole restore still needs paused. */
-function getReleaseInput({ work, identity }: Run, held: ClaimVolumesPlanData['workloads'][number], index: number) {
-  const earlier = [{ reconcilers: work.reconcilers ?? [] }, ...(work.claimData?.workloads.slice(0, index) ?? [])];
-  return { ...identity, ...omitShared(held, earlier) };
+function toUnusedPvc({ namespace, name, currentVolume }: Replacement): UnusedPvc {
+  return { namespace, claim: name, volumeName: currentVolume?.name ?? null, completedPodsCount: true };
 }
 
-function stopWorkloadStep(run: Run, held: ClaimVolumesPlanData['workloads'][number], index: number): Step {
-  const { kind, namespace, name } = held.workload;
-  const input = { ...run.identity, ...held };
-  const target = `${kind} ${namespace}/${name}`;
-  return {
-    id: `stop-workload-${index + 1}`,
-    title: 'Scale the workload to 0, or suspend it',
-    target,
-    effect: 'change',
-    expectedSeconds: 2,
-    skippable: false,
-    undo: {
-      kind: 'put-back',
-      title: `Start ${target} again`,
-      run: async () => (await putWorkloadBack(getReleaseInput(run, held, index))).summary,
-    },
-    run: async () => {
-      const { paused } = await holdWorkload(input);
-      return `stopped${paused.length === 0 ? '' : `; paused ${paused.join(', ')}`}`;
-    },
-  };
-}
-
-function waitUnusedStep(
-  { work: { cluster }, memory, identity }: Run,
-  { replacements, workloads }: ClaimVolumesPlanData,
-): Step {
-  const wait = async () => {
-    if (memory.isStopReverted) for (const held of workloads) await holdWorkload({ ...identity, ...held });
-    for (const { namespace, name, currentVolume } of replacements) {
-      await waitWorkloadQuiet({
-        ...{ cluster, namespace, claim: name, volumeName: currentVolume?.name ?? null },
-        ...{ completedPodsCount: true, limitSeconds: limits.quiet },
-        workloads: workloads
-          .map(({ workload, reconcilers }) => ({ ...workload, reconcilers }))
-          .filter((one) => one.namespace === namespace),
-      });
-    }
-  };
+function waitUnusedStep(holds: WorkloadHolds, { replacements }: ClaimVolumesPlanData): Step {
   return {
     id: 'wait-unused',
     title: 'Wait until no pod uses the PVCs',
@@ -181,12 +122,7 @@ function waitUnusedStep(
     skippable: false,
     undo: null,
     run: async () => {
-      try {
-        await wait();
-      } catch (error) {
-        if (failureFacts(error).code === 'hold-reverted') memory.isStopReverted = true;
-        throw error;
-      }
+      for (const replacement of replacements) await holds.waitUnused(toUnusedPvc(replacement));
       return `${plural(replacements.length, 'PVC')} unused`;
     },
   };
@@ -285,22 +221,15 @@ function checkRevertedStep({ memory }: Run): Step {
   };
 }
 
-function startWorkloadsStep(run: Run, { workloads, startsLast }: ClaimVolumesPlanData): Step {
+function startWorkloadsStep(holds: WorkloadHolds, { workloads, startsLast }: ClaimVolumesPlanData): Step {
   return {
     id: 'start-workloads',
     title: 'Start the workloads on the new volumes',
-    target: workloads.map(({ workload }) => `${workload.kind} ${workload.namespace}/${workload.name}`).join(', '),
+    target: workloads.map(describeHeld).join(', '),
     effect: 'change',
     expectedSeconds: 2,
     skippable: false,
     undo: null,
-    run: async () => {
-      const summaries: string[] = [];
-      for (const [index, held] of [...workloads.entries()].toReversed()) {
-        const input = getReleaseInput(run, held, index);
-        summaries.push((await (startsLast ? releaseWorkload(input) : startWorkload(input, run.memory))).summary);
-      }
-      return summaries.join('; ');
-    },
+    run: () => holds.start(startsLast),
   };
 }

@@ -1,6 +1,6 @@
 import { proxyActivities } from '@temporalio/workflow';
 import type { KastenRestoreActivities } from '../../../../activities/kasten/contract.ts';
-import { proxyReads } from '../../../engine/reads.ts';
+import { proxyReads } from '../../../engine/direct-calls.ts';
 import { changing, reading, undoing, waiting } from '../../../engine/retries.ts';
 
 /** Timeouts, in seconds. */

@@ -24,6 +24,7 @@ export function importSnapshot(work: CsiPlanData, memory: RebindStepState, conte
   return [
     {
       id: 'import-snapshot',
+      direct: true,
       title: 'Create a temporary VolumeSnapshot in the namespace',
       target,
       effect: 'create',
@@ -45,6 +46,7 @@ export function importSnapshot(work: CsiPlanData, memory: RebindStepState, conte
     },
     {
       id: 'wait-snapshot',
+      direct: true,
       title: 'Wait until the snapshot is ready to use',
       target,
       effect: 'read',
@@ -72,6 +74,7 @@ export function replaceClaim(work: CsiPlanData, memory: RebindStepState, context
   const { replaceUid } = work.newClaim;
   return {
     id: 'replace-claim',
+    direct: true,
     title:
       replaceUid === null ? 'Create the PVC from the snapshot' : 'Delete the PVC and recreate it from the snapshot',
     target: claimTarget(work),

@@ -1,9 +1,7 @@
 import { ApplicationFailure } from '@temporalio/workflow';
-import { toLineageTags } from '../../../../contracts/restore-points/lineage-record.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
-import { createAvailableVolume } from '../../../shared/volumes/create-volume.ts';
+import { VolumeExecutor } from '../../../shared/volumes/executor.ts';
 import {
-  deleteRecoveryVolume,
   recreateClaim,
   restoreClaim,
   restorePersistentVolume,
@@ -20,11 +18,10 @@ export function createVolume(
   context: ScenarioContext,
   { volume }: Extract<DataSource, { kind: 'ebs-snapshot' }>,
 ): Step {
-  const { region } = work;
-  const { recoveryId, workflowId } = context;
-  const ours = { region, recoveryId, workflowId, pvName: volume.pvName };
+  const executor = new VolumeExecutor(work, context);
   return {
     id: 'create-volume',
+    direct: true,
     title: 'Create an EBS volume from the snapshot',
     target: `volume from ${volume.snapshotId} in ${volume.zone}`,
     effect: 'create',
@@ -34,7 +31,7 @@ export function createVolume(
       kind: 'revert',
       title: 'Delete the new EBS volume',
       run: async () => {
-        const { deleted, alreadyGone } = await deleteRecoveryVolume({ ...ours, volumeId: null });
+        const { deleted, alreadyGone } = await executor.deleteVolumes([volume]);
         memory.volumeId = null;
         if (deleted.length > 0) return `deleted ${deleted.join(', ')}`;
         return alreadyGone.length > 0 ? `${alreadyGone.join(', ')} already deleted` : 'no volume was created';
@@ -43,12 +40,8 @@ export function createVolume(
     run: async () => {
       const { source, lineage } = withChosenSnapshot(work, memory);
       const chosen = source.kind === 'ebs-snapshot' ? source.volume : volume;
-      const tags = lineage && { lineageTags: toLineageTags(lineage.abandoned) };
-      const made = await createAvailableVolume(
-        { ...chosen, ...ours, ...tags, snapshotId: memory.fetchedId ?? chosen.snapshotId },
-        memory,
-        context,
-      );
+      const snapshotId = memory.fetchedId ?? chosen.snapshotId;
+      const made = await executor.create({ volume: { ...chosen, snapshotId }, lineage }, [memory, 'attempt']);
       memory.volumeId = made.volumeId;
       return made.summary;
     },
@@ -62,6 +55,7 @@ export function claimSteps(work: EbsPlanData, memory: RebindStepState, context: 
   return [
     {
       id: 'recreate-claim',
+      direct: true,
       title: input.replaceUid === null ? 'Recreate the PVC' : 'Finish deleting the terminating PVC, and recreate it',
       target: claimTarget(work),
       effect: 'create',
@@ -89,6 +83,7 @@ export function swapVolumeObject(work: EbsPlanData, memory: RebindStepState, con
   const undo = restoreVolumeInput(work, context);
   return {
     id: 'swap-volume-object',
+    direct: true,
     title:
       oldVolume === null
         ? 'Create the PV'

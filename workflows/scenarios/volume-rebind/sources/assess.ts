@@ -1,9 +1,9 @@
 import { isCancellation } from '@temporalio/workflow';
-import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { normalizeAsOf } from '../../../../contracts/restore-points/as-of.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import { tryRead } from '../../../engine/retries.ts';
+import type { ScenarioContext } from '../../../engine/scenario.ts';
 import {
   findClaimCopies,
   findFastRestores,
@@ -45,7 +45,7 @@ export async function withOtherSources(
 export async function dryRunSource(
   { source, cluster, region }: RebindPlanData,
   { tools }: RebindFacts,
-  { recoveryId, workflowId }: RecoveryIdentity,
+  { recoveryId, workflowId, isConfirmation }: ScenarioContext,
 ): Promise<Partial<RebindFacts>> {
   if (source.kind === 'tool-copy')
     return { missingRights: await findMissingStagingRights({ cluster, kind: source.staging.from.kind }) };
@@ -54,6 +54,8 @@ export async function dryRunSource(
   const { volume, fetch } = source;
   const ours = { region, recoveryId, workflowId };
   if (fetch !== undefined) return { rehearsal: await rehearseSnapshotFetch({ ...ours, pvName: volume.pvName, fetch }) };
+  // The approved plan had this dry run. Another would use up EC2's rate for the real call, which precedes any stop.
+  if (isConfirmation) return {};
   const [rehearsal, fast] = await Promise.all([
     rehearseCreateVolume({ ...volume, ...ours, attempt: 1 }),
     tools === undefined ? null : tryRead(() => findFastRestores({ region, snapshotId: volume.snapshotId })),

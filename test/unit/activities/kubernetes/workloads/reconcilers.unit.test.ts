@@ -7,7 +7,7 @@ import type { Reconciler } from '../../../../../activities/kubernetes/workloads/
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
 import { listGitOpsWarnings } from '../../../../../workflows/scenarios/namespace-restore/pause-gitops.ts';
-import { listRevertChecks, omitShared } from '../../../../../workflows/shared/volumes/paused-workloads.ts';
+import { listRevertChecks, omitShared } from '../../../../../workflows/shared/volumes/workload-holds.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';

@@ -5,7 +5,10 @@ import type { ZoneEvacuationInput } from '../../../../../workflows/scenarios/zon
 import { decide } from '../../../../../workflows/scenarios/zone-evacuation/decide.ts';
 import { stateOf, type ZoneFacts } from '../../../../../workflows/scenarios/zone-evacuation/model.ts';
 import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/part.ts';
-import { listRestorableSets, planVolume } from '../../../../../workflows/scenarios/zone-evacuation/volume-steps.ts';
+import {
+  listRestorableSets,
+  planReplacement,
+} from '../../../../../workflows/scenarios/zone-evacuation/volume-steps.ts';
 import { admit, createFacts, createObjects, now, zone, zoneLabel } from './zone-facts.ts';
 
 function plan(facts: ZoneFacts, options: Partial<ZoneEvacuationInput> = {}) {
@@ -107,13 +110,13 @@ it('reports no loss only for a stopped pod with a fresh snapshot, and names a PV
   ]);
 });
 
-it('tags the new volume with the abandoned one', () => {
+it('records the abandoned volume for the new one', () => {
   const { work } = plan(createFacts([{ name: 'db' }]));
   const volumes = listRestorableSets(work, scenario.memory(work))
     .flat()
-    .map((one) => planVolume(work, one));
+    .map((one) => planReplacement(work, one));
   expect(volumes).toMatchObject([
-    { zone: 'us-east-1b', lineageTags: { 'rekindle.io/abandoned/vol-0': expect.any(String) } },
+    { volume: { zone: 'us-east-1b' }, lineage: { abandoned: [{ volume: 'vol-0' }] } },
   ]);
 });
 
