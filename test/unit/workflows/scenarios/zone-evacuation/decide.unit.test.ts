@@ -115,9 +115,7 @@ it('records the abandoned volume for the new one', () => {
   const volumes = listRestorableSets(work, scenario.memory(work))
     .flat()
     .map((one) => planReplacement(work, one));
-  expect(volumes).toMatchObject([
-    { volume: { zone: 'us-east-1b' }, lineage: { abandoned: [{ volume: 'vol-0' }] } },
-  ]);
+  expect(volumes).toMatchObject([{ volume: { zone: 'us-east-1b' }, lineage: { abandoned: [{ volume: 'vol-0' }] } }]);
 });
 
 it('fails the verification while the old volume and pod remain', () => {
