@@ -56,6 +56,8 @@ function restoring({ end = 'recovered', cancelledIn, moved = false, heldBack = f
           ...clusters,
           ...{ backup: namespace, namespaces: [namespace], approval: 'automatic' },
           ...(moved && { zoneMapping }),
+          // The steps of the BackupStorageLocation run only if Velero restores.
+          ...(!moved && !heldBack && { engine: 'velero' }),
         },
         async problems(result, recoveryId) {
           const restores = await restoresOf(dr, recoveryId);
