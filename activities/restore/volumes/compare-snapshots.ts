@@ -86,9 +86,9 @@ export function withHistory(
   // A copy or a standby starts a history of its own, and the original keeps its volume.
   const { lineage: own } = readLineage([bound]);
   const earlier = isInPlace ? history.abandoned : (own?.abandoned ?? []);
-  const givenUp = isInPlace
-    ? withSource([...history.newerVolumes, ...replaced, ...(choice.unusedVolumes ?? [])], point)
-    : replaced;
+  // Naming the source keeps the link to another cluster's volume in the tags, which outlive the PV.
+  const newer = isInPlace ? [...history.newerVolumes, ...(choice.unusedVolumes ?? [])] : [];
+  const givenUp = withSource([...newer, ...replaced], point);
   const forgotten = listForgotten(own, earlier, point);
   const lineage = recordRestore(earlier, point, [...forgotten, ...givenUp], new Date(now).toISOString());
   return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && lineage.abandoned.length > 0) };

@@ -87,6 +87,27 @@ it('remembers a volume through two losses, so that a rollback abandons its untag
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
 });
 
+it('replaces a standby that has writes which were rolled back after a move and two undeletions', async () => {
+  const events = [
+    ...[{ kind: 'move' }, { kind: 'snapshot', tool: 'velero' }, { kind: 'lose-namespace', isBinned: true }],
+    ...[{ kind: 'lose-volume', isBinned: true }, { kind: 'write' }],
+    ...[{ kind: 'rollback', by: 'namespace-restore', back: 1 }, { kind: 'restore-standby' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+});
+
+it('finds the snapshot of a move after a reinstall', async () => {
+  const dlm = { kind: 'snapshot', tool: 'dlm' };
+  const events = [
+    { kind: 'move' },
+    dlm,
+    dlm,
+    { kind: 'reinstall' },
+    { kind: 'rollback', by: 'volume-rebind', back: 2 },
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {

@@ -48,7 +48,8 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
       ...vantage,
       accountId: trusted.includes(ownerAccountId) ? ownerAccountId : vantage.accountId,
     });
-    const owner = classifyOwner(snapshot.clusters, names, snapshotId === sourceId);
+    const isLinked = snapshotId === sourceId || identity.ancestors?.includes(snapshot.volumeId ?? '');
+    const owner = classifyOwner(snapshot.clusters, names, isLinked);
     const isCertain = owner === 'own' || (owner === 'untagged' && rankMatch(snapshot) >= 2);
     const doubt = explainEarlierClaim(snapshot, identity);
     return {
