@@ -21,6 +21,7 @@ import {
 import { policiesSchema } from './backups.ts';
 import { consistencyCheckSchema } from './consistency.ts';
 import { minutes, path, text } from './names.ts';
+import { operatorsSchema } from './operators.ts';
 import { approvalSchema, contactSchema } from './people.ts';
 import { schedulesSchema } from './schedules.ts';
 import { standbySchema } from './standby.ts';
@@ -170,6 +171,9 @@ const commonFields = {
     .describe(
       'Custom resources that drills and unpromoted restores may create in this cluster, by API group or as `<plural>.<group>`. Others are held back unless known to act only inside the cluster.',
     ),
+  operators: operatorsSchema
+    .optional()
+    .describe('Further operators whose volumes Rekindle recovers. A row replaces the built-in one of its kind.'),
   standbyFor: standbySchema
     .optional()
     .describe(

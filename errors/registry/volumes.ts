@@ -55,6 +55,12 @@ export const volumeCodes = {
   // Zone and workload
   'no-schedulable-zone': refusal('Add capacity for the pods in one zone, or specify the `zone` to use.'),
   'workload-not-quiescable': refusal('Stop the named workload manually so that no pod uses the PVC, then re-run.'),
+  'peers-unavailable': refusal(
+    'Get a member whose volume exists running, then re-run. To give up its data instead, re-run with `force` and `asOf`, `snapshotId` or `backup`.',
+  ),
+  'operator-failed': permanent(
+    'Read the logs of the named Job. Fix the cause and delete the Job, then decide `retry`. A recovery from a WAL archive also fails if the archive ends before `asOf`.',
+  ),
   'definition-unknown': refusal('Create the PVC and its PV manually, or restore them from a backup.'),
   'workload-not-quiet': transient('The PVC is still in use. The step keeps waiting.'),
   'hold-reverted': permanent(
