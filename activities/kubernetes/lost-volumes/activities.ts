@@ -10,7 +10,14 @@ import { listClaimsAndVolumes } from '../volumes/volume-state.ts';
 import type { ZoneActivities } from '../zones/contract.ts';
 import type { LossActivities } from './contract.ts';
 import { detectImpairedZones, omitZones } from './impaired-zones.ts';
-import { findDeletedClaims, findRecreatedClaims, getStates, lostClaims, readEbsVolumes } from './lost-claims.ts';
+import {
+  findDeletedClaims,
+  findRecreatedClaims,
+  getStates,
+  keepOnePerDatabase,
+  lostClaims,
+  readEbsVolumes,
+} from './lost-claims.ts';
 
 export type { LossActivities } from './contract.ts';
 
@@ -57,11 +64,13 @@ export function createLossActivities({
       const objects = omitZones(all, skipZones);
       const ebsVolumes = await readEbsVolumes(objects, ec2, signal);
       return {
-        claims: [
+        claims: keepOnePerDatabase(all, [
           ...lostClaims(objects, getStates(ebsVolumes)),
           ...findDeletedClaims(pending, all),
-          ...(volumesOnly ? [] : await findRecreatedClaims(objects, ebsVolumes, { ec2, signal, now: pace.now() })),
-        ],
+          ...(volumesOnly
+            ? []
+            : await findRecreatedClaims(objects, ebsVolumes, { port, ec2, signal, now: pace.now() })),
+        ]),
         namespaces: await findLostNamespaces(namespaces, port, signal),
       };
     },

@@ -1,13 +1,16 @@
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import { marks } from '../../../contracts/marks.ts';
+import { cloudNativePg } from '../../../contracts/operators/table.ts';
 import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
 import type { PersistentVolumeClaim, Pod } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
+import type { KubernetesPort } from '../api/port.ts';
 import type { ClaimsAndVolumes } from '../volumes/volume-state.ts';
 import { getEbsVolumeId } from '../volumes/volume-state.ts';
+import { readInitTime } from '../workloads/operators.ts';
 import type { LostClaim } from './contract.ts';
 
 /** EBS volume IDs by PV name. */
@@ -82,6 +85,16 @@ export function lostClaims(
   });
 }
 
+/** The recovery of one PVC of a CloudNativePG Cluster covers all its members. Pure. */
+export function keepOnePerDatabase({ claims }: ClaimsAndVolumes, lost: readonly LostClaim[]): readonly LostClaim[] {
+  const labels = new Map(claims.map(({ metadata }) => [`${metadata.namespace}/${metadata.name}`, metadata.labels]));
+  const groups = groupBy(lost, (one) => {
+    const database = labels.get(`${one.namespace}/${one.name}`)?.[cloudNativePg.nameLabel];
+    return database === undefined ? one : `${one.namespace}/${database}`;
+  });
+  return [...groups.values()].flatMap((group) => group.slice(0, 1));
+}
+
 function lossOf(
   { spec, status }: PersistentVolumeClaim,
   there: ReadonlySet<string>,
@@ -103,6 +116,7 @@ function lossOf(
 const maxAgeMs = 7 * 86_400_000;
 
 export interface Ec2Search {
+  readonly port: KubernetesPort;
   readonly ec2: Ec2Region;
   readonly signal: AbortSignal;
   readonly now: number;
@@ -115,18 +129,21 @@ export interface Ec2Search {
 export async function findRecreatedClaims(
   objects: ClaimsAndVolumes,
   volumes: ReadonlyMap<string, Ec2Volume>,
-  { ec2, signal, now }: Ec2Search,
+  { port, ec2, signal, now }: Ec2Search,
 ): Promise<readonly LostClaim[]> {
   const volumeIds = ebsVolumes(objects);
-  const recent = objects.claims.flatMap(
-    ({ metadata: { namespace = '', name, creationTimestamp, annotations }, spec }) => {
-      const volume = volumes.get(volumeIds.get(spec.volumeName ?? '') ?? '');
-      const createdAt = Date.parse(creationTimestamp ?? '');
-      const isBlank = volume?.sourceSnapshotId === null && ['available', 'in-use'].includes(volume.state);
-      const isCandidate = isBlank && now - createdAt < maxAgeMs && annotations?.[marks.outcomeCheck] !== 'ignore';
-      return isCandidate ? [{ namespace, name, createdAt, volume }] : [];
-    },
-  );
+  const recent = objects.claims.flatMap((claim) => {
+    const {
+      metadata: { namespace = '', name, creationTimestamp, annotations },
+      spec,
+    } = claim;
+    const volume = volumes.get(volumeIds.get(spec.volumeName ?? '') ?? '');
+    const createdAt = Date.parse(creationTimestamp ?? '');
+    const isBlank = volume?.sourceSnapshotId === null && ['available', 'in-use'].includes(volume.state);
+    const isCandidate = isBlank && now - createdAt < maxAgeMs && annotations?.[marks.outcomeCheck] !== 'ignore';
+    return isCandidate ? [{ namespace, name, createdAt, volume, claim }] : [];
+  });
+  for (const one of recent) one.createdAt = (await readInitTime(port, one.claim, signal)) ?? one.createdAt;
   const pages = await Promise.all(
     chunks([...new Set(recent.map(({ name }) => name))]).map(async (names) => {
       const filters = { [`tag:${claimTags.name}`]: names };

@@ -52,7 +52,7 @@ export function createOutcomeActivities({
       let firstTargets: ReadonlySet<string> | undefined;
       const check = async () => {
         const state = await readLiveState(port, scope, scalableKinds, signal);
-        const losses = await findLostPvcs(state, scope, { ec2: regions.region(region), signal, now: pace.now() });
+        const losses = await findLostPvcs(state, scope, { port, ec2: regions.region(region), signal, now: pace.now() });
         const names = scope.autoScalingGroups;
         const groups = names === undefined ? [] : await machines.region(region).groups(names, signal);
         const deadInstances = await findDeadInstances(state, machines.region(region), signal);
@@ -123,7 +123,8 @@ async function findLostPvcs(state: LiveState, scope: OutcomeScope, search: Ec2Se
   const objects = { claims: pvcs, volumes: state.pvs.filter(({ metadata }) => names.has(metadata.name)) };
   const ebsVolumes = await readEbsVolumes(objects, search.ec2, search.signal);
   // A scenario assesses the data of its own PVCs. Nothing else assesses the other PVCs of the workload that volume-rebind restarts.
-  const others = scope.pvc === undefined ? [] : pvcs.filter(({ metadata }) => metadata.name !== scope.pvc);
+  const others =
+    scope.pvc === undefined || scope.membersChecked ? [] : pvcs.filter(({ metadata }) => metadata.name !== scope.pvc);
   const recreated = await findRecreatedClaims({ ...objects, claims: others }, ebsVolumes, search);
   const impaired = await findImpairedClaims(objects, search.ec2, search.signal);
   return [...recreated, ...impaired, ...lostClaims(objects, getStates(ebsVolumes))];

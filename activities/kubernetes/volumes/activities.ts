@@ -1,3 +1,4 @@
+import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import { readableMembers } from '../../../lib/readable-members.ts';
 import type { AutoScalingRegion } from '../../aws/autoscaling/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
@@ -23,12 +24,15 @@ export interface ClaimDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
   /** EC2 in the cluster's region. Without it, pods and volumes on terminated instances are left to Kubernetes. */
   instancesOf?(cluster: string): AutoScalingRegion;
+  /** Default: the built-in ones. */
+  operatorsOf?(cluster: string): readonly OperatorRow[];
   readonly pace?: ActivityRuntime;
 }
 
 export function createClaimActivities({
   clusters,
   instancesOf,
+  operatorsOf,
   pace = activityRuntime,
 }: ClaimDependencies): ClaimActivities {
   const open = ({ cluster }: { readonly cluster: string }) => clusters.cluster(cluster);
@@ -36,7 +40,7 @@ export function createClaimActivities({
     instancesOf && new TerminatedInstanceCleaner(open(input), instancesOf(input.cluster), pace);
   return {
     /** Safe to retry: reads only. */
-    readClaimFacts: async (input) => readClaimFacts(open(input), input, pace.signal()),
+    readClaimFacts: async (input) => readClaimFacts(open(input), input, pace.signal(), operatorsOf?.(input.cluster)),
 
     /** Safe to retry: reads only. */
     readVolumeUsers: async (input) => readVolumeUsers(open(input), input, pace.signal()),

@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
+import { operatorAccessSchema } from '../../../contracts/operators/schema.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
@@ -25,6 +26,7 @@ import {
 import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '../api/objects.ts';
 import { importSnapshot } from '../csi-snapshots/contract.ts';
 import type {
+  ClaimOperator,
   Consumer,
   HeldWorkload,
   HoldWorkloadInput,
@@ -50,6 +52,9 @@ export interface ClaimFacts {
   readonly consumers: readonly Consumer[];
   /** The other PVCs that its pods write to, sorted. Absent in results of release 0.1.0. */
   readonly siblings?: readonly string[];
+  readonly operator?: ClaimOperator;
+  /** Why its workload is taken to replicate its own data; absent if it does not. */
+  readonly selfReplicating?: string;
   readonly attachments: readonly AttachmentState[];
   readonly zones: readonly ZoneFit[];
   /** Recent warning events of the PVC and its pods, newest last. For display only. */
@@ -220,10 +225,18 @@ export interface WorkloadReadiness {
 }
 
 const ofClaim = { ...ofCluster, namespace: name, claim: objectName } as const;
-const workload = { kind: objectName, namespace: anyNamespace, name: objectName, uid: text } as const;
+const operator = z.exactOptional(operatorAccessSchema);
+const workload = { kind: objectName, namespace: anyNamespace, name: objectName, uid: text, operator } as const;
 /** `minimumReady` is capped at the workload's replicas. */
 const awaited = z.array(z.object({ ...workload, minimumReady: count }));
-const reconcilers = z.array(z.object({ kind: z.enum(reconcilerKinds), namespace: name, name: objectName }));
+const reconcilers = z.array(
+  z
+    .object({ kind: objectName, namespace: name, name: objectName, operator })
+    .refine((one) => one.operator !== undefined || reconcilerKinds.some((kind) => kind === one.kind), {
+      path: ['kind'],
+      message: `one of ${reconcilerKinds.join(', ')}`,
+    }),
+);
 const volume = definition<PersistentVolume>();
 const claim = definition<PersistentVolumeClaim>();
 

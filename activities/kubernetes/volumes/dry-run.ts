@@ -89,7 +89,7 @@ async function holdChanges(
   signal: AbortSignal,
 ): Promise<readonly PlannedChange[]> {
   const refs: HeldObjectRef[] = holds.flatMap(({ workload, reconcilers, pod }) =>
-    pod ? [] : [...reconcilers, workload],
+    pod ? reconcilers : [...reconcilers, workload],
   );
   const planned: PlannedChange[] = [];
   for (const { workload, pod } of holds) {
@@ -103,7 +103,7 @@ async function holdChanges(
     planned.push({ change: { verb: 'delete', kind: kinds.pod, ref } });
   }
   for (const ref of refs) {
-    const { kind } = holdMethodOf(ref.kind);
+    const { kind } = holdMethodOf(ref);
     const object = await port.read(kind, ref, signal);
     if (object === null) continue;
     planned.push({ change: { verb: 'patch', kind, ref, body: holdPatch(ref, object, { recoveryId, workflowId }) } });

@@ -1,4 +1,6 @@
 import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
+import { explainSelfReplication } from '../../../contracts/operators/self-replicating.ts';
+import { builtInOperators, type OperatorRow } from '../../../contracts/operators/table.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Kind } from '../api/kinds.ts';
@@ -22,6 +24,7 @@ import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { Consumer } from '../workloads/contract.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
+import { readOperator, summarizeOperator } from '../workloads/operators.ts';
 import { claimsOf, listReadOnlyClaims, otherClaimsOf, templateOf } from '../workloads/workload-reference.ts';
 import type { AttachmentState, ClaimFacts, ReadClaimFactsInput, ZoneFit } from './contract.ts';
 import {
@@ -42,6 +45,7 @@ export async function readClaimFacts(
   port: KubernetesPort,
   { namespace, claim: name }: ReadClaimFactsInput,
   signal: AbortSignal,
+  operators: readonly OperatorRow[] = builtInOperators,
 ): Promise<ClaimFacts> {
   const [found, { claims, volumes }, classes, nodes, attachments, drivers, events, contents] = await Promise.all([
     port.read(kinds.namespace, { name: namespace }, signal),
@@ -55,7 +59,9 @@ export async function readClaimFacts(
   ]);
   const claim = claims.find(({ metadata }) => metadata.name === name) ?? null;
   const volume = volumeOf(claim, namespace, name, volumes);
-  const consumers = consumersOf(name, { ...contents, claim });
+  const operator = await readOperator(port, operators, { namespace, pvc: name }, { ...contents, claim }, signal);
+  const consumers = consumersOf(name, { ...contents, claim, operator });
+  const selfReplicating = explainReplication(claim, consumers, claims);
   const className = claim?.spec.storageClassName ?? volume?.spec.storageClassName ?? templateClass(consumers);
   const storageClass =
     classes.find(({ metadata }) => metadata.name === className) ??
@@ -71,6 +77,8 @@ export async function readClaimFacts(
     csiDrivers: drivers.map(({ metadata }) => metadata.name).sort(),
     consumers: consumers.map(withDatabase),
     siblings: listSiblings(name, consumers, contents.pods),
+    ...(operator !== null && { operator: summarizeOperator(operator) }),
+    ...(selfReplicating !== null && { selfReplicating }),
     attachments: attachments
       .filter(({ spec }) => volume !== null && spec.source.persistentVolumeName === volume.metadata.name)
       .map(attachmentState),
@@ -128,10 +136,29 @@ function podTemplateOf(object: Workload | Pod): PodTemplate {
   return templateOf(object as Workload) ?? { spec: {} };
 }
 
+function explainReplication(
+  claim: PersistentVolumeClaim | null,
+  consumers: readonly PlainConsumer[],
+  claims: readonly PersistentVolumeClaim[],
+): string | null {
+  const templates = consumers.map(({ object }) => podTemplateOf(object));
+  // The peers may have no pods now, so their PVCs are counted.
+  const countPeers = (label: string, value: string): number => {
+    const own = claims.filter(({ metadata }) => metadata.labels?.[label] === value);
+    return new Set(own.map(({ metadata }) => metadata.name.replace(/-(wal|tbs-.+)$/, ''))).size || 1;
+  };
+  return explainSelfReplication({
+    objects: [claim, ...consumers.map(({ object }) => object), ...templates].flatMap((one) => one?.metadata ?? []),
+    images: templates.flatMap(({ spec }) => (spec.containers ?? []).map(({ image }) => image)),
+    replicas: Math.max(1, ...consumers.map(({ kind, replicas }) => (kind === 'StatefulSet' ? (replicas ?? 1) : 1))),
+    countPods: countPeers,
+  });
+}
+
 /** A PVC that is only read cannot be ahead of the restored one. A CronJob, such as a backup job, does not tie PVCs together. */
 function listSiblings(claim: string, consumers: readonly PlainConsumer[], pods: readonly Pod[]): string[] {
   const names = consumers
-    .filter(({ means }) => means.kind === 'scale')
+    .filter(({ means }) => means.kind === 'scale' || means.kind === 'restart')
     .flatMap(({ object, pods: uses }) => {
       const running = pods.filter(({ metadata }) => uses.some(({ name }) => name === metadata.name));
       const readOnly = [podTemplateOf(object), ...running].flatMap(({ spec }) => listReadOnlyClaims(spec));

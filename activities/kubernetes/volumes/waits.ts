@@ -176,7 +176,7 @@ export async function readReadiness(
   const complete: string[] = [];
   let isQueued = false;
   for (const awaited of workloads) {
-    const workload = await port.read<Workload>(holdMethodOf(awaited.kind).kind, awaited, signal);
+    const workload = await port.read<Workload>(holdMethodOf(awaited).kind, awaited, signal);
     const target = `${awaited.kind} ${awaited.namespace}/${awaited.name}`;
     // A Job may be deleted as soon as it has finished.
     if (workload === null && awaited.kind === 'Job') continue;

@@ -133,7 +133,7 @@ export async function releaseWriters(
   pace: ActivityRuntime,
 ): Promise<string> {
   const release = async (ref: HeldObjectRef, keeps: boolean): Promise<void> => {
-    const object = await port.read(holdMethodOf(ref.kind).kind, ref, pace.signal());
+    const object = await port.read(holdMethodOf(ref).kind, ref, pace.signal());
     const { kind, namespace, name } = ref;
     for (const { workflowId, recoveryId } of (object && holdRecordOf(object)?.holders) ?? [])
       if (holders.includes(workflowId) || holders.includes(recoveryId))

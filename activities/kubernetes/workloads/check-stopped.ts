@@ -17,14 +17,15 @@ import { describeResumed, describeWriter, findResumed } from './pause-reconciler
  */
 export async function explainNotStopped(
   port: KubernetesPort,
-  { kind, namespace, name, reconcilers = [] }: WorkloadRef & { readonly reconcilers?: readonly Reconciler[] },
+  { reconcilers = [], ...ref }: WorkloadRef & { readonly reconcilers?: readonly Reconciler[] },
   signal: AbortSignal,
 ): Promise<string | null> {
-  const workload = await port.read<Workload>(holdMethodOf(kind).kind, { namespace, name }, signal);
+  const { kind, namespace, name } = ref;
+  const workload = await port.read<Workload>(holdMethodOf(ref).kind, ref, signal);
   if (workload === null) return null;
-  const reverted = await findReverted(port, { kind, namespace, name }, workload, reconcilers, signal);
+  const reverted = await findReverted(port, ref, workload, reconcilers, signal);
   if (reverted !== null) throw new RekindleError('hold-reverted', reverted);
-  if (kind === 'CronJob') return null;
+  if (kind === 'CronJob' || ref.operator) return null;
   if (kind === 'Job') {
     const isSuspended = workload.status?.conditions?.some(
       ({ type, status }) => ['Suspended', 'Complete', 'Failed'].includes(type) && status === 'True',
@@ -49,10 +50,10 @@ export async function findReverted(
   reconcilers: readonly Reconciler[],
   signal: AbortSignal,
 ): Promise<string | null> {
-  const { holds, field } = holdMethodOf(ref.kind);
+  const { holds, field } = holdMethodOf(ref);
   const resumed = await findResumed(port, reconcilers, signal);
   if (holds(workload)) return describeResumed(resumed.filter(({ isExpected }) => !isExpected)) || null;
-  const change = ref.kind.endsWith('Job') ? 'resumed' : `scaled back up to ${workload.spec.replicas}`;
+  const change = ref.kind.endsWith('Job') || ref.operator ? 'resumed' : `scaled back up to ${workload.spec.replicas}`;
   const restarted = `${describeObject(ref)} was ${change} by ${describeWriter(workload, field) ?? 'an unknown client'}`;
   return resumed.length === 0 ? restarted : `${restarted}; ${describeResumed(resumed)}`;
 }

@@ -1,3 +1,4 @@
+import { findOperator, getResourceName, isCloudNativePg } from '../../../contracts/operators/match.ts';
 import { isUnsupportedFormat } from '../../../errors/formats.ts';
 import { holdAllowedAnnotation } from '../api/annotations.ts';
 import { cleanDefinition } from '../api/definitions.ts';
@@ -8,6 +9,7 @@ import { isPodReady } from '../health/pods.ts';
 import type { Consumer, PodUse, StopMethod } from './contract.ts';
 import { type HoldRecord, holdRecordOf } from './hold-methods.ts';
 import { type DisruptionBudget, findBlockingBudgets, findMember } from './members.ts';
+import type { FoundOperator } from './operators.ts';
 import { findWorkloadChain, idleAutoscalersOf, type Watchers } from './reconcilers.ts';
 import { claimFromTemplate, podUsesClaim, workloadUsesClaim } from './workload-reference.ts';
 
@@ -16,6 +18,8 @@ export interface NamespaceContents extends Watchers {
   readonly pods: readonly Pod[];
   readonly workloads: readonly Workload[];
   readonly budgets?: readonly DisruptionBudget[];
+  /** The operator of the PVC. */
+  readonly operator?: FoundOperator | null;
 }
 
 /** A consumer before database detection. */
@@ -72,14 +76,19 @@ function consumer(
   const member = findMember(workload, claim, contents.pods);
   const podHolders = pods.flatMap((pod) => recordOf(pod)?.holders ?? []).map(({ workflowId }) => workflowId);
   const blockingBudgets = findBlockingBudgets(pods, contents.budgets ?? []);
-  const { reconcilers, managedApplications, externalManagers } = findWorkloadChain(workload, contents);
+  const { operator = null } = contents;
+  const isManaged = operator !== null && findOperator([operator.row], [object.metadata])?.name === operator.name;
+  const resource = isManaged ? operator.resource : undefined;
+  const chain = findWorkloadChain(workload, contents, resource?.object);
+  const { managedApplications, externalManagers } = chain;
+  const reconcilers = [...chain.reconcilers, ...(resource ? [resource.reconciler] : [])];
   return {
     kind: object.kind ?? '',
     namespace,
     name,
     uid,
     object,
-    means: selectStopMethod(object, foreign, pods),
+    means: selectStopMethod(object, foreign, pods, isManaged ? operator : null),
     replicas: typeof replicas === 'number' ? replicas : null,
     reconcilers,
     idleAutoscalers: idleAutoscalersOf(workload, contents),
@@ -104,14 +113,21 @@ function recordOf(object: Workload | Pod): HoldRecord | null {
   }
 }
 
-function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null, pods: readonly Pod[]): StopMethod {
+function selectStopMethod(
+  object: Workload | Pod,
+  foreign: OwnerReference | null,
+  pods: readonly Pod[],
+  operator: FoundOperator | null,
+): StopMethod {
   const kind = object.kind ?? '';
-  if (kind === 'Pod') return selectPodStopMethod(object as Pod, foreign);
-  if (foreign !== null && object.metadata.annotations?.[holdAllowedAnnotation] !== 'true') {
-    return impossible(
-      `it is managed by ${foreign.kind} ${foreign.name}, whose operator would restart it; pause that operator, ` +
-        `then annotate the ${kind} with ${holdAllowedAnnotation}=true`,
-    );
+  if (kind === 'Pod' && hasPodFinished(object as Pod)) return { kind: 'none' };
+  // One instance of CloudNativePG must not get other data behind the back of its peers.
+  const canPause = operator?.resource !== undefined && !isCloudNativePg(operator.row);
+  if (foreign !== null && !canPause && object.metadata.annotations?.[holdAllowedAnnotation] !== 'true') {
+    const fix = operator?.isForbidden
+      ? `allow the worker to get and patch ${getResourceName(operator.row)}, as deploy/rbac/volume-rebind.yaml does for the built-in operators`
+      : `pause that operator, then annotate the ${kind} with ${holdAllowedAnnotation}=true`;
+    return impossible(`it is managed by ${foreign.kind} ${foreign.name}, whose operator would restart it; ${fix}`);
   }
   switch (kind) {
     case 'Deployment':
@@ -119,6 +135,10 @@ function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null
     case 'ReplicaSet':
     case 'ReplicationController':
       return { kind: 'scale' };
+    case 'Pod':
+      return foreign === null
+        ? impossible('the pod has no controller and would not be recreated; delete it manually')
+        : { kind: 'restart' };
     case 'CronJob':
       return { kind: 'suspend' };
     case 'Job':
@@ -132,13 +152,6 @@ function selectStopMethod(object: Workload | Pod, foreign: OwnerReference | null
     default:
       return impossible(`a ${kind} cannot be stopped by this recovery`);
   }
-}
-
-function selectPodStopMethod(pod: Pod, foreign: OwnerReference | null): StopMethod {
-  if (hasPodFinished(pod)) return { kind: 'none' };
-  if (foreign !== null)
-    return impossible(`it is managed by ${foreign.kind} ${foreign.name}, which Rekindle cannot pause`);
-  return impossible('the pod has no controller and would not be recreated; delete it manually');
 }
 
 function impossible(why: string): StopMethod {

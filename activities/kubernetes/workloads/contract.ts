@@ -2,6 +2,7 @@
  * Finds the workloads that use a PVC, and stops and restarts them. A hold scales down or suspends a workload, pauses
  * the controllers that would revert that, and records the previous state in an annotation.
  */
+import type { OperatorAccess } from '../../../contracts/operators/schema.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 
 import type { KubernetesObject } from '../api/objects.ts';
@@ -19,9 +20,21 @@ export type ReconcilerKind = (typeof reconcilerKinds)[number];
 
 /** A controller object that would restart a stopped workload and can be paused. */
 export interface Reconciler {
-  readonly kind: ReconcilerKind;
+  /** A `ReconcilerKind`, or with `operator` that of its custom resource. */
+  readonly kind: string;
   readonly namespace: string;
   readonly name: string;
+  readonly operator?: OperatorAccess;
+}
+
+/** The operator that manages a PVC. */
+export interface ClaimOperator {
+  readonly name: string;
+  /** Its custom resource; absent unless Rekindle can pause it. */
+  readonly resource?: Required<Reconciler>;
+  readonly rebuildsMembers?: true;
+  /** What to do by hand, for an operator that is not automated. */
+  readonly procedure?: string;
 }
 
 /** How a workload is stopped. */
@@ -29,6 +42,8 @@ export type StopMethod =
   | { readonly kind: 'scale' }
   /** `isScheduled`: a Job whose CronJob creates the next one. */
   | { readonly kind: 'suspend'; readonly isScheduled?: true }
+  /** An operator's pod is deleted, and its replacement is delayed. */
+  | { readonly kind: 'restart' }
   /** No stop is needed, as for a finished Job or a completed pod. */
   | { readonly kind: 'none' }
   | { readonly kind: 'impossible'; readonly why: string };
@@ -38,6 +53,8 @@ export interface WorkloadRef {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
+  /** Set for an operator's custom resource. It is stopped by pausing it and deleting its pods. */
+  readonly operator?: OperatorAccess;
 }
 
 /** The top-level owner of pods that use the PVC. */
@@ -83,6 +100,8 @@ export interface ManagedApplication {
   /** `ApplicationSet fleet` */
   readonly owner: string;
   readonly selfHeal: boolean;
+  /** The owner is an ApplicationSet with the strategy RollingSync. */
+  readonly isRolling?: true;
 }
 
 export interface PodHold {

@@ -1,13 +1,15 @@
 import { z } from 'zod';
 import { marks } from '../../../contracts/marks.ts';
+import { buildFieldPatch, readField } from '../../../contracts/operators/match.ts';
+import type { OperatorAccess } from '../../../contracts/operators/schema.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
-import { fieldsOf } from '../../../lib/objects.ts';
+import { fieldsOf, ownValue, stringsOf } from '../../../lib/objects.ts';
 import { holdAnnotation, parseJsonAnnotation } from '../api/annotations.ts';
-import { type Kind, kinds } from '../api/kinds.ts';
+import { type Kind, kind, kinds } from '../api/kinds.ts';
 import type { Workload } from '../api/objects.ts';
 import type { KubernetesObject, MergePatch } from '../api/port.ts';
 import { mergePatches } from '../api/port.ts';
-import type { ReconcilerKind } from './contract.ts';
+import type { Reconciler, ReconcilerKind } from './contract.ts';
 
 /**
  * Merge patches that pause and restore one kind. `restore` restores the previous values exactly, including absent
@@ -223,10 +225,33 @@ const methods: Readonly<Record<string, HoldMethod>> = {
   } satisfies Record<ReconcilerKind, HoldMethod>),
 };
 
+/** The record names the field, so that a restore can release a saved custom resource without its row. */
+export function restorePausedField(
+  { field, paused, value = null }: PreviousState,
+  object: KubernetesObject,
+): MergePatch {
+  return readField(object, stringsOf(field)) === paused ? buildFieldPatch(stringsOf(field), value) : {};
+}
+
+function operatorMethod(name: string, { apiVersion, plural, pause: { field, value } }: OperatorAccess): HoldMethod {
+  return {
+    ...{ kind: kind(apiVersion, name, plural), field, ...unprepared },
+    capture: (object) => ({ field, paused: value, value: (readField(object, field) as PreviousState[string]) ?? null }),
+    hold: () => buildFieldPatch(field, value),
+    holds: (object) => readField(object, field) === value,
+    restore: restorePausedField,
+  };
+}
+
+export function canHold(kind: string): boolean {
+  return Object.hasOwn(methods, kind);
+}
+
 /** Throws for an unsupported kind, which a plan never contains. */
-export function holdMethodOf(kind: string): HoldMethod {
-  const method = Object.hasOwn(methods, kind) ? methods[kind] : undefined;
-  if (method === undefined) throw new Error(`a ${kind} cannot be paused`);
+export function holdMethodOf(ref: string | Pick<Reconciler, 'kind' | 'operator'>): HoldMethod {
+  const { kind: name, operator }: Pick<Reconciler, 'kind' | 'operator'> = typeof ref === 'string' ? { kind: ref } : ref;
+  const method = operator === undefined ? ownValue(methods, name) : operatorMethod(name, operator);
+  if (method === undefined) throw new Error(`a ${name} cannot be paused`);
   return method;
 }
 

@@ -1,3 +1,4 @@
+import type { OperatorAccess } from '../../../contracts/operators/schema.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { formats } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -8,7 +9,16 @@ import { describeRef } from '../api/kinds.ts';
 import type { Workload } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort, MergePatch } from '../api/port.ts';
 import { mergePatches } from '../api/port.ts';
-import { type HoldRecord, holdMethodOf, holdRecordOf, isHeldBy, withHolder, withoutHolder } from './hold-methods.ts';
+import {
+  canHold,
+  type HoldRecord,
+  holdMethodOf,
+  holdRecordOf,
+  isHeldBy,
+  restorePausedField,
+  withHolder,
+  withoutHolder,
+} from './hold-methods.ts';
 
 export interface HeldObjectRef {
   readonly kind: string;
@@ -16,6 +26,7 @@ export interface HeldObjectRef {
   readonly name: string;
   /** If set, only the object with this uid matches. */
   readonly uid?: string;
+  readonly operator?: OperatorAccess;
 }
 
 /** Compare-and-set attempts per call. Temporal retries beyond that. */
@@ -32,7 +43,7 @@ export async function holdObject(
   holder: RecoveryIdentity,
   pace: ActivityRuntime,
 ): Promise<HoldRecord | null> {
-  const method = holdMethodOf(ref.kind);
+  const method = holdMethodOf(ref);
   let wasHolder = false;
   for (let round = 1; ; round++) {
     const object = await port.read(method.kind, ref, pace.signal());
@@ -65,7 +76,7 @@ export async function holdObject(
 
 /** All writes of `holdObject` as one patch. */
 export function holdPatch(ref: HeldObjectRef, object: KubernetesObject, holder: RecoveryIdentity): MergePatch {
-  const method = holdMethodOf(ref.kind);
+  const method = holdMethodOf(ref);
   const known = holdRecordOf(object);
   const record = withHolder(known, holder, known?.before ?? method.capture(object));
   return mergePatches(mergePatches(recordPatch(record), method.prepare(object) ?? {}), method.hold(object));
@@ -87,7 +98,7 @@ export async function releaseObject(
   pace: ActivityRuntime,
   keepsState = false,
 ): Promise<Released> {
-  const method = holdMethodOf(ref.kind);
+  const method = holdMethodOf(ref);
   for (let round = 1; ; round++) {
     const object = await port.read(method.kind, ref, pace.signal());
     const record = object && holdRecordOf(object);
@@ -120,7 +131,9 @@ export async function releaseObject(
 /** The patch that ends all holds of an object; null if it has none. */
 export function buildReleasePatch(object: KubernetesObject): MergePatch | null {
   const record = holdRecordOf(object);
-  return record && mergePatches(holdMethodOf(object.kind ?? '').restore(record.before, object), noRecord);
+  if (record === null || !('field' in record.before || canHold(object.kind ?? ''))) return null;
+  const restore = 'field' in record.before ? restorePausedField : holdMethodOf(object.kind ?? '').restore;
+  return mergePatches(restore(record.before, object), noRecord);
 }
 
 const noRecord: MergePatch = { metadata: { annotations: { [holdAnnotation]: null } } };
@@ -139,7 +152,7 @@ function describeHolders(others: readonly RecoveryIdentity[]): string | null {
 
 function write(port: KubernetesPort, ref: HeldObjectRef, seen: KubernetesObject, patch: MergePatch) {
   const { uid, resourceVersion } = seen.metadata;
-  return port.patch(holdMethodOf(ref.kind).kind, ref, patch, {
+  return port.patch(holdMethodOf(ref).kind, ref, patch, {
     ...(uid !== undefined && { uid }),
     ...(resourceVersion !== undefined && { resourceVersion }),
   });
@@ -147,7 +160,7 @@ function write(port: KubernetesPort, ref: HeldObjectRef, seen: KubernetesObject,
 
 function requireSame(ref: HeldObjectRef, object: KubernetesObject): void {
   if (ref.uid === undefined || object.metadata.uid === ref.uid) return;
-  throw new RekindleError('drifted', `${describeRef(holdMethodOf(ref.kind).kind, ref)} was recreated after planning`);
+  throw new RekindleError('drifted', `${describeRef(holdMethodOf(ref).kind, ref)} was recreated after planning`);
 }
 
 async function backOffOnConflict(error: unknown, round: number, pace: ActivityRuntime): Promise<void> {
@@ -162,7 +175,7 @@ async function waitUntilObserved(
   written: KubernetesObject,
   pace: ActivityRuntime,
 ): Promise<void> {
-  const method = holdMethodOf(ref.kind);
+  const method = holdMethodOf(ref);
   await poll(pace, observationLimitSeconds, 'not-yet', async () => {
     const object = await port.read<Workload>(method.kind, ref, pace.signal());
     const seen = object === null || (object.status?.observedGeneration ?? 0) >= (written.metadata.generation ?? 0);

@@ -9,7 +9,9 @@ import { describeObject } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { eagerIntervals, type PollResult, poll } from '../../runtime/polling.ts';
 import { kinds, type ObjectRef } from '../api/kinds.ts';
-import type { Pod, Workload } from '../api/objects.ts';
+import { isReady } from '../api/node-objects.ts';
+import type { Node, Pod, Workload } from '../api/objects.ts';
+import { controllerOf } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { isPodReady } from '../health/pods.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
@@ -17,7 +19,7 @@ import { findReverted } from './check-stopped.ts';
 import type { HeldWorkload, HoldWorkloadInput, PodHold, ReleasedWorkload, ReleaseWorkloadInput } from './contract.ts';
 import { type HoldRecord, holdMethodOf, holdRecordOf, isHeldBy } from './hold-methods.ts';
 import { holdObject, releaseObject } from './hold-object.ts';
-import { listDistinct, pauseReconcilers, resumeReconcilers } from './pause-reconcilers.ts';
+import { listDistinct, pauseReconcilers, resumeReconcilers, settleMs } from './pause-reconcilers.ts';
 
 /** Per attempt. Temporal retries for five minutes before the recovery waits for an operator. */
 const limitSeconds = 60;
@@ -79,6 +81,19 @@ async function stopPod(port: KubernetesPort, pod: Pod, overridesBudget: boolean)
     : null;
 }
 
+/** CloudNativePG's own grace period is 30 minutes, and it waits 3 of them for clients to disconnect. */
+const memberGraceSeconds = 15;
+
+/**
+ * For an operator's pod whose volumes are replaced. On a node that is not Ready it is force-deleted: if it still runs there, it has only
+ * the old volumes.
+ */
+export async function deleteMemberPod(port: KubernetesPort, { metadata, spec }: Pod): Promise<void> {
+  const node = spec.nodeName === undefined ? null : await port.read<Node>(kinds.node, { name: spec.nodeName });
+  const graceSeconds = node !== null && isReady(node) ? memberGraceSeconds : 0;
+  await port.remove(kinds.pod, metadata, { uid: metadata.uid ?? '' }, graceSeconds);
+}
+
 /** Whether this recovery has deleted the pod and keeps it from being replaced. */
 export function isPodHeld(pod: Pod, recoveryId: string): boolean {
   const isDeleted = pod.metadata.deletionTimestamp !== undefined;
@@ -101,6 +116,11 @@ export async function holdWorkload(
   if (record === null && pod !== undefined)
     return { isPodAbsent: true, replicas: null, paused, alsoHeldBy: [], otherHolders: [] };
   if (record === null) throw new RekindleError('drifted', `${describeObject(workload)} was deleted after planning`);
+  if (workload.operator !== undefined) {
+    await pace.sleep(settleMs);
+    for (const one of await port.list<Pod>(kinds.pod, { namespace: workload.namespace }, pace.signal()))
+      if (controllerOf(one)?.uid === workload.uid) await deleteMemberPod(port, one);
+  }
   const { replicas } = record.before;
   const otherHolders = record.holders.filter((other) => other.recoveryId !== recoveryId);
   return {
@@ -136,7 +156,7 @@ async function findRevertedHold(
   { workload: ref, reconcilers, recoveryId }: HoldWorkloadInput,
   signal: AbortSignal,
 ): Promise<string | null> {
-  const workload = await port.read<Workload>(holdMethodOf(ref.kind).kind, ref, signal);
+  const workload = await port.read<Workload>(holdMethodOf(ref).kind, ref, signal);
   if (workload === null || !isHeldBy(holdRecordOf(workload), recoveryId)) return null;
   return findReverted(port, ref, workload, reconcilers, signal);
 }
@@ -149,7 +169,7 @@ export async function findRevertedHolds(
 ): Promise<string[]> {
   const messages: (string | null)[] = [];
   for (const { workload: ref, reconcilers } of workloads) {
-    const workload = await port.read<Workload>(holdMethodOf(ref.kind).kind, ref, signal);
+    const workload = await port.read<Workload>(holdMethodOf(ref).kind, ref, signal);
     messages.push(workload && (await findReverted(port, ref, workload, reconcilers, signal)));
   }
   return messages.filter((message) => message !== null);

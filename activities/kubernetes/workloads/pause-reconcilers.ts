@@ -11,8 +11,8 @@ import { holdMethodOf } from './hold-methods.ts';
 import { holdObject, releaseObject } from './hold-object.ts';
 import { findOwner } from './reconcilers.ts';
 
-/** Argo CD and Flux do not confirm a pause. A parent that works from a stale cache reverts that of its child within about this time. */
-const settleMs = 1_000;
+/** Argo CD, Flux and operators do not confirm a pause. A parent that works from a stale cache reverts that of its child within about this time. */
+export const settleMs = 1_000;
 const maxRounds = 3;
 /** If KEDA has not confirmed a pause by then, it is probably not running. */
 const kedaLimitMs = 10_000;
@@ -30,7 +30,7 @@ export async function pauseReconcilers(
       paused.push(describeObject(reconciler));
       if (reconciler.kind === 'ScaledObject') await waitForKeda(port, reconciler, pace);
     }
-    if (paused.length > 1) await pace.sleep(settleMs);
+    if (paused.length > 1 || reconcilers.some(({ operator }) => operator)) await pace.sleep(settleMs);
     const reverted = (await findResumed(port, reconcilers, pace.signal())).filter(({ isExpected }) => !isExpected);
     if (reverted.length === 0) return paused;
     if (round === maxRounds) throw new RekindleError('hold-reverted', describeResumed(reverted));
@@ -41,7 +41,7 @@ export async function pauseReconcilers(
 async function waitForKeda(port: KubernetesPort, reconciler: Reconciler, pace: ActivityRuntime): Promise<void> {
   const deadline = pace.now() + kedaLimitMs;
   while (pace.now() < deadline) {
-    const object = await port.read(holdMethodOf(reconciler.kind).kind, reconciler, pace.signal());
+    const object = await port.read(holdMethodOf(reconciler).kind, reconciler, pace.signal());
     const conditions = objectsOf(fieldsOf(object?.status).conditions);
     if (conditions.length === 0 || conditions.some(({ type, status }) => type === 'Paused' && status === 'True'))
       return;
@@ -83,7 +83,7 @@ export async function findResumed(
 ): Promise<Resumed[]> {
   const resumed: Resumed[] = [];
   for (const reconciler of reconcilers) {
-    const method = holdMethodOf(reconciler.kind);
+    const method = holdMethodOf(reconciler);
     const object = await port.read(method.kind, reconciler, signal);
     if (object === null || method.holds(object)) continue;
     const owner = findOwner(object);

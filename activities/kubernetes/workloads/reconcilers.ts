@@ -49,8 +49,8 @@ const fluxKinds = [
   { kind: 'HelmRelease', list: 'helmReleases', prefix: 'helm.toolkit.fluxcd.io' },
 ] as const;
 
-/** The controllers that would revert a scale-down: GitOps first, then autoscalers. */
-export function findWorkloadChain(workload: Workload, watchers: Watchers): OwnershipChain {
+/** The controllers that would revert a scale-down: GitOps first, then autoscalers. `owner` is its operator's custom resource. */
+export function findWorkloadChain(workload: Workload, watchers: Watchers, owner?: KubernetesObject): OwnershipChain {
   const scalers = [
     ...toManagers(
       'ScaledObject',
@@ -61,7 +61,7 @@ export function findWorkloadChain(workload: Workload, watchers: Watchers): Owner
       autoscalersOf(workload, watchers).filter((one) => (specOf<ScaleTarget>(one).minReplicas ?? 1) === 0),
     ),
   ];
-  return buildChain(watchers.claim ? [workload, watchers.claim] : [workload], scalers, watchers);
+  return buildChain([owner ?? [], workload, watchers.claim ?? []].flat(), scalers, watchers);
 }
 
 /** The GitOps objects that deploy to the namespaces or manage one of `objects`, which may come from a backup. */
@@ -103,7 +103,8 @@ function buildChain(
   const visit = (manager: Manager): void => {
     const { kind, object } = manager;
     const isGitOps = kind !== 'ScaledObject' && kind !== 'HorizontalPodAutoscaler' && kind !== 'ApplicationSet';
-    if (visited.has(object) || (isGitOps && holdMethodOf(kind).holds(object) && !isHeld(object))) return;
+    const isPaused = isGitOps && holdMethodOf(kind).holds(object) && !isHeld(object) && !isRolledOut(object, gitOps);
+    if (visited.has(object) || isPaused) return;
     visited.add(object);
     for (const parent of findManagers(object, gitOps)) visit(parent);
     chain.push(manager);
@@ -118,11 +119,13 @@ function buildChain(
     })),
     managedApplications: chain.flatMap(({ kind, object }) => {
       const owner = kind === 'Application' ? findOwner(object) : undefined;
-      if (owner === undefined || findApplicationSets(object, gitOps).length > 0) return [];
+      const isRolling = isRolledOut(object, gitOps);
+      if (owner === undefined || (!isRolling && findApplicationSets(object, gitOps).length > 0)) return [];
       return {
         application: `${object.metadata.namespace}/${object.metadata.name}`,
         owner: `${owner.kind} ${owner.name}`,
-        selfHeal: specOf<ApplicationSpec>(object).syncPolicy?.automated?.selfHeal === true,
+        selfHeal: isRolling || specOf<ApplicationSpec>(object).syncPolicy?.automated?.selfHeal === true,
+        ...(isRolling && { isRolling }),
       };
     }),
     externalManagers: [...new Set(external)].sort(),
@@ -166,6 +169,13 @@ function findApplicationSets(object: KubernetesObject, { applicationSets = [] }:
   if (owner?.kind !== 'ApplicationSet') return [];
   return applicationSets.filter(
     ({ metadata }) => metadata.namespace === object.metadata.namespace && metadata.name === owner.name,
+  );
+}
+
+/** RollingSync turns automated sync off, and before Argo CD 3.3 it syncs every OutOfSync Application itself. */
+function isRolledOut(application: KubernetesObject, gitOps: GitOpsObjects): boolean {
+  return findApplicationSets(application, gitOps).some(
+    ({ spec }) => fieldsOf(fieldsOf(spec).strategy).type === 'RollingSync',
   );
 }
 

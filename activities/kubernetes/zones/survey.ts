@@ -5,8 +5,8 @@ import {
 } from '../../../contracts/ebs-volume-types.ts';
 import { listBlockingPvFinalizers } from '../../../contracts/finalizers.ts';
 import { marks } from '../../../contracts/marks.ts';
+import { explainSelfReplication } from '../../../contracts/operators/self-replicating.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
-import { explainSelfReplication } from '../../../contracts/self-replicating.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { cleanDefinition, withoutAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';

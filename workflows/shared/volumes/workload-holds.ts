@@ -14,6 +14,8 @@ export interface RevertStepState {
   reverted?: string[];
   /** A pod may have started since the workloads were stopped, so they are stopped again before each further change. */
   isStopUnsure?: true;
+  /** Its name in the restores of release 0.2.0. */
+  isStopReverted?: true;
 }
 
 export function recordRevert(memory: RevertStepState, message: string): void {
@@ -61,21 +63,28 @@ export class WorkloadHolds {
     this.#identity = { cluster, recoveryId, workflowId };
     this.#workloads = workloads;
     this.#state = state;
+    if (state.isStopReverted) state.isStopUnsure = true;
+    delete state.isStopReverted;
     this.#stillPaused = stillPaused;
   }
 
   /** Replicas and paused controllers are restored however the run ends. */
   createStopStep(held: Held, id: string, title: string): Step {
     const target = describeHeld(held);
+    const controller = held.workload.kind === 'Pod' ? 'operator' : 'StatefulSet';
     return {
       ...{ id, title, target, effect: 'change', expectedSeconds: 2, skippable: false },
       undo: {
         kind: 'put-back',
-        title: held.pod === undefined ? `Restart ${target}` : `Let the StatefulSet recreate ${target}`,
-        run: async () => (await putWorkloadBack(this.#toReleaseInput(held))).summary,
+        title: held.pod === undefined ? `Restart ${target}` : `Let the ${controller} recreate ${target}`,
+        run: () => this.putBack(held),
       },
       run: () => this.#stop(held),
     };
+  }
+
+  async putBack(held: Held): Promise<string> {
+    return (await putWorkloadBack(this.#toReleaseInput(held))).summary;
   }
 
   async waitUnused(pvc: UnusedPvc): Promise<string> {
@@ -156,7 +165,8 @@ export class WorkloadHolds {
     }
     const ended = await this.releaseEnded(held, otherHolders);
     const alive = alsoHeldBy.filter((other) => !ended.includes(other));
-    const stopped = replicas === null ? 'suspended' : `scaled to 0 from ${replicas}`;
+    const whole = held.workload.operator ? 'paused, and its pods are deleted' : 'suspended';
+    const stopped = replicas === null ? whole : `scaled to 0 from ${replicas}`;
     const parts = [held.pod === undefined ? stopped : 'terminating; the other pods keep running'];
     if (paused.length > 0) parts.push(`paused ${paused.join(', ')}`);
     if (alive.length > 0) parts.push(`also stopped by ${alive.join(', ')}`);

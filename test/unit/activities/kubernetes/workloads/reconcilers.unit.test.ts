@@ -1,4 +1,5 @@
 /** Which GitOps controllers and autoscalers are paused, how, and what happens when a pause is reverted. */
+
 import { describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
@@ -7,9 +8,10 @@ import type { Reconciler } from '../../../../../activities/kubernetes/workloads/
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
 import { listGitOpsWarnings } from '../../../../../workflows/scenarios/namespace-restore/pause-gitops.ts';
-import { listRevertChecks, omitShared } from '../../../../../workflows/shared/volumes/workload-holds.ts';
+import { listRevertChecks, omitShared, WorkloadHolds } from '../../../../../workflows/shared/volumes/workload-holds.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { withActivities } from '../../../../adapters/workflow-context.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 import { consumer as plainConsumer, proceeding } from '../../../workflows/scenarios/volume-rebind/rebind-facts.ts';
 
@@ -331,4 +333,29 @@ describe('a restore', () => {
   ])('warns of what it cannot pause: %s', async (warning, args) => {
     expect(await survey(...args)).toEqual({ paused: [], warnings: expect.stringContaining(warning) });
   });
+});
+
+it('an Application that RollingSync syncs is not taken to be paused, and needs approval', async () => {
+  const { consumer } = await createWorld(argo('shop'), [
+    application('shop', generatedBy('all'), { syncPolicy: {} }),
+    entry(kinds.argoApplicationSet, 'all', {}, { strategy: { type: 'RollingSync' } }),
+  ]);
+
+  const { draft } = proceeding({
+    seen: { consumers: [{ ...plainConsumer, managedApplications: consumer.managedApplications }] },
+  });
+
+  expect(draft.approvalBecause).toContain('ApplicationSet all syncs Argo CD Application gitops/shop with RollingSync');
+});
+
+it('a restore whose stop was reverted under release 0.2.0 stops the workload again', async () => {
+  const calls: string[] = [];
+  const activities = { answer: async (name: string) => calls.push(name) };
+  const holds = new WorkloadHolds(identity, [{ workload: { kind: 'Deployment', ...web, uid: 'u' }, reconcilers: [] }], {
+    isStopReverted: true,
+  });
+
+  await withActivities(activities, () => holds.waitUnused({ namespace: 'shop', claim: 'data' }));
+
+  expect(calls).toEqual(['holdWorkload', 'waitWorkloadQuiet']);
 });
