@@ -20,6 +20,7 @@ import { claimInputs } from '../activities/kubernetes/volumes/contract.ts';
 import { zoneInputs } from '../activities/kubernetes/zones/contract.ts';
 import { notificationInputs } from '../activities/notifications/contract.ts';
 import { offsiteInputs } from '../activities/offsite/contract.ts';
+import { operatorInputs } from '../activities/operators/core/contract.ts';
 import { restoreInputs } from '../activities/restore/core/contract.ts';
 import { backupStoreInputs } from '../activities/restore/cross-cluster/contract.ts';
 import { finishInputs } from '../activities/restore/finish/contract.ts';
@@ -38,6 +39,7 @@ export const activityInputs = {
   checkpoints: checkpointInputs,
   coordination: coordinationInputs,
   claims: claimInputs,
+  operators: operatorInputs,
   nodes: nodeInputs,
   karpenter: karpenterInputs,
   autoscaling: autoscalingInputs,

@@ -32,6 +32,7 @@ import { createNotificationActivities } from '../activities/notifications/activi
 import { outbox } from '../activities/notifications/client.ts';
 import { createOffsiteActivities } from '../activities/offsite/activities.ts';
 import { connectSites } from '../activities/offsite/client.ts';
+import { createOperatorActivities } from '../activities/operators/activities.ts';
 import { createRestoreActivities } from '../activities/restore/activities.ts';
 import { tarArchives } from '../activities/restore/archive/client.ts';
 import { BackupContentCache } from '../activities/restore/archive/read-tarball.ts';
@@ -57,6 +58,7 @@ import { getAccount } from '../config/offsite-access.ts';
 import type { Inventory } from '../config/schema.ts';
 import type { Settings } from '../config/settings.ts';
 import { resolveHeartbeat } from '../contracts/heartbeat.ts';
+import { listOperators } from '../contracts/operators/match.ts';
 import { RekindleError } from '../errors/rekindle-error.ts';
 import { ownValue } from '../lib/objects.ts';
 import type { TemporalClient } from '../temporal/client.ts';
@@ -97,6 +99,7 @@ export function createAllActivities(
     signal: () => Context.current().cancellationSignal,
     asker: () => Context.current().info.workflowExecution?.workflowId,
   });
+  const operatorsOf = (cluster: string) => listOperators(ownValue(inventory.clusters, cluster)?.operators);
   const databases = {
     clusters,
     checksOf: (cluster: string) => ownValue(inventory.clusters, cluster)?.consistencyChecks ?? [],
@@ -104,7 +107,7 @@ export function createAllActivities(
     keys,
   };
   const restoring = {
-    ...{ clusters, files, regions: artefacts, ec2: volumes, sealing: keys },
+    ...{ clusters, files, regions: artefacts, ec2: volumes, sealing: keys, operatorsOf },
     recycleBins: aws.recycleBins,
     contents: new BackupContentCache(tarArchives, { directory: tmpdir() }),
     stores: backupStoresOf(inventory),
@@ -136,8 +139,10 @@ export function createAllActivities(
     }),
     claims: createClaimActivities({
       clusters,
+      operatorsOf,
       instancesOf: (name) => machines.region(findCluster(inventory, name).region),
     }),
+    operators: createOperatorActivities({ clusters, regions: volumes }),
     nodes: createNodeActivities({ clusters, regions: machines }),
     karpenter: createKarpenterActivities({ clusters, regions: machines }),
     autoscaling: createAutoscalingActivities(nodeGroups),

@@ -19,6 +19,8 @@ export function describeStrike(point: StormPoint): string {
 export interface StormOrder {
   readonly workflowId: string;
   readonly point: StormPoint;
+  /** Only the first call of each of these activities, also inside a planner; default: all. */
+  readonly activities?: readonly string[];
   /** Folder with one file for each death, `<activity>.<activity id>.<process name>`. */
   readonly deaths: string;
   /** Tells the processes of a storm apart, such as the host. */
@@ -43,7 +45,11 @@ export function stormInterceptor(order: StormOrder, connect: () => Promise<Clien
       async execute(input, next) {
         const { info } = context;
         if (info.workflowExecution?.workflowId !== order.workflowId) return next(input);
-        const marker = join(order.deaths, `${info.activityType}.${info.activityId}.${order.name}`);
+        if (order.activities?.includes(info.activityType) === false) return next(input);
+        const marker = join(
+          order.deaths,
+          `${info.activityType}.${order.activities ? 'first' : info.activityId}.${order.name}`,
+        );
         if (freezer !== null) return freezer.runArmed(context, marker, () => next(input));
         if (order.point === 'before') dieOnce(marker);
         const result = await next(input);

@@ -7,6 +7,7 @@ import { createAllActivities } from '../../../worker/wiring.ts';
 import { matrixCases, sampleOf } from '../../matrix/matrix-case.ts';
 import type { ScenarioMatrix } from '../../matrix/scenario-matrix.ts';
 import { scenarioMatrices } from '../../matrix/scenarios.ts';
+import { struckInLab } from '../../matrix/storms/operator-storms.ts';
 import { repositoryRoot } from './source-file.ts';
 
 const settings = loadSettings(readEnvironment({ REKINDLE_CONFIG: `${repositoryRoot}/config/rekindle.example.yaml` }));
@@ -14,12 +15,15 @@ const client = new Client({ connection: Connection.lazy() });
 const registered = Object.keys(withDirectActivities(createAllActivities(settings, { client })));
 
 function withoutCase(activities: readonly string[], matrices: readonly ScenarioMatrix[]): string[] {
-  const covered = new Set(matrixCases(matrices).map(({ activity }) => activity));
+  const covered = new Set([
+    ...matrixCases(matrices).map(({ activity }) => activity),
+    ...Object.values(struckInLab).flat(),
+  ]);
   return activities.filter((name) => !covered.has(name));
 }
 
 describe('the crash matrix', () => {
-  it('has an entry for every activity that a worker registers', () => {
+  it('has an entry or a crash in `test:real` for every activity that a worker registers', () => {
     expect(registered.length).toBeGreaterThan(20);
     expect(withoutCase(registered, scenarioMatrices)).toEqual([]);
   });

@@ -4,7 +4,17 @@ import { readRepositoryFile, repositoryPaths, repositorySources } from './source
 const paths = repositoryPaths();
 
 const activityGroups = [
-  ...['runtime', 'admission', 'coordination', 'notifications', 'aws', 'kubernetes', 'storage', 'databases'],
+  ...[
+    'runtime',
+    'admission',
+    'coordination',
+    'notifications',
+    'aws',
+    'kubernetes',
+    'operators',
+    'storage',
+    'databases',
+  ],
   ...['velero', 'offsite', 'etcd', 'restore', 'kasten', 'backup-tools', 'volume-staging', 'drills'],
 ];
 

@@ -1,8 +1,9 @@
 import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
+import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
+import type { Consumer } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { ReadDefinitionsResult } from '../../../activities/storage/reports/contract.ts';
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { volumeId as volumeIdRule } from '../../../contracts/names.ts';
-import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
 import { prefetch } from '../../engine/concurrency.ts';
 import { findMigration } from '../../engine/migration/migration.ts';
@@ -16,11 +17,10 @@ import {
   readDefinitions,
   readVolume,
 } from '../../shared/volumes/proxies.ts';
-import type { VolumeRebindInput } from './contract.ts';
 import { decide } from './decide.ts';
 import { findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
-import type { RebindFacts } from './model.ts';
+import type { RebindFacts, RebindRequest } from './model.ts';
 import { canJoinBatch, listBatch, toBatchRequest } from './pod-batch.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
 import { findLineage } from './restore-points/list.ts';
@@ -29,7 +29,7 @@ import { dryRunSource, findCopies, readOptional, withOtherSources } from './sour
 import { dropStaleVolume, knownVolumeId, readLiveLineage, savedVolume, storageRoute } from './storage.ts';
 
 /** If a PVC of the batch cannot join it, the plan restores only the requested one, and says so. */
-export async function assess(admitted: Admitted<VolumeRebindInput>, context: ScenarioContext): Promise<RebindFacts> {
+export async function assess(admitted: RebindRequest, context: ScenarioContext): Promise<RebindFacts> {
   const alone = await assessPvc(admitted, context);
   // A half-done run of an earlier release has changed only its own PVC.
   const batch = findMigration() === null ? listBatch(admitted, alone) : [];
@@ -48,7 +48,7 @@ export async function assess(admitted: Admitted<VolumeRebindInput>, context: Sce
  * that the plan shows a missing permission, an unusable zone, a policy or a quota before approval.
  */
 async function assessPvc(
-  admitted: Admitted<VolumeRebindInput>,
+  admitted: RebindRequest,
   context: ScenarioContext,
   batch?: readonly string[],
 ): Promise<RebindFacts> {
@@ -79,7 +79,7 @@ async function assessPvc(
 /** Each sibling costs about five activities. Any further ones count as live, which needs approval. */
 const maxSiblings = 16;
 
-async function withSiblings(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): Promise<RebindFacts> {
+async function withSiblings(admitted: RebindRequest, facts: RebindFacts): Promise<RebindFacts> {
   const claims = facts.cluster.siblings?.slice(0, maxSiblings) ?? [];
   if (claims.length === 0) return facts;
   const verdict = decide(admitted, facts, Date.now());
@@ -93,12 +93,20 @@ async function withSiblings(admitted: Admitted<VolumeRebindInput>, facts: Rebind
   return { ...facts, siblings: siblings.flat(), unread };
 }
 
-async function readFacts(admitted: Admitted<VolumeRebindInput>): Promise<RebindFacts> {
+function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimFacts {
+  if (member === undefined) return facts;
+  const { selfReplicating: _decided, ...rest } = facts;
+  const isOwn = ({ reconcilers }: Consumer): boolean => reconcilers.some(({ operator }) => operator !== undefined);
+  const consumers = [member.cluster, ...facts.consumers.filter((one) => !isOwn(one))];
+  return { ...rest, consumers, siblings: member.pvcs.filter((name) => name !== input.pvc) };
+}
+
+async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
   const { input, settings } = admitted;
   const { cluster: name, namespace, pvc } = input;
   const { region, artefactBucket: bucket } = settings;
   const claim = { namespace, name: pvc };
-  const cluster = await readClaimFacts({ cluster: name, namespace, claim: pvc });
+  const cluster = withMember(await readClaimFacts({ cluster: name, namespace, claim: pvc }), admitted);
   const incomplete = cluster.namespaceFound && (cluster.claim === null || cluster.volume === null);
   const preferKinds = [
     ...(cluster.claim === null ? ['PersistentVolumeClaim'] : []),
@@ -190,7 +198,7 @@ const maxEarlierVolumes = 10;
 
 /** Adds the snapshots of volumes that earlier recoveries replaced. Without tags, only the volume id links them to the PVC. */
 async function withEarlierSnapshots(
-  admitted: Admitted<VolumeRebindInput>,
+  admitted: RebindRequest,
   facts: RebindFacts,
   unread: string[],
 ): Promise<RebindFacts> {

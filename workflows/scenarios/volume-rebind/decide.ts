@@ -1,11 +1,12 @@
 import type { PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { entryOf } from '../../../errors/codes.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { getClaimLifecycle } from './claim-plan.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { planCsi } from './csi/plan.ts';
 import { findDisruptions } from './disruption.ts';
-import { amendPlan } from './draft.ts';
+import { type Amendment, amendPlan } from './draft.ts';
 import { chooseExistingVolume } from './ebs/choose-source.ts';
 import { suggestOtherVolumes } from './ebs/other-volumes.ts';
 import { describeInitialization, planEbs } from './ebs/plan.ts';
@@ -42,7 +43,9 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
   const { verdict: planned, chosen = null } = planBestSource(request, current, choice, now);
   const verdict = withMirror(planned, facts);
   if (verdict.kind !== 'proceed')
-    return verdict.kind === 'refuse' ? verdict : (refuseIgnored(verdict, input, facts) ?? verdict);
+    return verdict.kind === 'refuse'
+      ? withProcedure(verdict, facts)
+      : (refuseIgnored(verdict, input, facts) ?? verdict);
 
   const { work } = verdict;
   const disruptions = findDisruptions(work.workloads, facts.cluster.consumers, input.force === true);
@@ -58,6 +61,7 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
       doubts: disruptions.filter(({ needsApproval }) => needsApproval).map(({ message }) => message),
     },
     explainAsOf(input, facts, choice, work, now),
+    explainReplication(facts, work),
     // Otherwise anyone with write access to the bucket could choose a workload's volume.
     {
       doubts: unsigned
@@ -65,6 +69,23 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
         : [],
     },
   );
+}
+
+/** An operator's own procedure may need neither a restore point nor a stop. */
+function withProcedure(refusal: Refusal, { cluster: { operator } }: RebindFacts): Refusal {
+  if (operator?.procedure === undefined) return refusal;
+  return { ...refusal, next: `${operator.procedure} Otherwise: ${refusal.next ?? entryOf(refusal.code).next}` };
+}
+
+/** A member that starts from old data can disturb its quorum, and its peers have newer data. */
+function explainReplication({ cluster }: RebindFacts, { dataFrom, claim }: RebindPlanData): Amendment {
+  const { selfReplicating, operator } = cluster;
+  if (dataFrom === 'now') return {};
+  const doubt = `the workload replicates its own data (${selfReplicating}), so PVC ${claim} gets older data than its peers have; rebuilding the member from them loses nothing`;
+  return {
+    doubts: selfReplicating === undefined ? [] : [doubt],
+    warnings: operator?.procedure ? [operator.procedure] : [],
+  };
 }
 
 /** `chosen` is absent if no data is lost. */

@@ -48,12 +48,13 @@ function findScaleDownRisks(consumer: Consumer, force: boolean): Disruption[] {
     externalManagers = [],
   } = consumer;
   const target = `${kind} ${namespace}/${name}`;
-  const found: Disruption[] = managedApplications.map(({ application, owner, selfHeal }) => ({
+  const found: Disruption[] = managedApplications.map(({ application, owner, selfHeal, isRolling }) => ({
     key: `owner/${application}/${selfHeal}`,
-    message:
-      `${owner} owns Argo CD Application ${application} and re-enables its automated sync, so ` +
-      `${selfHeal ? 'self-heal' : 'a new commit'} can scale ${target} up again during the recovery. The worker cannot pause ${owner}. ` +
-      'For an ApplicationSet, apply deploy/rbac/volume-rebind.yaml and re-run; otherwise add a deny sync window to the AppProject',
+    message: isRolling
+      ? `${owner} syncs Argo CD Application ${application} with RollingSync, which cannot be paused and can scale ${target} up again. Add a deny sync window to the AppProject first`
+      : `${owner} owns Argo CD Application ${application} and re-enables its automated sync, so ` +
+        `${selfHeal ? 'self-heal' : 'a new commit'} can scale ${target} up again during the recovery. The worker cannot pause ${owner}. ` +
+        'For an ApplicationSet, apply deploy/rbac/volume-rebind.yaml and re-run; otherwise add a deny sync window to the AppProject',
     needsApproval: selfHeal,
   }));
   for (const manager of externalManagers)

@@ -83,6 +83,8 @@ function hasIdleAutoscaler({ idleAutoscalers, means, member }: Consumer): boolea
 function stopWarning({ workload, reconcilers, replicas, pod, deletesJob }: HeldWorkloadPlan): string {
   const target = `${workload.kind} ${workload.namespace}/${workload.name}`;
   if (deletesJob) return `${target} has not started and is deleted; its CronJob runs again on schedule`;
+  if (workload.operator) return `${target} is paused, and all its pods are stopped`;
+  if (workload.kind === 'Pod') return `${target} is restarted`;
   if (pod !== undefined) return `only pod ${pod.name} of ${target} is restarted; the other pods keep running`;
   const paused = reconcilers.map(({ kind, name }) => `${kind} ${name}`).join(', ');
   const also = paused === '' ? '' : `; ${paused} paused during the recovery`;
@@ -226,7 +228,7 @@ export interface Amendment {
   readonly doubts?: readonly string[];
   readonly conditions?: readonly Precondition[];
   readonly warnings?: readonly string[];
-  readonly work?: Pick<RebindPlanData, 'lineage' | 'dataRisks' | 'lostSiblings'>;
+  readonly work?: Pick<RebindPlanData, 'lineage' | 'dataRisks' | 'lostSiblings' | 'onlyMember'>;
 }
 
 export function amendPlan(verdict: Proceeding, ...amendments: readonly Amendment[]): Proceeding {

@@ -19,7 +19,8 @@ import type {
   ImportSnapshotInput,
 } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ClaimFacts, DryRunOutcome, VolumeUsers } from '../../../activities/kubernetes/volumes/contract.ts';
-import type { PodHold, Reconciler, WorkloadRef } from '../../../activities/kubernetes/workloads/contract.ts';
+import type { Consumer, PodHold, Reconciler, WorkloadRef } from '../../../activities/kubernetes/workloads/contract.ts';
+import type { ManagedDatabase } from '../../../activities/operators/core/contract.ts';
 import type { ClaimCopies, ClaimCopy, Staging, StagingState } from '../../../activities/volume-staging/contract.ts';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
@@ -32,6 +33,7 @@ import type { VolumeReplacement } from '../../shared/volumes/executor.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
 import type { RevertStepState } from '../../shared/volumes/workload-holds.ts';
 import type { VolumeRebindInput } from './contract.ts';
+import type { OnlyMember } from './operator/model.ts';
 
 /** The input of `decide`. */
 export interface RebindFacts {
@@ -79,7 +81,10 @@ export interface RebindFacts {
   readonly dryRun?: DryRunOutcome;
 }
 
-export type RebindRequest = Admitted<VolumeRebindInput>;
+export type RebindRequest = Admitted<VolumeRebindInput> & {
+  /** For an instance of CloudNativePG: its Cluster, which is stopped instead of its pod, and all its PVCs. */
+  readonly member?: { readonly cluster: Consumer; readonly pvcs: readonly string[] } | undefined;
+};
 
 /** A restore point of the PVC, with what its source knows of it. */
 export type RebindPoint = Candidate & {
@@ -196,6 +201,8 @@ interface CommonPlanData {
     readonly volume: string | null;
     readonly snapshot: string | null;
   }[];
+  /** Set if the PVC becomes the only member of its database. */
+  readonly onlyMember?: OnlyMember;
   /** Identifies the reasons why the data may be inconsistent or unwanted, for the plan hash. */
   readonly dataRisks?: readonly string[];
 }
@@ -254,6 +261,8 @@ export interface RebindStepState extends RevertStepState {
   undeleted?: { readonly point: RestorePoint; readonly sizeGiB: number };
   /** The final state of a backup tool's restore. */
   staged?: StagingState;
+  /** The uid of the Cluster that was created from a WAL archive. */
+  databaseUid?: string;
   /** In the order of the plan's `companions`. */
   readonly companions?: readonly RebindStepState[];
 }
@@ -265,4 +274,11 @@ export function identityOf({ cluster }: RebindPlanData, { recoveryId, workflowId
 
 export function claimTarget({ namespace, claim }: RebindPlanData): string {
   return `PVC ${namespace}/${claim}`;
+}
+
+export interface OperatorFacts extends RebindFacts {
+  /** Absent unless an operator that rebuilds members reconciles the PVC. */
+  readonly database?: ManagedDatabase;
+  /** For each member that could become the only one: the assessment of its PVC. */
+  readonly restores?: readonly { readonly claim: string; readonly facts: RebindFacts }[];
 }

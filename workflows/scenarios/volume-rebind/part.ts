@@ -2,46 +2,74 @@
 
 import { kastenKey, snapshotKey } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
-import { assess } from './assess.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { computeRecoveryPoint } from './draft.ts';
 import { identifyPlan } from './identify-plan.ts';
-import type { RebindFacts, RebindPlanData, RebindStepState } from './model.ts';
-import { decideBatch, listParts } from './pod-batch.ts';
+import type { OperatorFacts, RebindPlanData, RebindStepState } from './model.ts';
+import { assessWithOperator } from './operator/assess.ts';
+import { decideWithOperator } from './operator/decide.ts';
+import type { DatabasePlanData } from './operator/model.ts';
+import { listDatabaseSteps } from './operator/steps.ts';
+import { listDatabaseChecks } from './operator/verify.ts';
+import { listParts } from './pod-batch.ts';
 import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
 export { quiesce } from './quiesce.ts';
 
-export const scenario: Scenario<VolumeRebindInput, RebindFacts, RebindPlanData, RebindStepState> = {
-  slug: 'volume-rebind',
-  plansInActivity: true,
-  verifiesDirectly: true,
-  checkpointed: true,
-  target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
-  assess,
-  decide: decideBatch,
-  identify: identifyPlan,
-  // Two PVCs of one workload can be recovered in parallel, and share its scale-down.
-  scopes: (work) =>
-    [work, ...(work.companions ?? [])].map(({ namespace, claim }) => `namespaces/${namespace}/claims/${claim}`),
-  memory: createMemory,
-  steps,
-  verify: (work, memory, context) =>
-    listParts(work, memory).flatMap((one) => checks(withChosenSnapshot(one.work, one.memory), one.memory, context)),
-  outcomeScope: ({ namespace, pvc }) => ({ namespaces: [namespace], pvc }),
-  restoredFrom: (work, memory) =>
-    listParts(work, memory).flatMap((one) => restoredFrom(withChosenSnapshot(one.work, one.memory))),
-  report: (work, memory, startedAt) => {
-    if (memory.undeleted === undefined || work.dataFrom === 'now') return {};
-    const { dataFrom } = withChosenSnapshot(work, memory);
-    const takenAt = dataFrom === 'unknown' ? null : dataFrom;
-    return { recoveryPoint: computeRecoveryPoint(memory.undeleted.point.id, takenAt, startedAt) };
-  },
-};
+export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData | DatabasePlanData, RebindStepState> =
+  {
+    slug: 'volume-rebind',
+    plansInActivity: true,
+    verifiesDirectly: true,
+    checkpointed: true,
+    target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
+    assess: assessWithOperator,
+    decide: decideWithOperator,
+    identify: (work, facts, input) =>
+      'route' in work
+        ? work
+        : identifyPlan(work, facts.restores?.find(({ claim }) => claim === work.claim)?.facts ?? facts, input),
+    scopes: listScopes,
+    memory: createMemory,
+    steps: (work, ...rest) => ('route' in work ? listDatabaseSteps(work, ...rest) : steps(work, ...rest)),
+    verify: (work, memory, context) => [
+      ...listVolumes(work, memory).flatMap((one) =>
+        checks(withChosenSnapshot(one.work, one.memory), one.memory, context),
+      ),
+      ...listDatabaseChecks(work, memory, context),
+    ],
+    outcomeScope: ({ namespace, pvc }, _facts, work) => ({
+      namespaces: [namespace],
+      pvc: work?.claim ?? pvc,
+      ...(work && 'route' in work && { membersChecked: true }),
+    }),
+    restoredFrom: (work, memory) =>
+      listVolumes(work, memory).flatMap((one) => restoredFrom(withChosenSnapshot(one.work, one.memory))),
+    report: (work, memory, startedAt) => {
+      if ('route' in work || memory.undeleted === undefined || work.dataFrom === 'now') return {};
+      const { dataFrom } = withChosenSnapshot(work, memory);
+      const takenAt = dataFrom === 'unknown' ? null : dataFrom;
+      return { recoveryPoint: computeRecoveryPoint(memory.undeleted.point.id, takenAt, startedAt) };
+    },
+  };
 
-function createMemory({ claimUid, companions }: RebindPlanData): RebindStepState {
+/** Two PVCs of one workload can be recovered in parallel, and share its scale-down. The members of one database cannot. */
+function listScopes(work: RebindPlanData | DatabasePlanData): string[] {
+  const claims = 'route' in work ? [] : [work, ...(work.companions ?? [])].map(({ claim }) => `claims/${claim}`);
+  const database = 'route' in work ? work.database : work.onlyMember?.database;
+  const paths = [...claims, ...(database ? [`${database.operator.plural}/${database.name}`] : [])];
+  return paths.map((path) => `namespaces/${work.namespace}/${path}`);
+}
+
+function listVolumes(work: RebindPlanData | DatabasePlanData, memory: RebindStepState): ReturnType<typeof listParts> {
+  return 'route' in work ? [] : listParts(work, memory);
+}
+
+function createMemory(work: RebindPlanData | DatabasePlanData): RebindStepState {
+  const { claimUid = null, companions }: Partial<Pick<RebindPlanData, 'claimUid' | 'companions'>> =
+    'route' in work ? {} : work;
   const unknown = { volumeName: null, snapshotName: null, definitionsUri: null };
   return {
     attempt: 1,

@@ -12,11 +12,10 @@ import type {
 } from './model.ts';
 
 /** The PVCs that the request rolls back together, its own first. Empty if it restores only its own. */
-export function listBatch({ input }: RebindRequest, { cluster }: RebindFacts): readonly string[] {
+export function listBatch({ input, member }: RebindRequest, { cluster }: RebindFacts): readonly string[] {
   const { siblings = [] } = cluster;
-  return input.asOf === undefined || input.withSiblings === false || siblings.length === 0
-    ? []
-    : [input.pvc, ...siblings];
+  const isTogether = member !== undefined || (input.asOf !== undefined && input.withSiblings !== false);
+  return isTogether && siblings.length > 0 ? [input.pvc, ...siblings] : [];
 }
 
 export function toBatchRequest(request: RebindRequest, pvc: string): RebindRequest {

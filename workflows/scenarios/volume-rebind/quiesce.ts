@@ -26,8 +26,14 @@ export function quiesce(consumers: readonly Consumer[], accessModes: readonly st
       }
       continue;
     }
+    const overridesBudget = blockingBudgets.length > 0;
+    if (means.kind === 'restart') {
+      const workload = { kind, namespace, name, uid };
+      workloads.push({ workload, reconcilers, replicas: 1, minimumReady: 1, pod: { name, overridesBudget } });
+      continue;
+    }
     const held = {
-      workload: { kind, namespace, name, uid },
+      workload: { kind, namespace, name, uid, ...(consumer.operator && { operator: consumer.operator }) },
       replicas,
       minimumReady: minimumReady(replicas ?? 0, accessModes),
       ...(means.kind === 'suspend' && means.isScheduled && { deletesJob: true as const }),
@@ -36,7 +42,7 @@ export function quiesce(consumers: readonly Consumer[], accessModes: readonly st
     workloads.push(
       member === undefined || member.refusal !== undefined
         ? { ...held, reconcilers }
-        : { ...held, reconcilers: [], pod: { name: member.pod, overridesBudget: blockingBudgets.length > 0 } },
+        : { ...held, reconcilers: [], pod: { name: member.pod, overridesBudget } },
     );
   }
   return { kind: 'possible', workloads };

@@ -3,6 +3,7 @@ import { heldLimitSeconds, limits, waitWorkloadReady } from '../../shared/volume
 import { describeHeld, WorkloadHolds } from '../../shared/volumes/workload-holds.ts';
 import type { RebindPlanData, RebindStepState } from './model.ts';
 import { claimTarget, identityOf } from './model.ts';
+import { listOnlyMemberSteps } from './operator/steps.ts';
 
 /** The steps that stop and start the workloads of the PVC. */
 export interface WorkloadSteps {
@@ -33,7 +34,8 @@ export function createWorkloadSteps(
   const stop = workloads.map((held): Step => {
     const { replicas, pod, workload } = held;
     const id = pod === undefined ? `${workload.kind}-${workload.name}`.toLowerCase() : `pod-${pod.name}`;
-    const whole = replicas === null ? 'Suspend the workload' : 'Scale the workload to 0';
+    const stopped = replicas === null ? 'Suspend the workload' : 'Scale the workload to 0';
+    const whole = workload.operator ? 'Pause the operator, and delete its pods' : stopped;
     const title = pod === undefined ? whole : 'Evict or delete the pod, and delay its replacement';
     return { ...holds.createStopStep(held, `hold-${id}`, title), direct: true };
   });
@@ -72,10 +74,11 @@ export function createWorkloadSteps(
     undo: null,
     run: () => waitUntilReady(work, holds, context.recoveryId),
   };
+  const member = listOnlyMemberSteps(work, holds, context);
   return {
     stop: [...stop, quiet],
-    start: workloads.length === 0 ? [] : [start],
-    ready: workloads.length === 0 ? [] : [ready],
+    start: workloads.length === 0 ? [] : [...member.before, start, ...member.after],
+    ready: workloads.length === 0 ? [] : [ready, ...member.ready],
     guard: (step) => holds.guard(step, pvc),
     waitUnused: (volumeName) => holds.waitUnused({ ...pvc, volumeName }),
   };

@@ -62,8 +62,12 @@ const batchOrder = [
   'swap-volume',
   'detach-',
   'wait-bound',
+  'retain-member',
+  'make-primary',
   'start-workload',
+  'replay-archive',
   'wait-ready',
+  'wait-members',
 ];
 
 function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {

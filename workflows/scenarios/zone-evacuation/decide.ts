@@ -1,4 +1,6 @@
 import type { ZonePvc, ZoneVolume } from '../../../activities/kubernetes/zones/contract.ts';
+import { cloudNativePg } from '../../../contracts/operators/table.ts';
+import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { describePassedOver, selectRestorePoints, toleratedSkewMs } from '../../../contracts/restore-points/select.ts';
@@ -113,9 +115,14 @@ function planMoves(
           next: 'Wait for the zone, or re-run without `skipPvcs`.',
         };
       if (pvc.selfReplicating !== null && !isChosen) {
+        const cause = `its workload replicates its own data (${pvc.selfReplicating})`;
+        const move = `wait for the zone, or re-run with "movePvcs": ["${keyOf(pvc)}"] or "selfReplicating": "move".`;
+        if (!pvc.selfReplicating.endsWith(cloudNativePg.name))
+          return { cause, next: `Rebuild the replica from its peers, ${move}` };
+        const rebind = { cluster: input.cluster, namespace: pvc.namespace, pvc: pvc.name };
         return {
-          cause: `its workload replicates its own data (${pvc.selfReplicating})`,
-          next: `Rebuild the replica from its peers, wait for the zone, or re-run with "movePvcs": ["${keyOf(pvc)}"] or "selfReplicating": "move".`,
+          cause,
+          ...adviseRecovery('volume-rebind', rebind, (command) => `Rebuild it from its peers with \`${command}\`.`),
         };
       }
       if (pvc.obstacle !== undefined || takesSnapshots || byId.get(pvc.volume?.volumeId ?? '')?.snapshot)

@@ -8,6 +8,7 @@ import type {
   ZoneSurvey,
   ZoneVolume,
 } from '../../../activities/kubernetes/zones/contract.ts';
+import type { Advice } from '../../../contracts/recovery/advice.ts';
 import type { RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { formatList } from '../../../lib/text.ts';
 
@@ -30,11 +31,10 @@ export interface PlannedMove extends MovableVolume, Omit<ZoneVolume, 'older'> {
 }
 
 /** A PVC that stays in the zone. */
-export interface LeftPvc {
+export interface LeftPvc extends Advice {
   /** `namespace/name` */
   readonly pvc: string;
   readonly cause: string;
-  readonly next: string;
 }
 
 export interface EvacuationPlanData {

@@ -1,5 +1,6 @@
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
 import type { EvacuationStatus } from '../../../activities/kubernetes/zones/contract.ts';
+import type { Advice } from '../../../contracts/recovery/advice.ts';
 import type { ReportPoint } from '../../../contracts/recovery/report.ts';
 import type { Claim, Finding, Judgement } from '../../../contracts/recovery/result.ts';
 import { snapshotKey } from '../../../contracts/restore-point-key.ts';
@@ -50,12 +51,17 @@ export function checks(work: ZonePlanData, memory: ZoneStepState, context: Scena
   const describe = (status: EvacuationStatus, field: 'unbound' | 'unready') =>
     status.pvcs.flatMap((one) => (one[field] === null ? [] : `PVC ${one.pvc}: ${one[field]}`));
   const moved = plural(pvcs.length, 'moved PVC');
-  const fail = (claim: Claim, target: string, detail: string, next: string) =>
-    createCheck(claim, target, 'the steps of this recovery', async () => ({ outcome: 'disproved', detail, next }));
+  const fail = (claim: Claim, target: string, detail: string, next: string, advice?: Partial<Advice>) =>
+    createCheck(claim, target, 'the steps of this recovery', async () => ({
+      outcome: 'disproved',
+      detail,
+      next,
+      ...advice,
+    }));
   const { shiftFailure } = memory;
   return [
-    ...listLeft(work, memory).map(({ pvc, cause, next }) =>
-      fail('restored', `PVC ${pvc}`, `it is still in ${zone}: ${cause}`, next),
+    ...listLeft(work, memory).map(({ pvc, cause, ...advice }) =>
+      fail('restored', `PVC ${pvc}`, `it is still in ${zone}: ${cause}`, advice.next, advice),
     ),
     fromStatus('isolated', `zone ${zone}`, ({ unfencedNodes, remainingPods }) =>
       judge(

@@ -9,7 +9,7 @@ import { formatAge } from '../../../shared/velero/coverage.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { chooseExistingVolume } from '../ebs/choose-source.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
-import type { RebindFacts } from '../model.ts';
+import type { RebindFacts, RebindRequest } from '../model.ts';
 import { chooseBinnedVolume } from '../recycle-bin/volume.ts';
 import { findCurrentVolume, readLiveLineage, storageRoute } from '../storage.ts';
 import type { PvcLineage } from './list.ts';
@@ -30,12 +30,9 @@ export interface Sibling {
   readonly points: readonly RestorePoint[];
 }
 
-export function toSiblingRequest(
-  { input, settings }: Admitted<VolumeRebindInput>,
-  pvc: string,
-): Admitted<VolumeRebindInput> {
+export function toSiblingRequest({ input, ...request }: RebindRequest, pvc: string): RebindRequest {
   const { cluster, namespace, approval, dryRun, asOf } = input;
-  return { input: { cluster, namespace, pvc, approval, dryRun, ...(asOf !== undefined && { asOf }) }, settings };
+  return { ...request, input: { cluster, namespace, pvc, approval, dryRun, ...(asOf !== undefined && { asOf }) } };
 }
 
 /** The snapshots that can form a round, best first. */

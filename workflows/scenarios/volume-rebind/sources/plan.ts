@@ -67,8 +67,9 @@ export function planToolCopy(
   // The scratch PVC would wait for a class that does not exist.
   const isClassMissing =
     className !== undefined && classes !== undefined && !classes.unreadable && !getClassParameters(classes, className);
+  const like = found.work.workloads.find(({ workload }) => workload.kind !== 'Pod' && !workload.operator);
   const staging = {
-    ...{ claim: input.pvc, from, zones: found.zones, like: found.work.workloads[0]?.workload ?? null },
+    ...{ claim: input.pvc, from, zones: found.zones, like: like?.workload ?? null },
     volume: {
       ...found.volume,
       ...(className !== undefined && !isClassMissing && { volumeAttributesClassName: className }),
