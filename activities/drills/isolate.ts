@@ -100,6 +100,12 @@ export async function apiAddresses(drill: KubernetesPort, signal: AbortSignal): 
   return isIP(address) === 0 ? behind : [...behind, { address, port: Number(port || 443) }];
 }
 
+/** CloudNativePG reads the status of its instances over HTTP, and starts no replica without it. */
+const operatorStatus = {
+  from: [{ namespaceSelector: {}, podSelector: { matchLabels: { 'app.kubernetes.io/name': 'cloudnative-pg' } } }],
+  ports: [{ protocol: 'TCP', port: 8000 }],
+} as const;
+
 export function policyOf(recoveryId: string, own: readonly ApiAddress[]): Readonly<Record<string, unknown>> {
   const ofDrill = { namespaceSelector: { matchLabels: { [drillLabel]: recoveryId } } };
   const dns = { namespaceSelector: { matchLabels: { 'kubernetes.io/metadata.name': 'kube-system' } } };
@@ -107,7 +113,7 @@ export function policyOf(recoveryId: string, own: readonly ApiAddress[]): Readon
   return {
     podSelector: {},
     policyTypes: ['Ingress', 'Egress'],
-    ingress: [{ from: [ofDrill] }],
+    ingress: [{ from: [ofDrill] }, operatorStatus],
     egress: [
       { to: [ofDrill] },
       { to: [dns], ports: port53 },

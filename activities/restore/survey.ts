@@ -1,6 +1,8 @@
 import { maxBackupErrors } from '../../contracts/backup-scope.ts';
+import { builtInOperators } from '../../contracts/operators/table.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createYielder } from '../../lib/concurrency.ts';
+import { ownValue } from '../../lib/objects.ts';
 import { parseSelector } from '../kubernetes/api/label-selector.ts';
 import { maxFailingObjects } from '../kubernetes/health/contract.ts';
 import { parseResults } from '../velero/api/results.ts';
@@ -26,8 +28,16 @@ import { planDependencies } from './plan/dependencies.ts';
 import { listExpectations } from './plan/expectations.ts';
 import { findFailingNeighbours, findSavedFailures } from './plan/failing-before.ts';
 import { surveyGitOps } from './plan/gitops.ts';
-import { findDependents, findSideEffects, isHeldBack, isHeldBackInCopy, summarizeHeldBack } from './plan/held-back.ts';
+import {
+  findDependents,
+  findSideEffects,
+  isHeldBack,
+  isHeldBackInCopy,
+  summarizeHeldBack,
+  writesArchive,
+} from './plan/held-back.ts';
 import { changingActions, findEmptyNamespaces, readNamespaceStates } from './plan/namespaces.ts';
+import { databaseResource, planOperators } from './plan/operators.ts';
 import { getsData, OwnerIndex } from './plan/owner-index.ts';
 import { planObjects } from './plan/plan-objects.ts';
 import { buildExclusionRules, selectObjects } from './plan/select-objects.ts';
@@ -64,7 +74,9 @@ export async function surveyRestore(deps: RestoreDependencies, input: SurveyInpu
     modifiers: input.modifiers,
     storageClasses: {},
   });
-  return { ...survey, ...(releaseRules.length > 0 && { releaseRules }) };
+  return releaseRules.length === 0
+    ? survey
+    : { ...survey, releaseRules: [...(survey.releaseRules ?? []), ...releaseRules] };
 }
 
 /** Plans an opened backup against the live cluster. `location` is set for this cluster's own backups. */
@@ -77,6 +89,7 @@ export interface CrossClusterPlan {
   readonly leftOut: ReadonlyMap<SavedObject, string>;
   /** PVCs and PVs for which the backup promises no data. */
   readonly withoutData: ReadonlySet<SavedObject>;
+  readonly isDrill?: boolean;
 }
 
 /** The objects that the input selects, and its filters with full names. */
@@ -96,42 +109,63 @@ export function resolveSelection(input: SurveyInput, saved: readonly SavedObject
 /** The survey, and the plan of its PVCs. */
 export async function planSaved(
   deps: RestoreDependencies,
-  input: SurveyInput,
+  request: SurveyInput,
   { backup, content, objects: saved, damaged, results, infos, listed = [] }: SavedBackup,
   location: string | null = null,
-  given: Pick<GivenOptions, 'modifiers' | 'storageClasses'> = { modifiers: input.modifiers, storageClasses: {} },
+  given: Pick<GivenOptions, 'modifiers' | 'storageClasses'> = { modifiers: request.modifiers, storageClasses: {} },
   crossing?: CrossClusterPlan & { readonly live: LiveKinds },
 ): Promise<{ readonly survey: RestoreSurvey; readonly claims: ClaimPlan; readonly restored: readonly SavedObject[] }> {
   const { clusters, regions, pace } = deps;
   const signal = pace.signal();
-  const cluster = clusters.cluster(input.cluster);
+  const cluster = clusters.cluster(request.cluster);
   const live = crossing?.live ?? (await LiveKinds.of(cluster, signal));
-  const { labelSelector, includedResources, chosen } = resolveSelection(input, saved, live);
-  const restoreStatus = input.restoreStatus && statusKinds(input.restoreStatus, live, saved);
-  const allowed = deps.allowedCustomResources?.(input.cluster) ?? [];
-  const copied = input.holdBack === undefined ? await listCopiedNamespaces(input.namespaceMapping, live) : [];
-  const holdsBack = ({ resource, namespace }: SavedObject) =>
-    input.holdBack
+  const { labelSelector, includedResources, chosen } = resolveSelection(request, saved, live);
+  // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
+  const isOwnBackup = location !== null && !location.startsWith('rekindle-from-');
+  const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${request.backup}`);
+  const rows = deps.operatorsOf?.(request.cluster) ?? builtInOperators;
+  const allowed = deps.allowedCustomResources?.(request.cluster) ?? [];
+  const duplicated = crossing === undefined ? await listCopiedNamespaces(request.namespaceMapping, live) : [];
+  const copied = request.holdBack === undefined ? duplicated : [];
+  const isCopy = (namespace: string | null): boolean =>
+    request.holdBack === true || duplicated.includes(namespace ?? '');
+  const holdsBack = ({ resource, namespace }: SavedObject): boolean => {
+    // It is restored without its archive. An unpromoted restore leaves that to the promotion, which keeps the archive.
+    if (resource === databaseResource && (crossing?.isDrill || !request.holdBack))
+      return live.kind(resource) === null && isCopy(namespace);
+    if (isCopy(namespace) && writesArchive(resource, rows)) return true;
+    return request.holdBack
       ? isHeldBack(resource, allowed)
       : copied.includes(namespace ?? '') && isHeldBackInCopy(resource, allowed);
+  };
+  const getPlace = (namespace: string): 'copy' | 'same' | 'moved' => {
+    if (isCopy(namespace)) return 'copy';
+    return isOwnBackup && (ownValue(request.namespaceMapping, namespace) ?? namespace) === namespace ? 'same' : 'moved';
+  };
+  const operators = await planOperators(request, { rows, saved, selected: chosen, live, methods, getPlace, holdsBack });
+  const operatorRules = mergeRules(operators.patches);
+  const input = { ...request, modifiers: [...operatorRules, ...request.modifiers] };
+  const withStatus =
+    operators.withStatus.size === 0 ? input.restoreStatus : [...(input.restoreStatus ?? []), ...operators.withStatus];
+  const restoreStatus = withStatus && statusKinds(withStatus, live, saved);
   const finishedKinds = resolveResourceNames('includeFinished', input.includeFinished ?? [], live, saved);
   // A Job is never included for its status: the Job controller starts its pods before the status is written.
   const includesFinished = ({ resource, object }: SavedObject) =>
     finishedKinds.has(resource) ||
     (isCustomResource(resource) && wantsStatus(resource, object, { restoreStatus: restoreStatus ?? [] }));
-  // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
-  const isOwnBackup = location !== null && !location.startsWith('rekindle-from-');
   const isOtherCluster = !isOwnBackup || (await isFromOtherCluster(saved, live));
   const identity = new Set(isOtherCluster ? chosen.filter(isClusterIdentity) : []);
-  const leftOut = new Map(crossing?.leftOut);
+  const leftOut = new Map([...(crossing?.leftOut ?? []), ...operators.leftOut]);
   for (const one of identity) if (!isNamed(one, input)) leftOut.set(one, 'it belongs to the source cluster');
   const restored = chosen.filter((one) => !holdsBack(one));
   const definitions = await findMissingCrds(restored, saved, live);
   const selected = [...new Set([...chosen, ...definitions])];
-  const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${input.backup}`);
+  const rebuiltVolumes = [...operators.leftOut.keys()].flatMap(({ resource, name }) =>
+    resource === 'persistentvolumes' && methods.get(name) === 'native-snapshot' ? name : [],
+  );
   const claims = await ClaimPlan.create(deps, input, {
-    ...{ saved, live, methods, storageClasses: given.storageClasses },
-    selected: crossing === undefined ? selected : selected.filter((one) => !crossing.withoutData.has(one)),
+    ...{ saved, live, methods, rebuiltVolumes, storageClasses: given.storageClasses },
+    selected: selected.filter((one) => !crossing?.withoutData.has(one) && !operators.leftOut.has(one)),
     snapshots: parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`),
     infos: new Map(
       parseVolumeRecords(infos, `BackupVolumeInfos of ${input.backup}`).map((one) => [one.pvName ?? '', one]),
@@ -193,7 +227,7 @@ export async function planSaved(
   ];
   const { errors: allErrors } = parseResults(results, `BackupResults of ${input.backup}`);
   const errors = listRelevantErrors(allErrors, { listed, saved, selected, namespaces: input.namespaces });
-  const heldBack = summarizeHeldBack(objects, findDependents(chosen, allowed, holdsBack));
+  const heldBack = summarizeHeldBack(objects, findDependents(chosen, holdsBack, rows));
   const index = new OwnerIndex(saved, objects);
   const expectations = await listExpectations(saved, index);
   const savedAt = Date.parse(backupSummary(backup).startedAt ?? '');
@@ -213,11 +247,14 @@ export async function planSaved(
   const missingPods =
     changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations, failingBefore) : undefined;
   const savedOf = indexSavedObjects(saved, input.namespaceMapping);
-  const isCopied = ({ resource, from }: PlannedObject) => copied.includes(from ?? '') && isHeldBack(resource, allowed);
+  const isCopied = ({ resource, from }: PlannedObject): boolean =>
+    copied.includes(from ?? '') && resource !== databaseResource && isHeldBack(resource, allowed);
   const sideEffects = await findSideEffects(objects, savedOf, isCopied);
   const veleroExclusions = buildExclusionRules(objects, (object) => {
     const { resource, action } = object;
     if (excludedResources.includes(resource) || (action === 'keep' && input.existing === 'keep')) return false;
+    // Velero creates the EBS volume before the PV is rejected, and in a copy the rule would not find the renamed PV.
+    if (resource === 'persistentvolumes' && rebuiltVolumes.includes(object.name)) return false;
     const isVeleroKind = !share?.direct || share.kinds.some((kind) => kind.resource === resource);
     const one = savedOf(object);
     return isVeleroKind && one !== undefined && getVeleroSkipReason(one) === null;
@@ -231,14 +268,16 @@ export async function planSaved(
     one.action === 'create' || (isOtherCluster && one.action !== 'leave') ? (savedOf(one) ?? []) : [],
   );
   const needed = await planDependencies(users, { cluster, live, saved, selected });
+  const requirements = [...operators.requirements, ...needed.requirements];
   const survey: RestoreSurvey = {
+    ...(operatorRules.length > 0 && { releaseRules: operatorRules }),
     ...(needed.objects.length > 0 && {
       dependencies: {
         list: await storeList(regions, input.lists, input, 'dependencies', needed.objects),
         names: needed.objects.map(nameOf),
       },
     }),
-    ...(needed.requirements.length > 0 && { requirements: needed.requirements.slice(0, maxFindings) }),
+    ...(requirements.length > 0 && { requirements: requirements.slice(0, maxFindings) }),
     ...(carried.length > 0 && { identityObjects: carried.slice(0, maxErrors) }),
     ...(gitOps !== undefined && { gitOps }),
     ...(heldBack !== undefined && { heldBack: { ...heldBack, ...(!input.holdBack && { isCopy: true }) } }),
@@ -274,6 +313,7 @@ export async function planSaved(
     silences: live.silences().slice(0, maxErrors),
     webhooks: await findUnreachableWebhooks(cluster, changed, labels, signal, expectations),
     claims: findings.slice(0, maxFindings),
+    ...(operators.replayedPvcs.length > 0 && { replayedPvcs: operators.replayedPvcs }),
     claimsWithData: withData + objects.filter((one) => one.action !== 'create' && getsData(one)).length,
     ...(claimData !== undefined && { claimData }),
     ...(unusedOptions.length > 0 && { unusedOptions }),

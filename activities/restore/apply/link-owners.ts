@@ -1,3 +1,4 @@
+import { isCloudNativePg } from '../../../contracts/operators/match.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
@@ -29,6 +30,8 @@ export async function linkOwners(deps: RestoreDependencies, input: DirectInput):
   for (const planned of waves.flatMap(({ objects }) => objects)) {
     await pause();
     const owners = isAdopted(planned.resource) ? [] : (savedOf(planned)?.object.metadata.ownerReferences ?? []);
+    // CloudNativePG adopts only PVCs without an owner, and chooses its primary then.
+    if (planned.resource === 'persistentvolumeclaims' && owners.some(isCloudNativePg)) continue;
     if (owners.length > 0) owned.push({ planned, owners });
   }
   await lanes.all(owned, async ({ planned: { resource, namespace, name }, owners }) => {

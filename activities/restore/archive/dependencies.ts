@@ -1,4 +1,5 @@
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
+import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import type { RecycleBins } from '../../aws/recycle-bin/port.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
@@ -25,6 +26,8 @@ export interface RestoreDependencies {
   readonly stores: (cluster: string, bucket?: string) => BackupStore | null;
   /** API groups and kinds that the inventory exempts from being held back in a cluster; default none. */
   readonly allowedCustomResources?: (cluster: string) => readonly string[];
+  /** Default: the built-in ones. */
+  readonly operatorsOf?: (cluster: string) => readonly OperatorRow[];
   /** The EKS name of a cluster, if the inventory has it. */
   readonly awsClusterName?: (cluster: string) => string | undefined;
   readonly regions: S3Regions;

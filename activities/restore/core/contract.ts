@@ -306,6 +306,8 @@ export interface Requirement {
   /** The application cannot work without it, so the result is partial. Otherwise it is a note. */
   readonly isUnmet: boolean;
   readonly isUnchecked?: true;
+  /** It decides which data the application gets. */
+  readonly needsApproval?: true;
   /** The reference that the inventory should map. */
   readonly unmapped?: string;
 }
@@ -346,6 +348,8 @@ export interface RestoreSurvey {
   readonly claims: readonly ClaimFinding[];
   /** The number of PVCs that are restored with data. */
   readonly claimsWithData: number;
+  /** The PVCs that an operator creates and fills from an archive, as `namespace/name`. */
+  readonly replayedPvcs?: readonly string[];
   /** Absent if no PVC with a volume is selected. */
   readonly claimData?: ClaimDataSurvey<SnapshotVolume>;
   /** Options that match nothing, one sentence each; absent if there are none. */

@@ -132,3 +132,6 @@ export function findPodSpec(saved: SavedObject): Readonly<Record<string, unknown
   const path = ownValue(podSpecPaths, saved.resource);
   return path?.reduce((fields, name) => fieldsOf(fields[name]), fieldsOf(saved.object.spec));
 }
+
+/** Every restored object has it. */
+export const backupLabel = 'velero.io/backup-name';

@@ -1,3 +1,4 @@
+import { builtInOperators } from '../../../contracts/operators/table.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
@@ -21,7 +22,7 @@ import { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { describeSaved } from '../core/saved-objects.ts';
 import { isClusterIdentity } from '../plan/cluster-identity.ts';
-import { findDependents, isHeldBack } from '../plan/held-back.ts';
+import { findDependents, isHeldBack, writesArchive } from '../plan/held-back.ts';
 import { defaultNamespaceObjects } from '../plan/namespaces.ts';
 import { planSaved, resolveSelection } from '../survey.ts';
 import { readModifiers } from '../transform/modifiers.ts';
@@ -82,7 +83,10 @@ export async function surveyStoredBackup(
   const { outward } = input.neutralising;
   const released = releaseHolds(meant);
   const allowed = deps.allowedCustomResources?.(input.cluster) ?? [];
-  const dependents = outward ? findDependents(released.objects, allowed) : undefined;
+  const rows = deps.operatorsOf?.(input.cluster) ?? builtInOperators;
+  const holdsBack = ({ resource }: SavedObject): boolean =>
+    isHeldBack(resource, allowed) || writesArchive(resource, rows);
+  const dependents = outward ? findDependents(released.objects, holdsBack, rows) : undefined;
   const { rules, changes } = neutralise(
     released.objects,
     { ...input.neutralising, source: input.fromCluster },
@@ -130,7 +134,7 @@ export async function surveyStoredBackup(
     opened,
     null,
     { modifiers: input.modifiers, storageClasses: input.neutralising.storageClasses },
-    { live, leftOut: shared.leftOut, withoutData: shared.fileSystems },
+    { live, leftOut: shared.leftOut, withoutData: shared.fileSystems, isDrill: isRehearsal },
   );
   // A drill's modifiers remove the roles that a failover would need.
   const needed = isRehearsal && input.modifiers.length > 0 ? await scan(own) : references;

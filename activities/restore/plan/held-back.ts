@@ -3,6 +3,8 @@
  * own credentials, so no NetworkPolicy stops it: a restored TargetGroupBinding deregisters the source's targets.
  */
 
+import { findOperator, getResourceName, isCloudNativePg } from '../../../contracts/operators/match.ts';
+import { builtInOperators, type OperatorRow } from '../../../contracts/operators/table.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
 import type { HeldBack, NamedObjects, PlannedObject, SideEffects } from '../core/contract.ts';
 import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
@@ -33,7 +35,7 @@ const outwardKinds = new RegExp(
     '\\.(kustomize|helm)\\.toolkit\\.fluxcd\\.io$',
     '^(applications|applicationsets)\\.argoproj\\.io$',
     '^pushsecrets\\.external-secrets\\.io$',
-    // These databases keep the path of the original's WAL archive or backup repository, and would write to it.
+    // Their backups and users name things outside the namespace.
     '\\.(postgresql|barmancloud)\\.cnpg\\.io$',
     '\\.(acid\\.zalan\\.do|postgres-operator\\.crunchydata\\.com|percona\\.com)$',
   ].join('|'),
@@ -58,11 +60,16 @@ export function isHeldBackInCopy(resource: string, allowed: readonly string[]): 
   return outwardKinds.test(resource) && isHeldBack(resource, allowed);
 }
 
+/** Such a database keeps the path of the original's archive or backup repository, so nothing exempts it from being held back. */
+export function writesArchive(resource: string, rows: readonly OperatorRow[]): boolean {
+  return rows.some((row) => row.writesArchive && !isCloudNativePg(row) && getResourceName(row) === resource);
+}
+
 /** Maps each workload that a held-back object owns to that owner, as `Cluster db`. */
 export function findDependents(
   selected: readonly SavedObject[],
-  allowed: readonly string[],
-  holdsBack = ({ resource }: SavedObject) => isHeldBack(resource, allowed),
+  holdsBack: (saved: SavedObject) => boolean,
+  rows: readonly OperatorRow[] = builtInOperators,
 ): ReadonlyMap<SavedObject, string> {
   const owners = new Set(
     selected.flatMap((saved) => {
@@ -74,7 +81,14 @@ export function findDependents(
   if (owners.size === 0) return dependents;
   for (const saved of selected) {
     if (!podKinds.has(saved.resource) || getRunState(saved) === 'finished') continue;
-    const owner = saved.object.metadata.ownerReferences?.find(({ apiVersion = '', kind, name }) =>
+    const { metadata } = saved.object;
+    // Zalando's StatefulSets have no owner.
+    const managed = findOperator(rows, [metadata]);
+    const candidates = [
+      ...(metadata.ownerReferences ?? []),
+      ...(managed ? [{ ...managed.row, name: managed.name }] : []),
+    ];
+    const owner = candidates.find(({ apiVersion = '', kind, name }) =>
       [saved.namespace, ''].some((namespace) => owners.has(`${kind}.${apiVersion.split('/')[0]} ${namespace} ${name}`)),
     );
     if (owner !== undefined) dependents.set(saved, `${owner.kind} ${owner.name}`);

@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../../kubernetes/api/objects.ts';
 import { mergePatches } from '../../kubernetes/api/port.ts';
 import { buildReleasePatch } from '../../kubernetes/workloads/hold-object.ts';
 import type { ModifierRule } from '../core/contract.ts';
-import type { SavedObject } from '../core/saved-objects.ts';
+import { isCustomResource, type SavedObject } from '../core/saved-objects.ts';
 
 /** A JSON merge patch. */
 export type Patch = Readonly<Record<string, unknown>>;
@@ -43,13 +43,14 @@ export function matchObjects(
 }
 
 /** ReplicaSets and ControllerRevisions only inherit the annotation of a hold. */
-const heldResources =
-  /^(deployments|statefulsets|cronjobs|horizontalpodautoscalers|scaledobjects|kustomizations|helmreleases|applications|applicationsets)\./;
+function mayBeHeld(resource: string): boolean {
+  return /^(deployments|statefulsets|cronjobs|horizontalpodautoscalers)\./.test(resource) || isCustomResource(resource);
+}
 
 /** An unreadable record must not block the restore. Its workload is then reported as paused. */
-function findReleasePatch({ resource, object }: SavedObject): Patch | null {
+function findReleasePatch(saved: SavedObject): Patch | null {
   try {
-    return heldResources.test(resource) ? buildReleasePatch(object) : null;
+    return mayBeHeld(saved.resource) ? buildReleasePatch(saved.object) : null;
   } catch (error) {
     if (error instanceof RekindleError) return null;
     throw error;

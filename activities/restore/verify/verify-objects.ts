@@ -1,4 +1,5 @@
 import pLimit from 'p-limit';
+import { isCloudNativePg } from '../../../contracts/operators/match.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { comparable, differences } from '../../kubernetes/api/compare-objects.ts';
@@ -65,7 +66,10 @@ function verifyObject(
   const kept = savedOf(object);
   const paths = found === null || kept === undefined ? [] : findDifferences(object, found, kept, context);
   // An owner that was held back, or left out as finished, is not lost.
-  const differs = paths.filter((path) => !heldOwners.has(`${object.namespace} ${path}`) && !heldOwners.has(` ${path}`));
+  const isHeld = (path: string): boolean => heldOwners.has(`${object.namespace} ${path}`) || heldOwners.has(` ${path}`);
+  // CloudNativePG uses its Secrets without one.
+  const needsNoOwner = object.resource === 'secrets' && kept?.object.metadata.ownerReferences?.some(isCloudNativePg);
+  const differs = paths.filter((path) => !isHeld(path) && !(needsNoOwner && path.startsWith(ownerPath)));
   const failure = describeFailure(object, found !== null, differs, messages(object), live.silence(object.resource));
   const why =
     found === null || kept === undefined ? 'restored under another name' : explainNotCompared(kept, found, context);

@@ -12,11 +12,10 @@ import { workflowAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
-import { labelValue } from '../core/saved-objects.ts';
+import { backupLabel, labelValue } from '../core/saved-objects.ts';
 
 /** Velero sets it on a PV that it restores under another name, and so do we. */
 export const originalNameAnnotation = 'velero.io/original-pv-name';
-export const backupLabel = 'velero.io/backup-name';
 
 const pvNameTags = ['kubernetes.io/created-for/pv/name', 'velero.io/pv'];
 /** Restores of restores that are followed back. */

@@ -138,7 +138,7 @@ export class ClaimPlan {
 
   /** Velero restores the PV of every selected PVC, also if the PVC exists. It can only be told to skip all PVs. */
   conflictsWithVelero(): boolean {
-    return this.#listUnused().length > 0;
+    return this.#listUnused().length > 0 || Boolean(this.#sources.rebuiltVolumes?.length);
   }
 
   async summarize(cluster: KubernetesPort, veleroRestoresVolumes: boolean): Promise<RestoreSurvey['claimData']> {
@@ -211,6 +211,10 @@ export class ClaimPlan {
           !['existing', 'other'].includes(data.source)
             ? '`replaceVolumes` has no effect, because the PVC has no volume to replace'
             : [],
+        ),
+        ...(veleroRestoresVolumes ? (this.#sources.rebuiltVolumes ?? []) : []).map(
+          (name) =>
+            `Velero cannot skip single PVs, so it also restores PV ${name}. The operator may clone a member onto it, beside the old data`,
         ),
         ...prefix(
           conflicts.filter(isDuplicated),
@@ -401,7 +405,9 @@ async function planVolumeSettings(
     };
     return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
-  const reservesAll = assessed.some(({ one, defects }) => defects.length > 0 || one.needsRecord);
+  const reservesAll =
+    Boolean(sources.rebuiltVolumes?.length) ||
+    assessed.some(({ one, defects }) => defects.length > 0 || one.needsRecord);
   const obstacle = reservesAll ? await findReservationObstacle(port, input, savedClaims) : undefined;
   const completed = new Map<PlannedClaim, PlannedClaim>();
   for (const { one, snapshot, settings, defects } of assessed) {

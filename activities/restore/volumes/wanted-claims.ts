@@ -16,6 +16,8 @@ const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
 
 export interface ClaimSources {
+  /** PVs with an EBS snapshot that are left out, because an operator rebuilds their data. */
+  readonly rebuiltVolumes?: readonly string[];
   readonly saved: readonly SavedObject[];
   readonly selected: readonly SavedObject[];
   readonly live: LiveKinds;

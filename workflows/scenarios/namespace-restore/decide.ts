@@ -165,6 +165,7 @@ export function decide(
     targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),
     ...(survey.content !== undefined && { content: survey.content }),
     claimsWithData: survey.claimsWithData,
+    ...(survey.replayedPvcs && { replayedPvcs: survey.replayedPvcs }),
     ...(survey.claimData?.binnedSnapshots && { binnedSnapshots: survey.claimData.binnedSnapshots }),
     ...(claimPlan.work !== undefined && { claimData: claimPlan.work }),
     ...(mismatchedClaims.length > 0 && { mismatchedClaims }),
@@ -185,6 +186,7 @@ export function decide(
         ...skipped,
         ...listRestartApprovals(survey),
         ...describeCarriedIdentity(survey),
+        ...(survey.requirements ?? []).flatMap(({ needsApproval, detail }) => (needsApproval ? detail : [])),
       ],
       [
         ...choice.warnings,

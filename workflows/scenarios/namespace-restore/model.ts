@@ -144,6 +144,7 @@ export interface RestorePlanData {
   /** Names in the cluster; null for the whole cluster. */
   readonly targets: readonly string[] | null;
   readonly claimsWithData: number;
+  readonly replayedPvcs?: readonly string[];
   /** The backup's snapshots that are restored from the Recycle Bin first; absent: none. */
   readonly binnedSnapshots?: readonly string[];
   /** Absent if no PV is reserved for a PVC. */
@@ -178,6 +179,7 @@ export type CommonRestorePlanData = Pick<
   | 'failingBefore'
   | 'emptyClaims'
   | 'claimsWithData'
+  | 'replayedPvcs'
   | 'mismatchedClaims'
   | 'dataFrom'
   | 'countedIn'

@@ -53,7 +53,7 @@ export function runningChecks(
     ...listMismatchChecks(work.mismatchedClaims),
     ...(claims > 0 ? [createBoundCheck(work, state)] : []),
     ...(workloads > 0 || work.expectations !== undefined ? [createReadyCheck(work, state)] : []),
-    ...(work.claimsWithData > 0 ? [createDataCheck(work, state, context, patience.database)] : []),
+    ...(work.claimsWithData > 0 || work.replayedPvcs ? [createDataCheck(work, state, context, patience.database)] : []),
   ];
 }
 
@@ -172,7 +172,7 @@ function createDataCheck(
   return {
     ...about,
     run: async () => {
-      const { filledClaims: claims } = await state();
+      const claims = [...(await state()).filledClaims, ...(work.replayedPvcs ?? [])];
       const data = { cluster, recoveryId, claims, dataFrom, baselines };
       return { ...about, ...(await checkRecovered({ ...data, limitSeconds }, settings)) };
     },

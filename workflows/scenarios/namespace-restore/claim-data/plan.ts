@@ -144,7 +144,9 @@ function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined
   if (facts?.claim?.uid !== uid) return 'it was deleted or recreated during planning';
   const { claim, volume, consumers } = facts;
   const stop = quiesce(consumers, claim.accessModes, true);
-  if (stop.kind === 'impossible') return stop.message;
+  if (stop.kind === 'impossible') return [stop.message, facts.operator?.procedure ?? []].flat().join('. ');
+  if (consumers.some(({ means }) => means.kind === 'restart'))
+    return 'an operator manages its pod directly. Leave the PVC out with `selector`, and replace its data with volume-rebind';
   const guards = listBlockingPvcFinalizers(claim.finalizers ?? []);
   if (guards.length > 0) return `finalizer ${guards.join(', ')} prevents its deletion`;
   const definition = claim.definition as PersistentVolumeClaim;
