@@ -10,6 +10,7 @@ import {
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { KubernetesClusters, KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import { isLoginFailure } from '../kubernetes/client/credentials.ts';
+import { listWalArchives } from '../operators/cloudnative-pg/archive.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { BackupToolActivities, InstalledTool } from './contract.ts';
 
@@ -69,17 +70,19 @@ export function createBackupToolActivities({
       const cluster = clusters.cluster(input.cluster);
       const tools: InstalledTool[] = [];
       const unread: string[] = [];
-      for (const tool of Object.keys(detectors) as BackupTool[]) {
+      const detect = async <T>(name: string, read: Promise<readonly T[]>): Promise<readonly T[]> => {
         try {
-          tools.push(...(await detectors[tool](cluster, pace.signal())));
+          return await read;
         } catch (error) {
           if (!(error instanceof RekindleError && error.code === 'forbidden')) throw error;
-          unread.push(
-            `${backupTools[tool]}: the worker lacks permission to detect it (${error.message.slice(0, 200)})`,
-          );
+          unread.push(`${name}: the worker lacks permission to detect it (${error.message.slice(0, 200)})`);
+          return [];
         }
-      }
-      return { tools, unread };
+      };
+      for (const tool of Object.keys(detectors) as BackupTool[])
+        tools.push(...(await detect(backupTools[tool], detectors[tool](cluster, pace.signal()))));
+      const archives = await detect('CloudNativePG', listWalArchives(cluster, pace.signal()));
+      return { tools, unread, ...(archives.length > 0 && { archives }) };
     },
   };
 }

@@ -2,8 +2,10 @@
  * Detects backup tools other than Velero: CSI snapshots, snapscheduler, Rook Ceph and Kasten K10. Its activities only
  * read.
  */
+
 import { z } from 'zod';
 import type { BackupTool } from '../../contracts/backup-tools.ts';
+import type { WalArchive } from '../../contracts/operators/wal-archive.ts';
 import type { Input } from '../runtime/checked-inputs.ts';
 import { ofCluster } from '../runtime/input-fields.ts';
 
@@ -18,6 +20,8 @@ export interface InstalledTool {
 
 export interface FoundTools {
   readonly tools: readonly InstalledTool[];
+  /** Those of CloudNativePG; absent if there are none. */
+  readonly archives?: readonly WalArchive[];
   /** Tools that could not be checked, each with the reason. They may be installed. */
   readonly unread: readonly string[];
 }

@@ -200,6 +200,7 @@ export const readiness = z.object({
         .array(outlook.extend({ zone: z.string().nullable(), dataLossSeconds: z.int().nullable() }))
         .optional()
         .describe('What the loss of each Availability Zone would cost.'),
+      archives: z.array(outlook).optional().describe('The recovery window of each WAL archive of CloudNativePG.'),
       offsite: outlook.extend({ rpoSeconds: z.int().nullable() }).optional().describe('The off-site RPO.'),
     }),
   ),

@@ -1,4 +1,5 @@
 import { backupTools, snapshotMakers } from '../../../contracts/backup-tools.ts';
+import { describeWindow } from '../../../contracts/operators/wal-archive.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
 import {
   type ClusterBackups,
@@ -30,6 +31,7 @@ export function renderBackups(found: ClusterBackups, style: Style): string[] {
       ]),
     ]),
     ...offsiteLines(found, style),
+    ...archiveLines(found, style),
     ...unread.map((line) => style.warn(`  not read: ${line}`)),
     ...exposedLines(found, style),
     '',
@@ -48,6 +50,13 @@ function offsiteLines({ offsite }: ClusterBackups, style: Style): string[] {
   const label = `  Off-site (${plural(destinations, 'destination')})`;
   if (rpoSeconds === null) return [style.warn(`${label}: no complete copy`)];
   return [`${label}: the data of the newest complete copy is ${duration(rpoSeconds)} old`];
+}
+
+function archiveLines({ archives = [] }: ClusterBackups, style: Style): string[] {
+  return archives.map((one) => {
+    const line = `  WAL archive of ${one.namespace}/${one.name} (${one.path}): ${describeWindow(one)}`;
+    return one.problem === null ? line : style.bad(line);
+  });
 }
 
 function exposedLines({ exposed, exposedOmitted, claims }: ClusterBackups, style: Style): string[] {

@@ -122,6 +122,9 @@ function renderScan(viewer: Viewer, selection: Selection, found: ClusterBackups)
     ...(found.pointsOmitted > 0
       ? [`The listing omits ${plural(found.pointsOmitted, 'older restore point')} of the cluster.`]
       : []),
+    ...(found.archives ?? []).flatMap(({ name, problem }) =>
+      problem === null ? [] : `WAL archive of ${name}: ${problem}`,
+    ),
     ...found.exposed
       .filter(({ domain }) => domain === null)
       .slice(0, 5)

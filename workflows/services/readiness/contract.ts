@@ -121,6 +121,8 @@ export interface ClusterReadiness {
   readonly offsite?: OffsiteOutlook;
   /** Absent if the cluster has no standby. */
   readonly standbys?: readonly StandbyOutlook[];
+  /** One for each WAL archive in the critical namespaces; absent if there are none. `targets` has its Cluster. */
+  readonly archives?: readonly Outlook[];
 }
 
 /** The expected outcome of one disaster, if it happened now. */
@@ -163,11 +165,13 @@ export function listOutlooks({
   zones = [],
   offsite,
   standbys = [],
+  archives = [],
 }: ClusterReadiness): readonly (Outlook & { readonly title: string })[] {
   return [
     ...(recycleBin === undefined ? [] : [{ ...recycleBin, title: 'If a volume is deleted' }]),
     ...zones.map((one) => ({ ...one, title: `If ${one.zone === null ? 'a zone' : `zone ${one.zone}`} is lost` })),
     ...(offsite === undefined ? [] : [{ ...offsite, title: 'If the region is lost' }]),
+    ...archives.map((one) => ({ ...one, title: `If database ${one.targets[0]} must go back in time` })),
     ...standbys.map((one) => ({ ...one, title: `If it fails over to ${one.cluster}` })),
   ];
 }

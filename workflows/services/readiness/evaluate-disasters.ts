@@ -1,4 +1,5 @@
 import type { RetentionRule, RuleTag } from '../../../activities/aws/recycle-bin/contract.ts';
+import { describeWindow, type WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import type { ReadResult } from '../../engine/retries.ts';
@@ -6,6 +7,7 @@ import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { formatAge } from '../../shared/velero/coverage.ts';
 import type { ClusterReadiness, OffsiteOutlook, Outlook, ZoneOutlook } from './contract.ts';
+import { archiveAdvice } from './evaluate-pvcs.ts';
 import type { CriticalVolume, DisasterFacts, ReadinessFacts } from './facts.ts';
 
 /** Per outlook, in `targets` and in the text. */
@@ -20,8 +22,10 @@ export function evaluateDisasters(
   cluster: string,
   facts: Facts,
   now: number,
-): Required<Pick<ClusterReadiness, 'recycleBin' | 'zones' | 'offsite'>> {
+): Required<Pick<ClusterReadiness, 'recycleBin' | 'zones' | 'offsite'>> & Pick<ClusterReadiness, 'archives'> {
+  const { archives } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
   return {
+    ...(archives && { archives: archives.map(evaluateArchive) }),
     recycleBin: evaluateRecycleBin(facts),
     zones: evaluateZones(cluster, facts, now),
     offsite: evaluateOffsite(facts, now),
@@ -30,6 +34,14 @@ export function evaluateDisasters(
 
 function outlook(state: Outlook['state'], detail: string, next = '', targets: readonly string[] = []): Outlook {
   return { state, detail, next, targets: targets.slice(0, maxTargets), count: targets.length };
+}
+
+function evaluateArchive(archive: WalArchive): Outlook {
+  const { namespace, name, path, problem } = archive;
+  const detail = `WAL archive ${path}: ${describeWindow(archive)}`;
+  return outlook(problem === null ? 'ok' : 'gap', detail, problem === null ? '' : archiveAdvice, [
+    `${namespace}/${name}`,
+  ]);
 }
 
 function unread(what: string, { because, next }: Silence): Outlook {

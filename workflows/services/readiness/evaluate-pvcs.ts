@@ -1,5 +1,6 @@
 import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
 import type { SavedVolume, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { isArchiveOf, type WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import { explainUnsaved } from '../../shared/velero/coverage.ts';
@@ -67,10 +68,30 @@ export function evaluatePvcs(
       const own = newestProof(proofs, { kind: 'claim', name: `${namespace}/${name}` });
       return {
         ...{ kind: 'claim', name: `${namespace}/${name}`, source, ageSeconds, provedAt: own ?? provedAt },
-        answers: { recoverable: answerOf(claim), fresh: null, proved: null },
+        answers: {
+          recoverable: withArchive(
+            answerOf(claim),
+            backups.answer.archives?.find((one) => isArchiveOf(one, claim)),
+          ),
+          fresh: null,
+          proved: null,
+        },
       };
     });
 }
+
+function withArchive(answer: Answer, archive: WalArchive | undefined): Answer {
+  if (archive === undefined) return answer;
+  const { problem, path } = archive;
+  if (problem !== null)
+    return answer.outcome === 'yes' ? partly(`WAL archive ${path}: ${problem}`, archiveAdvice) : answer;
+  const next =
+    'Take snapshots too: without one, the database is recovered beside the original, and applications must switch over.';
+  return answer.outcome === 'no' ? partly(`${answer.detail}; WAL archive ${path} has its data`, next) : answer;
+}
+
+export const archiveAdvice =
+  'Check the Cluster’s ContinuousArchiving condition and its ObjectStore, then take a base backup.';
 
 /**
  * A PVC that the backup lacks is partly recoverable if another tool has a recent snapshot in the cluster's region.

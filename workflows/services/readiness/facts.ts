@@ -2,6 +2,7 @@ import type { RetentionRule } from '../../../activities/aws/recycle-bin/contract
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
 import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
 import type { BackupInventory, SavedVolume, StoredRestoreTest } from '../../../activities/velero/backup/contract.ts';
+import type { WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { Proof, StandbyOutlook } from './contract.ts';
@@ -59,6 +60,8 @@ export interface KastenPreview {
 export interface BackupPreviews {
   readonly standbys?: readonly StandbyOutlook[];
   readonly kasten?: readonly KastenPreview[];
+  /** Those in the critical namespaces. */
+  readonly archives?: readonly WalArchive[];
   readonly tests?: ReadResult<readonly StoredRestoreTest[]>;
   readonly standing: BackupInventory;
   readonly backups: readonly BackupPreview[];

@@ -8,6 +8,7 @@ import { previewWithFacts } from '../../engine/preview-plan.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/part.ts';
+import { listArchives } from '../../shared/restore-points/exposed-claims.ts';
 import type { CopyFacts, PointFacts } from '../../shared/restore-points/found-point.ts';
 import { isUsablePoint } from '../../shared/restore-points/kasten-points.ts';
 import { listVolumeCopies } from '../../shared/restore-points/list-volume-copies.ts';
@@ -68,7 +69,7 @@ async function readOtherTools(
     critical,
   }: Pick<BackupPreviews, 'standing' | 'backups'> & { readonly critical: readonly string[] },
   context: ScenarioContext,
-): Promise<Pick<BackupPreviews, 'snapshots' | 'kasten' | 'tests'>> {
+): Promise<Pick<BackupPreviews, 'snapshots' | 'kasten' | 'tests' | 'archives'>> {
   const { settings, report } = context;
   report('other backup tools');
   const saved = Object.fromEntries(
@@ -78,9 +79,11 @@ async function readOtherTools(
   const copies = await listVolumeCopies({ place, velero: true, settings, claims, saved, namespaces: critical });
   const snapshots = snapshotsOf({ ...copies, standing, saved, locations: { kind: 'answer', answer: [] } });
   const kasten = await previewKastenRestores(copies, { standing, backups }, critical, context);
+  const archives = listArchives(copies).filter(({ namespace }) => critical.includes(namespace));
+  const found = { snapshots, kasten, ...(archives.length > 0 && { archives }) };
   // The test results are stored in Velero's namespace.
-  if (standing.backups.length === 0) return { snapshots, kasten };
-  return { snapshots, kasten, tests: await tryRead(() => readRestoreTests(place)) };
+  if (standing.backups.length === 0) return found;
+  return { ...found, tests: await tryRead(() => readRestoreTests(place)) };
 }
 
 /** The best snapshot of each PVC. The backups' own copies are evaluated separately. */

@@ -6,6 +6,7 @@
 import type { InstalledTool } from '../../../activities/backup-tools/contract.ts';
 import type { OffsiteListing } from '../../../activities/offsite/contract.ts';
 import type { SnapshotMaker } from '../../../contracts/backup-tools.ts';
+import type { WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import { boundedId } from '../../../contracts/recovery/identity.ts';
 
 export interface BackupsInput {
@@ -127,6 +128,8 @@ export interface ClusterBackups {
   readonly unread: readonly string[];
   /** Absent if no backup policy has `copies`, or if the listing failed, which `unread` then reports. */
   readonly offsite?: OffsiteStanding;
+  /** The WAL archives of CloudNativePG, with their recovery windows; absent if there are none. */
+  readonly archives?: readonly WalArchive[];
 }
 
 export const workflowType = 'clusterBackups';

@@ -1,4 +1,5 @@
 import type { ScopeClaim } from '../../../activities/velero/backup/contract.ts';
+import { isArchiveOf, type WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { ReadResult } from '../../engine/retries.ts';
@@ -26,12 +27,21 @@ export function exposedClaims(facts: PointFacts, points: readonly FoundPoint[]):
     const copies = byClaim.get(path) ?? [];
     // A copy that may belong to another PVC is no protection.
     const candidates = copies.map((copy) => ({ ...toCandidate(copy), domain: copy.domain }));
-    const usable = rankRestorePoints({ candidates }).filter(({ doubt }) => !doubt);
+    const usable = [
+      ...rankRestorePoints({ candidates }).filter(({ doubt }) => !doubt),
+      ...listArchives(facts).flatMap((one) =>
+        one.problem === null && isArchiveOf(one, claim) ? { domain: 'unknown' } : [],
+      ),
+    ];
     if (usable.length === 0) return [{ claim: path, domain: null, because: explainMissingCopy(claim, copies, facts) }];
     const best = domains.findLast((domain) => usable.some((point) => point.domain === domain)) ?? 'unknown';
     return best === 'elsewhere' ? [] : [{ claim: path, domain: best, because: lostWith[best] }];
   });
   return exposed.toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+export function listArchives({ tools }: Pick<PointFacts, 'tools'>): readonly WalArchive[] {
+  return (tools.kind === 'answer' && tools.answer.archives) || [];
 }
 
 /** A PVC that waits for its first consumer has no data. */

@@ -1,8 +1,9 @@
 import type { VeleroHealth } from '../../../activities/velero/api/contract.ts';
+import { isArchiveOf } from '../../../contracts/operators/wal-archive.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
-import { claimsWithData, exposedClaims, listUnreadSources } from './exposed-claims.ts';
+import { claimsWithData, exposedClaims, listArchives, listUnreadSources } from './exposed-claims.ts';
 import type { FoundPoint, PointFacts } from './found-point.ts';
 import { withLatePolicies } from './kasten-points.ts';
 import { summarizeOffsite } from './offsite-points.ts';
@@ -35,6 +36,11 @@ export function summarizeRestorePoints(
   const exposed = exposedClaims(facts, all).filter((one) => path === null || one.claim === path);
   const known = claimsWithData(facts.standing.claims).filter((one) => claim === null || one.name === claim);
   const offsite = summarizeOffsite(facts, now);
+  const archives = listArchives(facts).filter((one) =>
+    claim === null
+      ? (namespace ?? one.namespace) === one.namespace
+      : isArchiveOf(one, { namespace: namespace ?? '', name: claim }),
+  );
   return {
     ...{ version: 1, cluster, namespace, claim, madeAt: new Date(now).toISOString() },
     velero: describeVelero(health),
@@ -51,6 +57,7 @@ export function summarizeRestorePoints(
     exposedOmitted: Math.max(0, exposed.length - mostExposed),
     unread: unreadOf(facts),
     ...(offsite !== null && { offsite }),
+    ...(archives.length > 0 && { archives }),
   };
 }
 
