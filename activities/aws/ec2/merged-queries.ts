@@ -27,6 +27,9 @@ export class MergedQueries<Found extends Resource> {
       Object.values(filters).flat().length <= valuesPerQuery;
     if (!isSmall || !names.every((name) => /^(volume-id$|tag-value$|tag:)/.test(name)))
       return this.#list(filters, signal);
+    // EC2 takes these as wildcards, which `matches` does not.
+    if (Object.values(filters).some((values) => values.some((value) => /[*?\\]/.test(value))))
+      return this.#list(filters, signal);
     const shape = JSON.stringify(names);
     const batches = this.#batches.get(shape) ?? new BatchedReads((keys) => this.#readAll(names, keys));
     this.#batches.set(shape, batches);

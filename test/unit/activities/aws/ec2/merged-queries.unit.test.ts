@@ -40,3 +40,7 @@ it('a filter that only EC2 can evaluate gets a call of its own', async () => {
   expect(answers).toEqual([volumes, volumes, volumes]);
   expect(list).toHaveBeenCalledTimes(3);
 });
+
+it('so does a value with a wildcard', async () => {
+  expect(await new MergedQueries(async () => volumes).read({ 'tag:name': ['*'] })).toEqual(volumes);
+});
