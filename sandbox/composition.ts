@@ -1,4 +1,5 @@
 /** The parts of the sandbox. Their order comes from `dependsOn`; what does not depend on each other starts side by side. */
+
 import { eksPart } from './aws/eks/eks-part.ts';
 import { awsFrontPart, awsSeedPart, motoPart } from './aws/parts.ts';
 import { kwokPart } from './cluster/kwok-part.ts';
@@ -8,6 +9,7 @@ import { controllersPart } from './controllers/controllers-part.ts';
 import { controlPlanePart } from './hosts/control-plane-part.ts';
 import { karpenterPart } from './karpenter/karpenter-part.ts';
 import { kastenPart } from './kasten/kasten-part.ts';
+import { operatorsPart } from './operators/operators-part.ts';
 import type { ManagedPart } from './processes/managed-part.ts';
 import { ledgerPart } from './seed/ledger-part.ts';
 import { seedPart } from './seed/seed-part.ts';
@@ -45,6 +47,7 @@ const extras: Readonly<Record<string, readonly string[]>> = {
   eks: ['eks'],
   kasten: ['kasten'],
   karpenter: ['karpenter'],
+  operators: ['operators'],
   databases: ['databases'],
   ledger: ['ledger'],
   [drCluster.name]: [drCluster.name, 'velero'],
@@ -64,6 +67,7 @@ export function partsOf(context: SandboxContext): readonly ManagedPart[] {
     ...(extra('velero') ? clusters.map(({ name }) => veleroPart(name)) : []),
     ...(extra('kasten') ? clusters.map(({ name }) => kastenPart(name)) : []),
     ...(extra('karpenter') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => karpenterPart(name)) : []),
+    ...(extra('operators') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => operatorsPart(name)) : []),
     ...(extra('databases') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => serversPart(name)) : []),
     ...(extra('ledger') ? clusters.filter(({ workloads }) => workloads).map(({ name }) => ledgerPart(name)) : []),
   ];

@@ -13,6 +13,7 @@ function usage(faults: readonly Fault[]): string {
                                 eks (at the first start): the clusters are EKS-shaped;
                                 accounts (at the first start): dr is in a second AWS account;
                                 karpenter: the Karpenter controller and a NodePool
+                                operators: the Prometheus operator, Flux and Argo CD
   fleet [--nodes 30]            that many more nodes in three zones, with what runs on a large cluster; up to 500
   down                          end every process; data stays
   reset                         back to the clean seeded state

@@ -51,6 +51,12 @@ export const partVersions = {
   chromium: 'stable',
   /** CustomResourceDefinitions are YAML files in a directory; these are those of the CSI snapshot API. */
   'snapshot-crds': '8.4.0',
+  /** Only the tests with real operators build these. `modules/controllers` and `modules/argo-cd` pin the same versions. */
+  'prometheus-operator': '0.92.1',
+  'flux-source': '1.9.0',
+  'flux-kustomize': '1.9.6',
+  // 3.2.12 does not compile.
+  'argo-cd': '3.2.11',
   /** The rest is for `npm run test:real`. `kubeadm` includes the kubelet, kubectl and the control plane of its version. */
   kubeadm: '1.34.3',
   crictl: '1.34.0',
@@ -59,6 +65,11 @@ export const partVersions = {
   'ebs-csi-driver': '1.63.0',
   /** The configuration template and the SQL schemas that Temporal's images hold. */
   'temporal-server-files': '1.29.1',
+  /** `modules/cloudnative-pg` pins the same versions. */
+  'cloudnative-pg': '1.30.2',
+  'barman-plugin': '0.15.0',
+  barman: '3.20.1',
+  coredns: '1.8.4',
   'debian-base': 'bookworm',
   'debian-host': 'bookworm',
   'debian-tools': 'bookworm',

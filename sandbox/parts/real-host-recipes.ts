@@ -5,12 +5,7 @@ import { type PartName, partVersions } from './catalogue.ts';
 import { condaEnvironment } from './conda-packages.ts';
 import { createDebianBase, createDebianLayer } from './debian-layers.ts';
 import { buildCommand, buildFromModule, moduleDirectory } from './go-build.ts';
-import type { Recipe } from './recipe.ts';
-
-/** These parts are copied into hosts and images, so a program on the machine's PATH is no substitute. */
-function cachedOnly(name: PartName, entry: string, build: Recipe['build']): Recipe {
-  return { name, entry, findInstalled: async () => undefined, build };
-}
+import { cachedOnly, type Recipe } from './recipe.ts';
 
 function debianLayer(name: PartName, packages: readonly string[]): Recipe {
   return cachedOnly(name, 'tree', async (dir, report, ensurePart) =>
@@ -39,6 +34,7 @@ const ebsCsiDriver = cachedOnly('ebs-csi-driver', '.', async (dir, report) => {
 export const realHostRecipes = {
   kubeadm: condaEnvironment('kubeadm', ['kubernetes-server', 'kubernetes-node', 'kubernetes-client']),
   nodejs: condaEnvironment('nodejs', ['nodejs']),
+  coredns: condaEnvironment('coredns', ['coredns']),
   crictl: cachedOnly('crictl', 'crictl', (dir, report) =>
     buildCommand('sigs.k8s.io/cri-tools/cmd/crictl', partVersions.crictl, dir, 'crictl: building from source', report),
   ),

@@ -28,3 +28,8 @@ export interface Recipe {
     ensurePart: (name: PartName, report: Report) => Promise<LocatedPart>,
   ): Promise<void>;
 }
+
+/** A part for which a program on the machine's PATH is no substitute. */
+export function cachedOnly(name: PartName, entry: string, build: Recipe['build']): Recipe {
+  return { name, entry, findInstalled: async () => undefined, build };
+}

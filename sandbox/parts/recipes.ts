@@ -6,6 +6,7 @@ import { condaEnvironment, installFromConda } from './conda-packages.ts';
 import { unpackDebianPackages } from './debian-packages.ts';
 import { buildCommand, buildFromModule, moduleDirectory } from './go-build.ts';
 import { findOnPath, findVersionOnPath, isExecutable } from './installed-program.ts';
+import { operatorRecipes } from './operator-recipes.ts';
 import { installInVenv, unpackWheel } from './python-install.ts';
 import { realHostRecipes } from './real-host-recipes.ts';
 import type { Recipe, Release } from './recipe.ts';
@@ -423,6 +424,7 @@ function definitions(
 
 export const recipes: Readonly<Record<PartName, Recipe>> = {
   ...realHostRecipes,
+  ...operatorRecipes,
   temporal: { ...temporal(), prebuilt: 'temporal-conda' },
   'temporal-conda': condaEnvironment('temporal-conda', ['temporalio-cli']),
   'kubernetes-conda': condaEnvironment('kubernetes-conda', ['kubernetes-server', 'kubernetes-client']),

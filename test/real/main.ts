@@ -20,11 +20,25 @@ import { lab, labCache, labSource, partPath, report } from './lab/layout.ts';
 import { buildProduct, productDirectory } from './lab/product.ts';
 
 /** The lab has no network, so all are fetched first. The lists are worked through side by side. */
-const parts: readonly (readonly PartName[])[] = [
+const commonParts: readonly (readonly PartName[])[] = [
   ['debian-base', 'debian-host', 'debian-tools', 'debian-postgresql'],
   ['kubeadm', 'nodejs', 'helm', 'docker-compose', 'moto'],
-  ['etcd', 'etcdctl', 'etcdutl', 'crictl', 'ebs-csi-driver', 'temporal', 'temporal-server', 'temporal-server-files'],
+  ['etcd', 'etcdctl', 'etcdutl', 'crictl', 'ebs-csi-driver', 'temporal'],
 ];
+
+/** By test file. They take long to compile, so they are built only if it is selected. */
+const ownParts: Readonly<Record<string, readonly PartName[]>> = {
+  compose: ['temporal-server', 'temporal-server-files'],
+  'cloudnative-pg': ['cloudnative-pg', 'barman-plugin', 'barman', 'coredns', 'velero', 'velero-plugin-for-aws'],
+};
+
+/** Options may have values, so with any option all files count as selected. */
+function listParts(args: readonly string[]): (readonly PartName[])[] {
+  const isFiltered = args.length > 0 && !args.some((arg) => arg.startsWith('-'));
+  const isSelected = (file: string): boolean =>
+    !isFiltered || args.some((arg) => `test/real/${file}.real.test.ts`.includes(arg));
+  return [...commonParts, ...Object.entries(ownParts).flatMap(([file, names]) => (isSelected(file) ? [names] : []))];
+}
 
 function findUnmetRequirement(): string | undefined {
   if (process.getuid?.() !== 0)
@@ -52,7 +66,7 @@ async function cleanUp(): Promise<void> {
 async function runInLab(command: readonly string[]): Promise<number> {
   mkdirSync(lab.path('share'), { recursive: true });
   await Promise.all(
-    parts.map(async (names) => {
+    listParts(process.argv.slice(2)).map(async (names) => {
       for (const name of names) await partPath(name);
     }),
   );

@@ -17,5 +17,12 @@ function round(groupOrder: number, files: readonly string[]): TestProjectConfigu
 
 /** All share one cluster, except the Compose test, which has a host of its own. */
 export default defineConfig({
-  test: { projects: [round(1, ['volume-rebind']), round(2, ['power-loss']), round(3, ['etcd-restore', 'compose'])] },
+  test: {
+    projects: [
+      round(1, ['volume-rebind']),
+      round(2, ['power-loss']),
+      round(3, ['etcd-restore', 'compose']),
+      round(4, ['cloudnative-pg']),
+    ],
+  },
 });

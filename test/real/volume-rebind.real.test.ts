@@ -1,24 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import {
-  CreateSnapshotCommand,
-  DeleteVolumeCommand,
-  DescribeSnapshotsCommand,
-  DescribeVolumesCommand,
-  DetachVolumeCommand,
-} from '@aws-sdk/client-ec2';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { Database } from './lab/database.ts';
-import { ec2 } from './lab/ec2-hardware.ts';
 import { hosts } from './lab/host.ts';
 import { kubectl } from './lab/kubernetes.ts';
 import { awsEnvironment, cluster, serviceSubnet } from './lab/layout.ts';
 import { apiTokensFile, describeInventory, installChart, uninstallChart } from './lab/rekindle.ts';
 import { expectRecovered } from './lab/reports.ts';
 import { run } from './lab/run.ts';
+import { createSnapshot, deleteVolume, until } from './lab/volumes.ts';
 
 /** The kernel grows a mounted ext4 only for a process with CAP_SYS_RESOURCE (bit 24); XFS needs no such capability. */
 const capabilities = BigInt(`0x${readFileSync('/proc/self/status', 'utf8').match(/^CapBnd:\s*(\w+)/m)?.[1]}`);
@@ -81,26 +74,8 @@ async function rebindThroughApi({ namespace, pvc }: Database): Promise<Report> {
   return waitFor('the report', () => callApi<Report>('viewer', `${id}/report`), { timeoutMs: 60_000 });
 }
 
-const until = (what: string, condition: () => Promise<boolean>) =>
-  waitFor(what, condition, { timeoutMs: 120_000, intervalMs: 500 });
-
-const describeVolume = async (id: string) =>
-  (await ec2.send(new DescribeVolumesCommand({ VolumeIds: [id] }))).Volumes?.[0];
-
-/** Of the mounted volume and with its tags, as Data Lifecycle Manager takes it. */
-async function createSnapshot(VolumeId: string) {
-  const TagSpecifications = [{ ResourceType: 'snapshot' as const, Tags: (await describeVolume(VolumeId))?.Tags }];
-  const { SnapshotId = '' } = await ec2.send(new CreateSnapshotCommand({ VolumeId, TagSpecifications }));
-  const state = async () =>
-    (await ec2.send(new DescribeSnapshotsCommand({ SnapshotIds: [SnapshotId] }))).Snapshots?.[0]?.State;
-  await until('the snapshot', async () => (await state()) === 'completed');
-}
-
-/** EC2 deletes only a detached volume. The pod keeps its mount, and its I/O fails. */
-async function deleteVolume(database: Database, VolumeId: string) {
-  await ec2.send(new DetachVolumeCommand({ VolumeId, Force: true }));
-  await until('the detach', async () => (await describeVolume(VolumeId))?.State === 'available');
-  await ec2.send(new DeleteVolumeCommand({ VolumeId }));
+async function loseVolume(database: Database, volumeId: string) {
+  await deleteVolume(volumeId);
   const write = () => database.sql('update orders set note = note where id = 1');
   await until('a failed write', () =>
     write().then(
@@ -117,7 +92,7 @@ async function loseAndRecover(database: Database, afterSnapshot = async () => {}
   const volumeId = await database.getVolumeId();
   await createSnapshot(volumeId);
   await afterSnapshot();
-  await deleteVolume(database, volumeId);
+  await loseVolume(database, volumeId);
 
   expectRecovered(await rebindThroughApi(database));
 

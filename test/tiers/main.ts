@@ -1,4 +1,5 @@
 /** `npm test`, `npm run test:integration` and `npm run test:full`. Every file runs once: a failure is never retried. */
+
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,6 +9,7 @@ import pMap from 'p-map';
 import { slugs } from '../../contracts/catalogue.ts';
 import { duration, plural } from '../../lib/text.ts';
 import { installComponents } from '../../sandbox/demo/install-components.ts';
+import { operatorParts } from '../../sandbox/operators/operators-part.ts';
 import type { PartName } from '../../sandbox/parts/catalogue.ts';
 import { ensurePart } from '../../sandbox/parts/ensure-part.ts';
 import bringUpToDate from '../built.ts';
@@ -32,6 +34,7 @@ const [tier = 'quick', ...filters] = positionals;
 const sourceBuilds: readonly (readonly [RegExp, ...PartName[]])[] = [
   [/\.(velero|faults)\.test/, 'velero', 'velero-plugin-for-aws'],
   [/karpenter\.faults/, 'karpenter'],
+  [/operators\.faults/, ...operatorParts],
   [/secured-temporal/, 'temporal-server'],
 ];
 

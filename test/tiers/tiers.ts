@@ -43,6 +43,9 @@ export const tierPrefixes = {
   ],
 } as const;
 
+/** CI's shard never has these, because compiling their programs would double its time. */
+const slowToBuild = ['test/sandbox/faults/operators.faults.test.ts'];
+
 /** Batches that run at once. A third sandbox on two cores only causes timeouts. */
 export const lanes = 2;
 const shardSeconds = 600;
@@ -109,7 +112,11 @@ export function planShards(
 export function selectShard(batches: readonly Batch[], choice: string): { name: string; batches: Batch[] } {
   if (/^[0-9a-f]{8,64}$/.test(choice)) {
     const count = planShards(batches).length;
-    return selectShard(batches, `${(Number.parseInt(choice.slice(0, 8), 16) % count) + 1}/${count}`);
+    const shard = selectShard(batches, `${(Number.parseInt(choice.slice(0, 8), 16) % count) + 1}/${count}`);
+    return {
+      ...shard,
+      batches: shard.batches.filter(({ files }) => !files.some((file) => slowToBuild.includes(file))),
+    };
   }
   const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(choice)?.slice(1).map(Number) ?? [];
   if (index < 1 || index > count || count > batches.length)

@@ -20,7 +20,7 @@ import { homeRegion } from '../../../sandbox/aws/account.ts';
 import { frozen } from '../../../sandbox/aws/frozen-processes.ts';
 import { type HostCloud, hostInstances } from '../../../sandbox/aws/host-instances.ts';
 import { sandboxCredentials } from '../../../sandbox/environment-file.ts';
-import { type Host, hosts } from './host.ts';
+import { hosts as controlPlane, drillHost, type Host } from './host.ts';
 import { awsEndpoint, lab, report } from './layout.ts';
 import { run } from './run.ts';
 
@@ -36,6 +36,8 @@ interface Disk {
   /** The device node and its link, as the lab sees them. */
   readonly files: readonly string[];
 }
+
+const hosts = [...controlPlane, drillHost];
 
 /** By volume id. */
 const disks = new Map<string, Disk>();

@@ -100,13 +100,15 @@ export class Host {
         ...['sh', labSource('boot-host.sh'), this.name, dir, layers, lab.path('share')],
       ],
     });
-    const isUp = async (): Promise<boolean> =>
-      // Until the script has become systemd, a command would run on the machine's file system.
-      readFileSync(`/proc/${this.pid}/comm`, 'utf8') === 'systemd\n' &&
-      (await this.exec(['systemctl', 'is-active', 'containerd'])) === 'active';
     const giveUp = (): string | undefined =>
       runningProcess(lab, this.name) ? undefined : readFileSync(lab.path('logs', `${this.name}.log`), 'utf8');
-    await waitFor(`${this.name} to boot`, isUp, { timeoutMs: 120_000, giveUp });
+    await waitFor(`${this.name} to boot`, () => this.isBooted(), { timeoutMs: 120_000, giveUp });
+  }
+
+  async isBooted(): Promise<boolean> {
+    // Until the script has become systemd, a command would run on the machine's file system.
+    if (this.pid === undefined || readFileSync(`/proc/${this.pid}/comm`, 'utf8') !== 'systemd\n') return false;
+    return (await this.exec(['systemctl', 'is-active', 'containerd'])) === 'active';
   }
 
   /** Kills every process of the host at once. Its root disk keeps its data. */
@@ -144,3 +146,6 @@ export const hosts: readonly [Host, Host, Host] = [
   new Host(`${cluster}-2`, 2),
   new Host(`${cluster}-3`, 3),
 ];
+
+/** The only host of the drill cluster. It boots once a test has launched its instance. */
+export const drillHost: Host = new Host('dr-1', 5);

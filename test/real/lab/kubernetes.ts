@@ -14,17 +14,37 @@ import { ebsCsiImage, etcdImageTag } from './images.ts';
 import { apiEndpoint, awsEnvironment, cluster, lab, labSource, partPath, report } from './layout.ts';
 import { type RunOptions, run } from './run.ts';
 
-export const adminKubeconfig: string = lab.path('admin.conf');
-
-export async function kubectl(args: readonly string[], options: RunOptions = {}): Promise<string> {
-  const client = [await partPath('kubeadm', 'bin/kubectl'), '--cache-dir', lab.path('kubectl-cache')];
-  return run([...client, '--kubeconfig', adminKubeconfig, ...args], options);
+export interface LabCluster {
+  readonly name: string;
+  readonly hosts: readonly [Host, ...Host[]];
+  readonly endpoint: string;
+  readonly kubeconfig: string;
 }
 
-export async function apply(namespace: string, items: readonly object[]): Promise<void> {
-  await kubectl(['apply', '-n', namespace, '-f', '-'], {
-    input: JSON.stringify({ apiVersion: 'v1', kind: 'List', items }),
-  });
+export const adminKubeconfig: string = lab.path('admin.conf');
+export const production: LabCluster = { name: cluster, hosts, endpoint: apiEndpoint, kubeconfig: adminKubeconfig };
+
+export async function kubectl(
+  args: readonly string[],
+  options: RunOptions = {},
+  { kubeconfig } = production,
+): Promise<string> {
+  const client = [await partPath('kubeadm', 'bin/kubectl'), '--cache-dir', lab.path('kubectl-cache')];
+  return run([...client, '--kubeconfig', kubeconfig, ...args], options);
+}
+
+/** Server-side, because large CRDs exceed the annotation of a client-side apply. Objects may name their own namespace. */
+export async function apply(namespace: string | null, items: readonly object[], target = production): Promise<void> {
+  const input = JSON.stringify({ apiVersion: 'v1', kind: 'List', items });
+  await kubectl(
+    ['apply', '--server-side', ...(namespace === null ? [] : ['-n', namespace]), '-f', '-'],
+    { input },
+    target,
+  );
+}
+
+export async function importImages(host: Host, archive: string): Promise<void> {
+  await host.exec(['ctr', '--namespace=k8s.io', 'images', 'import', `/share/${archive}`]);
 }
 
 const kubeadmApi = 'kubeadm.k8s.io/v1beta4';
@@ -48,13 +68,13 @@ async function describeNode(host: Host): Promise<object> {
   return { name: host.name, taints: [], imagePullPolicy: 'Never', kubeletExtraArgs };
 }
 
-const clusterConfiguration: readonly object[] = [
+const describeCluster = ({ name, endpoint }: LabCluster): readonly object[] => [
   {
     apiVersion: kubeadmApi,
     kind: 'ClusterConfiguration',
-    clusterName: cluster,
+    clusterName: name,
     kubernetesVersion: `v${partVersions.kubeadm}`,
-    controlPlaneEndpoint: apiEndpoint,
+    controlPlaneEndpoint: endpoint,
     networking: { podSubnet: '10.244.0.0/16' },
     etcd: { local: { imageTag: etcdImageTag } },
     dns: { disabled: true },
@@ -77,8 +97,7 @@ const clusterConfiguration: readonly object[] = [
 ];
 
 async function prepareNode(host: Host): Promise<void> {
-  for (const archive of ['cluster-images.tar', 'rekindle.tar'])
-    await host.exec(['ctr', '--namespace=k8s.io', 'images', 'import', `/share/${archive}`]);
+  for (const archive of ['cluster-images.tar', 'rekindle.tar']) await importImages(host, archive);
   const ipam = { type: 'host-local', subnet: host.podSubnet, routes: [{ dst: '10.0.0.0/8' }] };
   const plugins = [{ type: 'bridge', bridge: 'cni0', isGateway: true, ipam }];
   await host.writeFile('/etc/cni/net.d/pods.conflist', JSON.stringify({ cniVersion: '1.0.0', name: 'pods', plugins }));
@@ -93,10 +112,20 @@ function kubeadm(host: Host, ...args: string[]): Promise<string> {
   return host.exec(['kubeadm', ...args, '--config', kubeadmConfig]);
 }
 
-export async function createCluster(): Promise<void> {
-  await Promise.all(hosts.map(prepareNode));
+async function startBalancer(first: Host): Promise<void> {
+  await kubeadm(first, 'init', 'phase', 'certs', 'ca');
+  copyFileSync(first.path('/etc/kubernetes/pki/ca.crt'), lab.path('ca.crt'));
+  const balancer = [apiEndpoint, lab.path('ca.crt'), ...hosts.map(({ address }) => `${address}:6443`)];
+  await ensureProcess(lab, {
+    name: 'balancer',
+    ...nodeProgram(labSource('../../../sandbox/hosts/balancer-main.ts'), balancer),
+  });
+}
+
+export async function createCluster(target = production): Promise<void> {
+  await Promise.all(target.hosts.map(prepareNode));
   report('images imported');
-  const [first, ...others] = hosts;
+  const [first, ...others] = target.hosts;
   const token = await first.exec(['kubeadm', 'token', 'generate']);
   const certificateKey = await first.exec(['kubeadm', 'certs', 'certificate-key']);
   await configure(first, [
@@ -108,17 +137,11 @@ export async function createCluster(): Promise<void> {
       localAPIEndpoint: { advertiseAddress: first.address },
       nodeRegistration: await describeNode(first),
     },
-    ...clusterConfiguration,
+    ...describeCluster(target),
   ]);
-  await kubeadm(first, 'init', 'phase', 'certs', 'ca');
-  copyFileSync(first.path('/etc/kubernetes/pki/ca.crt'), lab.path('ca.crt'));
-  const balancer = [apiEndpoint, lab.path('ca.crt'), ...hosts.map(({ address }) => `${address}:6443`)];
-  await ensureProcess(lab, {
-    name: 'balancer',
-    ...nodeProgram(labSource('../../../sandbox/hosts/balancer-main.ts'), balancer),
-  });
+  if (others.length > 0) await startBalancer(first);
   await kubeadm(first, 'init', '--upload-certs');
-  copyFileSync(first.path('/etc/kubernetes/admin.conf'), adminKubeconfig);
+  copyFileSync(first.path('/etc/kubernetes/admin.conf'), target.kubeconfig);
   for (const host of others) {
     await configure(host, [
       {
@@ -131,14 +154,19 @@ export async function createCluster(): Promise<void> {
     ]);
     await kubeadm(host, 'join');
   }
-  await kubectl(['wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=3m']);
+  await kubectl(['wait', '--for=condition=Ready', 'nodes', '--all', '--timeout=3m'], {}, target);
 }
 
 /** Writes a kubeconfig with the permissions of these files of `deploy/rbac`, and no others. */
-export async function createWorkerKubeconfig(file: string, features: readonly string[]): Promise<void> {
-  for (const feature of features) await kubectl(['apply', '-f', labSource(`../../../deploy/rbac/${feature}.yaml`)]);
+export async function createWorkerKubeconfig(
+  file: string,
+  features: readonly string[],
+  target = production,
+): Promise<void> {
+  for (const feature of features)
+    await kubectl(['apply', '-f', labSource(`../../../deploy/rbac/${feature}.yaml`)], {}, target);
   const groups = features.map((feature) => `--org=rekindle:${feature}`);
-  const kubeconfig = await kubeadm(hosts[0], 'kubeconfig', 'user', '--client-name=rekindle', ...groups);
+  const kubeconfig = await kubeadm(target.hosts[0], 'kubeconfig', 'user', '--client-name=rekindle', ...groups);
   writeFileSync(file, kubeconfig, { mode: 0o600 });
 }
 
@@ -151,7 +179,10 @@ const csiPrograms: Readonly<Record<string, string>> = {
   'node-driver-registrar': 'csi-node-driver-registrar',
 };
 
-function adaptCsiContainer({ livenessProbe: _, readinessProbe: __, ...container }: V1Container): V1Container[] {
+function adaptCsiContainer(
+  { livenessProbe: _, readinessProbe: __, ...container }: V1Container,
+  cluster: string,
+): V1Container[] {
   const program = csiPrograms[container.name];
   if (program === undefined) return [];
   const adapted = { ...container, image: ebsCsiImage, command: [program] };
@@ -169,7 +200,7 @@ function adaptCsiContainer({ livenessProbe: _, readinessProbe: __, ...container 
 }
 
 /** From the driver's own manifests. */
-export async function installEbsCsiDriver(): Promise<void> {
+export async function installEbsCsiDriver(target = production): Promise<void> {
   const dir = await partPath('ebs-csi-driver', 'manifests');
   const files = readdirSync(dir).filter((file) => !['kustomization.yaml', 'node-windows.yaml'].includes(file));
   const objects = files.map(
@@ -180,10 +211,10 @@ export async function installEbsCsiDriver(): Promise<void> {
   );
   for (const object of objects) {
     const pod = object.spec?.template?.spec;
-    if (pod) pod.containers = pod.containers.flatMap(adaptCsiContainer);
+    if (pod) pod.containers = pod.containers.flatMap((one) => adaptCsiContainer(one, target.name));
     for (const subject of object.subjects ?? []) subject.namespace = 'kube-system';
   }
-  await apply('kube-system', objects);
+  await apply('kube-system', objects, target);
   for (const workload of ['deployment/ebs-csi-controller', 'daemonset/ebs-csi-node'])
-    await kubectl(['-n', 'kube-system', 'rollout', 'status', workload, '--timeout=3m']);
+    await kubectl(['-n', 'kube-system', 'rollout', 'status', workload, '--timeout=3m'], {}, target);
 }

@@ -1,6 +1,6 @@
 /** Rekindle as an operator installs and uses it: the npm package, the agent's systemd unit, and the Helm chart. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
 import type { InventoryFile } from '../../../config/schema.ts';
@@ -10,6 +10,9 @@ import { accountId, buckets, homeRegion } from '../../../sandbox/aws/account.ts'
 import { repositoryRoot } from '../../../sandbox/environment.ts';
 import { ensureProcess, stopProcess } from '../../../sandbox/processes/detached-process.ts';
 import { hostInstanceFact } from '../../../sandbox/topology.ts';
+import { keepRunning } from '../../matrix/storms/kept-running.ts';
+import type { StormOrder } from '../../matrix/storms/storm-interceptor.ts';
+import { startWorkerProcess } from '../../matrix/worker/worker-process.ts';
 import { type Host, hosts } from './host.ts';
 import { adminKubeconfig, createWorkerKubeconfig, kubectl } from './kubernetes.ts';
 import { awsEnvironment, cluster, lab, partPath, temporalAddress } from './layout.ts';
@@ -55,9 +58,12 @@ const env = {
 };
 
 /** The files that the command line and a worker outside the cluster read. */
-export async function configureRekindle(): Promise<void> {
-  writeFileSync(env.REKINDLE_CONFIG, stringify(describeInventory()));
-  await createWorkerKubeconfig(workerKubeconfig, ['etcd-restore', 'node-replacement']);
+export async function configureRekindle(
+  inventory = describeInventory(),
+  features = ['etcd-restore', 'node-replacement'],
+): Promise<void> {
+  writeFileSync(env.REKINDLE_CONFIG, stringify(inventory));
+  await createWorkerKubeconfig(workerKubeconfig, features);
 }
 
 async function commandLine(args: readonly string[]): Promise<string[]> {
@@ -76,6 +82,20 @@ export async function startWorker(): Promise<number> {
 
 export function stopWorker(): Promise<void> {
   return stopProcess(lab, 'worker');
+}
+
+/** Runs `act` with a worker that is killed once in each of the activities. Fails unless it died in all of them. */
+export async function withCrashes<T>(order: Omit<StormOrder, 'deaths' | 'name'>, act: () => Promise<T>): Promise<T> {
+  const deaths = mkdtempSync(lab.path('deaths-'));
+  await stopWorker();
+  const worker = await keepRunning(() =>
+    startWorkerProcess(env, `${deaths}.log`, { ...order, deaths, name: 'worker' }),
+  );
+  const result = await act().finally(() => worker.stop().then(startWorker));
+  const struck = readdirSync(deaths).map((file) => file.split('.')[0]);
+  const missed = order.activities?.filter((activity) => !struck.includes(activity)) ?? [];
+  if (missed.length > 0) throw new Error(`No worker died in ${missed.join(', ')}.`);
+  return result;
 }
 
 /**
