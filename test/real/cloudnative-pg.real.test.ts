@@ -197,6 +197,9 @@ test('all volumes lost: one snapshot and the archive bring back every archived r
   await expectSameOnAll(db, contents);
   expect(await db.listMissing(acknowledged)).toEqual([]);
   await db.listAcknowledged();
+  // Its log has the rows that were never archived, which later tests must not expect.
+  await db.kubectl('delete', 'deployment', 'client', '--cascade=foreground');
+  await db.startClient();
 });
 
 describe('from a Velero backup', () => {
