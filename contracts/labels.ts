@@ -31,6 +31,7 @@ export const labelDefinitions: Readonly<Record<string, readonly [usedOn: string,
     'Annotation of a PV or PVC',
     'Where its data came from, and which data earlier rollbacks abandoned.',
   ],
+  'rekindle.io/member-removed': ['Annotation of a PV', 'Its database member was replaced, so its data is outdated.'],
   'rekindle.io/last-node': [
     'Annotation of a PV that an evacuation moved back',
     'The node that its volume may still be attached to.',
@@ -43,8 +44,8 @@ export const labelDefinitions: Readonly<Record<string, readonly [usedOn: string,
   'rekindle.io/pv': ['Tag of an EBS volume or snapshot', 'The PV that it was created for.'],
   'rekindle.io/attempt': ['Tag of an EBS volume', 'The attempt that created it.'],
   'rekindle.io/abandoned/': [
-    'Tag prefix of an EBS volume, followed by a volume ID',
-    'Data of that volume that a rollback abandoned.',
+    'Tag prefix of an EBS volume, followed by a volume ID or `earlier-N`',
+    'Data of earlier volumes that a recovery abandoned.',
   ],
   'rekindle.io/copy': ['Tag of an EBS snapshot', 'A temporary copy that Rekindle may delete.'],
   'rekindle.io/shared/': [

@@ -58,6 +58,7 @@ import {
 } from './velero/file-volumes.ts';
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
 import { countExpected, findMissingPods } from './verify/readiness.ts';
+import { readSinceBackup } from './volumes/deleted-database.ts';
 import { ClaimPlan } from './volumes/plan-claims.ts';
 
 const maxErrors = 20;
@@ -142,7 +143,10 @@ export async function planSaved(
     if (isCopy(namespace)) return 'copy';
     return isOwnBackup && (ownValue(request.namespaceMapping, namespace) ?? namespace) === namespace ? 'same' : 'moved';
   };
-  const operators = await planOperators(request, { rows, saved, selected: chosen, live, methods, getPlace, holdsBack });
+  const operators = await planOperators(request, {
+    ...{ rows, saved, selected: chosen, live, methods, getPlace, holdsBack },
+    readSinceBackup: (database) => readSinceBackup(deps, request, database, backupSummary(backup).startedAt),
+  });
   const operatorRules = mergeRules(operators.patches);
   const input = { ...request, modifiers: [...operatorRules, ...request.modifiers] };
   const withStatus =
@@ -313,6 +317,7 @@ export async function planSaved(
     silences: live.silences().slice(0, maxErrors),
     webhooks: await findUnreachableWebhooks(cluster, changed, labels, signal, expectations),
     claims: findings.slice(0, maxFindings),
+    ...(operators.databases.length > 0 && { databases: operators.databases }),
     ...(operators.replayedPvcs.length > 0 && { replayedPvcs: operators.replayedPvcs }),
     claimsWithData: withData + objects.filter((one) => one.action !== 'create' && getsData(one)).length,
     ...(claimData !== undefined && { claimData }),

@@ -28,6 +28,16 @@ export function findMemberName(cluster: string, pvc: string): string | null {
   return serial ? `${cluster}-${serial}` : null;
 }
 
+/** The `serverName` that a recovery gives a Cluster: its name, then the end of the recovery ID. */
+export function nameArchive(cluster: string, recoveryId: string): string {
+  return `${cluster}-${recoveryId.replaceAll('-', '').slice(-8)}`;
+}
+
+/** The name under which saved definitions record those recoveries. */
+export function nameArchiveRecord(cluster: string): string {
+  return `clusters.postgresql.cnpg.io.${cluster}`;
+}
+
 export function describeWindow({ recoverableFrom, brokenSince, problem }: WalArchive): string {
   if (recoverableFrom === null) return problem ?? '';
   const end = brokenSince === null ? 'the last archived WAL' : formatTime(brokenSince);

@@ -73,6 +73,12 @@ export interface ParsedLineage {
   readonly problem?: string;
 }
 
+/** The last record in the artefact bucket. */
+export interface SavedRecord extends ParsedLineage {
+  /** Its recovery's report shows that it was completed. */
+  readonly isConfirmed?: boolean;
+}
+
 export function parseLineage(text: string | undefined, owner: string): ParsedLineage {
   if (text === undefined) return {};
   const location = `annotation ${marks.lineage} of ${owner}`;
@@ -135,6 +141,14 @@ export function readLineage(objects: readonly (Annotated | undefined)[]): Parsed
     : { lineage: { ...lineage, abandoned, restoredFrom: null, pending: [] } };
 }
 
+/** The operator clones a removed member into a PVC without a record, so the old PV has the entry. Binding that PV again voids it. */
+export function readMemberRemoval(pv: Annotated, claimUid: string | null | undefined): AbandonedData[] {
+  const [uid, time] = pv.metadata.annotations?.[marks.memberRemoved]?.split('/') ?? [];
+  return uid === claimUid
+    ? [{ volume: findVolume(pv) ?? pv.metadata.name, after: time, until: time }].filter(isAbandonedData)
+    : [];
+}
+
 export function withLineage<T extends { readonly metadata: object; readonly spec?: unknown }>(
   object: T,
   lineage: Lineage | undefined,
@@ -146,33 +160,47 @@ export function withLineage<T extends { readonly metadata: object; readonly spec
 }
 
 const tagPrefix = 'rekindle.io/abandoned/';
+const packedPrefix = `${tagPrefix}earlier-`;
 /** EC2 allows 50 tags, and the volume's own tags need room. */
-const maxTags = 10;
-/** Several rollbacks may abandon data of one volume. A tag's value has at most 256 characters, and begins with the last. */
+const maxVolumeTags = 10;
+/** A tag's value has at most 256 characters. */
 const entriesPerTag = 5;
 
-/** One tag for each EBS volume. Snapshots that copy the volume's tags carry them on. */
+/**
+ * One tag for each of the last EBS volumes, which begins with its last entry. The other entries are packed into numbered tags,
+ * with times in base 36. Snapshots that copy the volume's tags carry them on.
+ */
 export function toLineageTags(abandoned: readonly AbandonedData[]): Record<string, string> {
-  const entries = abandoned.filter(({ volume }) => /^vol-[0-9a-f]{1,32}$/.test(volume)).slice(-maxTags);
-  return Object.fromEntries(
-    [...groupBy(entries, ({ volume }) => volume)].map(([volume, own]) => [
-      `${tagPrefix}${volume}`,
-      own
-        .slice(-entriesPerTag)
-        .reverse()
-        .map(({ after, until }) => `${after}/${until}`)
-        .join('/'),
-    ]),
-  );
+  const entries = abandoned.filter(({ volume }) => /^vol-[0-9a-f]{1,24}$/.test(volume));
+  const tags: Record<string, string> = {};
+  const rest = new Set(entries);
+  for (const [volume, own] of groupBy(entries.slice(-maxVolumeTags), (entry) => entry.volume)) {
+    const last = own.slice(-entriesPerTag).reverse();
+    tags[`${tagPrefix}${volume}`] = last.map(({ after, until }) => `${after}/${until}`).join('/');
+    for (const entry of last) rest.delete(entry);
+  }
+  const pack = (time: string): string => Date.parse(time).toString(36);
+  const packed = [...rest].map(({ volume, after, until }) => `${volume}:${pack(after)}:${pack(until)}`);
+  for (let index = 0; packed.length > 0; index += 1)
+    tags[`${packedPrefix}${index}`] = packed.splice(0, entriesPerTag).join(' ');
+  return tags;
 }
 
+/** Oldest first. EC2 returns tags in any order. */
 export function parseLineageTags(tags: Readonly<Record<string, string>>): AbandonedData[] {
+  const unpack = (time = ''): string => new Date(Number.parseInt(time, 36)).toISOString();
+  const parse = (key: string, value: string): readonly object[] =>
+    key.startsWith(packedPrefix)
+      ? [...value.matchAll(/(vol-\w+):([0-9a-z]{1,9}):([0-9a-z]{1,9})\b/g)].map(([, volume, after, until]) => ({
+          volume,
+          after: unpack(after),
+          until: unpack(until),
+        }))
+      : [...value.matchAll(/([^/]+)\/([^/]+)/g)]
+          .reverse()
+          .map(([, after, until]) => ({ volume: key.slice(tagPrefix.length), after, until }));
   return Object.entries(tags)
-    .filter(([key]) => key.startsWith(tagPrefix))
-    .flatMap(([key, value]) =>
-      [...value.matchAll(/([^/]+)\/([^/]+)/g)]
-        .reverse()
-        .map(([, after, until]) => ({ volume: key.slice(tagPrefix.length), after, until })),
-    )
-    .filter(isAbandonedData);
+    .flatMap(([key, value]) => (key.startsWith(tagPrefix) ? parse(key, value) : []))
+    .filter(isAbandonedData)
+    .sort((one, other) => Date.parse(one.until) - Date.parse(other.until));
 }

@@ -1,12 +1,13 @@
 /** Which data belongs to a PVC's current line of history, and which a recovery gave up. Pure. */
-import { formatTime } from '../../lib/text.ts';
+import { formatList, formatTime } from '../../lib/text.ts';
+import { marks } from '../marks.ts';
 import { isAtOrBefore } from './as-of.ts';
-import type { AbandonedData, Lineage, RestorePoint } from './lineage-record.ts';
+import type { AbandonedData, Lineage, RestorePoint, SavedRecord } from './lineage-record.ts';
 
 /** Used for an unknown time, so that it sorts as oldest. */
 export const epoch = new Date(0).toISOString();
 
-/** Bounds the annotation. */
+/** Bounds the annotation and the tags. */
 const maxEntries = 50;
 
 export function timeOf({ time }: Pick<RestorePoint, 'time'>): number {
@@ -20,7 +21,13 @@ function covers({ volume, after, until }: AbandonedData, point: RestorePoint): b
 }
 
 export function isAbandoned(point: RestorePoint, abandoned: readonly AbandonedData[]): boolean {
-  return abandoned.some((entry) => covers(entry, point));
+  return abandoned.some((entry) => covers(entry, point)) || isForgotten(point, abandoned);
+}
+
+/** A full record has dropped its oldest volumes. Their points are judged by time, like copies that name no volume. */
+function isForgotten(point: RestorePoint, abandoned: readonly AbandonedData[]): boolean {
+  if (abandoned.length < maxEntries || abandoned.some(({ volume }) => volume === point.volume)) return false;
+  return abandoned.some((entry) => entry.after !== epoch && covers(entry, { ...point, volume: null }));
 }
 
 /** Data that was abandoned after `asOf` was still the PVC's data at that time. */
@@ -31,16 +38,62 @@ export function listAbandonedAt(
   return asOf === undefined ? abandoned : abandoned.filter(({ until }) => isAtOrBefore(until, asOf));
 }
 
+function getLastChange(record: readonly AbandonedData[]): number {
+  return Math.max(0, ...record.map(({ until }) => Date.parse(until)));
+}
+
 /** Each recovery carries the earlier record forward, so the newest is the complete one. Of equal ones, the first wins. */
 export function findNewestRecord(records: readonly (readonly AbandonedData[])[]): readonly AbandonedData[] {
-  const lastChange = (record: readonly AbandonedData[]) => Math.max(0, ...record.map(({ until }) => Date.parse(until)));
   return records.reduce(
-    (newest, record) => (lastChange(record) > lastChange(newest) ? record : newest),
+    (newest, record) => (getLastChange(record) > getLastChange(newest) ? record : newest),
     records[0] ?? [],
   );
 }
 
-/** The record after a restore from `chosen`, which gives up the later writes on `volumes`. `until` is ISO 8601. */
+export interface KnownLineage {
+  readonly abandoned: readonly AbandonedData[];
+  /** The entries of a recovery that may not have been completed. */
+  readonly unconfirmed?: readonly AbandonedData[] | undefined;
+}
+
+export interface LineageRecords {
+  readonly onObjects: readonly (readonly AbandonedData[])[];
+  readonly inTags?: readonly (readonly AbandonedData[])[];
+  readonly saved?: SavedRecord | undefined;
+  /** The volume that the PVC is bound to, if it exists. */
+  readonly boundVolume?: string | null;
+}
+
+/** A recovery writes tags and saved definitions before it replaces the PV, so a terminated one leaves both behind. */
+export function resolveLineage({ onObjects, inTags = [], saved = {}, boundVolume }: LineageRecords): KnownLineage {
+  const abandoned = findNewestRecord([...onObjects, ...inTags, saved.lineage?.abandoned ?? []]);
+  const last = abandoned.filter(({ until }) => Date.parse(until) === getLastChange(abandoned));
+  const isSaved = getLastChange(saved.lineage?.abandoned ?? []) === getLastChange(abandoned);
+  const isCompleted =
+    (isSaved ? saved.isConfirmed : undefined) ??
+    (inTags.includes(abandoned) && !last.some(({ volume }) => volume === boundVolume));
+  return onObjects.includes(abandoned) || isCompleted ? { abandoned } : { abandoned, unconfirmed: last };
+}
+
+/** Names the data that is current if that recovery was not completed. Empty unless the record needs approval. */
+export function describeUnconfirmed(
+  { abandoned, unconfirmed = [] }: KnownLineage,
+  points: readonly RestorePoint[],
+): string[] {
+  if (unconfirmed.length === 0) return [];
+  const earlier = abandoned.filter((entry) => !unconfirmed.includes(entry));
+  const ids = points
+    .filter((one) => isAbandoned(one, unconfirmed) && !isAbandoned(one, earlier))
+    .sort((one, other) => timeOf(other) - timeOf(one))
+    .map(({ id }) => id);
+  const names = formatList([...ids.slice(0, 3), ...unconfirmed.map(({ volume }) => volume).reverse()], 10);
+  return [`only saved definitions or tags record the recovery that abandoned ${names}, so check that it was completed`];
+}
+
+/**
+ * The record after a restore from `chosen`, which replaces `volumes`. Lost ones count too: the record is the only link to their
+ * snapshots, and some of those may not be known yet. A first copy replaces nothing. `until` is ISO 8601.
+ */
 export function recordRestore(
   earlier: readonly AbandonedData[],
   chosen: RestorePoint,
@@ -50,7 +103,8 @@ export function recordRestore(
   // Abandoned data that the operator names is current again.
   const kept = earlier.filter((entry) => !covers(entry, chosen));
   const revived = new Map(earlier.flatMap((entry) => (covers(entry, chosen) ? [[entry.volume, entry.until]] : [])));
-  const open = [...new Set([...revived.keys(), ...volumes])].filter(
+  const source = volumes.length === 0 || chosen.volume === null ? [] : [chosen.volume];
+  const open = [...new Set([...revived.keys(), ...volumes, ...source])].filter(
     (volume) => !kept.some((entry) => entry.volume === volume && Date.parse(entry.after) <= timeOf(chosen)),
   );
   // The rest of that data has been abandoned since the earlier recovery. One entry must date this record, though.
@@ -65,19 +119,9 @@ export function recordRestore(
   return { recordedAt: until, restoredFrom: { id, volume, time, backup }, abandoned, pending: [] };
 }
 
-/** A rollback also gives up the later writes on the volume of `chosen`, which may have snapshots that are not known yet. */
-export function withSource(givenUp: readonly string[], chosen: RestorePoint): readonly string[] {
-  return givenUp.length === 0 || chosen.volume === null ? givenUp : [...givenUp, chosen.volume];
-}
-
-/** The volume that `lineage` was restored from, if the record after a restore from `chosen` would not name it any more. */
-export function listForgotten(
-  lineage: Pick<Lineage, 'restoredFrom'> | undefined,
-  earlier: readonly AbandonedData[],
-  chosen: RestorePoint,
-): readonly string[] {
-  const source = lineage?.restoredFrom?.volume;
-  return !source || source === chosen.volume || earlier.some(({ volume }) => volume === source) ? [] : [source];
+/** Whether a volume, or that of a snapshot, was restored for the PVC in its tags. Velero leaves the tags of the original on a copy. */
+export function isRestoredByRekindle({ tags }: { readonly tags: Readonly<Record<string, string>> }): boolean {
+  return tags[marks.recovery] !== undefined && tags['velero.io/pv'] === undefined;
 }
 
 /** The volume that a PVC's PV names. */

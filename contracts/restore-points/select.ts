@@ -47,6 +47,17 @@ export function toEbsCandidate(snapshot: EbsSnapshot): Candidate {
   return { ...fromEbsSnapshot(snapshot), isUndated: dataTime(snapshot) === null };
 }
 
+/** Why no volume can be created from the snapshot now, or null. */
+export function findEbsObstacle({
+  state,
+  storageTier,
+}: {
+  readonly state: string;
+  readonly storageTier: string | null;
+}): string | null {
+  return state !== 'completed' ? `it is ${state}` : storageTier === 'archive' ? 'it is in the archive tier' : null;
+}
+
 /** Newest first. Undated points come last, because their data may be of any age. */
 export function sortNewestFirst<Point extends Candidate>(points: readonly Point[]): Point[] {
   return points.toSorted(

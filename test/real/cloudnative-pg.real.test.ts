@@ -1,5 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CreateBucketCommand, ListObjectsV2Command, S3Client } from '@aws-sdk/client-s3';
+import {
+  CreateBucketCommand,
+  GetObjectCommand,
+  ListObjectsV2Command,
+  PutObjectCommand,
+  S3Client,
+} from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { homeRegion } from '../../sandbox/aws/account.ts';
 import { readerSecretName } from '../../sandbox/velero/velero-objects.ts';
@@ -160,6 +166,10 @@ test('the state one second before a dropped table comes back, with rows that are
   expect(await db.sql("select to_regclass('invoices') is null")).toBe('t');
   await recovered.archiveWal();
   expect((await listArchive()).join()).toMatch(/shop\/db-r1-\w{8}\/wals/);
+  // The printed switch-over, and back.
+  await recovered.restartClient();
+  expect(await recovered.listMissing(await recovered.listAcknowledged())).toEqual([]);
+  await db.restartClient();
   await db.kubectl('delete', 'clusters.postgresql.cnpg.io', 'db-r1', '--cascade=foreground');
 });
 
@@ -198,8 +208,7 @@ test('all volumes lost: one snapshot and the archive bring back every archived r
   expect(await db.listMissing(acknowledged)).toEqual([]);
   await db.listAcknowledged();
   // Its log has the rows that were never archived, which later tests must not expect.
-  await db.kubectl('delete', 'deployment', 'client', '--cascade=foreground');
-  await db.startClient();
+  await db.restartClient();
 });
 
 describe('from a Velero backup', () => {
@@ -233,12 +242,13 @@ describe('from a Velero backup', () => {
     expect(await kubectl(['get', 'clusters.postgresql.cnpg.io', '-A', '-o', 'name'], {}, drillCluster)).toBe('');
   });
 
-  test.each(['Retain', 'Delete'])(
-    'a deleted namespace whose primary has the reclaim policy %s comes back with its newest rows',
-    async (policy) => {
+  test.each(['is retained', 'was replaced, and is retained with old data'])(
+    "a deleted namespace comes back with its newest rows if the volume of the backup's primary %s",
+    async (fate) => {
       const getPassword = () => db.get('.data.password', 'secret/db-app');
       const pv = await db.get('.spec.volumeName', `pvc/${await db.getPrimary()}`);
-      await db.kubectl('patch', 'pv', pv, '-p', JSON.stringify({ spec: { persistentVolumeReclaimPolicy: policy } }));
+      await db.kubectl('patch', 'pv', pv, '-p', JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } }));
+      if (fate !== 'is retained') expectRecovered(await rebind(await db.getPrimary(), ['--force']));
       await db.addRows(10);
       const [contents, password, acknowledged] = [
         await db.getContents(),
@@ -252,6 +262,8 @@ describe('from a Velero backup', () => {
 
       expectRecovered(report);
       expect(report.evidence.map(({ claim }) => claim)).toContain('consistent');
+      expect(report.evidence.map(({ detail }) => detail).join()).toContain('caught up');
+      expect(report.plan.approvalBecause).toContain(fate === 'is retained' ? pv : 'from WAL archive');
       await expectSameOnAll(db, contents);
       expect([await getPassword(), await db.listMissing(acknowledged)]).toEqual([password, []]);
       await db.listAcknowledged();
@@ -272,7 +284,43 @@ test('backups and readiness report broken archiving', async () => {
   );
   const [ready] = (await showJson('readiness', '-c', cluster)).clusters;
   expect(ready.archives).toMatchObject([{ state: 'gap', detail: expect.stringContaining('archiving fails') }]);
+});
+
+test('a second restore from that backup names the archive path that it lacks', async () => {
+  const serverName = await db.get('.spec.plugins[0].parameters.serverName');
   await db.delete();
+
+  const { plan } = await recover(['recover', 'namespace', 'shop', '--dry-run']);
+
+  expect(plan.approvalBecause).toContain(`gave it the serverName ${serverName}`);
+});
+
+test('a replay that stops at an unreadable segment is partial, and its advice brings the later rows back', async () => {
+  const single = new PostgresCluster('single');
+  await single.create({ instances: 1 }, { archives: true });
+  const volumeId = await single.getVolumeId('db-1');
+  await createSnapshot(volumeId);
+  await single.archiveWal();
+  await single.addRows(20);
+  const contents = await single.getContents();
+  await single.archiveWal();
+  const Key = (await listArchive()).findLast((one) => one.startsWith('single/db/wals/')).split(' ')[0];
+  const segment = { Bucket: archiveBucket, Key };
+  const intact = await (await s3.send(new GetObjectCommand(segment))).Body.transformToByteArray();
+  await s3.send(new PutObjectCommand({ ...segment, Body: 'damaged' }));
+  await deleteVolume(volumeId);
+
+  const { result } = await rebind('db-1', [], single);
+
+  expect(result).toMatchObject({
+    status: 'partial',
+    problems: [{ message: expect.stringContaining('cannot be read') }],
+  });
+  await s3.send(new PutObjectCommand({ ...segment, Body: intact }));
+  const later = new PostgresCluster('single', 'later');
+  await later.createFromArchive('db', { targetTLI: /targetTLI: "(\d+)"/.exec(result.problems[0].next)[1] });
+  expect(await later.getContents()).toBe(contents);
+  await single.delete();
 });
 
 test('without an archive, asOf takes all members back to the snapshots of one, with its WAL volume', async () => {

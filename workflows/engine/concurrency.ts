@@ -24,3 +24,12 @@ export function prefetch<T>(read: () => Promise<T>): () => Promise<T> {
   result.catch(() => {});
   return () => result;
 }
+
+/** Reads on the first call, and gives every call that result. */
+export function readOnce<T>(read: () => Promise<T>): () => Promise<T> {
+  let result: Promise<T> | undefined;
+  return () => {
+    result ??= read();
+    return result;
+  };
+}

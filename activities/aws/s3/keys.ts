@@ -17,16 +17,6 @@ export function definitionsPrefix(of: ClaimOfCluster, recoveryId?: string | null
   return `${parts.map(encodeURIComponent).join('/')}/`;
 }
 
-/** The prefix for all PVCs of a cluster. */
-export function clusterDefinitionsPrefix(cluster: string): string {
-  return `definitions/${encodeURIComponent(cluster)}/`;
-}
-
-/** The PVC that a key below that prefix belongs to, as `namespace/name`. */
-export function getPvcOfKey(key: string): string {
-  return key.split('/').slice(2, 4).join('/');
-}
-
 /** Content-addressed: a retry writes the same key, and different content never overwrites. */
 export function definitionsKey(of: ClaimOfCluster, recoveryId: string, sha256: string): string {
   return `${definitionsPrefix(of, recoveryId)}${sha256.slice(0, 16)}.yaml`;

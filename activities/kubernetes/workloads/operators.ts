@@ -30,6 +30,15 @@ export function toOperatorKind(resource: Pick<OperatorRow, 'apiVersion' | 'kind'
   return kind(resource.apiVersion, resource.kind, resource.plural);
 }
 
+export function toOperatorAccess(row: OperatorRow & Pick<OperatorAccess, 'pause'>): OperatorAccess {
+  const { apiVersion, plural, pause, nameLabel, healthyCondition } = row;
+  return {
+    ...{ apiVersion, plural, pause },
+    ...(nameLabel !== undefined && { nameLabel }),
+    ...(healthyCondition !== undefined && { healthyCondition }),
+  };
+}
+
 export async function readOperator(
   port: KubernetesPort,
   rows: readonly OperatorRow[],
@@ -54,12 +63,7 @@ export async function readOperator(
   const object = await port.read(toOperatorKind(row), { namespace, name }, signal).catch(markForbidden);
   if (object === 'forbidden') return { ...found, isForbidden: true };
   if (object === null) return found;
-  const { apiVersion, plural, pause, nameLabel, healthyCondition } = row;
-  const operator: OperatorAccess = {
-    ...{ apiVersion, plural, pause },
-    ...(nameLabel !== undefined && { nameLabel }),
-    ...(healthyCondition !== undefined && { healthyCondition }),
-  };
+  const operator = toOperatorAccess({ ...row, pause: row.pause });
   return { ...found, resource: { object, reconciler: { kind: row.kind, namespace, name, operator } } };
 }
 

@@ -104,6 +104,8 @@ export interface ZoneVolume {
   readonly snapshot: ZoneSnapshot | null;
   /** The next older ones, newest first. Absent in reads that release 0.2.0 recorded. */
   readonly older?: readonly ZoneSnapshot[];
+  /** The newest snapshot, if it is pending or archived. */
+  readonly unusable?: ZoneSnapshot & { readonly obstacle: string };
   /** Of the volume, or else of that snapshot. */
   readonly tags: Readonly<Record<string, string>>;
 }

@@ -1,6 +1,6 @@
 import { dataTime } from '../../../contracts/backup-tools.ts';
 import { claimTags, clusterTags } from '../../../contracts/cluster-tags.ts';
-import { fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
+import { findEbsObstacle, fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -38,11 +38,16 @@ export async function readZoneVolumes(
   const ids = volumes.map(({ volumeId }) => volumeId);
   const described = new Map((await describeVolumes(region, ids, signal)).map((volume) => [volume.volumeId, volume]));
   const own = new Map<string | null, readonly Ec2Snapshot[]>();
+  const newest = new Map<string | null, Ec2Snapshot | undefined>();
   for (let from = 0; from < ids.length; from += volumesPerSearch) {
     const filters = { 'volume-id': ids.slice(from, from + volumesPerSearch) };
-    const found = (await region.snapshots({ owner: 'self', filters }, signal)).filter(isRestorable).sort(newestFirst);
-    for (const [volumeId, all] of groupBy(found, (one) => one.volumeId))
-      own.set(volumeId, all.slice(0, snapshotsPerVolume));
+    const found = (await region.snapshots({ owner: 'self', filters }, signal))
+      .filter(({ state }) => state !== 'error')
+      .sort(newestFirst);
+    for (const [volumeId, all] of groupBy(found, (one) => one.volumeId)) {
+      own.set(volumeId, all.filter(isRestorable).slice(0, snapshotsPerVolume));
+      newest.set(volumeId, all[0]);
+    }
   }
   // A restored volume can be restored from its source again.
   const sourceOf = new Map(
@@ -65,7 +70,12 @@ export async function readZoneVolumes(
     const volume = described.get(volumeId);
     const snapshots = [own.get(volumeId) ?? [], byId.get(sourceOf.get(volumeId) ?? '') ?? []].flat();
     const [snapshot = null, ...older] = snapshots.map(toZoneSnapshot);
-    return { volumeId, shape: volume?.shape ?? null, snapshot, older, tags: volume?.tags ?? snapshots[0]?.tags ?? {} };
+    const last = newest.get(volumeId);
+    const obstacle = last && findEbsObstacle(last);
+    return {
+      ...{ volumeId, shape: volume?.shape ?? null, snapshot, older, tags: volume?.tags ?? snapshots[0]?.tags ?? {} },
+      ...(obstacle && { unusable: { ...toZoneSnapshot(last), obstacle } }),
+    };
   });
 }
 
@@ -83,7 +93,7 @@ async function describeVolumes(
 }
 
 function isRestorable(snapshot: Ec2Snapshot): boolean {
-  return snapshot.state === 'completed' && snapshot.storageTier !== 'archive' && dataTime(snapshot) !== null;
+  return findEbsObstacle(snapshot) === null && dataTime(snapshot) !== null;
 }
 
 function toZoneSnapshot(snapshot: Ec2Snapshot): ZoneSnapshot {

@@ -9,7 +9,7 @@ import { toOperatorKind } from '../../kubernetes/workloads/operators.ts';
 import { findCondition } from '../core/resource.ts';
 import { type BarmanStore, findArchiveSettings, type PostgresCluster } from './cluster.ts';
 
-export const objectStoreKind = kind('barmancloud.cnpg.io/v1', 'ObjectStore', 'objectstores');
+const objectStoreKind = kind('barmancloud.cnpg.io/v1', 'ObjectStore', 'objectstores');
 
 export interface FoundArchive {
   readonly archive: WalArchive;

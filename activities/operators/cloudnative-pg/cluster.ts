@@ -99,11 +99,6 @@ export function removeArchive({ spec }: PostgresCluster): Fields {
   return { plugins: others.length > 0 ? others : null, backup: null };
 }
 
-/** The Cluster's name, then the end of the recovery ID. */
-export function nameArchive(cluster: string, recoveryId: string): string {
-  return `${cluster}-${recoveryId.replaceAll('-', '').slice(-8)}`;
-}
-
 /** A merge patch of the spec. Data that went back in time would overwrite the later WAL in its old path. */
 export function moveArchive({ spec }: PostgresCluster, serverName: string): Fields {
   const rename = (one: Plugin): Plugin =>

@@ -1,4 +1,5 @@
 /** Changes which instance of a Cluster is the primary. */
+import { nameArchive } from '../../../contracts/operators/wal-archive.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { describeObject } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
@@ -10,7 +11,7 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { In } from '../core/contract.ts';
 import { deletePvcs, kindOf, listMemberPods, readResource } from '../core/resource.ts';
-import { fenceAnnotation, listInstancePvcs, moveArchive, nameArchive, type PostgresCluster } from './cluster.ts';
+import { fenceAnnotation, listInstancePvcs, moveArchive, type PostgresCluster } from './cluster.ts';
 import { explainNoPrimary } from './replication.ts';
 
 /** The operator chooses the standby, but only once the primary is not Ready. An idle primary stays Ready without its volume. */

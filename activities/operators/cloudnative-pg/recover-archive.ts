@@ -1,4 +1,5 @@
 /** Lets CloudNativePG replay its WAL archive: into a new Cluster, or on top of a restored volume. */
+import { nameArchive } from '../../../contracts/operators/wal-archive.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { describeObject } from '../../../lib/text.ts';
 import { getRecoveryId, recoveryAnnotations } from '../../kubernetes/api/annotations.ts';
@@ -7,13 +8,7 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { In, ReplayEnd } from '../core/contract.ts';
 import { kindOf, readResource } from '../core/resource.ts';
-import {
-  bootstrapFromArchive,
-  fenceAnnotation,
-  findArchiveSettings,
-  nameArchive,
-  type PostgresCluster,
-} from './cluster.ts';
+import { bootstrapFromArchive, fenceAnnotation, findArchiveSettings, type PostgresCluster } from './cluster.ts';
 import { execInInstance, query } from './replication.ts';
 
 /**
@@ -42,16 +37,33 @@ export function replayWalArchive(
   });
 }
 
-/** Prints where the previous timeline ended, and whether the archive has a WAL record of that timeline from there on. */
+/**
+ * Prints where the previous timeline ended, and whether the archive has a WAL record of that timeline from there on. `wal-restore` exits
+ * with 1 for any error, so only its log shows that a segment does not exist: the plugin reports NotFound, and the built-in integration
+ * logs every other cause. The next segment shows a gap.
+ */
 const findUnreplayed = `
   dir=$(mktemp -d -p /controller); trap 'rm -r "$dir"' EXIT
-  fetch() { /controller/manager wal-restore "$1" "$dir/$1" >/dev/null 2>&1; }
+  fetch() { /controller/manager wal-restore --log-level trace "$1" "$dir/$1" >"$dir/log" 2>&1; }
+  logged() { grep -Eq "$1" "$dir/log"; }
+  exists() {
+    fetch "$1" && return
+    if logged 'restore WAL via plugins'; then logged 'code = NotFound'
+    else logged 'previous wal-restore' && ! logged 'command failed|connectivity|no backup was'; fi || rest=unread
+    return 1
+  }
+  rest=end
   history=$(ls "$PGDATA"/pg_wal/*.history | tail -n 1)
   set -- $(grep . "$history" | tail -n 1)
-  position=$(psql -XAtqw -U postgres -c "select substr(pg_walfile_name('$2'::pg_lsn + 1), 9)") || exit
+  names=$(psql -XAtqw -U postgres -c "select '$(printf %08X "$1")' || substr(pg_walfile_name('$2'::pg_lsn + 1 + n * setting::int), 9)
+    from pg_settings, generate_series(0, 1) n where name = 'wal_segment_size' order by n") || exit
+  set -- "$1" "$2" $names
   fetch "$(basename "$history")" && pg_waldump --version >/dev/null || exit
-  if fetch "$(printf %08X "$1")$position" && pg_waldump -p "$dir" -t "$1" -s "$2" -n 1 >/dev/null 2>&1
-  then echo "$1 $2 more"; else echo "$1 $2 end"; fi`;
+  if exists "$3" && pg_waldump -p "$dir" -t "$1" -s "$2" -n 1 >/dev/null 2>&1 || exists "$4"
+  then echo "$1 $2 more"; else echo "$1 $2 $rest"; fi`;
+
+/** Up to three downloads. */
+const fetchSeconds = 40;
 
 /** PostgreSQL takes any failure to fetch a segment for the end of the archive, and is promoted all the same. */
 export function checkWalReplayed(
@@ -59,14 +71,23 @@ export function checkWalReplayed(
   { database, limitSeconds }: In<'checkWalReplayed'>,
   pace: ActivityRuntime,
 ): Promise<ReplayEnd> {
+  let failures = 0;
   return poll<ReplayEnd>(pace, limitSeconds, 'workload-not-ready', async () => {
     const cluster = await readResource<PostgresCluster>(port, database, pace.signal());
     const primary = cluster.status?.currentPrimary ?? '';
-    const output = await execInInstance(port, cluster, primary, ['sh', '-c', findUnreplayed], pace.signal());
-    const [, timeline, position = '', rest] = /^(\d+) ([0-9A-F/]+) (more|end)$/.exec(output ?? '') ?? [];
-    return rest === undefined
-      ? { missing: `${primary} cannot read the history of its new timeline from the archive` }
-      : { done: { timeline: Number(timeline), position, isComplete: rest === 'end' } };
+    const output = await execInInstance(
+      port,
+      cluster,
+      primary,
+      ['sh', '-c', findUnreplayed],
+      pace.signal(),
+      fetchSeconds,
+    );
+    const [, timeline, position = '', rest] = /^(\d+) ([0-9A-F/]+) (more|end|unread)$/.exec(output ?? '') ?? [];
+    if (rest === 'unread') failures += 1;
+    return rest === undefined || (rest === 'unread' && failures === 1)
+      ? { missing: `${primary} cannot read the archive where its replay ended, so later WAL may exist` }
+      : { done: { timeline: Number(timeline), position, isComplete: rest === 'end', isUnread: rest === 'unread' } };
   });
 }
 

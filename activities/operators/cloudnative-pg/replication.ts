@@ -14,6 +14,7 @@ export async function execInInstance(
   pod: string,
   command: readonly string[],
   signal: AbortSignal,
+  limitSeconds = 15,
 ): Promise<string | null> {
   try {
     const { status, stdout } = await port.exec({
@@ -21,7 +22,7 @@ export async function execInInstance(
       pod,
       container: 'postgres',
       command,
-      limitSeconds: 15,
+      limitSeconds,
       signal,
     });
     return status === 'success' ? stdout.trim() : null;
@@ -52,7 +53,7 @@ export async function query(
 }
 
 /** `pg_control_system` reads from the volume, so it fails on one that is gone. */
-const stateQuery = `select system_identifier, pg_is_in_recovery(), exists (select from pg_stat_wal_receiver where status = 'streaming'),
+const stateQuery = `select system_identifier, pg_is_in_recovery(),
   floor(extract(epoch from pg_last_xact_replay_timestamp()) * 1000) from pg_control_system()`;
 
 /** Its state, or why it does not hold the Cluster's data. */
@@ -62,12 +63,11 @@ export async function probeInstance(
   pod: string,
   signal: AbortSignal,
 ): Promise<ReplicaState | string> {
-  const [[systemId, isStandby, isStreaming, replayedMs] = []] =
-    (await query(port, cluster, pod, [stateQuery], signal)) ?? [];
+  const [[systemId, isStandby, replayedMs] = []] = (await query(port, cluster, pod, [stateQuery], signal)) ?? [];
   if (!systemId) return 'PostgreSQL does not answer';
   if (systemId !== (cluster.status?.systemID || systemId)) return 'it holds another database, by its system identifier';
   const replayedAt = Number(replayedMs) > 0 ? new Date(Number(replayedMs)).toISOString() : null;
-  return { isStandby: isStandby === 't', isStreaming: isStreaming === 't', replayedAt };
+  return { isStandby: isStandby === 't', replayedAt };
 }
 
 /** Null once an accepted instance is the primary, according to both the operator and the instance. */

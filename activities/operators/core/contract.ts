@@ -19,7 +19,6 @@ export interface MemberPvc {
 /** What a running PostgreSQL instance reports. */
 export interface ReplicaState {
   readonly isStandby: boolean;
-  readonly isStreaming: boolean;
   /** The commit time of the last transaction that it replayed, ISO 8601. */
   readonly replayedAt: string | null;
 }
@@ -58,6 +57,11 @@ export interface ManagedDatabase {
   };
 }
 
+/** One that a restore creates. */
+export interface RestoredDatabase extends Pick<In<'waitMembersJoined'>, 'database' | 'instances'> {
+  readonly hasNewArchive: boolean;
+}
+
 export interface HealthyMembers {
   /** The first PVC of each member. */
   readonly pvcs: readonly string[];
@@ -71,6 +75,8 @@ export interface ReplayEnd {
   readonly position: string;
   /** The archive has no later record of that timeline. */
   readonly isComplete: boolean;
+  /** The next segment could not be downloaded, twice. */
+  readonly isUnread?: boolean;
 }
 
 export interface OperatorActivities {
@@ -105,7 +111,13 @@ export const operatorInputs = {
   failOverDatabase: z.strictObject({ ...ofDatabase, members, limitSeconds: seconds }),
   /** One of `peers` must be healthy. */
   removeMembers: z.strictObject({ ...ofDatabase, removed, peers: members }),
-  waitMembersJoined: z.strictObject({ ...ofDatabase, instances: count, limitSeconds: seconds }),
+  /** A restore does not know the uid of the resource that it creates. */
+  waitMembersJoined: z.strictObject({
+    ...ofCluster,
+    database: database.partial({ uid: true }),
+    instances: count,
+    limitSeconds: seconds,
+  }),
   makeOnlyPrimary: z.strictObject({
     ...{ ...ofDatabase, ...identity, removed, member: objectName },
     /** `replay` fences the member for `replayWalArchive`. `replace` gives the Cluster a new archive path. */

@@ -1,5 +1,6 @@
 /** The custom resource of a database, its pods and its PVCs. */
 
+import { marks } from '../../../contracts/marks.ts';
 import { isCloudNativePg } from '../../../contracts/operators/match.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
@@ -26,11 +27,11 @@ export function isPostgresql({ kind, operator }: Resource): boolean {
 /** @throws RekindleError `drifted` */
 export async function readResource<T extends KubernetesObject>(
   port: KubernetesPort,
-  database: DatabaseRef,
+  database: In<'waitMembersJoined'>['database'],
   signal: AbortSignal,
 ): Promise<T> {
   const object = await port.read<T>(kindOf(database), database, signal);
-  if (object?.metadata.uid === database.uid) return object;
+  if (object !== null && object.metadata.uid === (database.uid ?? object.metadata.uid)) return object;
   throw new RekindleError('drifted', `${describeObject(database)} was deleted or recreated after planning`);
 }
 
@@ -47,6 +48,18 @@ export function findCondition({ status }: KubernetesObject, type?: string): Read
   return objectsOf(fieldsOf(status).conditions).find((one) => one.type === type) ?? {};
 }
 
+/** Otherwise a later recovery would take a retained PV for the member's current data. */
+async function annotateRemoved(
+  port: KubernetesPort,
+  { metadata, spec }: PersistentVolumeClaim,
+  pace: ActivityRuntime,
+): Promise<void> {
+  const pv = spec.volumeName ? await port.read(kinds.volume, { name: spec.volumeName }, pace.signal()) : null;
+  if (pv === null || pv.metadata.annotations?.[marks.memberRemoved]?.startsWith(`${metadata.uid}/`)) return;
+  const annotations = { [marks.memberRemoved]: `${metadata.uid}/${new Date(pace.now()).toISOString()}` };
+  await port.patch(kinds.volume, pv.metadata, { metadata: { annotations } }, { uid: pv.metadata.uid ?? '' });
+}
+
 const deletionSeconds = 90;
 
 /** The PVCs go first, or the operator would start another pod on them. */
@@ -61,6 +74,7 @@ export function deletePvcs(
     for (const { name, uid } of removed) {
       const pvc = await port.read<PersistentVolumeClaim>(kinds.claim, { namespace, name }, pace.signal());
       if (pvc !== null && pvc.metadata.uid !== uid) continue;
+      if (pvc !== null) await annotateRemoved(port, pvc, pace);
       if (pvc !== null && pvc.metadata.deletionTimestamp === undefined)
         await port.remove(kinds.claim, pvc.metadata, { uid: uid ?? '' });
       const users = pods.filter((pod) => listPvcNames(pod).includes(name));

@@ -7,6 +7,7 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/a
 import { type FailingObject, failingObjects } from '../../kubernetes/health/contract.ts';
 import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import type { Reconciler } from '../../kubernetes/workloads/contract.ts';
+import type { RestoredDatabase } from '../../operators/core/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   backupStore,
@@ -350,6 +351,7 @@ export interface RestoreSurvey {
   readonly claimsWithData: number;
   /** The PVCs that an operator creates and fills from an archive, as `namespace/name`. */
   readonly replayedPvcs?: readonly string[];
+  readonly databases?: readonly RestoredDatabase[];
   /** Absent if no PVC with a volume is selected. */
   readonly claimData?: ClaimDataSurvey<SnapshotVolume>;
   /** Options that match nothing, one sentence each; absent if there are none. */

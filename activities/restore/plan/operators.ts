@@ -4,14 +4,16 @@ import { cloudNativePg, type OperatorRow } from '../../../contracts/operators/ta
 import { findMemberName } from '../../../contracts/operators/wal-archive.ts';
 import { fieldsOf, groupBy, ownValue } from '../../../lib/objects.ts';
 import { quote } from '../../../lib/shell-quote.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import type { PostgresCluster } from '../../operators/cloudnative-pg/cluster.ts';
+import type { PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { toOperatorAccess } from '../../kubernetes/workloads/operators.ts';
+import { isReconciled, type PostgresCluster } from '../../operators/cloudnative-pg/cluster.ts';
+import type { RestoredDatabase } from '../../operators/core/contract.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { Requirement, SurveyInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { PatchedObject } from '../transform/patches.ts';
-import { isRegenerated, planDatabaseRestore, type SavedDatabase } from './cloudnative-pg.ts';
+import { isRegenerated, planDatabaseRestore, type SavedDatabase, type SinceBackup } from './cloudnative-pg.ts';
 
 export const databaseResource = getResourceName(cloudNativePg);
 
@@ -21,6 +23,7 @@ export interface OperatorSources {
   readonly selected: readonly SavedObject[];
   readonly live: LiveKinds;
   readonly methods: ReadonlyMap<string, BackupMethod>;
+  readSinceBackup(database: SavedObject): Promise<SinceBackup>;
   /** For a namespace of the backup. */
   getPlace(namespace: string): SavedDatabase['place'];
   holdsBack(saved: SavedObject): boolean;
@@ -33,6 +36,7 @@ export interface OperatorPlan {
   /** The resources whose status is restored. */
   readonly withStatus: Set<string>;
   readonly replayedPvcs: string[];
+  readonly databases: RestoredDatabase[];
 }
 
 /** What keeps a workload from running. */
@@ -50,6 +54,7 @@ export async function planOperators(input: SurveyInput, sources: OperatorSources
     requirements: [],
     withStatus: new Set(),
     replayedPvcs: [],
+    databases: [],
   };
   const byResource = new Map(rows.map((row) => [getResourceName(row), row]));
   const archivers = rows.filter((row) => row.writesArchive && getResourceName(row) !== databaseResource);
@@ -112,18 +117,21 @@ async function addDatabase(
   );
   const listVolumes = (objects: readonly SavedObject[]): string[] =>
     objects.flatMap(({ object }) => (object as PersistentVolumeClaim).spec?.volumeName ?? []);
-  const retained = new Set<string>();
-  for (const name of listVolumes([...members].flatMap(([member, objects]) => (member === null ? [] : objects)))) {
-    const pv = (await live.find('persistentvolumes', null, name)) as PersistentVolume | null;
-    if (pv?.spec.persistentVolumeReclaimPolicy === 'Retain') retained.add(name);
-  }
+  const place = sources.getPlace(saved.namespace ?? '');
+  const existing = (await live.find(saved.resource, namespace, saved.name)) as PostgresCluster | null;
   const database: SavedDatabase = {
-    ...{ saved, neighbours, namespace, place: sources.getPlace(saved.namespace ?? '') },
-    live: (await live.find(saved.resource, namespace, saved.name)) as PostgresCluster | null,
+    ...{ saved, neighbours, namespace, place, live: existing },
+    ...(place === 'same' && existing === null && (await sources.readSinceBackup(saved))),
     hasData: (volume) => (methods.get(volume) ?? 'none') !== 'none',
-    isRetained: (volume) => retained.has(volume),
   };
-  const { leftOut, why, spec, requirement, isReplayed } = planDatabaseRestore(database, input);
+  const {
+    leftOut,
+    why,
+    spec,
+    requirements = [],
+    isReplayed,
+    hasNewArchive = false,
+  } = planDatabaseRestore(database, input);
   const objects = leftOut.flatMap((member) => members.get(member) ?? []);
   const volumes = listVolumes(objects);
   const pvs = sources.saved.filter(({ resource, name }) => resource === 'persistentvolumes' && volumes.includes(name));
@@ -133,5 +141,10 @@ async function addDatabase(
   if (sources.holdsBack(saved)) return;
   if (spec !== undefined) plan.patches.push({ saved, patch: { spec } });
   if (isReplayed) plan.replayedPvcs.push(`${namespace}/${saved.name}-1`);
-  if (requirement !== undefined) plan.requirements.push(requirement);
+  plan.requirements.push(...requirements);
+  const cluster = { spec: {}, ...saved.object } as PostgresCluster;
+  if (existing !== null || !isReconciled(cluster)) return;
+  const ref = { kind: cloudNativePg.kind, namespace, name: saved.name, operator: toOperatorAccess(cloudNativePg) };
+  // A resource modifier may lower the number, and the Ready condition covers it.
+  plan.databases.push({ database: ref, instances: 1, hasNewArchive });
 }

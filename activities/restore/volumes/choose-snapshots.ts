@@ -1,5 +1,10 @@
 /** Compares the backup's data with the other snapshots of each PVC. Pure. */
-import { isAbandoned, listAbandonedAt, timeOf } from '../../../contracts/restore-points/lineage.ts';
+import {
+  describeUnconfirmed,
+  isAbandoned,
+  listAbandonedAt,
+  timeOf,
+} from '../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import {
   type Candidate,
@@ -74,7 +79,7 @@ function chooseForSet(
   });
   const { choices, skewMs } = selectRestorePoints(histories);
   return set.map(
-    ({ path, saved, abandoned, laterVolumes = [], isUnread, isUnconfirmed, problem, isBucketUnread }, index) => {
+    ({ path, saved, abandoned, laterVolumes = [], isUnread, unconfirmed, problem, isBucketUnread }, index) => {
       const history = histories[index] ?? { candidates: [], abandoned: [] };
       const point = (prefersNewest ? choices[index]?.chosen : null) ?? saved;
       const isOther = point !== saved;
@@ -88,8 +93,8 @@ function chooseForSet(
       const doubts = [
         ...(prefersNewest ? givenUp : []),
         ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
-        ...(prefersNewest && isUnconfirmed && history.abandoned.length > 0
-          ? ['only saved definitions record the last recovery that replaced its volume, so check that it was completed']
+        ...(prefersNewest && asOf === undefined
+          ? describeUnconfirmed({ abandoned, unconfirmed }, history.candidates)
           : []),
         ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
         ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs

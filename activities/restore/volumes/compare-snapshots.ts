@@ -1,5 +1,7 @@
-import { epoch, listForgotten, recordRestore, withSource } from '../../../contracts/restore-points/lineage.ts';
+import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
+import { SavedHistory } from '../../storage/reports/saved-history.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
 import type { DataChoice, WantedClaim } from './choose-data.ts';
@@ -8,8 +10,7 @@ import { findEbsSnapshotId } from './data-time.ts';
 import { getHandle } from './lineage.ts';
 import { findReservationObstacle } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
-import { findSavedRecords } from './saved-lineage.ts';
-import { readVolumeHistories, useAnyway, withSavedLineage } from './volume-history.ts';
+import { readVolumeHistories, useAnyway } from './volume-history.ts';
 import type { ClaimSources } from './wanted-claims.ts';
 
 /** Lets each PVC take the best of the backup's data and its other snapshots. */
@@ -23,26 +24,31 @@ export async function compareSnapshots(
   const { cluster, asOf, backup } = input;
   const savedClaims = wanted.map((one) => one.saved);
   const targetNames = [deps.awsClusterName?.(cluster) ?? [], cluster].flat();
-  const records = isOwnBackup ? await findSavedRecords(deps, input, savedClaims, savedAt) : [];
-  const replaced = new Map(savedClaims.map((saved, index) => [saved, records?.[index]?.replaced ?? []]));
+  const saves = new SavedHistory(deps.regions, deps.sealing(), { ...input.lists, cluster }, deps.pace.signal());
+  const reads = (isOwnBackup ? savedClaims : []).map(async (saved) => {
+    const { namespace = '', name } = saved.claim.metadata;
+    return [saved, await saves.findRecord({ namespace, name })] as const;
+  });
+  // A restore must work without the artefact bucket.
+  const records = await catchFailure(Promise.all(reads));
+  const savedRecords = new Map(records instanceof RekindleError ? [] : records);
   // The snapshots of another account or region are out of reach.
   const histories =
     input.isOtherAccount || input.isOffsite
       ? []
-      : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf, replaced });
+      : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf, savedRecords });
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
   const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
   const pvcs = savedClaims.map((saved, index): PvcInBackup => {
     const { claim, volume, method } = saved;
-    const known = histories[index] ?? { candidates: [], abandoned: [] };
-    const history = withSavedLineage(known, records?.[index] ?? { abandoned: [] }, saved, savedAt);
+    const history = histories[index] ?? { candidates: [], abandoned: [] };
     const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? '')) ?? backup;
     const time = history.candidates.find((one) => one.id === id)?.time ?? savedAt ?? epoch;
     const why = method === 'file-system' ? "Velero would write the backup's files over it" : obstacle;
     return {
       ...history,
-      isBucketUnread: records === null,
+      isBucketUnread: records instanceof RekindleError,
       path: `${claim.metadata.namespace}/${claim.metadata.name}`,
       saved: method === 'none' ? null : { id, volume: volume ? getHandle(volume) : null, time, backup },
       obstacle: why === undefined ? null : `${why}; ${useAnyway}`,
@@ -84,14 +90,11 @@ export function withHistory(
   const bound = pvs.get(current?.spec.volumeName ?? '');
   const replaced = bound === undefined ? [] : [getHandle(bound)];
   // A copy or a standby starts a history of its own, and the original keeps its volume.
-  const { lineage: own } = readLineage([bound]);
-  const earlier = isInPlace ? history.abandoned : (own?.abandoned ?? []);
-  // Naming the source keeps the link to another cluster's volume in the tags, which outlive the PV.
-  const newer = isInPlace ? [...history.newerVolumes, ...(choice.unusedVolumes ?? [])] : [];
-  const givenUp = withSource([...newer, ...replaced], point);
-  const forgotten = listForgotten(own, earlier, point);
-  const lineage = recordRestore(earlier, point, [...forgotten, ...givenUp], new Date(now).toISOString());
-  return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && lineage.abandoned.length > 0) };
+  const earlier = isInPlace ? history.abandoned : (readLineage([bound]).lineage?.abandoned ?? []);
+  const givenUp = isInPlace ? [...history.newerVolumes, ...(choice.unusedVolumes ?? []), ...replaced] : replaced;
+  const source = isInPlace && point.volume !== null ? [point.volume] : [];
+  const lineage = recordRestore(earlier, point, [...givenUp, ...source], new Date(now).toISOString());
+  return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && earlier.length + givenUp.length > 0) };
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { timeOf } from '../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
-import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { readLineage, readMemberRemoval } from '../../../contracts/restore-points/lineage-record.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
@@ -105,6 +105,7 @@ async function findObstacle(
   point: RestorePoint | null,
   live: LiveStorage,
 ): Promise<string | null> {
+  if (readMemberRemoval(volume, volume.spec.claimRef?.uid).length > 0) return 'its database member was replaced';
   const isRestored = Boolean(readLineage([volume]).lineage?.restoredFrom);
   if (!isRestored && !(await descendsFrom(volume, saved, live.ebs)))
     return 'it was released by another PVC of the same name';
@@ -121,6 +122,6 @@ async function findObstacle(
   return user !== undefined && isExclusive ? `PV ${user.metadata.name} uses ${handle} now` : null;
 }
 
-function getReleaseTime({ status }: PersistentVolume): string {
+export function getReleaseTime({ status }: PersistentVolume): string {
   return String(fieldsOf(status).lastPhaseTransitionTime ?? '');
 }

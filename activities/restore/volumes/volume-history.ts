@@ -2,23 +2,34 @@
 
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
-import { marks } from '../../../contracts/marks.ts';
 import type { CurrentVolume } from '../../../contracts/restore-points/lineage.ts';
 import {
-  findNewestRecord,
   inferLineage,
   isAbandoned,
+  isRestoredByRekindle,
+  type KnownLineage,
   listAncestors,
+  resolveLineage,
 } from '../../../contracts/restore-points/lineage.ts';
-import { type AbandonedData, parseLineageTags, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import {
+  type AbandonedData,
+  parseLineageTags,
+  readLineage,
+  readMemberRemoval,
+  type SavedRecord,
+} from '../../../contracts/restore-points/lineage-record.ts';
 import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
-import { type Candidate, sortNewestFirst, toEbsCandidate } from '../../../contracts/restore-points/select.ts';
+import {
+  type Candidate,
+  findEbsObstacle,
+  sortNewestFirst,
+  toEbsCandidate,
+} from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
 import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
 import { getHandle, type SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
-import type { SavedRecord } from './saved-lineage.ts';
 
 /** A PVC may have hundreds of snapshots. Only those of one batch are in memory with their tags. */
 const pvcsPerSearch = 50;
@@ -27,14 +38,11 @@ const snapshotsPerPvc = 50;
 
 export const useAnyway = 'to use it, run volume-rebind with `snapshotId` and `force` afterwards';
 
-export interface VolumeHistory {
+export interface VolumeHistory extends KnownLineage {
   /** The snapshots of the saved volume, and of the other volumes that the PVC had. */
   readonly candidates: readonly Candidate[];
   /** The volumes that have snapshots from after `asOf`. */
   readonly laterVolumes?: readonly string[];
-  readonly abandoned: readonly AbandonedData[];
-  /** Only saved definitions record the last rollback. They are written before it, and it may have been cancelled. */
-  readonly isUnconfirmed?: true;
   /** EC2 did not answer, so newer snapshots may exist. */
   readonly isUnread?: true;
   /** A record that cannot be read, so abandoned data may not be known as such. */
@@ -48,8 +56,7 @@ export interface BackupOrigin {
   readonly isTarget: boolean;
   /** Which snapshots still count when there are too many. */
   readonly asOf: string | undefined;
-  /** The volumes that recoveries have replaced since the backup, according to the saved definitions. */
-  readonly replaced: ReadonlyMap<SavedClaim, readonly string[]>;
+  readonly savedRecords: ReadonlyMap<SavedClaim, SavedRecord>;
 }
 
 type Tags = Readonly<Record<string, string>>;
@@ -64,22 +71,6 @@ export async function readVolumeHistories(
   for (let from = 0; from < claims.length; from += pvcsPerSearch)
     histories.push(...(await readBatch(claims.slice(from, from + pvcsPerSearch), live, origin)));
   return histories;
-}
-
-/** Adds a record that the cluster and EC2 no longer have. */
-export function withSavedLineage(
-  history: VolumeHistory,
-  { abandoned: saved, problem }: SavedRecord,
-  { volume }: SavedClaim,
-  backupTime: string | null,
-): VolumeHistory {
-  // A later backup of a volume shows that its rollback was cancelled.
-  const isCancelled = saved.some(
-    (entry) => volume && entry.volume === getHandle(volume) && Date.parse(entry.until) < Date.parse(backupTime ?? ''),
-  );
-  const isNewest = findNewestRecord([history.abandoned, saved]) === saved;
-  const isUsed = isNewest && !isCancelled && saved.length > 0;
-  return { ...history, problem: history.problem ?? problem, ...(isUsed && { abandoned: saved, isUnconfirmed: true }) };
 }
 
 async function readBatch(
@@ -105,8 +96,9 @@ async function readBatch(
   const ofPvc = groupBy(snapshots ?? [], ({ tags }) => getTaggedPvc(tags));
 
   return claims.map((saved, index): VolumeHistory => {
-    const { volumeIds: own = [], records = [], problem } = known[index] ?? {};
-    if (!onEbs.includes(saved)) return { candidates: [], abandoned: findNewestRecord(records), problem };
+    const { volumeIds: own = [], records = [], removals = [], record, problem } = known[index] ?? {};
+    if (!onEbs.includes(saved))
+      return { candidates: [], ...resolveLineage({ onObjects: records, saved: record }), problem };
     const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
     const ofOwn = own.flatMap((id) => ofVolume.get(id) ?? []);
     // An earlier volume of the PVC may be in another cluster, whose other volumes have a history of their own.
@@ -124,13 +116,10 @@ async function readBatch(
       ),
     ]);
     const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
-    const recorded = findNewestRecord([...records, ...tagged]);
+    const { abandoned: recorded, unconfirmed } = resolveLineage({ onObjects: records, inTags: tagged, saved: record });
     // After a move, the record names a volume that has another cluster's tags.
     for (const snapshot of recorded.flatMap(({ volume }) => ofVolume.get(volume) ?? [])) all.add(snapshot);
-    // Rekindle tags a volume with the PVC that it created it for. Velero leaves the tags of the original on a copy.
-    const restored = [...others, ...all].filter(
-      ({ tags }) => tags[marks.recovery] !== undefined && tags['velero.io/pv'] === undefined,
-    );
+    const restored = [...others, ...all].filter(isRestoredByRekindle);
     const certain = new Set([
       ...own,
       ...recorded.map(({ volume }) => volume),
@@ -141,7 +130,7 @@ async function readBatch(
       .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
     const current = findUnrecordedVolume(restored, found, live.volumesByHandle);
     const { certain: inferred = [], presumed = [] } = current ? inferLineage(current, found, recorded) : {};
-    const abandoned = [...recorded, ...inferred];
+    const abandoned = [...recorded, ...inferred, ...removals];
     const doubt = `it was taken of another volume while the PVC had ${current?.id}; ${useAnyway}`;
     const candidates = found.map((one) => (isAbandoned(one, presumed) ? { ...one, doubt } : one));
     const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
@@ -149,7 +138,7 @@ async function readBatch(
     return {
       candidates: sortNewestFirst(candidates.filter((one) => !isLater(one))).slice(0, snapshotsPerPvc),
       laterVolumes: [...new Set(later)],
-      ...{ abandoned, problem },
+      ...{ abandoned, unconfirmed, problem },
       ...((volumes === undefined || snapshots === undefined) && { isUnread: true }),
     };
   });
@@ -179,11 +168,13 @@ function findUnrecordedVolume(
 /** The records on the saved objects, and on the PVs that the PVC has had in its own cluster. */
 function readObjects(
   saved: SavedClaim,
-  { volumesByClaim }: LiveStorage,
-  { isTarget, replaced }: BackupOrigin,
+  { volumesByClaim, savedAt }: LiveStorage,
+  { isTarget, savedRecords }: BackupOrigin,
 ): {
   readonly volumeIds: readonly string[];
   readonly records: readonly (readonly AbandonedData[])[];
+  readonly removals: readonly AbandonedData[];
+  readonly record: SavedRecord;
   readonly problem: string | undefined;
 } {
   const { claim, volume } = saved;
@@ -194,15 +185,24 @@ function readObjects(
   const restoredPvs = pvs.filter(
     (pv, index) => lineages[index]?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
   );
+  const found = savedRecords.get(saved) ?? {};
+  const isBeforeBackup = (time = ''): boolean => Date.parse(time) < Date.parse(savedAt ?? '');
+  // A later backup of a volume shows that it was not replaced after all.
+  const isReverted = found.lineage?.abandoned.some(
+    (one) => volume && one.volume === getHandle(volume) && isBeforeBackup(one.until),
+  );
+  const record = isReverted ? {} : found;
   const ids = [
     ...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId),
     ...lineages.flatMap(listAncestors),
-    ...(replaced.get(saved) ?? []),
+    ...(isBeforeBackup(record.lineage?.recordedAt) ? [] : listAncestors(record.lineage)),
   ];
   return {
     volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],
     records: lineages.map((lineage) => lineage?.abandoned ?? []),
-    problem: parsed.find(({ problem }) => problem)?.problem,
+    removals: pvs.flatMap((pv) => readMemberRemoval(pv, pv.spec.claimRef?.uid)),
+    record,
+    problem: [...parsed, found].find(({ problem }) => problem)?.problem,
   };
 }
 
@@ -221,10 +221,9 @@ function isOfOrigin(
 }
 
 function toCandidate(snapshot: Ec2Snapshot, isCertain: boolean): Candidate {
-  const { state, storageTier, volumeId } = snapshot;
   return {
     ...toEbsCandidate(snapshot),
-    obstacle: state !== 'completed' ? `it is ${state}` : storageTier === 'archive' ? 'it is in the archive tier' : null,
-    doubt: isCertain ? null : `only tags link its volume ${volumeId} to the PVC; ${useAnyway}`,
+    obstacle: findEbsObstacle(snapshot),
+    doubt: isCertain ? null : `only tags link its volume ${snapshot.volumeId} to the PVC; ${useAnyway}`,
   };
 }

@@ -76,7 +76,7 @@ export async function listWantedClaims(input: SurveyInput, sources: ClaimSources
 export async function readStorage(
   deps: RestoreDependencies,
   input: SurveyInput,
-  { savedAt, isOwnBackup }: ClaimSources,
+  { savedAt, isOwnBackup }: Pick<ClaimSources, 'savedAt' | 'isOwnBackup'>,
 ): Promise<StorageWithBin> {
   const cluster = deps.clusters.cluster(input.cluster);
   const signal = deps.pace.signal();

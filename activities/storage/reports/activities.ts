@@ -2,31 +2,20 @@ import type { KeyObject } from 'node:crypto';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { withReportHmac } from '../../../config/keys/report-hmac.ts';
 import { withSignature } from '../../../config/keys/report-signature.ts';
-import {
-  checkFormatVersion,
-  formatMetadata,
-  isUnsupportedFormat,
-  versionMetadataKey,
-} from '../../../errors/formats.ts';
+import { checkFormatVersion, formatMetadata, versionMetadataKey } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { readableMembers } from '../../../lib/readable-members.ts';
 import { definitionsKey, definitionsPrefix, newestFirst, reportKeys, s3Uri } from '../../aws/s3/keys.ts';
-import type { ObjectInfo, S3Regions, StoredObject } from '../../aws/s3/port.ts';
+import type { S3Regions } from '../../aws/s3/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
-import type {
-  FoundDefinitions,
-  ReadDefinitionsInput,
-  ReadDefinitionsResult,
-  S3Activities,
-  SavedDefinitions,
-} from './contract.ts';
+import type { FoundDefinitions, ReadDefinitionsInput, ReadDefinitionsResult, S3Activities } from './contract.ts';
 import {
-  authenticityOfMetadata,
+  damagedDefinitionsError,
   definitionsYaml,
-  parseDefinitions,
+  openDefinitions,
   sha256Of,
   signedMetadata,
 } from './definitions-document.ts';
+import { SavedHistory } from './saved-history.ts';
 
 export type { S3Activities } from './contract.ts';
 
@@ -91,7 +80,14 @@ export function createS3Activities({
      * and a recovery often needs none.
      * @throws RekindleError `format-unsupported` if no save is usable and a newer release wrote one
      */
-    readDefinitions: async (input) => findDefinitions(regions, keys(), input, pace),
+    async readDefinitions(input) {
+      const result = await findDefinitions(regions, keys(), input, pace);
+      if (!input.withRecord) return result;
+      return {
+        ...result,
+        record: await new SavedHistory(regions, keys(), input, pace.signal()).findRecord(input.claim),
+      };
+    },
 
     /** Idempotent. The Markdown is written last, so its presence means that both files exist. */
     async saveReport(input) {
@@ -121,7 +117,7 @@ const maxSavesRead = 200;
  * Picks the newest save that is authentic and has all preferred kinds; else one with those kinds, an authentic one, or
  * any.
  */
-export async function findDefinitions(
+async function findDefinitions(
   regions: S3Regions,
   keys: KeyRing | null,
   input: ReadDefinitionsInput,
@@ -136,23 +132,15 @@ export async function findDefinitions(
   for (const info of [...saved].sort(newestFirst).slice(0, maxSavesRead)) {
     const stored = await bucket.get(input.bucket, info.key, pace.signal());
     if (stored === null) continue;
-    const uri = s3Uri(input.bucket, info.key);
+    let found: FoundDefinitions;
     try {
-      checkFormatVersion('definitions', uri, stored.metadata[versionMetadataKey]);
+      found = openDefinitions(input.bucket, info, stored, keys);
     } catch (error) {
-      if (!isUnsupportedFormat(error)) throw error;
-      unsupported ??= error;
-      skipped.push(error.message);
+      if (!(error instanceof RekindleError)) throw error;
+      if (error.code === 'format-unsupported') unsupported ??= error;
+      skipped.push(error.code === 'format-unsupported' ? error.message : `saved definitions: ${error.message}`);
       continue;
     }
-    const read = readableMembers(
-      [stored],
-      () => foundDefinitions(uri, info, stored, keys),
-      () => 'saved definitions',
-    );
-    skipped.push(...read.skipped);
-    const [found] = read.values;
-    if (found === undefined) continue;
     const kinds = new Set(found.definitions.map((definition) => definition.kind));
     const whole = (input.preferKinds ?? []).every((kind) => kinds.has(kind));
     if (whole && found.authenticity === 'authentic') return result(found);
@@ -161,33 +149,4 @@ export async function findDefinitions(
   if (usable.length === 0 && unsupported !== undefined) throw unsupported;
   const best = usable.find(({ whole }) => whole) ?? usable.find(({ found }) => found.authenticity === 'authentic');
   return result((best ?? usable[0])?.found ?? null);
-}
-
-function foundDefinitions(uri: string, info: ObjectInfo, stored: StoredObject, keys: KeyRing | null): FoundDefinitions {
-  const facts = savedFacts(uri, info, stored);
-  const authenticity = authenticityOfMetadata(keys, info.key, stored.metadata);
-  if (authenticity === 'forged') {
-    throw new RekindleError('artefact-forged', `${uri} was modified, or belongs to another PVC or cluster`);
-  }
-  return { ...facts, authenticity, definitions: parseDefinitions(stored.body, uri) };
-}
-
-function savedFacts(uri: string, info: ObjectInfo, stored: StoredObject): SavedDefinitions {
-  const sha256 = sha256Of(stored.body);
-  if (stored.metadata.sha256 !== sha256) throw damagedDefinitionsError(uri);
-  const folders = info.key.split('/');
-  return {
-    uri,
-    sha256,
-    bytes: Buffer.byteLength(stored.body, 'utf8'),
-    objects: Number(stored.metadata.objects ?? 0),
-    savedAt: stored.metadata['saved-at'] ?? stored.storedAt,
-    recoveryId: stored.metadata['recovery-id'] ?? decodeURIComponent(folders.at(-2) ?? ''),
-  };
-}
-
-function damagedDefinitionsError(uri: string): RekindleError {
-  return new RekindleError('definitions-damaged', `The content of ${uri} does not match its stored digest`, {
-    details: { uri },
-  });
 }

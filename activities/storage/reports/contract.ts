@@ -3,6 +3,7 @@
  * bucket. Both carry an HMAC if codec keys are configured.
  */
 import { z } from 'zod';
+import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
@@ -38,6 +39,8 @@ export interface ReadDefinitionsResult {
   /** Saved definitions that are damaged or were changed, each with its reason. */
   readonly skipped?: readonly string[];
   readonly found: FoundDefinitions | null;
+  /** Only with `withRecord`. */
+  readonly record?: SavedRecord;
 }
 
 export interface SavedReport {
@@ -71,6 +74,7 @@ export const s3Inputs = {
     recoveryId: z.exactOptional(recoveryId.nullable()),
     /** Prefer the newest save with all these kinds. A shorter save, made after the PVC was deleted, must not hide it. */
     preferKinds: z.exactOptional(texts),
+    withRecord: z.exactOptional(z.boolean()),
   }),
   saveReport: z.strictObject({
     ...store,

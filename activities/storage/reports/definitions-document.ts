@@ -1,9 +1,13 @@
 import { createHash } from 'node:crypto';
-import { parseAllDocuments, stringify } from 'yaml';
+import { type Document, parseAllDocuments, stringify } from 'yaml';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { type Authenticity, checkAuthenticity, signRecord } from '../../../config/keys/signed-record.ts';
+import { checkFormatVersion, versionMetadataKey } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { s3Uri } from '../../aws/s3/keys.ts';
+import type { ObjectInfo, StoredObject } from '../../aws/s3/port.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
+import type { FoundDefinitions, SavedDefinitions } from './contract.ts';
 
 /** The largest saves hold the PVs of a zone evacuation, or the NodeClaims of a wave. */
 const maxObjects = 1_000;
@@ -26,11 +30,20 @@ export function definitionsYaml(objects: readonly KubernetesDefinition[]): strin
 /** @throws RekindleError `definitions-damaged` when the text is no list of Kubernetes objects */
 export function parseDefinitions(yaml: string, uri: string): readonly KubernetesDefinition[] {
   return parseAllDocuments(yaml).map((document) => {
-    const value: unknown = document.errors.length > 0 ? null : document.toJS();
+    const value: unknown = toValue(document);
     if (!isDefinition(value))
       throw new RekindleError('definitions-damaged', `${uri} is not a list of Kubernetes objects`);
     return value;
   });
+}
+
+/** Null if it is malformed, or has too many aliases. */
+function toValue(document: Document): unknown {
+  try {
+    return document.errors.length > 0 ? null : document.toJS();
+  } catch {
+    return null;
+  }
 }
 
 export function sha256Of(text: string): string {
@@ -77,4 +90,41 @@ function decodeKeyId(text: string): string {
   } catch {
     return text;
   }
+}
+
+/** @throws RekindleError for a save that is damaged, forged or of a newer release */
+export function openDefinitions(
+  bucket: string,
+  info: ObjectInfo,
+  stored: StoredObject,
+  keys: KeyRing | null,
+): FoundDefinitions {
+  const uri = s3Uri(bucket, info.key);
+  checkFormatVersion('definitions', uri, stored.metadata[versionMetadataKey]);
+  const facts = savedFacts(uri, info, stored);
+  const authenticity = authenticityOfMetadata(keys, info.key, stored.metadata);
+  if (authenticity === 'forged') {
+    throw new RekindleError('artefact-forged', `${uri} was modified, or belongs to another PVC or cluster`);
+  }
+  return { ...facts, authenticity, definitions: parseDefinitions(stored.body, uri) };
+}
+
+function savedFacts(uri: string, info: ObjectInfo, stored: StoredObject): SavedDefinitions {
+  const sha256 = sha256Of(stored.body);
+  if (stored.metadata.sha256 !== sha256) throw damagedDefinitionsError(uri);
+  const folders = info.key.split('/');
+  return {
+    uri,
+    sha256,
+    bytes: Buffer.byteLength(stored.body, 'utf8'),
+    objects: Number(stored.metadata.objects ?? 0),
+    savedAt: stored.metadata['saved-at'] ?? stored.storedAt,
+    recoveryId: stored.metadata['recovery-id'] ?? decodeURIComponent(folders.at(-2) ?? ''),
+  };
+}
+
+export function damagedDefinitionsError(uri: string): RekindleError {
+  return new RekindleError('definitions-damaged', `The content of ${uri} does not match its stored digest`, {
+    details: { uri },
+  });
 }

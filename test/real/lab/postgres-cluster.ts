@@ -16,6 +16,9 @@ export const storageClass = {
   ...{ parameters: { type: 'gp3' }, volumeBindingMode: 'WaitForFirstConsumer' },
 };
 
+/** A deleted namespace would otherwise wait 3 minutes for the clients of each instance. */
+const common = { imageName: instanceImage, storage: { size: '1Gi' }, smartShutdownTimeout: 10, stopDelay: 30 };
+
 /** Prints each row that the database has acknowledged. */
 const writeLoop = `trap exit TERM; while :; do
   PGCONNECT_TIMEOUT=3 timeout 10 psql "$URI" -XAtqc "insert into orders (note) values ('client ' || random()) returning note" 2>/dev/null
@@ -58,8 +61,6 @@ export class PostgresCluster {
       },
     ];
     const plugins = [{ name: plugin, isWALArchiver: true, parameters: { barmanObjectName: 'store' } }];
-    // A deleted namespace would otherwise wait 3 minutes for the clients of each instance.
-    const common = { imageName: instanceImage, storage: { size: '1Gi' }, smartShutdownTimeout: 10, stopDelay: 30 };
     const cluster = {
       apiVersion,
       kind: 'Cluster',
@@ -73,6 +74,14 @@ export class PostgresCluster {
     await this.addRows(1_000);
     await this.startClient();
     if (archives) await this.takeBaseBackup();
+  }
+
+  async createFromArchive(serverName: string, recoveryTarget: object): Promise<void> {
+    const source = { name: 'source', plugin: { name: plugin, parameters: { barmanObjectName: 'store', serverName } } };
+    const bootstrap = { recovery: { source: source.name, recoveryTarget } };
+    const spec = { ...common, instances: 1, bootstrap, externalClusters: [source] };
+    await apply(this.namespace, [{ apiVersion, kind: 'Cluster', metadata: { name: this.name }, spec }]);
+    await this.waitHealthy();
   }
 
   async waitHealthy(): Promise<void> {
@@ -141,6 +150,12 @@ export class PostgresCluster {
     const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
     await apply(this.namespace, [{ apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'client' }, spec }]);
     await this.kubectl('rollout', 'status', 'deployment/client', '--timeout=2m');
+  }
+
+  /** With this Cluster's Service and Secret, and an empty log. */
+  async restartClient(): Promise<void> {
+    await this.kubectl('delete', 'deployment', 'client', '--cascade=foreground');
+    await this.startClient();
   }
 
   /** Waits until the client has written further rows. Returns all rows that it has had acknowledged. */

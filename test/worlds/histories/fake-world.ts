@@ -113,19 +113,36 @@ export class FakeWorld implements World {
     return recovery;
   }
 
+  async interruptRollback(asOf: number, isTerminated: boolean, steps = ['save-definitions']) {
+    const input = { namespace: pvc.namespace, pvc: pvc.name, asOf: iso(asOf) };
+    await this.#recover(
+      rebind,
+      input,
+      (work, context) => [...rebind.steps(work, rebind.memory(work), context).filter(({ id }) => steps.includes(id))],
+      isTerminated ? null : 'cancelled',
+    );
+  }
+
+  async isRetained() {
+    return (await this.#bound()).volume.spec.persistentVolumeReclaimPolicy === 'Retain';
+  }
+
   async survive(event: Parameters<World['survive']>[0], isBinned = false) {
     tick();
     if (event === 'evacuate') return this.#evacuate();
+    if (event === 'lose-zone') return this.#evacuate({ snapshotTimeoutSeconds: 0 });
     if (event === 'restore-standby') return this.#restore('standby');
     const { volume } = await this.#bound();
     const { volumeHandle: id } = volume.spec.csi;
     if (isBinned) this.#bin.set(id, { volume: this.ec2.volumes.get(id), deletedAt: iso() });
-    this.ec2.volumes.delete(id);
+    const isKept = event.startsWith('delete-') && (await this.isRetained());
+    if (!isKept) this.ec2.volumes.delete(id);
     if (event === 'lose-volume') return this.#rebind({});
     await this.clusters.prod.remove(kinds.claim, pvc);
-    await this.clusters.prod.remove(kinds.volume, volume.metadata);
-    await this.clusters.prod.remove(kinds.namespace, { name: pvc.namespace });
+    if (!isKept) await this.clusters.prod.remove(kinds.volume, volume.metadata);
     await this.#bind();
+    if (event.endsWith('-pvc')) return this.#rebind({});
+    await this.clusters.prod.remove(kinds.namespace, { name: pvc.namespace });
     if (event === 'reinstall') await this.#install();
     return this.#restore('prod');
   }
@@ -293,7 +310,7 @@ export class FakeWorld implements World {
       ...createEc2Activities({ regions: ec2.regions, pace }),
       ...createRecycleBinActivities({ bins, ec2: ec2.regions, pace }),
       ...createClaimActivities({ clusters, pace }),
-      ...createS3Activities({ regions: deps.regions, pace }),
+      ...createS3Activities({ regions: deps.regions, keys: deps.sealing, pace }),
       ...createRestoreActivities({
         ...deps,
         clusters,
@@ -334,7 +351,7 @@ export class FakeWorld implements World {
   }
 
   /** Plans, approves, and runs the steps that `listSteps` returns. */
-  #recover({ assess, decide }, given: object, listSteps): Promise<Recovery & { verdict }> {
+  #recover({ assess, decide }, given: object, listSteps, ending = 'recovered'): Promise<Recovery & { verdict }> {
     tick();
     const admitted = { input: { cluster: 'prod', dryRun: false, approval: 'automatic', ...given }, settings };
     const context = { ...readOnlyContext, recoveryId: randomUUID(), workflowId: 'w', settings, report() {} };
@@ -353,6 +370,16 @@ export class FakeWorld implements World {
       const dataAt = recoveryPoint.seconds === null ? null : Date.now() - recoveryPoint.seconds * 1000;
       if (this.#omitsLineage) for (const volume of verdict.work.claimData.newVolumes) delete volume.lineage;
       for (const step of listSteps(verdict.work, context, facts)) await step.run();
+      const json = JSON.stringify({ result: { status: ending }, steps: [], left: [] });
+      const { region, artefactBucket: bucket } = settings;
+      if (ending !== null)
+        await this.#activities.saveReport({
+          region,
+          bucket,
+          prefix: `reports/w/${context.recoveryId}`,
+          json,
+          markdown: '',
+        });
       return { status, approval, dataAt, verdict };
     });
   }
@@ -362,9 +389,9 @@ export class FakeWorld implements World {
     return this.#recover(rebind, input, (work, context) => rebind.steps(work, rebind.memory(work), context));
   }
 
-  async #evacuate() {
+  async #evacuate(options: object = {}) {
     const { zone } = this.ec2.volumes.get(await this.#volumeId());
-    const input = { zone, addCapacity: false, zonalShift: false };
+    const input = { zone, addCapacity: false, zonalShift: false, ...options };
     const listSteps = (work, context) => createVolumeSteps(work, { pvcs: {} }, context);
     return this.#recover({ assess: assessZone, decide: decideZone }, input, listSteps);
   }

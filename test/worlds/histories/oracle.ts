@@ -14,6 +14,12 @@ export type Event =
   /** `isBinned`: a retention rule keeps the deleted volume. */
   | { readonly kind: 'lose-volume' | 'lose-namespace'; readonly isBinned?: boolean }
   | { readonly kind: 'evacuate' | 'restore-standby' }
+  /** The reclaim policy decides whether the volume is deleted too. */
+  | { readonly kind: 'delete-pvc' | 'delete-namespace' }
+  /** `lose-pvc`: with its PV and volume. `lose-zone`: no fresh snapshot can be taken. */
+  | { readonly kind: 'lose-pvc' | 'lose-zone' }
+  /** A rollback ends after it has saved the definitions. A terminated one leaves no report. */
+  | { readonly kind: 'cancel-rollback' | 'terminate-rollback' }
   /** A planned move to the standby, a write there, and a move back. */
   | { readonly kind: 'move' }
   /** The PVC and its volume are deleted, and a new, empty one takes the name. */
@@ -39,9 +45,11 @@ export interface World {
   rollBack(by: Scenario, asOf: number, isUnrecorded?: boolean): Promise<Recovery>;
   /** Each causes the event, and recovers as the product advises. */
   survive(
-    event: 'lose-volume' | 'lose-namespace' | 'evacuate' | 'restore-standby' | 'reinstall',
+    event: Exclude<Event['kind'], 'write' | 'snapshot' | 'rollback' | 'move' | `${string}-rollback`>,
     isBinned?: boolean,
   ): Promise<Recovery>;
+  interruptRollback?(asOf: number, isTerminated: boolean): Promise<void>;
+  isRetained?(): Promise<boolean>;
   getVolumeId(): Promise<string>;
   move(to?: 'standby'): Promise<Recovery>;
 }
@@ -64,7 +72,21 @@ const event: fc.Arbitrary<Event> = fc.oneof(
   { weight: 1, arbitrary: fc.constantFrom('lose-volume', 'lose-namespace').map((kind) => ({ kind, isBinned: true })) },
 );
 
-export const histories = (maxLength: number) => fc.array(event, { minLength: 4, maxLength, size: 'max' });
+const onlyOnFakes = fc.constantFrom(
+  'delete-pvc',
+  'delete-namespace',
+  'lose-pvc',
+  'lose-zone',
+  'cancel-rollback',
+  'terminate-rollback',
+);
+const anyEvent = fc.oneof(
+  { weight: 6, arbitrary: event },
+  { weight: 1, arbitrary: onlyOnFakes.map((kind) => ({ kind })) },
+);
+
+export const histories = (maxLength: number, { isFake = false } = {}) =>
+  fc.array(isFake ? anyEvent : event, { minLength: 4, maxLength, size: 'max' });
 
 const isPrefix = (rows: readonly number[], of: readonly number[]) => rows.every((row, index) => of[index] === row);
 
@@ -73,6 +95,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
   const writtenAt: number[] = [];
   const copies: Copy[] = [];
   let rows: readonly number[] = [];
+  let isRejected = false;
 
   /** `wanted`: the application's rows at the time to recover. `sources`: the copies that the scenario can know of. */
   async function check(recovery: Recovery, wanted: readonly number[], sources: readonly Copy[], cluster?: 'standby') {
@@ -87,6 +110,8 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     );
     const isNamed = newer.length === 0 || [...newer, ...untagged].some(({ id }) => recovery.approval.includes(id));
     expect(isNamed, `has [${found}], and passed over ${JSON.stringify(newer)}`).toBe(true);
+    // An operator would not confirm that a terminated rollback was completed, so the history ends here.
+    isRejected = events.some(({ kind }) => kind === 'terminate-rollback') && /it was completed/.test(recovery.approval);
     const firstLost = wanted[found.length];
     if (firstLost !== undefined && recovery.dataAt !== null)
       expect(recovery.dataAt, 'the reported data loss is too low').toBeLessThanOrEqual(writtenAt[firstLost] ?? 0);
@@ -100,6 +125,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
   }
 
   for (const one of [{ kind: 'write' }, { kind: 'snapshot', tool: 'velero' }, ...events] as const) {
+    if (isRejected) break;
     // Nothing links an untagged snapshot to a PVC once its volume and PV are gone.
     const tagged = copies.filter(({ tool }) => tool !== 'untagged');
     if (one.kind === 'write') {
@@ -112,6 +138,8 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       const known = one.by === 'volume-rebind' ? tagged : copies.filter(({ tool }) => tool === 'velero');
       const target = known.at(-1 - (one.back % known.length)) as Copy;
       rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
+    } else if (one.kind === 'cancel-rollback' || one.kind === 'terminate-rollback') {
+      await world.interruptRollback(copies[0].doneAt, one.kind === 'terminate-rollback');
     } else if (one.kind === 'move') {
       await move('standby', 'velero');
       expect(await world.read('standby')).toEqual(rows);
@@ -126,11 +154,8 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     } else {
       const live = { id: await world.getVolumeId(), tool: 'dlm', rows, doneAt: 0 } as const;
       const isBinned = 'isBinned' in one;
-      rows = await check(
-        await world.survive(one.kind, isBinned),
-        rows,
-        one.kind === 'evacuate' || isBinned ? [live] : tagged,
-      );
+      const isIntact = one.kind === 'evacuate' || isBinned || (/^delete-/.test(one.kind) && (await world.isRetained()));
+      rows = await check(await world.survive(one.kind, isBinned), rows, isIntact ? [live] : tagged);
     }
   }
   return rows;
@@ -199,6 +224,13 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
     'a rollback returned to a move after the Recycle Bin',
     [{ kind: 'move' }, snapshot('dlm'), { kind: 'lose-namespace', isBinned: true }, rollback('volume-rebind', 1)],
     [0, 1],
+  ],
+  ['a rollback was cancelled', [write, snapshot('dlm'), { kind: 'cancel-rollback' }], [0, 1]],
+  ['a reinstall left its empty volume in a Released PV', [{ kind: 'reinstall' }, write, snapshot('dlm')], [0, 1]],
+  [
+    'a dozen rollbacks followed the one that discarded a write',
+    [write, snapshot('dlm'), ...Array(13).fill(rollback('volume-rebind', 1))],
+    [0],
   ],
   ['an evacuation was rolled back', [write, { kind: 'evacuate' }, rollback('namespace-restore', 0)], [0]],
   [

@@ -165,6 +165,7 @@ export function decide(
     targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),
     ...(survey.content !== undefined && { content: survey.content }),
     claimsWithData: survey.claimsWithData,
+    ...(survey.databases && { databases: survey.databases }),
     ...(survey.replayedPvcs && { replayedPvcs: survey.replayedPvcs }),
     ...(survey.claimData?.binnedSnapshots && { binnedSnapshots: survey.claimData.binnedSnapshots }),
     ...(claimPlan.work !== undefined && { claimData: claimPlan.work }),

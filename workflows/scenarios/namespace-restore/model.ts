@@ -3,6 +3,7 @@ import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.
 import type { ActionState, ChosenPoint, KastenSurvey } from '../../../activities/kasten/contract.ts';
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Reconciler } from '../../../activities/kubernetes/workloads/contract.ts';
+import type { RestoredDatabase } from '../../../activities/operators/core/contract.ts';
 import type {
   ConfigReader,
   FoundBackup,
@@ -145,6 +146,7 @@ export interface RestorePlanData {
   readonly targets: readonly string[] | null;
   readonly claimsWithData: number;
   readonly replayedPvcs?: readonly string[];
+  readonly databases?: readonly RestoredDatabase[];
   /** The backup's snapshots that are restored from the Recycle Bin first; absent: none. */
   readonly binnedSnapshots?: readonly string[];
   /** Absent if no PV is reserved for a PVC. */
@@ -180,6 +182,7 @@ export type CommonRestorePlanData = Pick<
   | 'emptyClaims'
   | 'claimsWithData'
   | 'replayedPvcs'
+  | 'databases'
   | 'mismatchedClaims'
   | 'dataFrom'
   | 'countedIn'

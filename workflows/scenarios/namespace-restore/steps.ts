@@ -2,6 +2,7 @@ import type { StoredList } from '../../../activities/restore/core/contract.ts';
 import { plural } from '../../../lib/text.ts';
 import { describeHistory } from '../../engine/bucket-outage.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
+import { listArchiveRecordSteps } from '../../shared/operators/databases.ts';
 import {
   holdWebhooks,
   judgeRestored,
@@ -28,8 +29,10 @@ import { runRestore, verifyFileSteps, volumesStep } from './run-restore.ts';
 
 /** Bypasses unreachable webhooks, deletes the objects to recreate, restores each wave, and compares the result. */
 export function steps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
+  const moved = (work.databases ?? []).flatMap(({ database, hasNewArchive }) => (hasNewArchive ? database : []));
   return [
     ...verifyFileSteps(work, context),
+    ...listArchiveRecordSteps(work.cluster, moved, context),
     ...(work.webhooks.length > 0 ? [bypassWebhooksStep(work, context)] : []),
     ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
     ...listDependencySteps(work, memory, context),

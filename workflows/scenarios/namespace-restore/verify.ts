@@ -1,7 +1,10 @@
 import type { Evidence } from '../../../contracts/recovery/result.ts';
+import { readOnce } from '../../engine/concurrency.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
+import { createJoinedCheck } from '../../shared/operators/databases.ts';
+import { checkMembersJoined, limits as memberLimits } from '../../shared/operators/proxies.ts';
 import { limits, waitRestoredReady } from '../../shared/velero/proxies.ts';
 import { listRevertChecks } from '../../shared/volumes/workload-holds.ts';
 import { evaluateClaimData, listMismatchChecks } from './claim-data/verify.ts';
@@ -37,7 +40,7 @@ export function runningChecks(
   context: ScenarioContext,
   patience: typeof shortTimeouts = limits,
 ): readonly Check[] {
-  const state = once(async () => {
+  const state = readOnce(async () => {
     const { cluster, region, artefactBucket: bucket, list: planned, emptyClaims: withoutData, expectations } = work;
     const lists = { region, bucket };
     const readiness = await waitRestoredReady({
@@ -53,19 +56,17 @@ export function runningChecks(
     ...listMismatchChecks(work.mismatchedClaims),
     ...(claims > 0 ? [createBoundCheck(work, state)] : []),
     ...(workloads > 0 || work.expectations !== undefined ? [createReadyCheck(work, state)] : []),
+    ...(work.databases ?? []).map(({ database, instances }) =>
+      createJoinedCheck(database, async () => {
+        await state();
+        return checkMembersJoined({ cluster: work.cluster, database, instances, limitSeconds: memberLimits.check });
+      }),
+    ),
     ...(work.claimsWithData > 0 || work.replayedPvcs ? [createDataCheck(work, state, context, patience.database)] : []),
   ];
 }
 
 type State = () => ReturnType<typeof waitRestoredReady>;
-
-function once(ask: State): State {
-  let asked: ReturnType<State> | undefined;
-  return () => {
-    asked ??= ask();
-    return asked;
-  };
-}
 
 function createRestoredCheck(work: RestorePlanData, { judgement }: RestoreStepState): Check {
   const about = {

@@ -23,7 +23,7 @@ import { dryRunInput } from './effects.ts';
 import type { RebindFacts, RebindRequest } from './model.ts';
 import { canJoinBatch, listBatch, toBatchRequest } from './pod-batch.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
-import { findLineage } from './restore-points/list.ts';
+import { findLineage, findReplacedPv } from './restore-points/list.ts';
 import { toSiblingRequest } from './restore-points/siblings.ts';
 import { dryRunSource, findCopies, readOptional, withOtherSources } from './sources/assess.ts';
 import { dropStaleVolume, knownVolumeId, readLiveLineage, savedVolume, storageRoute } from './storage.ts';
@@ -102,11 +102,19 @@ function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimF
 }
 
 async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
+  const { cluster: name, namespace, pvc } = admitted.input;
+  const cluster = withMember(await readClaimFacts({ cluster: name, namespace, claim: pvc }), admitted);
+  const facts = await readSources(admitted, cluster);
+  const replacedPv = findReplacedPv(admitted, facts);
+  if (replacedPv === null) return facts;
+  return { ...(await readSources(admitted, { ...cluster, volume: null, attachments: [] })), replacedPv };
+}
+
+async function readSources(admitted: RebindRequest, cluster: ClaimFacts): Promise<RebindFacts> {
   const { input, settings } = admitted;
   const { cluster: name, namespace, pvc } = input;
   const { region, artefactBucket: bucket } = settings;
   const claim = { namespace, name: pvc };
-  const cluster = withMember(await readClaimFacts({ cluster: name, namespace, claim: pvc }), admitted);
   const incomplete = cluster.namespaceFound && (cluster.claim === null || cluster.volume === null);
   const preferKinds = [
     ...(cluster.claim === null ? ['PersistentVolumeClaim'] : []),
@@ -116,7 +124,7 @@ async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
   const definitions: ReadDefinitionsResult = incomplete
     ? await readOptional(
         'saved definitions',
-        () => readDefinitions({ region, bucket, cluster: name, claim, preferKinds }),
+        () => readDefinitions({ region, bucket, cluster: name, claim, preferKinds, withRecord: true }),
         { found: null },
         unread,
       )
@@ -126,7 +134,8 @@ async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
   const saved = dropStaleVolume(kept?.definitions ?? [], cluster.claim);
   const savedAt = kept?.savedAt ?? null;
   const doubt = saved.length > 0 && kept?.authenticity === 'unsigned' ? { savedByAnybody: kept.uri } : {};
-  const none = { saved, savedAt, ...doubt, unread, ec2Volume: null, volumeIdBasis: null, ec2Snapshots: null } as const;
+  const records = { saved, savedAt, ...doubt, ...(definitions.record && { savedRecord: definitions.record }), unread };
+  const none = { ...records, ec2Volume: null, volumeIdBasis: null, ec2Snapshots: null } as const;
   const noSnapshots = { supported: true, snapshots: [] };
   const route = storageRoute(cluster, saved);
   if (!cluster.namespaceFound || route.kind === 'unsupported')
@@ -179,10 +188,7 @@ async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
   const volumeId = known?.volumeId ?? remembered?.volumeId ?? null;
   const facts: RebindFacts = {
     cluster,
-    saved,
-    savedAt,
-    unread,
-    ...doubt,
+    ...records,
     ec2Snapshots,
     ...(copies.length > 0 && { copies }),
     clusterSnapshots,
@@ -205,7 +211,7 @@ async function withEarlierSnapshots(
   const { ec2Snapshots, ec2Volume } = facts;
   if (ec2Snapshots === null) return facts;
   const { region } = admitted.settings;
-  const { lineage } = readLiveLineage(facts);
+  const { lineage = facts.savedRecord?.lineage } = readLiveLineage(facts);
   // A restored volume that has no snapshot yet can be restored from its source again.
   const hasOwn = ec2Snapshots.candidates.some(
     ({ volumeId, state }) => volumeId === ec2Volume?.volumeId && state === 'completed',

@@ -177,6 +177,7 @@ function findOtherOwner({ claim, volume }: RebindFacts['cluster'], namespace: st
 
 /** True if no PV, saved definition, workload, snapshot or volume refers to the PVC. */
 function hasNoRecord({
+  replacedPv,
   cluster,
   saved,
   ec2Snapshots,
@@ -188,7 +189,7 @@ function hasNoRecord({
   const candidates = [...(ec2Snapshots?.candidates ?? []), ...(volumes?.candidates ?? [])];
   const named = candidates.some(({ matches }) => matches.some((match) => match !== 'named'));
   return (
-    cluster.volume === null &&
+    (replacedPv ?? cluster.volume) === null &&
     saved.length === 0 &&
     cluster.consumers.length === 0 &&
     clusterSnapshots.snapshots.length === 0 &&

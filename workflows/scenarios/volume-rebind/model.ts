@@ -26,7 +26,12 @@ import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
-import type { AbandonedData, Lineage, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
+import type {
+  AbandonedData,
+  Lineage,
+  RestorePoint,
+  SavedRecord,
+} from '../../../contracts/restore-points/lineage-record.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import type { VolumeReplacement } from '../../shared/volumes/executor.ts';
@@ -46,6 +51,10 @@ export interface RebindFacts {
   readonly saved: readonly KubernetesDefinition[];
   /** Anything created after this time may have replaced the objects that they name. */
   readonly savedAt?: string | null;
+  /** Read with them. Absent in reads of earlier releases. */
+  readonly savedRecord?: SavedRecord;
+  /** A Released PV that still names the deleted PVC, although a recovery has replaced it. `cluster` omits it. */
+  readonly replacedPv?: NonNullable<ClaimFacts['volume']>;
   /** Their URI, if they are unsigned. */
   readonly savedByAnybody?: string;
   /** The PVC's EBS volume; null if it is not EBS or its id is unknown. */

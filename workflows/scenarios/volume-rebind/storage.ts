@@ -3,8 +3,8 @@ import type { ClaimFacts, VolumeSource } from '../../../activities/kubernetes/vo
 import { ebsDriver, inTreeEbs, isEbsDriver, parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 import type { PvcIdentity } from '../../../contracts/restore-points/lineage.ts';
 import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
-import type { ParsedLineage } from '../../../contracts/restore-points/lineage-record.ts';
-import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import type { ParsedLineage, SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
+import { readLineage, readSavedLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { RebindFacts } from './model.ts';
 
 /** How the PVC's storage is restored: through EC2, through VolumeSnapshots, or not at all. */
@@ -86,6 +86,10 @@ export function readLiveLineage({ cluster }: RebindFacts): ParsedLineage {
   return readLineage([cluster.volume?.definition, cluster.claim?.definition]);
 }
 
+export function getSavedRecord({ savedRecord, saved }: RebindFacts): SavedRecord {
+  return savedRecord ?? readSavedLineage(saved as readonly never[]);
+}
+
 export function getPvcIdentity(facts: RebindFacts): PvcIdentity {
   const { cluster, ec2Volume, volumeIdBasis } = facts;
   return {
@@ -93,6 +97,6 @@ export function getPvcIdentity(facts: RebindFacts): PvcIdentity {
     pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
     // An id that was read from a snapshot cannot confirm that snapshot.
     volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
-    ancestors: listAncestors(readLiveLineage(facts).lineage),
+    ancestors: listAncestors(readLiveLineage(facts).lineage ?? facts.savedRecord?.lineage),
   };
 }

@@ -122,7 +122,11 @@ function planMoves(
         const rebind = { cluster: input.cluster, namespace: pvc.namespace, pvc: pvc.name };
         return {
           cause,
-          ...adviseRecovery('volume-rebind', rebind, (command) => `Rebuild it from its peers with \`${command}\`.`),
+          ...adviseRecovery(
+            'volume-rebind',
+            rebind,
+            (command) => `Rebuild it from its peers with \`${command}\`, ${move}`,
+          ),
         };
       }
       if (pvc.obstacle !== undefined || takesSnapshots || byId.get(pvc.volume?.volumeId ?? '')?.snapshot)
@@ -151,10 +155,12 @@ function planSet(
 ): { readonly moves: readonly PlannedMove[]; readonly doubts: readonly string[] } {
   const pvcs = set.flatMap(({ namespace, name, set: key, volume }) => {
     if (volume === undefined) return [];
-    const { shape = null, snapshot = null, older = [], tags = {} } = volumes.get(volume.volumeId) ?? {};
-    const candidates = [snapshot ?? [], older]
-      .flat()
-      .map((one) => ({ ...toRestorePoint(volume.volumeId, one), snapshot: one }));
+    const { shape = null, snapshot = null, older = [], unusable, tags = {} } = volumes.get(volume.volumeId) ?? {};
+    const candidates = [unusable ?? [], snapshot ?? [], older].flat().map((one) => ({
+      ...toRestorePoint(volume.volumeId, one),
+      snapshot: one,
+      obstacle: one === unusable ? unusable.obstacle : null,
+    }));
     return { move: { namespace, name, set: key, ...volume, shape, tags }, candidates };
   });
   const { choices, skewMs } = selectRestorePoints(pvcs);

@@ -10,7 +10,7 @@ import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
-import { findNewestRecord, listForgotten, recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { findNewestRecord, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import {
   type Lineage,
   parseLineageTags,
@@ -241,12 +241,7 @@ function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Re
   const { lineage } = readLineage([move.pv]);
   const earlier = findNewestRecord([lineage?.abandoned ?? [], tagged]);
   const point = toRestorePoint(move.volumeId, snapshot);
-  return recordRestore(
-    earlier,
-    point,
-    [...listForgotten(lineage, earlier, point), move.volumeId],
-    point.time > plannedAt ? point.time : plannedAt,
-  );
+  return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }
 
 /** Each PV with the record that its successor gets. */

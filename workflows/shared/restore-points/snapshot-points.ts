@@ -139,10 +139,10 @@ function pointOf(
 ): FoundPoint[] {
   const { snapshotId, volumeId, claim: tagged, clusters, startedAt, sizeGiB, maker, ownerAccountId, isCopy } = snapshot;
   const byRecord = owners.claims.get(volumeId ?? '') ?? owners.claims.get(snapshotId) ?? null;
-  const linked = byRecord ?? owners.sources.get(snapshotId) ?? null;
+  const linked = byRecord ?? owners.sources.get(snapshotId) ?? owners.ancestors.get(volumeId ?? '') ?? null;
   const owner = classifyOwner(clusters, owners.names, linked !== null);
   if (owner === 'foreign') return [];
-  const known = linked ?? owners.ancestors.get(volumeId ?? '') ?? owners.backedUp.get(snapshotId) ?? null;
+  const known = linked ?? owners.backedUp.get(snapshotId) ?? null;
   const certain = known !== null || owner === 'own';
   const obstacle = snapshotObstacle(snapshot, survey.vantage);
   const notes = [

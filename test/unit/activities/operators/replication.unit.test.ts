@@ -20,15 +20,15 @@ const answering = (state: string | null, ...lags: string[]) => ({
 
 it.each([
   [null, 'PostgreSQL does not answer'],
-  ['8|f|f|', 'it holds another database, by its system identifier'],
-  ['7|t|t|1000', { isStandby: true, isStreaming: true, replayedAt: '1970-01-01T00:00:01.000Z' }],
+  ['8|f|', 'it holds another database, by its system identifier'],
+  ['7|t|1000', { isStandby: true, replayedAt: '1970-01-01T00:00:01.000Z' }],
 ])('an instance that answers %s is: %j', async (answer, expected) => {
   expect(await probeInstance(answering(answer), cluster, 'db-2', pace.signal())).toEqual(expected);
 });
 
 it('a standby must stream and reach the first position, although the primary keeps writing', async () => {
   const check = createCatchUpCheck(
-    answering('7|f|f|', '100\ndb-2|100', '200\ndb-2|200\ndb-3|99', '300\ndb-2|250\ndb-3|100'),
+    answering('7|f|', '100\ndb-2|100', '200\ndb-2|200\ndb-3|99', '300\ndb-2|250\ndb-3|100'),
     pace,
   );
   const behind = { missing: 'Ready, but not caught up with the primary db-1: db-3' };

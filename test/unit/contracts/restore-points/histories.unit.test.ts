@@ -6,7 +6,15 @@ import { cases, histories, runHistory } from '../../../worlds/histories/oracle.t
 beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-01-01T00:00:00.250Z') }));
 afterAll(() => void vi.useRealTimers());
 
-describe.each(['lose-volume', 'lose-namespace', 'reinstall', 'evacuate', 'restore-standby'] as const)('%s', (kind) => {
+describe.each([
+  'lose-volume',
+  'lose-pvc',
+  'lose-namespace',
+  'lose-zone',
+  'reinstall',
+  'evacuate',
+  'restore-standby',
+] as const)('%s', (kind) => {
   it.each(cases)('keeps the right rows if %s', async (_title, events, rows) => {
     const world = await FakeWorld.create();
     await runHistory(world, [...events, { kind }, { kind }]);
@@ -108,12 +116,52 @@ it('finds the snapshot of a move after a reinstall', async () => {
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
 });
 
+it.each([{ kind: 'reinstall' }, { kind: 'evacuate' }, { kind: 'rollback', by: 'namespace-restore', back: 0 }])(
+  'does not take the volume that %j replaced for that of a deleted PVC',
+  async (event) => {
+    expect(await runHistory(await FakeWorld.create(), [event, { kind: 'write' }, { kind: 'lose-pvc' }])).toEqual([0]);
+  },
+);
+
+it('names the retained volume that a terminated rollback may have replaced', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, [{ kind: 'lose-volume' }, { kind: 'write' }, { kind: 'terminate-rollback' }]);
+  const id = await world.getVolumeId();
+  expect((await world.survive('delete-namespace')).approval).toMatch(new RegExp(`${id}.*was completed`));
+});
+
+it.each(['lose-volume', 'delete-pvc', 'delete-namespace'])(
+  'asks after %s if a terminated rollback has left its volume behind',
+  async (kind) => {
+    const world = await FakeWorld.create();
+    await runHistory(world, [{ kind: 'lose-volume' }]);
+    await world.interruptRollback(world.now(), true, ['save-definitions', 'create-volume']);
+    const id = await world.snapshot('csi');
+    expect((await world.survive(kind)).approval).toMatch(new RegExp(`${id}.*was completed`));
+  },
+);
+
+it('names a pending snapshot that an evacuation cannot use', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, []);
+  const id = await world.snapshot('dlm');
+  world.ec2.known.set(id, { ...world.ec2.known.get(id), state: 'pending' });
+  expect((await world.survive('lose-zone')).approval).toMatch(new RegExp(`${id}.*it is pending`));
+});
+
+it('keeps a write discarded once the record is full', { timeout: 120_000 }, async () => {
+  const rollback = (back) => ({ kind: 'rollback', by: 'volume-rebind', back });
+  const events = [rollback(0), { kind: 'write' }, { kind: 'snapshot', tool: 'dlm' }, ...Array(55).fill(rollback(1))];
+  const losses = [{ kind: 'restore-standby' }, { kind: 'lose-volume' }, { kind: 'lose-namespace' }];
+  expect(await runHistory(await FakeWorld.create(), [...events, ...losses])).toEqual([0]);
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {
   timeout: 0,
 }, async () => {
-  const property = fc.asyncProperty(histories(16), async (events) => {
+  const property = fc.asyncProperty(histories(24, { isFake: true }), async (events) => {
     await runHistory(await FakeWorld.create(), events);
   });
   await fc.assert(property, { numRuns, seed: Number(process.env.REKINDLE_SEED ?? 1), includeErrorInReport: true });

@@ -152,12 +152,13 @@ function estimateInitialization(volume: PlannedVolume, fastZones: readonly strin
 /** A surviving PVC names its PV, so that name must be kept. Otherwise the old name is reused if known. */
 function choosePvName(facts: RebindFacts, namespace: string, pvc: string, source: FoundSource): string {
   const { claim, volume } = facts.cluster;
+  const { own, snapshot } = source;
+  const mark = (snapshot?.snapshotId ?? own?.volumeId ?? '').replace(/^(snap|vol)-/, '');
+  if (facts.replacedPv !== undefined) return `${facts.replacedPv.name.slice(0, 230)}-${mark.slice(-8)}`;
   const known = volume?.name ?? claim?.volumeName ?? savedVolume(facts.saved)?.metadata.name;
   if (known) return known;
   if (claim !== null) return `pvc-${claim.uid}`;
-  const { own, snapshot } = source;
   const tagged = listTaggedPvNames(snapshot ?? own ?? { tags: {} }).find((tag) => subdomain.accepts(tag));
-  const mark = (snapshot?.snapshotId ?? own?.volumeId ?? '').replace(/^(snap|vol)-/, '');
   return tagged ?? `rekindle-${namespace}-${pvc}-${mark}`.slice(0, 253);
 }
 

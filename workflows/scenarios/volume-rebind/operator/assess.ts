@@ -1,9 +1,9 @@
 import { findMigration } from '../../../engine/migration/migration.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
+import { readManagedDatabase } from '../../../shared/operators/proxies.ts';
 import { assess } from '../assess.ts';
 import type { OperatorFacts, RebindRequest } from '../model.ts';
 import { listRestorable, toMemberRequest } from './members.ts';
-import { readManagedDatabase } from './proxies.ts';
 
 /** Adds the other members of the PVC's database, which are a source of data too. */
 export async function assessWithOperator(request: RebindRequest, context: ScenarioContext): Promise<OperatorFacts> {

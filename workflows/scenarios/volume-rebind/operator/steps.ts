@@ -1,12 +1,13 @@
 import type { DatabaseRef } from '../../../../activities/operators/core/contract.ts';
 import { describeObject, formatList } from '../../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { listArchiveRecordSteps } from '../../../shared/operators/databases.ts';
+import * as calls from '../../../shared/operators/proxies.ts';
+import { limits } from '../../../shared/operators/proxies.ts';
 import { restoreReclaimPolicy, retainVolume } from '../../../shared/volumes/proxies.ts';
 import type { WorkloadHolds } from '../../../shared/volumes/workload-holds.ts';
 import type { RebindPlanData, RebindStepState } from '../model.ts';
 import type { ArchivePlanData, DatabasePlanData, PeerPlanData, Removal } from './model.ts';
-import * as calls from './proxies.ts';
-import { limits } from './proxies.ts';
 
 export function listDatabaseSteps(work: DatabasePlanData, memory: RebindStepState, context: ScenarioContext): Step[] {
   return work.route === 'peers' ? listPeerSteps(work, context) : listArchiveSteps(work, memory, context);
@@ -97,7 +98,11 @@ export function listOnlyMemberSteps(
     ...{ undo: null, run: replay },
   };
   return {
-    before: [...listRetainSteps(cluster, onlyMember, context), makePrimary],
+    before: [
+      ...listArchiveRecordSteps(cluster, archive === 'replace' ? [database] : [], context),
+      ...listRetainSteps(cluster, onlyMember, context),
+      makePrimary,
+    ],
     after: archive === 'replay' ? [replayStep] : [],
     ready: [waitMembers(cluster, () => database, instances)],
   };

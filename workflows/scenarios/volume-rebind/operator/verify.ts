@@ -1,12 +1,13 @@
-import type { DatabaseRef, HealthyMembers } from '../../../../activities/operators/core/contract.ts';
+import type { DatabaseRef } from '../../../../activities/operators/core/contract.ts';
 import { describeObject } from '../../../../lib/text.ts';
-import { failureFacts } from '../../../engine/failure.ts';
+import { readOnce } from '../../../engine/concurrency.ts';
 import { type Check, listNoteChecks, type ScenarioContext } from '../../../engine/scenario.ts';
 import { checkRecovered } from '../../../shared/database-checks/check-recovered.ts';
+import { createJoinedCheck } from '../../../shared/operators/databases.ts';
+import { checkMembersJoined, checkWalReplayed, limits } from '../../../shared/operators/proxies.ts';
 import { limits as volumeLimits } from '../../../shared/volumes/proxies.ts';
 import type { RebindPlanData, RebindStepState } from '../model.ts';
 import type { ArchivePlanData, DatabasePlanData } from './model.ts';
-import { checkMembersJoined, checkWalReplayed, limits } from './proxies.ts';
 import { getCreatedDatabase } from './steps.ts';
 
 /** Checks that all members have joined, and the data of those that no other check covers. */
@@ -20,27 +21,12 @@ export function listDatabaseChecks(
   const { cluster, namespace, region, bucket } = work;
   const database = 'route' in work && work.route === 'archive' ? getCreatedDatabase(work, memory) : planned.database;
   const target = describeObject(database);
-  let reading: Promise<HealthyMembers> | undefined;
-  const readMembers = (): Promise<HealthyMembers> => {
-    reading ??= checkMembersJoined({ cluster, database, instances: planned.instances, limitSeconds: limits.check });
-    return reading;
-  };
-  const joined = { claim: 'ready', target: `members of ${target}`, source: 'its status; exec in its pods' } as const;
-  const checkJoined: Check = {
-    ...joined,
-    run: async () => {
-      try {
-        return { ...joined, outcome: 'proved', detail: (await readMembers()).detail };
-      } catch (error) {
-        const { code, message: detail } = failureFacts(error);
-        if (code !== 'workload-not-ready') throw error;
-        const next = `Run \`kubectl -n ${namespace} describe ${database.operator.plural} ${database.name}\`.`;
-        return { ...joined, outcome: 'disproved', detail, next };
-      }
-    },
-  };
+  const readMembers = readOnce(() =>
+    checkMembersJoined({ cluster, database, instances: planned.instances, limitSeconds: limits.check }),
+  );
+  const checkJoined = createJoinedCheck(database, readMembers);
   if (!('route' in work)) {
-    const moved = `${target} archives to a new path. Keep its new serverName in its manifest, and take a base backup`;
+    const moved = `${target} archives to a new path. Keep its new serverName in its manifest, and take a base backup and a Velero backup`;
     if (work.onlyMember?.archive === 'replay') return [checkJoined, checkReplay(cluster, database)];
     return [checkJoined, ...listNoteChecks(work.onlyMember?.archive === 'replace' ? [moved] : [])];
   }
@@ -68,13 +54,16 @@ function checkReplay(cluster: string, database: DatabaseRef): Check {
   return {
     ...about,
     run: async () => {
-      const { timeline, position, isComplete } = await checkWalReplayed({
+      const { timeline, position, isComplete, isUnread } = await checkWalReplayed({
         cluster,
         database,
         limitSeconds: limits.check,
       });
-      const detail = `the replay ended at ${position} on timeline ${timeline}, and the archive has ${isComplete ? 'no ' : ''}later WAL`;
-      const next = `For the later writes, create a Cluster whose \`bootstrap.recovery\` reads this archive with \`recoveryTarget.targetTLI: "${timeline}"\`.`;
+      const found = isUnread
+        ? 'the next WAL segment cannot be read'
+        : `the archive has ${isComplete ? 'no ' : ''}later WAL`;
+      const detail = `the replay ended at ${position} on timeline ${timeline}, and ${found}`;
+      const next = `For the later writes, make that WAL readable, and create a Cluster whose \`bootstrap.recovery\` reads this archive with \`recoveryTarget.targetTLI: "${timeline}"\`.`;
       return isComplete ? { ...about, outcome: 'proved', detail } : { ...about, outcome: 'disproved', detail, next };
     },
   };

@@ -1,13 +1,12 @@
 /** What a plan records for later recoveries, and what it says of abandoned data and the pod's other PVCs. Pure. */
 
 import {
+  describeUnconfirmed,
   epoch,
   isAbandoned,
   listAbandonedAt,
-  listForgotten,
   recordRestore,
   timeOf,
-  withSource,
 } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { listPassedOver } from '../../../../contracts/restore-points/select.ts';
@@ -15,9 +14,8 @@ import type { VolumeRebindInput } from '../contract.ts';
 import type { Amendment } from '../draft.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import { freshSnapshotId } from '../ebs/move-zone.ts';
-import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
-import { findCurrentVolume, readLiveLineage } from '../storage.ts';
+import { findCurrentVolume } from '../storage.ts';
 import type { PointChoice } from './choose.ts';
 import type { PvcLineage } from './list.ts';
 import { listIds } from './list.ts';
@@ -31,7 +29,7 @@ export function explainLineage(
   choice: PointChoice,
   plan: { readonly work: RebindPlanData; readonly chosen: RebindPoint | null; readonly now: number },
 ): Amendment {
-  const { points, siblings, rounds, problems, isConfirmed } = choice;
+  const { points, siblings, rounds, problems } = choice;
   const { chosen, work } = plan;
   const { source } = work;
   const lineage = recordLineage(input, facts, choice, plan);
@@ -49,9 +47,20 @@ export function explainLineage(
     newer.filter((one) => isAbandoned(one, recorded)),
     recorded,
   );
-  const presumed = chosen?.isNamed ? [] : newer.filter((one) => !isAbandoned(one, recorded));
+  // Without a record, a Released PV may be one that was replaced by the volume of these snapshots.
+  const isReleased = chosen === null && facts.cluster.claim === null && input.volumeId === undefined;
+  const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed)) : newer;
+  const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
   const risks = [
     ...(chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf)),
+    ...(facts.replacedPv === undefined || facts.savedRecord?.isConfirmed
+      ? []
+      : [
+          {
+            key: 'replaced-pv',
+            message: `Released PV ${facts.replacedPv.name} is not used, because a recovery seems to have replaced it; to bind it regardless, pass its volume as volumeId`,
+          },
+        ]),
     ...problems.map((problem) => ({
       key: 'unreadable',
       message: `${problem}, so data that a rollback abandoned may be restored`,
@@ -61,12 +70,12 @@ export function explainLineage(
       : [
           {
             key: 'other-volume',
-            message: `not used, although newer: ${listIds(presumed)}, taken of another volume while the PVC had ${findCurrentVolume(facts)}; to restore one regardless, pass it as snapshotId`,
+            message: `not used, although newer: ${listIds(presumed)}, taken of another volume while the PVC had ${findCurrentVolume(facts)}; to restore one regardless, pass it as snapshotId${isReleased ? ', with force' : ''}`,
           },
         ]),
-    ...(isConfirmed ? [] : skipped).map((message) => ({
+    ...(skipped.length === 0 ? [] : describeUnconfirmed(choice, points)).map((message) => ({
       key: 'unconfirmed',
-      message: `${message}; only saved definitions record that rollback, so check that it was completed`,
+      message,
     })),
   ];
   const doubts = risks.map(({ message }) => message);
@@ -90,7 +99,7 @@ export function explainLineage(
     },
     warnings: [
       ...doubts,
-      ...(isConfirmed ? skipped : []),
+      ...skipped,
       ...(round === undefined ? [] : [describeRound(round)]),
       ...(chosen !== null && isAbandoned(chosen, choice.abandoned)
         ? [`${chosen.id} holds data that an earlier rollback abandoned`]
@@ -125,16 +134,13 @@ function recordLineage(
   }
   const point = chosen ?? { id: freshSnapshotId, volume: current, time: until, backup: null };
   const newer = points.filter((one) => timeOf(one) > timeOf(point) && !isAbandoned(one, earlier));
-  const isLost = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null).kind === 'lost';
   const volumes = [
     ...newer.map(({ volume }) => volume ?? current ?? 'unknown'),
-    ...listForgotten(readLiveLineage(facts).lineage, earlier, point),
-    // A volume that still exists may be snapshotted again.
-    ...(current === null || isLost ? [] : [current]),
+    ...(current === null ? [] : [current]),
     // A later recovery must not undelete a volume that this one has replaced.
     ...(facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId),
   ];
-  return recordRestore(earlier, { ...point, id: chosen?.label ?? point.id }, withSource(volumes, point), until);
+  return recordRestore(earlier, { ...point, id: chosen?.label ?? point.id }, volumes, until);
 }
 
 function describeRound({ own, others, skewMs }: Round): string {

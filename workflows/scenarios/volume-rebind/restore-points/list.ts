@@ -1,16 +1,26 @@
 /** The restore points of every source as one list. Pure. */
 
-import type { CurrentVolume } from '../../../../contracts/restore-points/lineage.ts';
-import { findNewestRecord, inferLineage, isAbandoned } from '../../../../contracts/restore-points/lineage.ts';
+import type { CurrentVolume, KnownLineage } from '../../../../contracts/restore-points/lineage.ts';
+import {
+  inferLineage,
+  isAbandoned,
+  isRestoredByRekindle,
+  resolveLineage,
+  timeOf,
+} from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { parseLineageTags, readSavedLineage } from '../../../../contracts/restore-points/lineage-record.ts';
+import {
+  parseLineageTags,
+  readLineage,
+  readMemberRemoval,
+} from '../../../../contracts/restore-points/lineage-record.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { fromEbsSnapshot } from '../../../../contracts/restore-points/select.ts';
 import { formatList } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listClusterTagNames } from '../ebs/other-volumes.ts';
 import type { RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
-import { findCurrentVolume, readLiveLineage, storageRoute } from '../storage.ts';
+import { findCurrentVolume, getSavedRecord, knownVolumeId, readLiveLineage, storageRoute } from '../storage.ts';
 import { listCsiPoints } from './csi-snapshots.ts';
 import { listEbsPoints } from './ebs-snapshots.ts';
 import { listCopyPoints } from './tool-copies.ts';
@@ -27,14 +37,11 @@ function listPoints(request: RebindRequest, facts: RebindFacts): RebindPoint[] {
   return [...snapshots, ...listCopyPoints(request, facts)];
 }
 
-export interface PvcLineage {
+export interface PvcLineage extends KnownLineage {
   /** The PVC's own restore points, and those that may be another cluster's. */
   readonly candidates: readonly RebindPoint[];
   /** Only the PVC's own. */
   readonly points: readonly RebindPoint[];
-  readonly abandoned: readonly AbandonedData[];
-  /** False if only saved definitions record it. They are written before the rollback, which may have been cancelled. */
-  readonly isConfirmed: boolean;
   /** The part of `abandoned` that no record confirms. */
   readonly presumed: readonly AbandonedData[];
   readonly problems: readonly string[];
@@ -44,22 +51,47 @@ export interface PvcLineage {
 export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLineage {
   const candidates = listPoints(request, facts);
   const points = candidates.filter(({ isForeign }) => !isForeign);
-  const [live, saved] = [readLiveLineage(facts), readSavedLineage(facts.saved as readonly never[])];
+  const [live, saved] = [readLiveLineage(facts), getSavedRecord(facts)];
   const names = listClusterTagNames(request, facts);
   const volumes = (facts.volumes?.candidates ?? []).filter(
     ({ clusters }) => classifyOwner(clusters, names) !== 'foreign',
   );
   const snapshots = points.flatMap((one) => (one.kind === 'ebs-snapshot' ? one.snapshot : []));
   const tagged = [facts.ec2Volume ?? [], volumes, snapshots].flat();
-  const confirmed = [live.lineage?.abandoned ?? [], ...tagged.map(({ tags }) => parseLineageTags(tags))];
-  const recorded = findNewestRecord([...confirmed, saved.lineage?.abandoned ?? []]);
-  const current = findBoundVolume(facts);
-  const { certain = [], presumed = [] } = current ? inferLineage(current, points, recorded) : {};
+  const { abandoned: known, unconfirmed } = resolveLineage({
+    ...{ saved, onObjects: [live.lineage?.abandoned ?? []], inTags: tagged.map(({ tags }) => parseLineageTags(tags)) },
+    boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
+  });
+  const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
+  const recorded = [...known, ...(pv === null ? [] : readMemberRemoval(pv.definition, pv.claimUid))];
+  const succeeded = presumeReplacement(pv, points, recorded);
+  const current = succeeded.length === 0 ? findBoundVolume(facts) : null;
+  const { certain = [], presumed = succeeded } = current ? inferLineage(current, points, recorded) : {};
   return {
     ...{ candidates, points, presumed, abandoned: [...recorded, ...certain, ...presumed] },
-    isConfirmed: confirmed.includes(recorded),
+    unconfirmed,
     problems: [live.problem, saved.problem].filter((problem) => problem !== undefined),
   };
+}
+
+/** Release 0.2.0 left no record of replacing a PV, but the snapshots of the volume that it restored show that. */
+function presumeReplacement(
+  pv: RebindFacts['cluster']['volume'],
+  points: readonly RebindPoint[],
+  recorded: readonly AbandonedData[],
+): AbandonedData[] {
+  const volume = knownVolumeId(pv, [])?.volumeId;
+  const known = recorded.map((entry) => entry.volume);
+  if (volume === undefined || known.includes(volume) || readLineage([pv?.definition]).lineage) return [];
+  const [time] = points
+    .filter((one) => one.kind === 'ebs-snapshot' && !one.isUndated && isRestoredByRekindle(one.snapshot))
+    .filter(
+      (one) =>
+        one.volume !== volume && !known.includes(one.volume ?? '') && timeOf(one) > Date.parse(pv?.createdAt ?? ''),
+    )
+    .map((one) => one.time)
+    .sort();
+  return time === undefined ? [] : [{ volume, after: time, until: time }];
 }
 
 /** Only a PV shows which volume the PVC has. A saved definition or a snapshot may name one that was replaced since. */
@@ -69,6 +101,16 @@ function findBoundVolume(facts: RebindFacts): CurrentVolume | null {
   if (id === null || boundAt === undefined) return null;
   const described = facts.recycleBin?.volumes.find(({ volumeId }) => volumeId === id) ?? facts.ec2Volume;
   return { id, boundAt, createdAt: described?.createdAt, sourceSnapshotId: described?.sourceSnapshotId };
+}
+
+/** A recovery keeps the PV that it replaces, and that may be the only one left once the PVC is deleted. Null for any other PV. */
+export function findReplacedPv(request: RebindRequest, facts: RebindFacts): RebindFacts['cluster']['volume'] {
+  const { claim, volume: pv } = facts.cluster;
+  const id = findCurrentVolume(facts);
+  if (claim !== null || !pv?.createdAt || id === request.input.volumeId) return null;
+  // An operator who applies the saved PV again reverts that recovery.
+  const isLater = ({ until }: AbandonedData): boolean => Date.parse(until) > Date.parse(pv.createdAt ?? '');
+  return findLineage(request, facts).abandoned.some((entry) => entry.volume === id && isLater(entry)) ? pv : null;
 }
 
 /** The facts without the abandoned volumes, except a named one, and without their snapshots. */

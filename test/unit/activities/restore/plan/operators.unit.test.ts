@@ -89,7 +89,6 @@ describe('a restored CloudNativePG Cluster', () => {
         live: null,
         place: 'same',
         hasData: () => true,
-        isRetained: () => false,
         ...database,
       },
       { cluster: 'prod', backup: 'nightly', recoveryId: 'r-12345678', ...input },
@@ -110,7 +109,39 @@ describe('a restored CloudNativePG Cluster', () => {
     expect(plan(database, input)).toMatchObject({
       leftOut: ['db-2', 'db-3'],
       spec: newPath,
-      requirement: { needsApproval: true },
+      requirements: [{ needsApproval: true }],
+    });
+  });
+
+  const retain = (times) => new Map(Object.entries(times).map(([name, time]) => [name, `2026-01-02T${time}:00Z`]));
+  const laterArchive = { serverName: 'db-later', since: '2026-01-02T09:00:00Z' };
+
+  it('binds the volumes of all members again if they were released together', () => {
+    const retained = retain({ 'db-1': '10:00', 'db-2': '10:01', 'db-3': '10:03' });
+    expect(plan({ retained }, { isLatest: true })).toMatchObject({ leftOut: [], requirements: [] });
+  });
+
+  it('asks before it binds the only retained volume, and keeps a later archive path', () => {
+    expect(plan({ retained: retain({ 'db-1': '10:00' }), laterArchive })).toMatchObject({
+      spec: { backup: { barmanObjectStore: { serverName: 'db-later' } } },
+      requirements: [{ needsApproval: true, detail: expect.stringContaining('released at 2026-01-02 10:00') }],
+    });
+  });
+
+  it('does not bind a primary that later members have outlived, and names their volumes', () => {
+    const { isReplayed, requirements } = plan(
+      { retained: retain({ 'db-1': '06:00', 'db-4': '10:00' }) },
+      { isLatest: true },
+    );
+    expect([isReplayed, requirements[0].detail]).toEqual([true, expect.stringMatching(/^retained PV db-4 of/)]);
+  });
+
+  it('is partial if its latest writes are in an archive path that the backup lacks', () => {
+    const { requirements } = plan({ retained: retain({ 'db-1': '06:00' }), laterArchive }, { isLatest: true });
+    expect(requirements[0]).toMatchObject({
+      isUnmet: true,
+      needsApproval: true,
+      next: expect.stringContaining('db-later'),
     });
   });
 
@@ -123,7 +154,9 @@ describe('a restored CloudNativePG Cluster', () => {
   });
 
   it('is reported if GitOps has already recreated it empty', () => {
-    const { requirement } = plan({ live: { ...object, status: { systemID: '8' } } });
+    const {
+      requirements: [requirement],
+    } = plan({ live: { ...object, status: { systemID: '8' } } });
     expect(requirement).toMatchObject({ isUnmet: true, detail: expect.stringContaining('another database') });
   });
 });

@@ -1,6 +1,6 @@
-import type { OperatorActivities } from '../../../../activities/operators/core/contract.ts';
-import { proxyChanges, proxyReads } from '../../../engine/direct-calls.ts';
-import { changing, reading, undoing, waiting } from '../../../engine/retries.ts';
+import type { OperatorActivities } from '../../../activities/operators/core/contract.ts';
+import { proxyChanges, proxyReads } from '../../engine/direct-calls.ts';
+import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
 export const limits = {
@@ -13,11 +13,8 @@ export const limits = {
 
 const margin = 30;
 
-export const {
-  readManagedDatabase,
-  checkWalReplayed,
-  waitMembersJoined: checkMembersJoined,
-} = proxyReads<OperatorActivities>(reading);
+export const { readManagedDatabase, waitMembersJoined: checkMembersJoined } = proxyReads<OperatorActivities>(reading);
+export const { checkWalReplayed } = proxyReads<OperatorActivities>({ ...reading, startToCloseTimeout: '3 minutes' });
 export const { removeMembers, makeOnlyPrimary, createDatabaseFromArchive } = proxyChanges<OperatorActivities>(changing);
 export const { failOverDatabase } = proxyChanges<OperatorActivities>(waiting(limits.failover + margin));
 export const { archiveCurrentWal, replayWalArchive } = proxyChanges<OperatorActivities>(
