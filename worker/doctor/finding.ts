@@ -15,6 +15,8 @@ export const fail = (check: string, found: string, mend: string): Finding => ({ 
 
 /** An unresponsive system must produce a finding rather than a hang. */
 const limitMs = 15_000;
+const lateAdvice =
+  'Check that this machine can reach the endpoint (VPN, proxy, security groups), and run `rekindle doctor` again.';
 
 /** Runs a check, and reports an error or a timeout as a failed finding. */
 export async function runCheck(check: string, mend: string, run: (signal: AbortSignal) => Promise<readonly Finding[]>) {
@@ -22,9 +24,13 @@ export async function runCheck(check: string, mend: string, run: (signal: AbortS
   // Many concurrent requests listen on this signal, which is not a leak.
   setMaxListeners(0, signal);
   const late = new Promise<readonly Finding[]>((resolve) => {
-    signal.addEventListener('abort', () => resolve([fail(check, `no response within ${limitMs / 1000} s`, mend)]), {
-      once: true,
-    });
+    signal.addEventListener(
+      'abort',
+      () => resolve([fail(check, `no response within ${limitMs / 1000} s`, lateAdvice)]),
+      {
+        once: true,
+      },
+    );
   });
   const looked = run(signal).catch((error: unknown) => [
     fail(

@@ -30,7 +30,7 @@ export function initCommand(): Command {
   return addDiscoveryOptions(new Command('init'), 'Kubeconfig contexts (default: the only context, else prompt)')
     .description(
       'Discover clusters, control-plane hosts, node groups and Velero from EKS or the kubeconfig, write an inventory, and run ' +
-        '`rekindle doctor`. Changes nothing in the cluster or AWS, and never overwrites an inventory.',
+        '`rekindle doctor`. Changes nothing in the cluster or AWS, and never overwrites an inventory. Exits 1 if a check of a cluster fails.',
     )
     .option('--bucket <name>', `${bucketHelp} (default: prompt)`, parseBucket)
     .action(init);
@@ -45,7 +45,13 @@ async function init(options: InitOptions): Promise<void> {
   const notes = [...found].flatMap(([name, { notes }]) => notes.map((note) => `  ${name}: ${printable(note)}\n`));
   printText(`${inventoryPath}: ${[...found.keys()].join(', ')}\n${notes.join('')}`);
   const { runDoctor } = await import('../../../worker/doctor/doctor.ts');
-  printText(renderFindings(printable(await runDoctor()), styleOf(process.stdout)).join('\n'));
+  const findings = await runDoctor();
+  printText(renderFindings(printable(findings), styleOf(process.stdout)).join('\n'));
+  // Workers and agents need this inventory, so they cannot run yet.
+  if (!findings.some(({ state, check }) => state === 'fail' && /^cluster [^:]+: (?!host agents|.*etcd)/.test(check)))
+    return;
+  printText(`\n${inventoryPath} was written. Fix the failed checks, then run \`rekindle doctor\`.`);
+  process.exitCode = 1;
 }
 
 async function chooseBucket({ bucket }: InitOptions): Promise<string> {
