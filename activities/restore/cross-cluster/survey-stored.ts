@@ -133,7 +133,8 @@ export async function surveyStoredBackup(
     },
     opened,
     null,
-    { modifiers: input.modifiers, storageClasses: input.neutralising.storageClasses },
+    // A drill's modifiers are not the operator's, so an unused one needs no warning.
+    { modifiers: isRehearsal ? [] : input.modifiers, storageClasses: input.neutralising.storageClasses },
     { live, leftOut: shared.leftOut, withoutData: shared.fileSystems, isDrill: isRehearsal },
   );
   // A drill's modifiers remove the roles that a failover would need.

@@ -3,19 +3,28 @@
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { mergePatches } from '../../../activities/kubernetes/api/port.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { readOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { type Event, histories, runHistory } from '../../worlds/histories/oracle.ts';
 import { createSandboxWorld } from '../../worlds/histories/sandbox-world.ts';
+import { withInventory } from '../../worlds/own-inventory.ts';
 import { loseNamespace, removeWithVolumes } from '../../worlds/restores/claim-volumes.ts';
 import { openPort, takeBackup } from '../../worlds/restores/restore-world.ts';
 import { restoreGround } from '../namespace-restore/restore-ground.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();
-const ground = restoreGround(sandbox, 'histories');
+const ground = restoreGround(sandbox, 'histories', (plain) =>
+  withInventory(plain, 'histories', (inventory) => {
+    // A move needs a backup policy for its namespace.
+    const names = Array.from({ length: generated.length + 10 }, (_, index) => ground.named(`history-${index}`));
+    const policies = { backups: Object.fromEntries(names.map((name) => [name, { namespaces: [name] }])) };
+    return mergePatches(inventory, { clusters: { prod: { policies }, dr: { policies } } });
+  }),
+);
 const namespaces: string[] = [];
 const nextNamespace = () => namespaces[namespaces.push(ground.named(`history-${namespaces.length}`)) - 1] as string;
 
@@ -29,18 +38,21 @@ const dlm: Event = { kind: 'snapshot', tool: 'dlm' };
 const backup: Event = { kind: 'snapshot', tool: 'velero' };
 const rollback: Event = { kind: 'rollback', by: 'namespace-restore', back: 0 };
 const standby: Event = { kind: 'restore-standby' };
-const generated = fc
-  .sample(histories(7), {
-    seed: Number(process.env.REKINDLE_SEED ?? 1),
-    numRuns: Number(process.env.REKINDLE_HISTORIES ?? 1),
-  })
-  // Restores into one standby cluster wait for each other.
-  .map((events) => events.filter(({ kind }) => kind !== 'restore-standby'));
+const generated = fc.sample(histories(7), {
+  seed: Number(process.env.REKINDLE_SEED ?? 1),
+  numRuns: Number(process.env.REKINDLE_HISTORIES ?? 1),
+});
 
 describe.concurrent('a database', { timeout: 1_500_000 }, () => {
   it.each<[string, Event[], number[]]>([
     ['loses its volume after a rollback', [write, rollback, write, dlm, { kind: 'lose-volume' }], [0, 2]],
     ['has a snapshot that is newer than its backup', [write, dlm, { kind: 'lose-namespace' }], [0, 1]],
+    ['loses its PVC after a rollback', [write, rollback, write, dlm, { kind: 'lose-pvc' }], [0, 2]],
+    [
+      'loses its namespace after a cancelled rollback',
+      [write, dlm, { kind: 'cancel-rollback' }, { kind: 'lose-namespace' }],
+      [0, 1],
+    ],
     ['is restored into a standby twice', [standby, write, backup, standby], [0, 1]],
     ['changes its zone with an intact volume', [write, { kind: 'evacuate' }], [0, 1]],
   ])('keeps the right rows if it %s', async (_title, events, rows) => {

@@ -1,8 +1,10 @@
 /** One PostgreSQL database in the sandbox, with Velero and a worker. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import pLimit from 'p-limit';
 import { expect } from 'vitest';
 import { reportQuery } from '../../../contracts/recovery/messages.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
@@ -13,13 +15,16 @@ import * as restore from '../../../workflows/scenarios/namespace-restore/contrac
 import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { approveWhenAsked } from '../../matrix/approve.ts';
 import type { restoreGround } from '../../sandbox/namespace-restore/restore-ground.ts';
-import { resultOf } from '../recovery-in-namespace.ts';
+import { progressUntil, resultOf } from '../recovery-in-namespace.ts';
 import { listVolumesOf, loseNamespace } from '../restores/claim-volumes.ts';
+import { deleteByForce } from '../restores/objects-deleted.ts';
 import { takeBackup } from '../restores/restore-world.ts';
 import { retainDeleted } from '../restores/retention-rules.ts';
 import type { Recovery, Scenario, Tool, World } from './oracle.ts';
 
 const pvc = 'data-db-0';
+/** Restores into one cluster would wait for each other's lease. */
+const oneAtATime = pLimit(1);
 const toTags = (list) => Object.fromEntries((list ?? []).map(({ Key, Value }) => [Key, Value]));
 
 export async function createSandboxWorld(
@@ -83,7 +88,7 @@ export async function createSandboxWorld(
     const seconds = plan?.recoveryPoint.seconds ?? null;
     return {
       status: /^(recovered|nothing-to-do)$/.test(result.status) ? result.status : JSON.stringify(result),
-      approval: plan?.approvalBecause ?? '',
+      approval: plan?.approvalBecause ?? result.message ?? '',
       dataAt: seconds === null ? null : startedAt - seconds * 1000,
     };
   }
@@ -104,11 +109,21 @@ export async function createSandboxWorld(
       const asOf = new Date(time).toISOString();
       return by === 'volume-rebind' ? recover(rebind, { namespace, pvc, asOf }) : recover(restore, { ...latest, asOf });
     },
+    /** Its new volume fails, and the operator cancels. */
+    async interruptRollback(time) {
+      await access.front.failNextVolumesOf(await waitForSnapshot({ 'tag:velero.io/backup': `${namespace}-1` }), 3);
+      const input = { cluster: 'prod', namespace, pvc, asOf: new Date(time).toISOString() };
+      const handle = await ground.recoveries.start(rebind.workflowType, rebind.workflowId(input), input);
+      await approveWhenAsked(handle, 400_000);
+      await progressUntil(handle, 'the failed step', ({ standstill }) => standstill === 'needs-operator');
+      await handle.cancel();
+      expect(await resultOf(handle)).toMatchObject({ status: 'cancelled', left: [] });
+    },
     /** Needs a backup policy with the name of the namespace in both clusters. */
     move(to) {
       const [fromCluster, toCluster] = to === 'standby' ? ['prod', 'dr'] : ['dr', 'prod'];
       const clusters = { cluster: toCluster, fromCluster, toCluster };
-      return recover(crossCluster, { ...latest, ...clusters, move: true, policy: namespace });
+      return oneAtATime(() => recover(crossCluster, { ...latest, ...clusters, move: true, policy: namespace }));
     },
     async survive(event, isBinned) {
       const deleteRule = isBinned ? await retainDeleted(sandbox, namespace, 'EBS_VOLUME') : undefined;
@@ -118,14 +133,18 @@ export async function createSandboxWorld(
 
   async function survive(event: Parameters<World['survive']>[0]) {
     if (event === 'restore-standby')
-      return recover(crossCluster, { ...latest, cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' });
+      return oneAtATime(() =>
+        recover(crossCluster, { ...latest, cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' }),
+      );
     if (event === 'evacuate') {
       // An evacuation would fence a zone of the shared sandbox, so only this volume leaves its zone.
       const zone = (await findLiveVolume()).AvailabilityZone === 'us-east-1a' ? 'us-east-1b' : 'us-east-1a';
       return recover(rebind, { namespace, pvc, zone, force: true });
     }
-    if (event === 'lose-volume') {
-      await sandbox.break('volume-deleted', { namespace, pvc });
+    if (event === 'lose-volume' || event === 'lose-pvc') {
+      const { metadata } = (await listVolumesOf(port, namespace)).find(({ status }) => status?.phase === 'Bound');
+      await sandbox.break(event === 'lose-pvc' ? 'claim-deleted' : 'volume-deleted', { namespace, pvc });
+      if (event === 'lose-pvc') await deleteByForce(access, resources.volumes, metadata);
       return recover(rebind, { namespace, pvc });
     }
     await loseNamespace(port, namespace);
