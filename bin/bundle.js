@@ -1,6 +1,7 @@
 // TypeScript programs of this repository as plain JavaScript, made by esbuild. A process that was killed must be back within a second
 // or two, and loading thousands of files takes longer than that.
 import { mkdirSync, readFileSync, realpathSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -39,6 +40,7 @@ export async function bundle(entryPoints, outdir, plugins = []) {
     },
     plugins: [
       { name: 'own-address', setup: (build) => keepAddresses(build, outdir) },
+      { name: 'load-on-use', setup: loadOnUse },
       { name: 'unused-models', setup: dropUnusedModels },
       { name: 'userland-punycode', setup: useUserlandPunycode },
       ...plugins,
@@ -52,6 +54,22 @@ export async function bundle(entryPoints, outdir, plugins = []) {
   }
   keepInputs(join(outdir, 'made-of.json'), Object.keys(metafile.inputs), startedAt);
   return outputFiles.map(({ path }) => path);
+}
+
+/**
+ * Temporal's packages take most of a command's start, and help or completion never calls them. Each is required when one of its exports
+ * is first used, which also spares Node.js from scanning its files for exports.
+ */
+function loadOnUse(build) {
+  const namespace = 'load-on-use';
+  build.onResolve({ filter: /^@temporalio\/(client|common|proto|workflow)(\/|$)/ }, ({ path, kind }) =>
+    kind === 'import-statement' ? { path, namespace } : undefined,
+  );
+  build.onLoad({ filter: /^/, namespace }, ({ path }) => ({
+    contents: `let loaded;
+      for (const name of ${JSON.stringify(Object.keys(createRequire(import.meta.url)(path)))})
+        Object.defineProperty(exports, name, { enumerable: true, get: () => (loaded ??= require(${JSON.stringify(path)}))[name] });`,
+  }));
 }
 
 /** The Kubernetes client has 700 generated modules that only declare classes, and does not say that they can be left out. */
@@ -75,7 +93,9 @@ function keepAddresses(build, outdir) {
   build.onLoad({ filter: /\.ts$/ }, ({ path }) => {
     if (path.includes('node_modules')) return undefined;
     const address = `new URL(${JSON.stringify(relative(outdir, path))}, import.meta.url).href`;
-    return { contents: readFileSync(path, 'utf8').replaceAll('import.meta.url', address), loader: 'ts' };
+    const source = readFileSync(path, 'utf8').replaceAll('import.meta.url', address);
+    // Only a namespace import lets esbuild omit the unused parts of zod, such as its translations.
+    return { contents: source.replace("import { z } from 'zod'", "import * as z from 'zod'"), loader: 'ts' };
   });
 }
 
@@ -89,7 +109,7 @@ export function writeWhole(path, contents) {
 
 /** Writes down time and size of each input, a path from the root; what changed after `startedAt` will count as changed. */
 export function keepInputs(file, inputs, startedAt) {
-  const ours = inputs.filter((path) => !path.includes('node_modules'));
+  const ours = inputs.filter((path) => !path.includes('node_modules') && !path.startsWith('load-on-use:'));
   const marks = [...ours, installed].map((path) => [path, markOf(path, startedAt)]);
   writeWhole(file, JSON.stringify(Object.fromEntries(marks)));
 }

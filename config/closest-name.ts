@@ -37,3 +37,10 @@ function editDistance(left: string, right: string): number {
   }
   return at(left.length, right.length);
 }
+
+/** The message for a cluster that is not in the inventory. */
+export function unknownCluster(name: string, known: readonly string[], field = 'cluster'): string {
+  const meant = closestName(name, known);
+  const advice = meant === null ? 'Use one of them, or add the cluster to the inventory.' : `Did you mean ${meant}?`;
+  return `${field}: got ${JSON.stringify(name)}, the inventory has ${known.join(', ')}. ${advice}`;
+}

@@ -4,7 +4,6 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { closestName } from './closest-name.ts';
 import { type Environment, readEnvironment } from './environment/environment.ts';
 import { loadInventory } from './load.ts';
 import type { Inventory } from './schema.ts';
@@ -40,11 +39,4 @@ export function sandboxHint(variables: NodeJS.ProcessEnv = process.env, folder =
   const file = join('.sandbox', 'env');
   if (!existsSync(join(folder, file))) return null;
   return `A sandbox exists in this directory. To use it, add --env-file ${file}.`;
-}
-
-/** The message for a cluster that is not in the inventory. */
-export function unknownCluster(name: string, known: readonly string[], field = 'cluster'): string {
-  const meant = closestName(name, known);
-  const advice = meant === null ? 'Use one of them, or add the cluster to the inventory.' : `Did you mean ${meant}?`;
-  return `${field}: got ${JSON.stringify(name)}, the inventory has ${known.join(', ')}. ${advice}`;
 }

@@ -1,16 +1,9 @@
+/** Connects a command to its recoveries. The inventory's schema and the clients load on first use, so that help stays quick. */
 import { readEnvironment } from '../../config/environment/environment.ts';
 import { readRemoteServer } from '../../config/environment/server-environment.ts';
-import { loadSettings, type Settings } from '../../config/settings.ts';
-import {
-  type DeferredSummary,
-  listDeferredStarts,
-  summarizeDeferredStart,
-} from '../../server/alerts/deferred-starts.ts';
+import type { Settings } from '../../config/settings.ts';
+import type { DeferredSummary } from '../../server/alerts/deferred-starts.ts';
 import type { HistorySource, RecoverySource, Steerer } from '../recoveries/recovery-source.ts';
-import { Steering } from '../recoveries/steering.ts';
-import { RemoteRecoveries, RemoteSteering } from '../remote/remote-recoveries.ts';
-import { ServerClient } from '../remote/server-client.ts';
-import { withLocalHistory, withSession } from '../session.ts';
 import { UsageError } from './output.ts';
 
 export interface RecoveryBackend {
@@ -24,12 +17,20 @@ export interface RecoveryBackend {
 export async function withRecoveries<T>(work: (reached: RecoveryBackend) => Promise<T>, given?: Settings): Promise<T> {
   const server = readRemoteServer();
   if (server === null) {
+    const [{ withSession }, { Steering }] = await Promise.all([
+      import('../session.ts'),
+      import('../recoveries/steering.ts'),
+    ]);
     return withSession(({ recoveries, history, settings }) => {
-      const listDeferred = async () =>
-        (await listDeferredStarts(recoveries, settings.inventory)).map(summarizeDeferredStart);
+      const listDeferred = async (): Promise<DeferredSummary[]> => {
+        const { listDeferredStarts, summarizeDeferredStart } = await import('../../server/alerts/deferred-starts.ts');
+        return (await listDeferredStarts(recoveries, settings.inventory)).map(summarizeDeferredStart);
+      };
       return work({ recoveries, history, steering: new Steering(recoveries), listDeferred });
     }, given);
   }
+  const { ServerClient } = await import('../remote/server-client.ts');
+  const { RemoteRecoveries, RemoteSteering } = await import('../remote/remote-recoveries.ts');
   const client = new ServerClient(server);
   const recoveries = new RemoteRecoveries(client);
   const listDeferred = async () =>
@@ -38,16 +39,15 @@ export async function withRecoveries<T>(work: (reached: RecoveryBackend) => Prom
 }
 
 /** With a server, no local inventory is needed. */
-export function loadLocalSettings(): Settings | undefined {
-  return readRemoteServer() === null ? loadSettings() : undefined;
+export async function loadLocalSettings(): Promise<Settings | undefined> {
+  return readRemoteServer() === null ? (await import('../../config/settings.ts')).loadSettings() : undefined;
 }
 
 /** For commands that only read. Without a server they also work while Temporal is unreachable. */
-export function withHistory<T>(work: (history: HistorySource) => Promise<T>, given?: Settings): Promise<T> {
-  const server = readRemoteServer();
-  return server === null
-    ? withLocalHistory(work, given ?? loadSettings())
-    : work(new RemoteRecoveries(new ServerClient(server)));
+export async function withHistory<T>(work: (history: HistorySource) => Promise<T>, given?: Settings): Promise<T> {
+  const settings = readRemoteServer() === null ? (given ?? (await loadLocalSettings())) : undefined;
+  if (settings === undefined) return withRecoveries(({ history }) => work(history));
+  return (await import('../session.ts')).withLocalHistory(work, settings);
 }
 
 /** `--actor`, else REKINDLE_ACTOR, else user@host. */

@@ -21,7 +21,7 @@ export function toFlag(field: string): string {
 }
 
 /** The fields that have a flag. */
-export function listFlagFields({ schema }: StartableScenario): Map<string, JsonSchema> {
+export function listFlagFields({ schema }: Pick<StartableScenario, 'schema'>): Map<string, JsonSchema> {
   const { properties = {} } = z.toJSONSchema(schema, { io: 'input', unrepresentable: 'any' });
   const isNested = (field: JsonSchema): boolean => ((field.items as JsonSchema) ?? field).properties !== undefined;
   const fields = Object.entries(properties as Record<string, JsonSchema>);

@@ -1,17 +1,7 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
-import type { Settings } from '../../config/settings.ts';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { NameRule } from '../../contracts/names.ts';
-import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { parseDurationSeconds } from '../../lib/duration.ts';
-import { formatTime } from '../../lib/text.ts';
-import type { StartableScenario } from '../../workflows/scenarios/index.ts';
-import { requester } from './backend.ts';
-import { completeInput } from './complete-input.ts';
-import { readFlags } from './input-flags.ts';
-import { type OutputOptions, outputOption, printStderr, UsageError } from './output.ts';
-import { checkedInput, findScenario, readInputText } from './read-input.ts';
-import { addScenarioFlags } from './scenario-flags.ts';
-import { renderScenarioHelp } from './scenario-help.ts';
+import { type OutputOptions, outputOption, UsageError } from './output.ts';
 
 /** A parser for an option whose value is a name of the given kind. */
 export function parseName(option: string, rule: NameRule): (value: string) => string {
@@ -49,13 +39,8 @@ export interface RecoveryOptions extends OutputOptions {
   readonly reason?: string;
   readonly incident?: string;
   readonly actor?: string;
-}
-
-/** The arguments and options that `start` and `run` share. */
-export function recoveryCommand(name: string): Command {
-  return addScenarioFlags(addRecoveryOptions(new Command(name)))
-    .argument('<scenario>', 'Scenario to run')
-    .addHelpText('after', ({ command }) => renderScenarioHelp(name, command.args));
+  /** In milliseconds. */
+  readonly timeout?: number;
 }
 
 /** The options that every scenario has. */
@@ -76,30 +61,15 @@ export function addRecoveryOptions(command: Command): Command {
     .addOption(outputOption());
 }
 
-/** Validates the scenario and its input. Cluster names are checked only with an inventory. Throws UsageError. */
-export function readRecovery(
-  slug: string,
-  options: RecoveryOptions,
-  { environment, inventory }: Pick<Settings, 'environment'> & { readonly inventory: Settings['inventory'] | undefined },
-  defaults: Partial<RecoveryInput> = {},
-): { readonly scenario: StartableScenario; readonly input: RecoveryInput } {
-  const scenario = findScenario(slug);
-  const complete = (fields: Record<string, unknown>): Record<string, unknown> => {
-    const completed = completeInput(scenario.slug, { ...defaults, ...fields }, inventory);
-    if (completed.asOf !== fields.asOf) printStderr(`as of ${formatTime(String(completed.asOf))}`);
-    return completed;
-  };
-  const given = {
-    ...options,
-    ...requester(options.actor, environment.actor),
-    flags: readFlags(scenario, options),
-    complete,
-  };
-  const input = checkedInput(
-    scenario,
-    readInputText(options.input),
-    given,
-    inventory && Object.keys(inventory.clusters),
-  );
-  return { scenario, input };
+export const embeddedLimits =
+  'Temporal and the worker run inside this command. The recovery is visible only on this machine and makes no progress ' +
+  'while the command is stopped. Run the same command again to resume.';
+
+export interface UnfinishedOptions {
+  readonly unfinished?: 'go-on' | 'cancel';
+}
+
+export function unfinishedOption(): Option {
+  const what = 'Resume (go-on) or cancel other unfinished recoveries of `run`';
+  return new Option('--unfinished <action>', what).choices(['go-on', 'cancel']);
 }

@@ -1,11 +1,20 @@
 /** `start` and `run` name their scenario in an argument, so they parse the flags of all scenarios. */
-import { type Command, Help, type Option } from 'commander';
+import { Command, Help, type Option } from 'commander';
 import { type StartableScenario, scenarios } from '../../workflows/scenarios/index.ts';
 import { createFlags, listFlagFields, toFlag } from './input-flags.ts';
+import { addRecoveryOptions } from './options.ts';
 import { UsageError } from './output.ts';
+import { renderScenarioHelp } from './scenario-help.ts';
+
+/** The arguments and options that `start` and `run` share. */
+export function recoveryCommand(name: string): Command {
+  return addScenarioFlags(addRecoveryOptions(new Command(name)))
+    .argument('<scenario>', 'Scenario to run')
+    .addHelpText('after', ({ command }) => renderScenarioHelp(name, command.args));
+}
 
 /** Help and suggestions show only the flags of the named scenario, and those of other scenarios are refused. */
-export function addScenarioFlags(command: Command): Command {
+function addScenarioFlags(command: Command): Command {
   const fields = new Map(scenarios.flatMap((scenario) => [...listFlagFields(scenario)]));
   const flags = new Map<Option, string>();
   for (const [name, field] of fields) {

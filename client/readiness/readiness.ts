@@ -3,8 +3,8 @@
  * restores.
  */
 import type { Client } from '@temporalio/client';
+import { unknownCluster } from '../../config/closest-name.ts';
 import type { Inventory } from '../../config/schema.ts';
-import { unknownCluster } from '../../config/settings.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import {
   type ClusterReadiness,

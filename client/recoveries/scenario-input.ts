@@ -1,4 +1,4 @@
-import { unknownCluster } from '../../config/settings.ts';
+import { unknownCluster } from '../../config/closest-name.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import { label } from '../../contracts/names.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';

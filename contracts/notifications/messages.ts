@@ -1,5 +1,5 @@
 /** Separate from `contract.ts`, so that the library types do not depend on the Temporal SDK. */
-import { defineSignal } from '@temporalio/workflow';
+import { defineSignal } from '../define-message.ts';
 import type { Delivered, Notice } from './contract.ts';
 
 /** Sent to the notifications workflow. */

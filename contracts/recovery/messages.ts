@@ -1,4 +1,4 @@
-import { defineQuery, defineSignal, defineUpdate } from '@temporalio/workflow';
+import { defineQuery, defineSignal, defineUpdate } from '../define-message.ts';
 import type { Account } from './actor-proof.ts';
 import type { Decision, Progress } from './progress.ts';
 import type { Report } from './report.ts';

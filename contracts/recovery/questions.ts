@@ -1,4 +1,4 @@
-import { defineSignal } from '@temporalio/workflow';
+import { defineSignal } from '../define-message.ts';
 import type { Account } from './actor-proof.ts';
 import type { Approval, OperatorDecision } from './messages.ts';
 import type { Plan } from './plan.ts';

@@ -10,7 +10,6 @@ import { wrapUnauthenticated } from '../../contracts/unauthenticated.ts';
 import { checkFormatVersion } from '../../errors/formats.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
-const PayloadMessage = proto.temporal.api.common.v1.Payload;
 const encrypted = 'binary/encrypted';
 const keyIdField = 'encryption-key-id';
 const bindingField = 'encryption-place';
@@ -46,7 +45,7 @@ export class EncryptionCodec implements PayloadCodec {
         [keyIdField]: Buffer.from(key.id),
         [bindingField]: Buffer.from(place),
       },
-      data: encryptFor(key, 'temporal-payload', place, PayloadMessage.encode(payload).finish()),
+      data: encryptFor(key, 'temporal-payload', place, proto.temporal.api.common.v1.Payload.encode(payload).finish()),
     }));
   }
 
@@ -74,7 +73,7 @@ export class EncryptionCodec implements PayloadCodec {
   #open(key: MasterKey, { data }: Payload, decrypt: (data: Uint8Array) => Uint8Array): Payload {
     const bytes = data ?? new Uint8Array();
     try {
-      return PayloadMessage.decode(decrypt(bytes));
+      return proto.temporal.api.common.v1.Payload.decode(decrypt(bytes));
     } catch {
       // `classifyFailure` matches this wording, also across releases.
       const message = `a payload does not open with its key "${key.id}" (${bytes.length} bytes)`;

@@ -6,6 +6,7 @@ import type { Sandbox, UpOptions } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import { readOptions } from '../read-options.ts';
 import { type BenchGround, openBenchGround } from './bench-ground.ts';
+import { benchCli } from './cli.ts';
 import { benchTemporalCloud } from './cloud/bench.ts';
 import { benchEtcdRestore } from './etcd-restore/bench.ts';
 import { benchFiles } from './files/bench.ts';
@@ -21,7 +22,7 @@ import { benchSoak } from './soak/bench.ts';
 import { benchVolumeRebind } from './volume-rebind/bench.ts';
 import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 
-const usage = `npm run bench -- rto | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | restore-points | server | scale | files | temporal-cloud [options]
+const usage = `npm run bench -- rto | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | restore-points | server | scale | files | cli | temporal-cloud [options]
 
 rto:
   --cases C,...      ${Object.keys(rtoCases).join(', ')} (default all); each has its own sandbox
@@ -61,7 +62,7 @@ scale:
   --recoveries N     open at once on one worker (default 500)
   --temporal ADDR    a Temporal server without TLS to use instead of one that is started on PostgreSQL; namespaces are added to it
 
-files:
+files, cli:
   --rounds N         runs of the command behind each median (default 5); it needs no sandbox
 
 temporal-cloud:
@@ -162,8 +163,8 @@ async function main(): Promise<number> {
     publish(slug, await benchServer(Number(values.recoveries)));
     return 0;
   }
-  if (slug === 'files') {
-    publish(slug, benchFiles(rounds));
+  if (slug === 'files' || slug === 'cli') {
+    publish(slug, slug === 'cli' ? await benchCli(rounds) : benchFiles(rounds));
     return 0;
   }
   const sectionOf = sections[slug];

@@ -26,7 +26,7 @@ export function listCommand(): Command {
     .option('-n, --limit <count>', 'Maximum number of results', parsePositiveInteger, 50)
     .addOption(outputOption())
     .action(async ({ output, history, ...filter }: ListOptions) => {
-      const settings = loadLocalSettings();
+      const settings = await loadLocalSettings();
       if (settings && filter.cluster) filter.cluster = resolveClusterName(settings.inventory, filter.cluster);
       const found = await (history === true
         ? listHistory(filter, settings)

@@ -1,12 +1,15 @@
 import { Argument, Command } from 'commander';
 import type { Slug } from '../../../contracts/catalogue.ts';
-import { isTemporalAbsent } from '../../../temporal/absence.ts';
-import { loadLocalSettings } from '../backend.ts';
+import { inputSchemas } from '../../../workflows/scenarios/index.ts';
 import { createFlags, listFlagFields } from '../input-flags.ts';
-import { addRecoveryOptions, exitCodeHelp, timeoutOption } from '../options.ts';
-import { findScenario } from '../read-input.ts';
-import { run, type UnfinishedOptions, unfinishedOption } from './run.ts';
-import { type StartOptions, start } from './start.ts';
+import {
+  addRecoveryOptions,
+  exitCodeHelp,
+  timeoutOption,
+  type UnfinishedOptions,
+  unfinishedOption,
+} from '../options.ts';
+import type { StartOptions } from '../start-recovery.ts';
 
 interface Target {
   readonly slug: Slug;
@@ -50,7 +53,7 @@ function targetCommand(name: string, { slug, summary, argument }: Target): Comma
   const command = new Command(name).summary(summary).description(`${summary} (scenario ${slug}).\n\n${behaviour}`);
   if (argument !== undefined) command.addArgument(new Argument(argument.usage, argument.help));
   addRecoveryOptions(command).addOption(timeoutOption()).addOption(unfinishedOption()).optionsGroup('Scenario flags:');
-  for (const [field, schema] of listFlagFields(findScenario(slug))) {
+  for (const [field, schema] of listFlagFields({ schema: inputSchemas[slug] })) {
     if (field === argument?.field) continue;
     const help = schema.description?.replace('Required without `asOf`.', 'Default: `latest`.');
     for (const flag of createFlags(field, schema, help, /^namespaces?$/.test(field) ? '-n' : '')) {
@@ -62,9 +65,11 @@ function targetCommand(name: string, { slug, summary, argument }: Target): Comma
 }
 
 async function recover(slug: Slug, options: StartOptions & UnfinishedOptions): Promise<void> {
-  const settings = loadLocalSettings();
-  if (settings !== undefined && (await isTemporalAbsent(settings))) return run(slug, options, { approval: 'required' });
-  return start(slug, { ...options, wait: true }, { confirm: true });
+  const settings = await (await import('../backend.ts')).loadLocalSettings();
+  const { isTemporalAbsent } = await import('../../../temporal/absence.ts');
+  if (settings !== undefined && (await isTemporalAbsent(settings)))
+    return (await import('../embedded-run.ts')).run(slug, options, { approval: 'required' });
+  return (await import('../start-recovery.ts')).start(slug, { ...options, wait: true }, { confirm: true });
 }
 
 /** Stores the argument as if it were the field's flag. */

@@ -3,7 +3,6 @@ import { Argument, Command } from 'commander';
 import type { Decision, Progress } from '../../../contracts/recovery/progress.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { terminationWarning } from '../../recoveries/terminate.ts';
-import { terminationReason } from '../../recoveries/termination-record.ts';
 import { actorOf, type RecoveryBackend, withRecoveries } from '../backend.ts';
 import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf, UsageError } from '../output.ts';
 import { promptLine } from '../prompt.ts';
@@ -79,6 +78,7 @@ export function terminateCommand(): Command {
     .addOption(outputOption())
     .action(async (workflowId: string, options: SteerOptions & { reason: string; yes?: boolean }) => {
       const record = { actor: actorOf(options.actor), reason: options.reason.trim() };
+      const { terminationReason } = await import('../../recoveries/termination-record.ts');
       if (!terminationReason.safeParse(record.reason).success) {
         throw new UsageError('--reason: expected one line of 1 to 2,000 characters.');
       }

@@ -25,10 +25,10 @@ interface Cost {
   readonly megabytes: number;
 }
 
-function run({ name, args, expected }: Case, inventory: string): Cost {
+export function measureCommand({ name, args, expected }: Case, env: NodeJS.ProcessEnv, file = program): Cost {
   const start = performance.now();
-  const { output } = spawnSync(process.execPath, ['--import', reportUsage, program, ...args], {
-    env: { REKINDLE_CONFIG: inventory },
+  const { output } = spawnSync(process.execPath, ['--import', reportUsage, file, ...args], {
+    env,
     stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
     encoding: 'utf8',
   });
@@ -61,7 +61,7 @@ function writeCases(folder: string, small: string): readonly Case[] {
   ];
 }
 
-function median(costs: readonly Cost[], figure: keyof Cost): number {
+export function median(costs: readonly Cost[], figure: keyof Cost): number {
   return (
     costs.map((cost) => cost[figure]).sort((left, right) => left - right)[Math.floor(costs.length / 2)] ?? Number.NaN
   );
@@ -77,7 +77,7 @@ export function benchFiles(rounds: number): string {
     // Round by round, so that a change in the machine's load affects all cases alike.
     const measured = cases.map((one) => ({ one, costs: [] as Cost[] }));
     for (let round = 0; round < rounds; round += 1) {
-      for (const { one, costs } of measured) costs.push(run(one, small));
+      for (const { one, costs } of measured) costs.push(measureCommand(one, { REKINDLE_CONFIG: small }));
     }
     /** Each figure is the highest median among the cases. */
     const row = (name: string, among: typeof measured) => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { commandLoaders } from '../../../client/cli/commands/loaders.ts';
 import type { CommandName } from '../../../client/cli/commands.ts';
-import { readRecovery } from '../../../client/cli/options.ts';
+import { readRecovery } from '../../../client/cli/read-recovery.ts';
 import { readRepositoryFile } from '../architecture/source-file.ts';
 
 const page = readRepositoryFile('docs/on-call.md');

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { refuseHostScenario } from '../../../../client/cli/commands/run.ts';
+import { refuseHostScenario } from '../../../../client/cli/embedded-run.ts';
 import { parseInventory } from '../../../../config/load.ts';
 import type { Slug } from '../../../../contracts/catalogue.ts';
 

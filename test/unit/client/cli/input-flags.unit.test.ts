@@ -3,7 +3,8 @@ import { recoverCommand } from '../../../../client/cli/commands/recover.ts';
 import { startCommand } from '../../../../client/cli/commands/start.ts';
 import { expandTime } from '../../../../client/cli/expand-time.ts';
 import { listFlagFields } from '../../../../client/cli/input-flags.ts';
-import { readRecovery, timeoutOption } from '../../../../client/cli/options.ts';
+import { timeoutOption } from '../../../../client/cli/options.ts';
+import { readRecovery } from '../../../../client/cli/read-recovery.ts';
 import { scenarios } from '../../../../workflows/scenarios/index.ts';
 
 const prod = { kind: 'eks', eks: { name: 'Shop_Prod' } };

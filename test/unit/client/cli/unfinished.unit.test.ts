@@ -1,6 +1,6 @@
 import { defaultPayloadConverter } from '@temporalio/common';
 import { describe, expect, it } from 'vitest';
-import { findUnfinishedRun } from '../../../../client/cli/commands/run.ts';
+import { findUnfinishedRun } from '../../../../client/cli/embedded-run.ts';
 import { ClientError } from '../../../../client/recoveries/client-error.ts';
 
 const startedAt = new Date('2026-11-24T03:00:00Z');

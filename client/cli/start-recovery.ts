@@ -1,0 +1,49 @@
+/** Starts a recovery in Temporal or through the server, and follows it. */
+import { readEnvironment } from '../../config/environment/environment.ts';
+import type { Progress } from '../../contracts/recovery/progress.ts';
+import type { StartedRecovery } from '../recoveries/listed-recovery.ts';
+import { actorOf, loadLocalSettings, withRecoveries } from './backend.ts';
+import { deadlineOf, type RecoveryOptions } from './options.ts';
+import { followToEnd } from './outcome.ts';
+import { printJson, printStderr, printText } from './output.ts';
+import { promptOperator } from './prompt.ts';
+import { readRecovery } from './read-recovery.ts';
+
+export interface StartOptions extends RecoveryOptions {
+  readonly wait?: boolean;
+}
+
+/** With `confirm`, the plan needs an approval unless `--approval` says otherwise, and a terminal prompts for it. */
+export async function start(slug: string, options: StartOptions, { confirm = false } = {}): Promise<void> {
+  const settings = await loadLocalSettings();
+  const environment = settings?.environment ?? readEnvironment();
+  const { scenario, input } = readRecovery(
+    slug,
+    options,
+    { environment, inventory: settings?.inventory },
+    confirm ? { approval: 'required' } : {},
+  );
+  await withRecoveries(async ({ recoveries, steering }) => {
+    const json = options.output === 'json';
+    const started = await recoveries.start(scenario, input);
+    const { workflowId, runId } = started;
+    const say = json ? printStderr : printText;
+    say(`started ${workflowId} (run ${runId})`);
+    if (environment.uiUrl !== null && settings !== undefined) {
+      say(uiAddress(environment.uiUrl, settings.inventory.temporal.namespace, started));
+    }
+    if (options.wait === true) {
+      const limits = { untilPerson: true, deadline: deadlineOf(options.timeout) };
+      const prompt = (progress: Progress): Promise<boolean> =>
+        promptOperator(progress, steering, actorOf(options.actor));
+      const prompts = confirm && process.stdin.isTTY && process.stderr.isTTY;
+      await followToEnd(recoveries, workflowId, options, runId, limits, prompts ? prompt : undefined);
+    } else if (json) printJson(started);
+    else say(`follow it: rekindle watch ${workflowId}`);
+  }, settings);
+}
+
+function uiAddress(url: string, namespace: string, { workflowId, runId }: StartedRecovery): string {
+  const path = ['namespaces', namespace, 'workflows', workflowId, runId].map(encodeURIComponent).join('/');
+  return `${url.replace(/\/$/, '')}/${path}`;
+}
