@@ -66,6 +66,10 @@ interface Backoff {
   readonly status: Status;
 }
 
+/** The failure of a query that `worker/guarded-worker.ts` has refused. */
+export const overtakenQuery = 'The run has received new events since this query was sent. Repeat the query.';
+const maxQueryAttempts = 5;
+
 /** The gRPC status CANCELLED. */
 const cancelled = 1;
 
@@ -78,7 +82,11 @@ class ClosableCalls {
   readonly interceptor: Interceptor = (options, nextCall) => {
     let backoff: Backoff | null = null;
     const retrying = makeGrpcRetryInterceptor({
-      retryableDecider: (attempt, status) => !this.#closed && this.#policy.retryableDecider(attempt, status),
+      retryableDecider: (attempt, status) =>
+        !this.#closed &&
+        (status.details === overtakenQuery
+          ? attempt < maxQueryAttempts
+          : this.#policy.retryableDecider(attempt, status)),
       delayFunction: (attempt, status) => {
         backoff = { delayMs: this.#policy.delayFunction(attempt, status), status };
         return 0;

@@ -1,8 +1,9 @@
 import type { Client } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
-import { Worker } from '@temporalio/worker';
+import type { Worker } from '@temporalio/worker';
 import { historyMarker, isMigratable, recordingHeader } from '../../contracts/migration.ts';
 import { listEarlierRuns, requestMigration } from '../../temporal/earlier-runs.ts';
+import { defineGuardedWorker } from '../guarded-worker.ts';
 import type { Logger } from '../logger.ts';
 import { type RecordedRun, readRecording } from './read-recording.ts';
 
@@ -23,7 +24,7 @@ export function createEventLister(client: Client): ListEvents {
  * do I/O before a replay. A failed read fails only the workflow task, which Temporal retries.
  */
 export function defineMigratingWorker(listEvents: ListEvents): Pick<typeof Worker, 'create' | 'runReplayHistories'> {
-  return class extends Worker {
+  return class extends defineGuardedWorker(listEvents) {
     protected override async createWorkflow(
       ...args: Parameters<Worker['createWorkflow']>
     ): ReturnType<Worker['createWorkflow']> {
