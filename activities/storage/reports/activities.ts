@@ -9,9 +9,10 @@ import type { S3Regions } from '../../aws/s3/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { FoundDefinitions, ReadDefinitionsInput, ReadDefinitionsResult, S3Activities } from './contract.ts';
 import {
+  checkSave,
   damagedDefinitionsError,
   definitionsYaml,
-  openDefinitions,
+  parseDefinitions,
   sha256Of,
   signedMetadata,
 } from './definitions-document.ts';
@@ -134,7 +135,8 @@ async function findDefinitions(
     if (stored === null) continue;
     let found: FoundDefinitions;
     try {
-      found = openDefinitions(input.bucket, info, stored, keys);
+      const save = checkSave(input.bucket, info, stored, keys);
+      found = { ...save, definitions: parseDefinitions(stored.body, save.uri) };
     } catch (error) {
       if (!(error instanceof RekindleError)) throw error;
       if (error.code === 'format-unsupported') unsupported ??= error;

@@ -4,6 +4,7 @@ import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { type Authenticity, checkAuthenticity, signRecord } from '../../../config/keys/signed-record.ts';
 import { checkFormatVersion, versionMetadataKey } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
 import type { ObjectInfo, StoredObject } from '../../aws/s3/port.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
@@ -35,6 +36,14 @@ export function parseDefinitions(yaml: string, uri: string): readonly Kubernetes
       throw new RekindleError('definitions-damaged', `${uri} is not a list of Kubernetes objects`);
     return value;
   });
+}
+
+/** The documents of `definitionsYaml` by the name in their claimRef. Parsing all PVs of a zone would block the worker for seconds. */
+export function splitByPvcName(yaml: string): ReadonlyMap<string | undefined, readonly string[]> {
+  return groupBy(
+    yaml.split(/^(?=---$)/m),
+    (text) => /^ {2}claimRef:\n(?: {4}.*\n)*? {4}name: "?([^"\n]+)/m.exec(text)?.[1],
+  );
 }
 
 /** Null if it is malformed, or has too many aliases. */
@@ -93,12 +102,12 @@ function decodeKeyId(text: string): string {
 }
 
 /** @throws RekindleError for a save that is damaged, forged or of a newer release */
-export function openDefinitions(
+export function checkSave(
   bucket: string,
   info: ObjectInfo,
   stored: StoredObject,
   keys: KeyRing | null,
-): FoundDefinitions {
+): Omit<FoundDefinitions, 'definitions'> {
   const uri = s3Uri(bucket, info.key);
   checkFormatVersion('definitions', uri, stored.metadata[versionMetadataKey]);
   const facts = savedFacts(uri, info, stored);
@@ -106,7 +115,7 @@ export function openDefinitions(
   if (authenticity === 'forged') {
     throw new RekindleError('artefact-forged', `${uri} was modified, or belongs to another PVC or cluster`);
   }
-  return { ...facts, authenticity, definitions: parseDefinitions(stored.body, uri) };
+  return { ...facts, authenticity };
 }
 
 function savedFacts(uri: string, info: ObjectInfo, stored: StoredObject): SavedDefinitions {

@@ -13,8 +13,14 @@ import { fieldsOf, groupBy, objectsOf } from '../../../lib/objects.ts';
 import { type ClaimOfCluster, definitionsPrefix, newestFirst, reportKeys } from '../../aws/s3/keys.ts';
 import type { ObjectInfo, S3Regions, StoredObject } from '../../aws/s3/port.ts';
 import type { KubernetesDefinition } from '../../kubernetes/api/objects.ts';
-import type { FoundDefinitions } from './contract.ts';
-import { authenticityOfMetadata, openDefinitions, sha256Of } from './definitions-document.ts';
+import type { SavedDefinitions } from './contract.ts';
+import {
+  authenticityOfMetadata,
+  checkSave,
+  parseDefinitions,
+  sha256Of,
+  splitByPvcName,
+} from './definitions-document.ts';
 
 const readsAtOnce = 8;
 /** Bounds the reads for one object. Each record includes the earlier ones, so older saves matter only after cancels. */
@@ -24,7 +30,9 @@ const evacuations = { namespace: 'kube-system', name: 'persistentvolumes.' };
 
 type Named = ClaimOfCluster['claim'];
 
-interface Save extends FoundDefinitions {
+interface Save extends SavedDefinitions {
+  readonly yaml: string;
+  readonly pvs: ReturnType<typeof splitByPvcName>;
   /** `unknown`: it is running, was terminated, or could not roll everything back. */
   readonly outcome: 'completed' | 'rolled-back' | 'unknown';
 }
@@ -63,15 +71,17 @@ export class SavedHistory {
       this.listSaves(pvc),
       this.#read(evacuations, this.#getPrefix(evacuations).slice(0, -1)),
     ]);
-    const moves = zones.saves.map((save) => ({ ...save, definitions: save.definitions.filter(isOfPvc) }));
-    const [last] = [...own.saves, ...moves]
-      .sort((one, other) => other.savedAt.localeCompare(one.savedAt))
-      .map(({ definitions, outcome }) => ({
-        ...readSavedLineage(definitions as readonly never[]),
-        isConfirmed: outcome === 'completed',
-      }))
-      .filter(({ lineage, problem }) => lineage ?? problem);
-    return { ...last, ...(own.problem !== undefined && { problem: own.problem }) };
+    const unread = own.problem === undefined ? {} : { problem: own.problem };
+    for (const save of [...own.saves, ...zones.saves].sort((one, other) => other.savedAt.localeCompare(one.savedAt))) {
+      const isOwn = own.saves.includes(save);
+      const record = parseRecord(
+        isOwn ? save.yaml : (save.pvs.get(pvc.name) ?? []).join(''),
+        save.uri,
+        (one) => isOwn || isOfPvc(one),
+      );
+      if (record.lineage ?? record.problem) return { ...record, isConfirmed: save.outcome === 'completed', ...unread };
+    }
+    return unread;
   }
 
   /** The last save of each recovery that was not rolled back, newest first. `problem`: a newer one cannot be read. */
@@ -114,7 +124,11 @@ export class SavedHistory {
   async #open(info: ObjectInfo): Promise<Save | null> {
     const stored = await this.#s3.get(this.#bucket, info.key, this.#signal);
     if (stored === null) return null;
-    const found = openDefinitions(this.#bucket, info, stored, this.#keys);
+    const found = {
+      ...checkSave(this.#bucket, info, stored, this.#keys),
+      yaml: stored.body,
+      pvs: splitByPvcName(stored.body),
+    };
     if (this.#keys !== null && found.authenticity !== 'authentic') return { ...found, outcome: 'unknown' };
     const workflowId = unescapeQuery(stored.metadata['workflow-id'] ?? '');
     const { json: key } = reportKeys(reportFolder({ workflowId, recoveryId: found.recoveryId }));
@@ -137,5 +151,14 @@ export class SavedHistory {
     const isReverted = Array.isArray(left) && left.length === 0;
     const hasUnwound = status === 'cancelled' || (result === null && Array.isArray(undone) && undone.length > 0);
     return hasUnwound && isReverted ? 'rolled-back' : 'unknown';
+  }
+}
+
+function parseRecord(yaml: string, uri: string, isWanted: (definition: KubernetesDefinition) => boolean): SavedRecord {
+  try {
+    return readSavedLineage(parseDefinitions(yaml, uri).filter(isWanted));
+  } catch (error) {
+    if (!(error instanceof RekindleError)) throw error;
+    return { problem: error.message };
   }
 }

@@ -134,6 +134,11 @@ export class FakeWorld implements World {
     if (event === 'restore-standby') return this.#restore('standby');
     const { volume } = await this.#bound();
     const { volumeHandle: id } = volume.spec.csi;
+    if (event === 'change-zone')
+      return this.#rebind({
+        force: true,
+        zone: [...this.ec2.zones].find((zone) => zone !== this.ec2.volumes.get(id).zone),
+      });
     if (isBinned) this.#bin.set(id, { volume: this.ec2.volumes.get(id), deletedAt: iso() });
     const isKept = event.startsWith('delete-') && (await this.isRetained());
     if (!isKept) this.ec2.volumes.delete(id);
@@ -282,7 +287,10 @@ export class FakeWorld implements World {
       this.#rows.set(volume.volumeId, this.#rows.get(request.snapshotId));
       return volume;
     };
-    ec2.createSnapshot = async (volumeId, tags) => this.#snapshotVolume(volumeId, tags);
+    ec2.createSnapshot = async (volumeId, tags) => {
+      vi.setSystemTime(Date.now() + 1_000);
+      return this.#snapshotVolume(volumeId, tags);
+    };
     const bin = {
       listRules: async () => [],
       listSnapshots: async () => [],

@@ -18,6 +18,8 @@ export type Event =
   | { readonly kind: 'delete-pvc' | 'delete-namespace' }
   /** `lose-pvc`: with its PV and volume. `lose-zone`: no fresh snapshot can be taken. */
   | { readonly kind: 'lose-pvc' | 'lose-zone' }
+  /** A rebind moves the intact volume. */
+  | { readonly kind: 'change-zone' }
   /** A rollback ends after it has saved the definitions. A terminated one leaves no report. */
   | { readonly kind: 'cancel-rollback' | 'terminate-rollback' }
   /** A planned move to the standby, a write there, and a move back. */
@@ -77,6 +79,7 @@ const onlyOnFakes = fc.constantFrom(
   'delete-namespace',
   'lose-pvc',
   'lose-zone',
+  'change-zone',
   'cancel-rollback',
   'terminate-rollback',
 );
@@ -154,7 +157,10 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     } else {
       const live = { id: await world.getVolumeId(), tool: 'dlm', rows, doneAt: 0 } as const;
       const isBinned = 'isBinned' in one;
-      const isIntact = one.kind === 'evacuate' || isBinned || (/^delete-/.test(one.kind) && (await world.isRetained()));
+      const isIntact =
+        /^(evacuate|change-zone)$/.test(one.kind) ||
+        isBinned ||
+        (/^delete-/.test(one.kind) && (await world.isRetained()));
       rows = await check(await world.survive(one.kind, isBinned), rows, isIntact ? [live] : tagged);
     }
   }
@@ -225,6 +231,7 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
     [{ kind: 'move' }, snapshot('dlm'), { kind: 'lose-namespace', isBinned: true }, rollback('volume-rebind', 1)],
     [0, 1],
   ],
+  ['a rebind changed its zone', [write, { kind: 'change-zone' }], [0, 1]],
   ['a rollback was cancelled', [write, snapshot('dlm'), { kind: 'cancel-rollback' }], [0, 1]],
   ['a reinstall left its empty volume in a Released PV', [{ kind: 'reinstall' }, write, snapshot('dlm')], [0, 1]],
   [

@@ -23,6 +23,7 @@ import {
   type RebindStepState,
 } from './model.ts';
 import { listBatchWorkloads, listParts } from './pod-batch.ts';
+import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { undeleteSnapshots, undeleteVolume } from './recycle-bin/steps.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
 import { createWorkloadSteps, type WorkloadSteps } from './steps-workload.ts';
@@ -71,9 +72,8 @@ const batchOrder = [
 ];
 
 function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
-  // The saved copy of the lineage outlives the PVC, the PV and the new volume.
-  const save = work.save.map((definition) => withLineage(definition, work.lineage));
-  const before = [...saveObjects({ ...work, save }, memory, context), ...retainOldVolume(work, context)];
+  const save = saveObjects(work, memory, context);
+  const before = [...save, ...retainOldVolume(work, context)];
   const { stop, start, ready, guard, waitUnused } = createWorkloadSteps(work, memory, context);
   const bound = waitBound(work, memory);
   if (isCopyPlan(work)) {
@@ -104,7 +104,13 @@ function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: Sc
     const exchange = [...claimSteps(work, memory, context).map(guard), swap].map((step) =>
       unlessRestarted(step, work, memory),
     );
-    return [early, ...before, ...stop, guard(final), ...create, ...exchange, bound, ...start, ...ready];
+    // The first save does not know the time of the fresh snapshot.
+    const saveAgain = save.map((step) => ({
+      ...step,
+      id: 'save-lineage',
+      title: 'Save the lineage of the new volume',
+    }));
+    return [early, ...before, ...stop, guard(final), ...saveAgain, ...create, ...exchange, bound, ...start, ...ready];
   }
   const strays = (work.attachedTo ?? []).map((node) => ({ pvName: work.volumeObject.name, node }));
   const prepare = [...before, ...fetch, ...create];
@@ -152,12 +158,14 @@ function saveObjects(work: RebindPlanData, memory: RebindStepState, context: Sce
       undo: null,
       run: async () => {
         const { region, bucket, namespace, claim, save } = work;
+        // The saved copy of the lineage outlives the PVC, the PV and the new volume.
+        const { lineage } = withChosenSnapshot(work, memory);
         const input = {
           ...identityOf(work, context),
           region,
           bucket,
           claim: { namespace, name: claim },
-          objects: save,
+          objects: save.map((definition) => withLineage(definition, lineage)),
         };
         const saved = await saveToBucket(
           context.bucketOutage,

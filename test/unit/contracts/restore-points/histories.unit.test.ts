@@ -141,6 +141,19 @@ it.each(['lose-volume', 'delete-pvc', 'delete-namespace'])(
   },
 );
 
+it('does not restore the volume of saved definitions that are older than the last rollback', async () => {
+  const events = [
+    ...[
+      { kind: 'write' },
+      { kind: 'change-zone' },
+      { kind: 'snapshot', tool: 'untagged' },
+      { kind: 'cancel-rollback' },
+    ],
+    ...[{ kind: 'lose-namespace' }, { kind: 'rollback', by: 'namespace-restore', back: 0 }, { kind: 'lose-pvc' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+});
+
 it('names a pending snapshot that an evacuation cannot use', async () => {
   const world = await FakeWorld.create();
   await runHistory(world, []);

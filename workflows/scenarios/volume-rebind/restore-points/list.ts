@@ -63,7 +63,11 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
     boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
   });
   const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
-  const recorded = [...known, ...(pv === null ? [] : readMemberRemoval(pv.definition, pv.claimUid))];
+  const recorded = [
+    ...known,
+    ...listOutdatedSave(facts, known),
+    ...(pv === null ? [] : readMemberRemoval(pv.definition, pv.claimUid)),
+  ];
   const succeeded = presumeReplacement(pv, points, recorded);
   const current = succeeded.length === 0 ? findBoundVolume(facts) : null;
   const { certain = [], presumed = succeeded } = current ? inferLineage(current, points, recorded) : {};
@@ -72,6 +76,17 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
     unconfirmed,
     problems: [live.problem, saved.problem].filter((problem) => problem !== undefined),
   };
+}
+
+/** The most complete saved definitions may be older than the last restore, which need not have known their volume. */
+function listOutdatedSave(
+  { cluster, saved, savedAt, savedRecord }: RebindFacts,
+  known: readonly AbandonedData[],
+): AbandonedData[] {
+  const { restoredFrom, recordedAt: until = '' } = savedRecord?.lineage ?? {};
+  const volume = cluster.volume === null && savedRecord?.isConfirmed ? knownVolumeId(null, saved)?.volumeId : undefined;
+  if (!volume || !restoredFrom || known.some((entry) => entry.volume === volume)) return [];
+  return Date.parse(savedAt ?? '') < Date.parse(until) ? [{ volume, after: restoredFrom.time, until }] : [];
 }
 
 /** Release 0.2.0 left no record of replacing a PV, but the snapshots of the volume that it restored show that. */
