@@ -186,16 +186,15 @@ function readObjects(
     (pv, index) => lineages[index]?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
   );
   const found = savedRecords.get(saved) ?? {};
-  const isBeforeBackup = (time = ''): boolean => Date.parse(time) < Date.parse(savedAt ?? '');
+  const isBeforeBackup = Date.parse(found.lineage?.recordedAt ?? '') < Date.parse(savedAt ?? '');
   // A later backup of a volume shows that it was not replaced after all.
-  const isReverted = found.lineage?.abandoned.some(
-    (one) => volume && one.volume === getHandle(volume) && isBeforeBackup(one.until),
-  );
+  const isReverted =
+    isBeforeBackup && volume && found.lineage?.abandoned.some((one) => one.volume === getHandle(volume));
   const record = isReverted ? {} : found;
   const ids = [
     ...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId),
     ...lineages.flatMap(listAncestors),
-    ...(isBeforeBackup(record.lineage?.recordedAt) ? [] : listAncestors(record.lineage)),
+    ...(isBeforeBackup ? [] : listAncestors(record.lineage)),
   ];
   return {
     volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],

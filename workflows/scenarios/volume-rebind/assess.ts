@@ -186,6 +186,18 @@ async function readSources(admitted: RebindRequest, cluster: ClaimFacts): Promis
       volumeId !== null && volumeId !== unrelatedVolume && matches.some((match) => match !== 'named'),
   );
   const volumeId = known?.volumeId ?? remembered?.volumeId ?? null;
+  if (known === null && remembered !== undefined && definitions.record !== undefined) {
+    // That volume's untagged snapshots belong to the PVC exactly as certainly as the tagged one.
+    const find = async () => (await findMoreSnapshots({ region, volumeId })).candidates;
+    const untagged = (await readOptional(`snapshots of ${volumeId}`, find, [], unread))
+      .filter(({ snapshotId }) => !found.candidates.some((one) => one.snapshotId === snapshotId))
+      .map((one) => ({
+        ...one,
+        matches: remembered.matches.filter((match) => match !== 'named'),
+        clusters: remembered.clusters,
+      }));
+    ec2Snapshots.candidates = [...found.candidates, ...untagged];
+  }
   const facts: RebindFacts = {
     cluster,
     ...records,

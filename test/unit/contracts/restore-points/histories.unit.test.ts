@@ -154,6 +154,19 @@ it('does not restore the volume of saved definitions that are older than the las
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
 });
 
+it('keeps a rollback that repeats a terminated one', async () => {
+  const events = [
+    ...[{ kind: 'terminate-rollback' }, { kind: 'write' }, { kind: 'snapshot', tool: 'velero' }],
+    ...[{ kind: 'rollback', by: 'namespace-restore', back: 1 }, { kind: 'lose-namespace' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+});
+
+it('finds the untagged snapshot of a deleted PVC through a tagged one', async () => {
+  const events = [{ kind: 'write' }, { kind: 'snapshot', tool: 'untagged' }, { kind: 'lose-pvc' }];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
 it('names a pending snapshot that an evacuation cannot use', async () => {
   const world = await FakeWorld.create();
   await runHistory(world, []);

@@ -1,3 +1,4 @@
+import type { KubernetesDefinition } from '../../../../activities/kubernetes/api/objects.ts';
 import { dataTime } from '../../../../contracts/backup-tools.ts';
 import { subdomain } from '../../../../contracts/names.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
@@ -115,7 +116,12 @@ export function planEbs(
       ...unreadWarnings(facts),
     ],
   });
-  return { kind: 'proceed', reason: chosen.reason, work, draft };
+  // If nothing is left to save, the new PVC takes the lineage to the bucket.
+  const save =
+    work.save.length === 0 && work.newClaim !== null && facts.savedRecord
+      ? [work.newClaim.desired as KubernetesDefinition]
+      : work.save;
+  return { kind: 'proceed', reason: chosen.reason, work: { ...work, save }, draft };
 }
 
 /** Adds what must happen before the volume exists. */
