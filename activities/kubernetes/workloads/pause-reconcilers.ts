@@ -16,6 +16,9 @@ export const settleMs = 1_000;
 const maxRounds = 3;
 /** If KEDA has not confirmed a pause by then, it is probably not running. */
 const kedaLimitMs = 10_000;
+/** A sync that takes longer is probably stuck. If it does revert a stop, the check before each later step finds that. */
+const syncLimitMs = 20_000;
+const gitOpsKinds: readonly string[] = ['Application', 'Kustomization', 'HelmRelease'];
 
 /** Returns the reconcilers that exist. @throws RekindleError `hold-reverted` if a pause is reverted every time */
 export async function pauseReconcilers(
@@ -23,6 +26,7 @@ export async function pauseReconcilers(
   { reconcilers, recoveryId, workflowId }: Omit<PauseInput, 'cluster'>,
   pace: ActivityRuntime,
 ): Promise<string[]> {
+  const gitOps = reconcilers.filter(({ kind, operator }) => !operator && gitOpsKinds.includes(kind));
   for (let round = 1; ; round++) {
     const paused: string[] = [];
     for (const reconciler of reconcilers) {
@@ -30,11 +34,36 @@ export async function pauseReconcilers(
       paused.push(describeObject(reconciler));
       if (reconciler.kind === 'ScaledObject') await waitForKeda(port, reconciler, pace);
     }
-    if (paused.length > 1 || reconcilers.some(({ operator }) => operator)) await pace.sleep(settleMs);
+    if (paused.length > 1 || gitOps.length > 0 || reconcilers.some(({ operator }) => operator))
+      await pace.sleep(settleMs);
+    await waitForSyncs(port, gitOps, pace);
     const reverted = (await findResumed(port, reconcilers, pace.signal())).filter(({ isExpected }) => !isExpected);
     if (reverted.length === 0) return paused;
     if (round === maxRounds) throw new RekindleError('hold-reverted', describeResumed(reverted));
   }
+}
+
+/** A pause does not end a sync that has begun, and that sync would start the stopped workload again. */
+async function waitForSyncs(
+  port: KubernetesPort,
+  reconcilers: readonly Reconciler[],
+  pace: ActivityRuntime,
+): Promise<void> {
+  const deadline = pace.now() + syncLimitMs;
+  for (const one of reconcilers) {
+    while (pace.now() < deadline && isSyncing(await port.read(holdMethodOf(one).kind, one, pace.signal())))
+      await pace.sleep(200);
+  }
+}
+
+/** One that waits for the health of its objects has applied them already. */
+function isSyncing(object: KubernetesObject | null): boolean {
+  const { conditions, operationState } = fieldsOf(object?.status);
+  const flux = objectsOf(conditions).find(
+    ({ type, status, reason }) => type === 'Reconciling' && status === 'True' && reason === 'Progressing',
+  );
+  const running = fieldsOf(object).operation ? fieldsOf(operationState) : flux;
+  return running !== undefined && !/^(Running health checks|waiting for healthy state)/.test(String(running.message));
 }
 
 /** Until KEDA sets the condition, its scale loop and its HorizontalPodAutoscaler still run. */
