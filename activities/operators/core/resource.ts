@@ -30,8 +30,13 @@ export async function readResource<T extends KubernetesObject>(
   database: In<'waitMembersJoined'>['database'],
   signal: AbortSignal,
 ): Promise<T> {
-  const object = await port.read<T>(kindOf(database), database, signal);
-  if (object !== null && object.metadata.uid === (database.uid ?? object.metadata.uid)) return object;
+  const { namespace, name, uid } = database;
+  // The roles of restores may list every kind, but not get it.
+  const object =
+    uid === undefined
+      ? (await port.list<T>(kindOf(database), { namespace }, signal)).find(({ metadata }) => metadata.name === name)
+      : await port.read<T>(kindOf(database), database, signal);
+  if (object && object.metadata.uid === (uid ?? object.metadata.uid)) return object;
   throw new RekindleError('drifted', `${describeObject(database)} was deleted or recreated after planning`);
 }
 
