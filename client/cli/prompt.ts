@@ -1,4 +1,5 @@
 import { createInterface } from 'node:readline/promises';
+import type { Plan } from '../../contracts/recovery/plan.ts';
 import type { Decision, Progress } from '../../contracts/recovery/progress.ts';
 import { ownValue } from '../../lib/objects.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
@@ -61,14 +62,12 @@ function buildQuestion(progress: Progress, steering: Steerer, actor: string): Qu
       steering.approve(progress, { actor, planHash: plan.hash, decision });
     const answers = { yes: answer('approve'), no: answer('reject') };
     const [shown, source] = printable([plan, progress] as const);
-    const about = renderBriefPlan(
-      shown,
-      style,
-      source,
-      process.stderr.columns || 80,
-      (process.stderr.rows || 30) - promptLines,
-    );
-    return { about, details: renderPlan(shown, style, source), words: 'Approve this plan?', answers };
+    return {
+      about: fitPlan(plan, progress),
+      details: renderPlan(shown, style, source),
+      words: 'Approve this plan?',
+      answers,
+    };
   }
   if (standstill === 'needs-operator' && operatorRequest !== null) {
     const { stepId, title, code, message, next, allowed } = operatorRequest;
@@ -86,6 +85,18 @@ function buildQuestion(progress: Progress, steering: Steerer, actor: string): Qu
     words: 'Resume?',
     answers: { yes: () => steering.resume(workflowId, { actor }) },
   };
+}
+
+/** The summary of the plan, for a prompt on standard error. */
+export function fitPlan(plan: Plan, progress: Progress): string[] {
+  const { columns, rows } = process.stderr;
+  return renderBriefPlan(
+    printable(plan),
+    styleOf(process.stderr),
+    printable(progress),
+    columns || 80,
+    (rows || 30) - promptLines,
+  );
 }
 
 /** Reads one trimmed line. Null without a terminal, or after Ctrl-C, Ctrl-D or an abort. */

@@ -85,6 +85,7 @@ nav.pills a[aria-current] { background: var(--text); color: var(--ground); }
 
 const components = `
 .badge, h1 + p .badge { display: inline-block; padding: .05rem .55rem; border: 0; border-radius: .8rem; font-size: .85rem; white-space: normal; overflow-wrap: normal; }
+@media (min-width: 60rem) { td .badge { white-space: nowrap; } }
 .badge.good { background: var(--good-tint); }
 .badge.bad { background: var(--bad-tint); }
 .badge.warn { background: var(--warn-tint); }

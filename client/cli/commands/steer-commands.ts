@@ -1,11 +1,10 @@
-import { createInterface } from 'node:readline/promises';
 import { Argument, Command } from 'commander';
 import type { Decision, Progress } from '../../../contracts/recovery/progress.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { terminationWarning } from '../../recoveries/terminate.ts';
 import { actorOf, type RecoveryBackend, withRecoveries } from '../backend.ts';
 import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf, UsageError } from '../output.ts';
-import { promptLine } from '../prompt.ts';
+import { fitPlan, promptLine } from '../prompt.ts';
 import { printable } from '../render/format.ts';
 import { renderPlan } from '../render/progress.ts';
 import { findAwaitingApproval, withFullId } from '../short-id.ts';
@@ -158,18 +157,17 @@ async function readPlan(progress: Progress, decision: string): Promise<string> {
   if (plan === null || standstill !== 'awaiting-approval') {
     throw new UsageError(`${workflowId} is not awaiting approval; its state is ${standstill ?? phase}.`);
   }
-  printStderr(renderPlan(printable(plan), styleOf(process.stderr), printable(progress)).join('\n'));
+  const details = renderPlan(printable(plan), styleOf(process.stderr), printable(progress));
   if (process.stdin.isTTY !== true) {
+    printStderr(details.join('\n'));
     throw new UsageError(
       `--plan is required without a terminal. After reviewing the plan, run: rekindle approve ${workflowId} --plan ${plan.hash}`,
     );
   }
-  const ask = createInterface({ input: process.stdin, output: process.stderr });
-  try {
-    const reply = await ask.question(`\n${decision} this plan? [y/N] `);
-    if (!/^y(es)?$/i.test(reply.trim())) throw new UsageError('nothing was sent; the plan is still awaiting approval.');
-  } finally {
-    ask.close();
+  for (let lines: readonly string[] = fitPlan(plan, progress); ; lines = details) {
+    printStderr(lines.join('\n'));
+    const reply = (await promptLine(`\n${decision} this plan? [y/N/details] `)) ?? '';
+    if (/^y(es)?$/i.test(reply)) return plan.hash;
+    if (!/^d(etails)?$/i.test(reply)) throw new UsageError('nothing was sent; the plan is still awaiting approval.');
   }
-  return plan.hash;
 }
