@@ -1,5 +1,7 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { stripVTControlCharacters } from 'node:util';
 
 const program = fileURLToPath(new URL('../../../bin/rekindle.js', import.meta.url));
 
@@ -27,4 +29,30 @@ export function runRekindle(env: Readonly<Record<string, string>>, ...args: stri
     child.once('error', reject);
     child.once('close', (code) => resolve({ code, stdout, stderr }));
   });
+}
+
+/** In a terminal of 100 × 30. Answers `yes` to each question, and returns the plans as they were shown. */
+export async function runInTerminal(env: NodeJS.ProcessEnv, args: string) {
+  const line = `stty cols 100 rows 30; '${process.execPath}' '${program}' ${args}`;
+  const child = spawn('script', ['-qec', line, '/dev/null'], { env: { ...process.env, ...env, TERM: 'xterm' } });
+  const plans: string[] = [];
+  let output = '';
+  child.stdout.setEncoding('utf8').on('data', (text) => {
+    output += text;
+    const shown = [...stripVTControlCharacters(output).matchAll(/^Plan \w{12} .*?[Aa]pprove this plan\?/gms)];
+    if (shown.length === plans.length) return;
+    plans.push(shown.at(-1)[0]);
+    child.stdin.write('yes\n');
+  });
+  const [code] = await once(child, 'close');
+  return { code, plans, output: stripVTControlCharacters(output).slice(-4_000) };
+}
+
+export async function startWorkerCommand(env: NodeJS.ProcessEnv) {
+  const worker = spawn(process.execPath, [program, 'worker'], {
+    env: { ...process.env, ...env },
+    stdio: ['ignore', 'ignore', 'pipe'],
+  });
+  await new Promise((resolve) => worker.stderr.on('data', (text) => /worker ready/.test(text) && resolve(null)));
+  return worker;
 }

@@ -1,8 +1,5 @@
 /** Runs the commands of docs/tutorial.md, with each recovery in a terminal of 100 × 30. Then a new user's first checks. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { stripVTControlCharacters } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { workerKubeconfig } from '../../../sandbox/cluster/worker-rights.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
@@ -10,48 +7,26 @@ import { readRepositoryFile } from '../../unit/architecture/source-file.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { ownSandbox } from '../own-sandbox.ts';
-import { runRekindle } from './run-rekindle.ts';
+import { runInTerminal, runRekindle, startWorkerCommand } from './run-rekindle.ts';
 
 const own = ownSandbox();
 const { sandbox } = own;
-const program = new URL('../../../bin/rekindle.js', import.meta.url).pathname;
 const commands = readRepositoryFile('docs/tutorial.md').match(
   /^(npx rekindle (?!worker)|npm run sandbox -- break ).+$/gm,
 );
 let env: Record<string, string>;
-let worker: ReturnType<typeof spawn>;
+let worker: Awaited<ReturnType<typeof startWorkerCommand>>;
 
 beforeAll(async () => {
   await sandbox.up({ extras: ['eks', 'velero'] });
   ({ env } = withInventory(sandbox, 'tutorial', (inventory) => inventory));
-  worker = spawn(process.execPath, [program, 'worker'], {
-    env: { ...process.env, ...env },
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
-  await new Promise((resolve) => worker.stderr.on('data', (text) => /worker ready/.test(text) && resolve(null)));
+  worker = await startWorkerCommand(env);
 }, 900_000);
 
 afterAll(async () => {
   worker?.kill('SIGKILL');
   await own.dispose();
 });
-
-/** Answers `yes` to each question, and returns the plans as they were shown. */
-async function runInTerminal(args: string) {
-  const line = `stty cols 100 rows 30; '${process.execPath}' '${program}' ${args}`;
-  const child = spawn('script', ['-qec', line, '/dev/null'], { env: { ...process.env, ...env, TERM: 'xterm' } });
-  const plans: string[] = [];
-  let output = '';
-  child.stdout.setEncoding('utf8').on('data', (text) => {
-    output += text;
-    const shown = [...stripVTControlCharacters(output).matchAll(/^Plan \w{12} .*?Approve this plan\?/gms)];
-    if (shown.length === plans.length) return;
-    plans.push(shown.at(-1)[0]);
-    child.stdin.write('yes\n');
-  });
-  const [code] = await once(child, 'close');
-  return { code, plans, output: stripVTControlCharacters(output).slice(-4_000) };
-}
 
 it.each(commands)('%s', { timeout: 600_000 }, async (command) => {
   const [, fault, args] = /^(?:npm run sandbox -- break (.+)|npx rekindle (.+))$/.exec(command);
@@ -62,7 +37,7 @@ it.each(commands)('%s', { timeout: 600_000 }, async (command) => {
     if (args === 'schedules apply') expect(stdout, stderr).toMatch(/^created +velero\/prod\/default$/m);
     return;
   }
-  const { code, plans, output } = await runInTerminal(args);
+  const { code, plans, output } = await runInTerminal(env, args);
   expect({ code, questions: plans.length }, output).toEqual({ code: 0, questions: 1 });
   expect(output).toMatch(/^recovered: /m);
   const lines = plans[0].split(/\r?\n/);

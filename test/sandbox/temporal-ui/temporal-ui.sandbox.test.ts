@@ -6,6 +6,11 @@ import type { Browser, Frame, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
+import { readOrders } from '../../../sandbox/seed/orders-table.ts';
+import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
+import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { frontOf, longestHeader } from '../../../sandbox/temporal/ui-front.ts';
 import { codecTokenFile } from '../../../sandbox/temporal/ui-part.ts';
 import { type CodecServer, startCodecServer } from '../../../server/codec/server.ts';
@@ -15,6 +20,7 @@ import {
   awaitsApproval,
   openRecoveryGround,
   progressAtRest,
+  progressUntil,
   type RecoveryGround,
   type StartedRecovery,
 } from '../../worlds/recovery-in-namespace.ts';
@@ -128,10 +134,29 @@ it('with the settings of docker-compose.yml, logging in at the codec server is a
   }
 });
 
-it('with codec keys, the UI pauses, approves and resumes a recovery, and shows why a message is refused', async () => {
+it('with codec keys, the UI starts, pauses, approves, resumes and retries a recovery, and shows why a message is refused', async ({
+  onTestFinished,
+}) => {
+  const access = await openCluster(sandbox.context);
+  const { table, claims } = await deployDatabase(access, { namespace });
+  onTestFinished(() => access.api.delete(resources.namespaces, { name: namespace }));
+  const target = { namespace, pvc: 'data-db-0' };
+  await sandbox.break('volume-deleted', target);
   const page = await browser.newPage({ viewport });
   page.setDefaultTimeout(60_000);
-  const run = `${encodeURIComponent(recovery.workflowId)}/${recovery.firstExecutionRunId}`;
+  const recovery = ground.temporal.client.workflow.getHandle(`volume-rebind/prod/${namespace}/${target.pvc}`);
+  await page.goto(`${sandbox.temporalUiUrl}/namespaces/${namespace}/workflows/start-workflow`);
+  await page.getByLabel('Workflow ID').fill(recovery.workflowId);
+  await page.getByLabel('Task Queue').fill('rekindle');
+  await page.getByLabel('Workflow Type').fill('volume-rebind');
+  await page
+    .locator('.cm-content[contenteditable="true"]')
+    .filter({ visible: true })
+    .last()
+    .fill(JSON.stringify({ ...input, ...target }, null, 2));
+  await page.getByTestId('start-workflow-button').click();
+  await progressUntil(recovery, 'the question for an approval', awaitsApproval);
+  const run = `${encodeURIComponent(recovery.workflowId)}/${(await recovery.describe()).runId}`;
   const open = () => page.goto(`${sandbox.temporalUiUrl}/namespaces/${namespace}/workflows/${run}/user-metadata`);
   const copy = async (update: string) => {
     await open();
@@ -168,13 +193,18 @@ it('with codec keys, the UI pauses, approves and resumes a recovery, and shows w
   await send('approve', await copy('approve'));
   await waitUntil('paused');
   await send('pause', pause, /this message was already used/);
+  await access.front.failNextVolumesOf(claims[0].snapshot, 3);
   await send('resume', await copy('resume'));
+  await waitUntil('needs-operator');
+  await send('decide', await copy('decide'));
 
   expect(await recovery.result()).toMatchObject({ status: 'recovered' });
+  expect(await readOrders(podDatabase(sandbox.context, { cluster: 'prod', namespace, name: 'db-0' }))).toEqual(table);
   await page.close();
 }, 300_000);
 
 it('the name of a scenario works as its workflow type, and an unknown type does not block its target', async () => {
+  await recovery.terminate('its target is needed');
   const start = (type: string) =>
     ground.temporal.client.workflow.start(type, {
       ...{ workflowId: workflowId(input), taskQueue: 'rekindle' },
