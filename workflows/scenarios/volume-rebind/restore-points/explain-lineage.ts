@@ -53,7 +53,7 @@ export function explainLineage(
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
   const risks = [
     ...(chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf)),
-    ...(facts.replacedPv === undefined || facts.savedRecord?.isConfirmed
+    ...(facts.replacedPv === undefined
       ? []
       : [
           {
