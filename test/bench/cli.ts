@@ -1,4 +1,4 @@
-/** CPU time of everyday commands, beside the last release. */
+/** CPU time of everyday commands, compared with the last release. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +7,6 @@ import { repositoryRoot } from '../../sandbox/environment.ts';
 import { ensureRelease } from '../matrix/worker/earlier-release.ts';
 import { startTemporal } from '../worlds/temporary-temporal.ts';
 import { measureCommand, median } from './files/bench.ts';
-import { largeInventory } from './files/generated-files.ts';
 import { renderHeading, renderTable } from './sections.ts';
 
 const release = '00a51bd0';
@@ -31,7 +30,10 @@ export async function benchCli(rounds: number): Promise<string> {
       TEMPORAL_ADDRESS: temporal.address,
       TEMPORAL_NAMESPACE: 'default',
     };
-    writeFileSync(env.REKINDLE_CONFIG, largeInventory(1));
+    writeFileSync(
+      env.REKINDLE_CONFIG,
+      '{version: 1, clusters: {prod: {kind: eks, context: prod, region: us-east-1, buckets: {artefacts: artefacts}}}}',
+    );
     const rows = cases.map((one) => {
       const pairs = Array.from({ length: rounds }, () => programs.map((program) => measureCommand(one, env, program)));
       const [now, before] = [0, 1].map((side) =>

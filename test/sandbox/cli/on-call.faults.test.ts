@@ -185,7 +185,7 @@ it('the console shows these recoveries', async ({ onTestFinished }) => {
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
   const pages = [
-    ['overview', '/', /Last drill\s*\d+ min/],
+    ['overview', '/', /Last drill\s*\d+\smin/],
     ['approval', `/recoveries/${encodeURIComponent(rebindId)}`, 'INC-42'],
     ['timeline', `/recoveries/${encodeURIComponent('cluster-recovery/prod')}`, 'data-db-0'],
     ['restore-points', '/restore-points?cluster=prod&namespace=shop', 'data-db-0'],
