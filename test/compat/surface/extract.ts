@@ -54,7 +54,7 @@ function dropProse(key: string, value: unknown): unknown {
 function listWorkflowNames(): string[] {
   const names: string[] = [];
   // Webpack registers a module here before it evaluates it, so the SDK's functions can be wrapped as they are exported.
-  const moduleCache = new Proxy<Record<string, unknown>>(
+  const moduleCache = new Proxy<Record<string, { exports: object }>>(
     {},
     {
       set(cache, id: string, module: { exports: object }) {
@@ -75,5 +75,9 @@ function listWorkflowNames(): string[] {
   const code = `${readFileSync(builtWorkflows, 'utf8')}\n;__TEMPORAL__.importWorkflows()`;
   const globals = { __webpack_module_cache__: moduleCache, AsyncLocalStorage: class {}, URL, TextEncoder, TextDecoder };
   const workflows = Object.keys(runInNewContext(code, globals));
+  // The contracts define their messages without the SDK.
+  const contracts = Object.entries(moduleCache).filter(([id]) => id.includes('/contracts/'));
+  for (const value of contracts.flatMap(([, module]) => Object.values(module.exports)))
+    if (['query', 'update', 'signal'].includes(value?.type)) names.push(`workflow ${value.type} ${value.name}`);
   return [...names, ...workflows.map((type) => `workflow type ${type}`)];
 }
