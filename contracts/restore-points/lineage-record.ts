@@ -115,9 +115,9 @@ function findRecord(objects: readonly (Annotated | undefined)[]): ParsedLineage 
   return { object, ...parseLineage(annotations?.[marks.lineage], `${object.kind} ${name}`) };
 }
 
-/** A recovery saves the objects that it replaces with the record that their successors get. */
+/** A recovery saves the objects that it replaces with the record that their successors get. Only that of a PV names a volume. */
 export function readSavedLineage(definitions: readonly Annotated[]): ParsedLineage {
-  const { object: _object, ...parsed } = findRecord(definitions);
+  const { object: _object, ...parsed } = findRecord([...definitions.filter(findVolume), ...definitions]);
   return parsed;
 }
 

@@ -61,17 +61,26 @@ export interface LineageRecords {
   readonly inTags?: readonly (readonly AbandonedData[])[];
   readonly saved?: SavedRecord | undefined;
   /** The volume that the PVC is bound to, if it exists. */
-  readonly boundVolume?: string | null;
+  readonly boundVolume?: string | null | undefined;
+  /** The volume that the PVC had when a backup was taken. */
+  readonly backedUp?: Pick<RestorePoint, 'volume' | 'time'>;
 }
 
 /** A recovery writes tags and saved definitions before it replaces the PV, so a terminated one leaves both behind. */
-export function resolveLineage({ onObjects, inTags = [], saved = {}, boundVolume }: LineageRecords): KnownLineage {
+export function resolveLineage({
+  onObjects,
+  inTags = [],
+  saved = {},
+  boundVolume,
+  backedUp,
+}: LineageRecords): KnownLineage {
   const abandoned = findNewestRecord([...onObjects, ...inTags, saved.lineage?.abandoned ?? []]);
   const last = abandoned.filter(({ until }) => Date.parse(until) === getLastChange(abandoned));
   const isSaved = getLastChange(saved.lineage?.abandoned ?? []) === getLastChange(abandoned);
+  const isStillUsed = ({ volume, until }: AbandonedData): boolean =>
+    volume === boundVolume || (volume === backedUp?.volume && timeOf(backedUp) > Date.parse(until));
   const isCompleted =
-    (isSaved ? saved.isConfirmed : undefined) ??
-    (inTags.includes(abandoned) && !last.some(({ volume }) => volume === boundVolume));
+    (isSaved ? saved.isConfirmed : undefined) ?? (inTags.includes(abandoned) && !last.some(isStillUsed));
   return onObjects.includes(abandoned) || isCompleted ? { abandoned } : { abandoned, unconfirmed: last };
 }
 
@@ -86,7 +95,10 @@ export function describeUnconfirmed(
     .filter((one) => isAbandoned(one, unconfirmed) && !isAbandoned(one, earlier))
     .sort((one, other) => timeOf(other) - timeOf(one))
     .map(({ id }) => id);
-  const names = formatList([...ids.slice(0, 3), ...unconfirmed.map(({ volume }) => volume).reverse()], 10);
+  // A volume that was replaced before is the least likely to hold the current data.
+  const wasReplaced = (volume: string): number => Number(earlier.some((entry) => entry.volume === volume));
+  const volumes = unconfirmed.map(({ volume }) => volume).sort((one, other) => wasReplaced(one) - wasReplaced(other));
+  const names = formatList([...ids.slice(0, 3), ...volumes], 10);
   return [`only saved definitions or tags record the recovery that abandoned ${names}, so check that it was completed`];
 }
 

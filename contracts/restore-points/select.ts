@@ -1,6 +1,7 @@
 /** Chooses the restore points of a pod's PVCs, and says why it passed over each newer one. Pure. */
+import { groupBy } from '../../lib/objects.ts';
 import { duration, formatTime } from '../../lib/text.ts';
-import { backedUpVolume, dataTime, unrelatedVolume } from '../backup-tools.ts';
+import { backedUpVolume, dataTime, snapshotMaker, unrelatedVolume } from '../backup-tools.ts';
 import { isAtOrBefore } from './as-of.ts';
 import { epoch, isAbandoned, listAbandonedAt, timeOf } from './lineage.ts';
 import type { AbandonedData, RestorePoint } from './lineage-record.ts';
@@ -40,7 +41,9 @@ interface EbsSnapshot {
 export function fromEbsSnapshot(snapshot: EbsSnapshot): RestorePoint {
   const { snapshotId, volumeId, startedAt, tags, veleroBackup = tags['velero.io/backup'] ?? null } = snapshot;
   const volume = volumeId === unrelatedVolume ? backedUpVolume(tags) : volumeId;
-  return { id: snapshotId, volume, time: startedAt ?? epoch, backup: veleroBackup };
+  // A policy copies the backup's name from the tags of a volume that Velero has restored.
+  const isInherited = ['aws-backup', 'data-lifecycle-manager'].includes(snapshotMaker(tags));
+  return { id: snapshotId, volume, time: startedAt ?? epoch, backup: isInherited ? null : veleroBackup };
 }
 
 export function toEbsCandidate(snapshot: EbsSnapshot): Candidate {
@@ -76,6 +79,24 @@ export function listEligible<Point extends Candidate>(
 ): Point[] {
   const givenUp = listAbandonedAt(abandoned, asOf);
   return candidates.filter((one) => isInTime(one, asOf) && !isAbandoned(one, givenUp));
+}
+
+/** Enough to pair hourly snapshots with the daily ones of another PVC, and to name those that are passed over. */
+const keptPerVolume = { usable: 50, other: 3 } as const;
+
+/** Bounds a long history. Abandoned, unusable or doubtful points never displace better ones. Newest first. */
+export function limitCandidates<Point extends Candidate>(
+  history: PvcHistory<Point>,
+  policy: SelectionPolicy = {},
+): Point[] {
+  const eligible = new Set(listEligible(history, policy));
+  const counts = new Map<string, number>();
+  return sortNewestFirst(history.candidates).filter((point) => {
+    const key = [point.volume, eligible.has(point), point.obstacle, gradeOf(point)].join();
+    const count = counts.get(key) ?? 0;
+    counts.set(key, count + 1);
+    return count < keptPerVolume[eligible.has(point) && !point.obstacle ? 'usable' : 'other'];
+  });
 }
 
 /** The points after `asOf`, oldest first. */
@@ -202,7 +223,9 @@ export function describePassedOver(passedOver: readonly PassedOver<Candidate>[])
   readonly warnings: readonly string[];
   readonly doubts: readonly string[];
 } {
-  const newest = passedOver.filter(({ cause }, index) => passedOver.findIndex((one) => one.cause === cause) === index);
+  // Any of several unconfirmed volumes may be the right one.
+  const groups = groupBy(passedOver, ({ cause, point }) => (cause === 'unconfirmed' ? point.volume : cause));
+  const newest = [...groups.values()].flatMap((group) => group.slice(0, 1));
   const describe = ({ point, cause }: PassedOver<Candidate>) => {
     const reasons = {
       abandoned: 'an earlier recovery abandoned its data',

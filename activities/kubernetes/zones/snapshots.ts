@@ -1,6 +1,6 @@
 import { dataTime } from '../../../contracts/backup-tools.ts';
 import { claimTags, clusterTags } from '../../../contracts/cluster-tags.ts';
-import { findEbsObstacle, fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
+import { findEbsObstacle, fromEbsSnapshot, limitCandidates } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -19,8 +19,6 @@ import type {
 
 /** A volume may have hundreds of snapshots, and only the newest are kept in memory. */
 const volumesPerSearch = 50;
-/** Enough to pair hourly snapshots with the daily ones of another PVC. */
-const snapshotsPerVolume = 50;
 /** Below EC2's burst limit for CreateSnapshot. */
 const concurrency = 10;
 /** A volume whose snapshot EC2 refuses this often is unreachable, and waiting for the deadline would not help. */
@@ -45,7 +43,11 @@ export async function readZoneVolumes(
       .filter(({ state }) => state !== 'error')
       .sort(newestFirst);
     for (const [volumeId, all] of groupBy(found, (one) => one.volumeId)) {
-      own.set(volumeId, all.filter(isRestorable).slice(0, snapshotsPerVolume));
+      const candidates = all.filter(isRestorable).map((snapshot) => ({ ...fromEbsSnapshot(snapshot), snapshot }));
+      own.set(
+        volumeId,
+        limitCandidates({ candidates }).map(({ snapshot }) => snapshot),
+      );
       newest.set(volumeId, all[0]);
     }
   }

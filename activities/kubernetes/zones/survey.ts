@@ -17,6 +17,7 @@ import type { KubernetesPort } from '../api/port.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
 import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../volumes/volume-state.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
+import { joinSets } from '../workloads/pvc-sets.ts';
 import { templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { NodeGroup, ZonePvc, ZoneSurvey } from './contract.ts';
 import { isVolumeHeld, withoutVolumeHold } from './hold-volumes.ts';
@@ -161,19 +162,12 @@ function listUsages(state: ZoneState, workloads: readonly Workload[]): readonly 
 
 /** Joins the PVCs that share a pod, or would share one that does not exist now. */
 function groupIntoSets(usages: readonly Usage[]): readonly (readonly Usage[])[] {
-  const parents = new Map<string, string>();
-  const findRoot = (key: string): string => {
-    const parent = parents.get(key);
-    return parent === undefined ? key : findRoot(parent);
-  };
-  for (const { key, claim, pods, workload } of usages) {
-    const ordinal = workload && templateUseOf(workload, claim.metadata.name)?.ordinal;
-    const links = [...pods.flatMap(listPvcKeys), ...(workload ? [`${workload.metadata.uid}#${ordinal}`] : [])];
-    for (const link of links) {
-      const [root, other] = [findRoot(key), findRoot(link)];
-      if (root !== other) parents.set(root, other);
-    }
-  }
+  const findRoot = joinSets(
+    usages.map(({ key, claim, pods, workload }) => {
+      const ordinal = workload && templateUseOf(workload, claim.metadata.name)?.ordinal;
+      return [key, ...pods.flatMap(listPvcKeys), ...(workload ? [`${workload.metadata.uid}#${ordinal}`] : [])];
+    }),
+  );
   return [...groupBy(usages, ({ key }) => findRoot(key)).values()];
 }
 

@@ -1,4 +1,5 @@
 import type { AttributesCheck, VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
 
@@ -50,6 +51,7 @@ export interface ClaimReplacement {
 
 /** A saved volume that is restored from the Recycle Bin. */
 export interface BinnedClaimVolume extends Pick<BinnedVolume, 'volumeId' | 'zone' | 'sizeGiB'> {
+  readonly lineage?: Lineage;
   readonly namespace: string;
   readonly claim: string;
   readonly attributesClassName?: string;

@@ -13,14 +13,15 @@ import {
   selectRestorePoints,
   toleratedSkewMs,
 } from '../../../contracts/restore-points/select.ts';
-import { fieldsOf, groupBy, objectsOf } from '../../../lib/objects.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import { formatTime } from '../../../lib/text.ts';
-import type { SavedObject } from '../core/saved-objects.ts';
 import type { VolumeHistory } from './volume-history.ts';
 
 export interface PvcInBackup extends VolumeHistory {
   /** `namespace/name` in the backup. */
   readonly path: string;
+  /** The same for the PVCs that one pod writes. */
+  readonly set: string;
   /** The backup's own data; null if it has none. */
   readonly saved: RestorePoint | null;
   /** Why the PVC cannot get a volume from another snapshot. */
@@ -29,7 +30,7 @@ export interface PvcInBackup extends VolumeHistory {
   readonly isBucketUnread?: boolean;
 }
 
-export interface SnapshotChoice {
+export interface SnapshotChoice extends Pick<PvcInBackup, 'set'> {
   /** The data that the PVC gets unless it has or gets back a volume; null if there is none. */
   readonly point: RestorePoint | null;
   /** `point` is not the backup's data. */
@@ -39,8 +40,8 @@ export interface SnapshotChoice {
   readonly abandoned: readonly AbandonedData[];
   /** The volumes with snapshots that are newer than `point`. */
   readonly newerVolumes: readonly string[];
-  /** All that are known of the PVC. */
-  readonly snapshotIds: readonly string[];
+  /** The PVC's snapshots, and `recordedIds`. */
+  readonly knownIds: readonly string[];
   readonly warnings: readonly string[];
   readonly doubts: readonly string[];
 }
@@ -51,14 +52,12 @@ export interface SnapshotPolicy {
   readonly asOf: string | undefined;
 }
 
-/** By `path`. `objects` shows which PVCs share a pod. */
+/** By `path`. */
 export function chooseSnapshots(
   pvcs: readonly PvcInBackup[],
-  objects: readonly SavedObject[],
   policy: SnapshotPolicy,
 ): ReadonlyMap<string, SnapshotChoice> {
-  const sets = findSets(objects);
-  const groups = groupBy(pvcs, ({ path }) => sets.get(path) ?? path);
+  const groups = groupBy(pvcs, ({ set }) => set);
   return new Map([...groups.values()].flatMap((set) => chooseForSet(set, policy)));
 }
 
@@ -79,7 +78,21 @@ function chooseForSet(
   });
   const { choices, skewMs } = selectRestorePoints(histories);
   return set.map(
-    ({ path, saved, abandoned, laterVolumes = [], isUnread, unconfirmed, problem, isBucketUnread }, index) => {
+    (
+      {
+        path,
+        saved,
+        abandoned,
+        set: key,
+        recordedIds = [],
+        laterVolumes = [],
+        isUnread,
+        unconfirmed,
+        problem,
+        isBucketUnread,
+      },
+      index,
+    ) => {
       const history = histories[index] ?? { candidates: [], abandoned: [] };
       const point = (prefersNewest ? choices[index]?.chosen : null) ?? saved;
       const isOther = point !== saved;
@@ -93,8 +106,11 @@ function chooseForSet(
       const doubts = [
         ...(prefersNewest ? givenUp : []),
         ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
-        ...(prefersNewest && asOf === undefined
-          ? describeUnconfirmed({ abandoned, unconfirmed }, history.candidates)
+        ...(prefersNewest
+          ? describeUnconfirmed(
+              { abandoned, unconfirmed: listAbandonedAt(unconfirmed ?? [], asOf) },
+              history.candidates,
+            )
           : []),
         ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
         ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
@@ -113,11 +129,12 @@ function chooseForSet(
       return [
         path,
         {
+          set: key,
           point,
           isOther,
           reason: point && isOther ? explainOther(point, saved) : null,
           abandoned,
-          snapshotIds: history.candidates.map(({ id }) => id),
+          knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],
           newerVolumes: [...newerVolumes, ...laterVolumes],
           warnings,
           doubts: [...lines.doubts, ...doubts],
@@ -137,19 +154,4 @@ function explainOther(point: RestorePoint, saved: RestorePoint | null): string {
   return timeOf(point) > timeOf(saved)
     ? `${taken}, after the backup; \`volumeSource: backup\` uses the backup's data instead`
     : `${taken}; an earlier recovery abandoned the backup's data`;
-}
-
-/** For each PVC that a saved pod mounts: a key that is the same for all PVCs that are linked through pods. */
-function findSets(objects: readonly SavedObject[]): ReadonlyMap<string, string> {
-  const sets = new Map<string, Set<string>>();
-  for (const one of objects) {
-    if (one.resource !== 'pods') continue;
-    const paths = objectsOf(fieldsOf(one.object.spec).volumes).flatMap(({ persistentVolumeClaim }) => {
-      const { claimName } = fieldsOf(persistentVolumeClaim);
-      return typeof claimName === 'string' ? `${one.namespace}/${claimName}` : [];
-    });
-    const merged = new Set(paths.flatMap((path) => [...(sets.get(path) ?? [path])]));
-    for (const path of merged) sets.set(path, merged);
-  }
-  return new Map([...sets].map(([path, [first = path]]) => [path, first]));
 }

@@ -1,6 +1,8 @@
 import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
+import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
+import { findWrittenSets } from '../../kubernetes/workloads/pvc-sets.ts';
 import { SavedHistory } from '../../storage/reports/saved-history.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
@@ -40,28 +42,43 @@ export async function compareSnapshots(
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
   const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
+  const findSet = findWrittenSets(
+    savedClaims.map(({ claim }) => claim),
+    readPvcUsers(objects),
+  );
   const pvcs = savedClaims.map((saved, index): PvcInBackup => {
     const { claim, volume, method } = saved;
     const history = histories[index] ?? { candidates: [], abandoned: [] };
     const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? '')) ?? backup;
     const time = history.candidates.find((one) => one.id === id)?.time ?? savedAt ?? epoch;
     const why = method === 'file-system' ? "Velero would write the backup's files over it" : obstacle;
+    const path = `${claim.metadata.namespace}/${claim.metadata.name}`;
     return {
       ...history,
       isBucketUnread: records instanceof RekindleError,
-      path: `${claim.metadata.namespace}/${claim.metadata.name}`,
+      path,
+      set: findSet(path),
       saved: method === 'none' ? null : { id, volume: volume ? getHandle(volume) : null, time, backup },
       obstacle: why === undefined ? null : `${why}; ${useAnyway}`,
     };
   });
   const prefersNewest = input.isLatest === true && input.volumeSource !== 'backup';
-  const choices = chooseSnapshots(pvcs, objects, { prefersNewest, asOf });
+  const choices = chooseSnapshots(pvcs, { prefersNewest, asOf });
   return wanted.map((one, index) => {
     const history = choices.get(pvcs[index]?.path ?? '');
     if (history === undefined) return one;
     if (!history.isOther) return { ...one, history };
     return { ...one, history, saved: { ...one.saved, method: 'native-snapshot', snapshotId: history.point?.id } };
   });
+}
+
+/** One at a time, because each is read from disk. */
+function* readPvcUsers(objects: ClaimSources['saved']): Generator<Pod | Workload> {
+  for (const one of objects) {
+    if (!/^(pods|(statefulsets|deployments)\.apps)$/.test(one.resource)) continue;
+    const user = one.object as Pod | Workload;
+    if (user.spec) yield user;
+  }
 }
 
 export interface RecordedChoice extends DataChoice {

@@ -2,7 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
-import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
@@ -145,7 +144,8 @@ export class ClaimPlan {
     const all = [...this.#claims.values()];
     const named = new Set(all.map(({ claim }) => claim));
     const unknown = (this.#input.replaceVolumes ?? []).filter((claim) => !named.has(claim));
-    const { binnedSnapshots = [], doubts = [], warnings = [] } = this.overview;
+    const { binnedSnapshots = [], warnings = [] } = this.overview;
+    const doubts = [...(this.overview.doubts ?? []), ...describeMixedAges(all)];
     if (all.length + unknown.length + doubts.length === 0) return undefined;
     const binnedVolumes = all.flatMap((one) => this.#planUndelete(one) ?? []);
     const leaving = all.flatMap(({ claim, isLeaving }) => (isLeaving ? claim : [])).slice(0, maxListed);
@@ -200,7 +200,7 @@ export class ClaimPlan {
       ...(leaving.length > 0 && { leaving }),
       ...(this.#input.existing !== 'keep' && reserved.some(({ data }) => data.replacesUid) && { revertsObjects: true }),
       obstacles: obstacles.slice(0, maxListed),
-      doubts: [...doubts, ...describeMixedAges(all), ...prefix(all, (one) => one.doubts ?? [])],
+      doubts: [...doubts, ...prefix(all, (one) => one.doubts ?? [])],
       warnings: [
         ...doubts,
         ...warnings,
@@ -281,10 +281,8 @@ export class ClaimPlan {
     return {
       ...{ volumeId, zone, sizeGiB, namespace, claim, hasPv: this.#live.has(name) },
       ...(attributesClassName && { attributesClassName }),
-      volume: withLineage(
-        { metadata: { name, annotations, ...(metadata.labels && { labels: metadata.labels }) }, spec },
-        lineage,
-      ),
+      ...(lineage && { lineage }),
+      volume: { metadata: { name, annotations, ...(metadata.labels && { labels: metadata.labels }) }, spec },
     };
   }
 
@@ -346,13 +344,18 @@ async function findBinnedSnapshots(
 
 /** A database whose data and log volumes differ in age may not start, or may be corrupt. */
 function describeMixedAges(planned: readonly PlannedClaim[]): string[] {
-  return [...groupBy(planned, ({ claim }) => claim.split('/')[0] ?? '').values()].flatMap((group) => {
-    const newer = group.find(({ binned }) => binned !== undefined);
-    const older = group.find(({ data }) => data.source === 'snapshot' || data.source === 'copy');
-    return newer === undefined || older === undefined
-      ? []
-      : `PVC ${newer.claim} comes from the Recycle Bin, but PVC ${older.claim} from the older backup. If they must match, set \`volumeSource: backup\``;
+  const namespaceOf = ({ claim }: PlannedClaim): string | undefined => claim.split('/')[0];
+  const restored = planned.filter(({ data }) => data.source === 'snapshot' || data.source === 'copy');
+  const [ofPod, ofNamespace] = [groupBy(restored, ({ history }) => history?.set), groupBy(restored, namespaceOf)];
+  const lines = planned.flatMap((newer) => {
+    const { claim, data, binned, history, isInPlace } = newer;
+    const [older] = (binned ? ofNamespace.get(namespaceOf(newer)) : ofPod.get(history?.set)) ?? [];
+    if (older === undefined || !isInPlace || (data.source !== 'retained' && data.source !== 'existing')) return [];
+    const state = binned ? 'comes from the Recycle Bin, but' : 'keeps its newest data, but its pod gets';
+    const replace = data.source === 'existing' ? ` and name ${claim} in \`replaceVolumes\`` : '';
+    return `PVC ${claim} ${state} PVC ${older.claim} from the older backup. If they must match, set \`volumeSource: backup\`${replace}`;
   });
+  return lines.slice(0, maxListed);
 }
 
 /**

@@ -106,12 +106,13 @@ async function findObstacle(
   live: LiveStorage,
 ): Promise<string | null> {
   if (readMemberRemoval(volume, volume.spec.claimRef?.uid).length > 0) return 'its database member was replaced';
-  const isRestored = Boolean(readLineage([volume]).lineage?.restoredFrom);
-  if (!isRestored && !(await descendsFrom(volume, saved, live.ebs)))
+  const handle = getHandle(volume);
+  const { lineage } = readLineage([volume]);
+  const isRecorded = Boolean(lineage?.restoredFrom) || lineage?.volume === handle;
+  if (!isRecorded && !(await descendsFrom(volume, saved, live.ebs)))
     return 'it was released by another PVC of the same name';
   const isStale = Date.parse(getReleaseTime(volume)) < Date.parse(live.savedAt ?? '');
   if (isStale && !isSameVolume(volume, saved)) return 'it was released before the backup was taken';
-  const handle = getHandle(volume);
   if (point?.volume && point.volume !== handle && Date.parse(getReleaseTime(volume)) < timeOf(point))
     return `${point.id} shows that the PVC had ${point.volume} afterwards`;
   const loss = await findLoss(volume, live);

@@ -81,7 +81,7 @@ export async function findBinnedVolume(
   live: StorageWithBin,
 ): Promise<BinSearch> {
   const { bin, ebs, volumesByHandle } = live;
-  const { abandoned = [], point = null, snapshotIds = [] } = history ?? {};
+  const { abandoned = [], point = null, knownIds = [] } = history ?? {};
   const isCurrent = (id: string): boolean => !abandoned.some(({ volume }) => volume === id);
   const savedId = saved.volume && getEbsVolumeId(saved.volume);
   if (bin === undefined || !savedId) return {};
@@ -97,7 +97,10 @@ export async function findBinnedVolume(
   // A namespace copy creates such volumes too, so only an operator can tell whose data they hold.
   const describeSuccessors = (all: readonly BinnedVolume[], since = point?.time ?? ''): string[] =>
     all
-      .filter(({ sourceSnapshotId: id }) => id !== null && (id === saved.snapshotId || snapshotIds.includes(id)))
+      .filter(
+        ({ volumeId: own, sourceSnapshotId: id }) =>
+          id !== null && (id === saved.snapshotId || knownIds.includes(id) || knownIds.includes(own)),
+      )
       .filter((one) => isCurrent(one.volumeId) && one.deletedAt > since)
       .sort((one, other) => other.deletedAt.localeCompare(one.deletedAt))
       .slice(0, 3)

@@ -4,6 +4,7 @@ import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import type { CurrentVolume } from '../../../contracts/restore-points/lineage.ts';
 import {
+  epoch,
   inferLineage,
   isAbandoned,
   isRestoredByRekindle,
@@ -18,11 +19,11 @@ import {
   readMemberRemoval,
   type SavedRecord,
 } from '../../../contracts/restore-points/lineage-record.ts';
-import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
+import { classifyOwner, listClones, listPossibleClones } from '../../../contracts/restore-points/ownership.ts';
 import {
   type Candidate,
   findEbsObstacle,
-  sortNewestFirst,
+  limitCandidates,
   toEbsCandidate,
 } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -33,14 +34,14 @@ import type { LiveStorage } from './retained.ts';
 
 /** A PVC may have hundreds of snapshots. Only those of one batch are in memory with their tags. */
 const pvcsPerSearch = 50;
-/** Enough to pair hourly snapshots with the daily ones of another PVC. */
-const snapshotsPerPvc = 50;
 
 export const useAnyway = 'to use it, run volume-rebind with `snapshotId` and `force` afterwards';
 
 export interface VolumeHistory extends KnownLineage {
   /** The snapshots of the saved volume, and of the other volumes that the PVC had. */
   readonly candidates: readonly Candidate[];
+  /** The snapshot and the volume that the last recovery recorded. EC2 may list neither. */
+  readonly recordedIds?: readonly string[];
   /** The volumes that have snapshots from after `asOf`. */
   readonly laterVolumes?: readonly string[];
   /** EC2 did not answer, so newer snapshots may exist. */
@@ -96,7 +97,7 @@ async function readBatch(
   const ofPvc = groupBy(snapshots ?? [], ({ tags }) => getTaggedPvc(tags));
 
   return claims.map((saved, index): VolumeHistory => {
-    const { volumeIds: own = [], records = [], removals = [], record, problem } = known[index] ?? {};
+    const { volumeIds: own = [], records = [], removals = [], record, problem, boundVolume } = known[index] ?? {};
     if (!onEbs.includes(saved))
       return { candidates: [], ...resolveLineage({ onObjects: records, saved: record }), problem };
     const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
@@ -104,7 +105,13 @@ async function readBatch(
     // An earlier volume of the PVC may be in another cluster, whose other volumes have a history of their own.
     const ofSaved = ofVolume.get(saved.volume ? getEbsVolumeId(saved.volume) : null) ?? ofOwn;
     const names = new Set(ofSaved.flatMap(({ tags }) => clustersOf(tags)));
-    const isOurs = ({ tags }: { readonly tags: Tags }) => isOfOrigin(clustersOf(tags), names, origin);
+    const isOfOtherPvc = (id: string): boolean =>
+      (live.volumesByHandle.get(id) ?? []).some(
+        ({ spec: { claimRef } }) => claimRef && `${claimRef.namespace}/${claimRef.name}` !== path,
+      );
+    const clones = listClones([taggedVolumes.get(path) ?? [], ofPvc.get(path) ?? []].flat(), isOfOtherPvc);
+    const isOurs = ({ volumeId, tags }: Ec2Volume | Ec2Snapshot): boolean =>
+      !clones.has(volumeId ?? '') && isOfOrigin(clustersOf(tags), names, origin);
     const others = (taggedVolumes.get(path) ?? []).filter(isOurs);
     const ours = (ofPvc.get(path) ?? []).filter(isOurs);
     const all = new Set([
@@ -116,7 +123,14 @@ async function readBatch(
       ),
     ]);
     const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
-    const { abandoned: recorded, unconfirmed } = resolveLineage({ onObjects: records, inTags: tagged, saved: record });
+    const backedUp = { volume: saved.volume ? getHandle(saved.volume) : null, time: live.savedAt ?? epoch };
+    const { abandoned: recorded, unconfirmed } = resolveLineage({
+      onObjects: records,
+      inTags: tagged,
+      saved: record,
+      boundVolume,
+      backedUp,
+    });
     // After a move, the record names a volume that has another cluster's tags.
     for (const snapshot of recorded.flatMap(({ volume }) => ofVolume.get(volume) ?? [])) all.add(snapshot);
     const restored = [...others, ...all].filter(isRestoredByRekindle);
@@ -125,6 +139,8 @@ async function readBatch(
       ...recorded.map(({ volume }) => volume),
       ...restored.map(({ volumeId }) => volumeId),
     ]);
+    const used = [backedUp.volume, boundVolume, record?.lineage?.restoredFrom?.volume];
+    for (const id of listPossibleClones([...all])) if (!used.includes(id)) certain.delete(id);
     const found = [...all]
       .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
       .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
@@ -136,7 +152,8 @@ async function readBatch(
     const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
     const later = candidates.flatMap((one) => (isLater(one) && one.volume) || []);
     return {
-      candidates: sortNewestFirst(candidates.filter((one) => !isLater(one))).slice(0, snapshotsPerPvc),
+      candidates: limitCandidates({ candidates: candidates.filter((one) => !isLater(one)), abandoned }, origin),
+      recordedIds: [record?.lineage?.restoredFrom?.id ?? [], record?.lineage?.volume ?? []].flat(),
       laterVolumes: [...new Set(later)],
       ...{ abandoned, unconfirmed, problem },
       ...((volumes === undefined || snapshots === undefined) && { isUnread: true }),
@@ -175,6 +192,7 @@ function readObjects(
   readonly records: readonly (readonly AbandonedData[])[];
   readonly removals: readonly AbandonedData[];
   readonly record: SavedRecord;
+  readonly boundVolume: string | undefined;
   readonly problem: string | undefined;
 } {
   const { claim, volume } = saved;
@@ -187,10 +205,10 @@ function readObjects(
   );
   const found = savedRecords.get(saved) ?? {};
   const isBeforeBackup = Date.parse(found.lineage?.recordedAt ?? '') < Date.parse(savedAt ?? '');
-  // A later backup of a volume shows that it was not replaced after all.
-  const isReverted =
-    isBeforeBackup && volume && found.lineage?.abandoned.some((one) => one.volume === getHandle(volume));
-  const record = isReverted ? {} : found;
+  const [boundVolume] = pvs.filter(({ status }) => status?.phase === 'Bound').map(getHandle);
+  // A later backup of a volume shows that it was not replaced after all. So does its PV, if that recovery left no report.
+  const used = [isBeforeBackup && volume && getHandle(volume), !found.isConfirmed && boundVolume];
+  const record = found.lineage?.abandoned.some((one) => used.includes(one.volume)) ? {} : found;
   const ids = [
     ...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId),
     ...lineages.flatMap(listAncestors),
@@ -201,6 +219,7 @@ function readObjects(
     records: lineages.map((lineage) => lineage?.abandoned ?? []),
     removals: pvs.flatMap((pv) => readMemberRemoval(pv, pv.spec.claimRef?.uid)),
     record,
+    boundVolume,
     problem: [...parsed, found].find(({ problem }) => problem)?.problem,
   };
 }

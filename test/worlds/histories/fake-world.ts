@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
-import { vi } from 'vitest';
+import { expect, vi } from 'vitest';
 import { createEc2Activities } from '../../../activities/aws/ec2/activities.ts';
 import { createRecycleBinActivities } from '../../../activities/aws/recycle-bin/activities.ts';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
@@ -34,9 +34,24 @@ import { tarballOf } from '../restores/tarball.ts';
 import { runSettings as settings } from '../run-settings.ts';
 import type { Recovery, Scenario, Tool, World } from './oracle.ts';
 
-const pvc = { namespace: 'shop', name: 'data' };
+const namespace = 'shop';
+const pvc = { namespace, name: 'data-db-0' };
+const wal = { namespace, name: 'wal-db-0' };
+/** Scaled down, so that only its templates show which PVCs belong together. */
+const statefulSet = {
+  ...{ apiVersion: 'apps/v1', kind: 'StatefulSet', metadata: { namespace, name: 'db' } },
+  spec: {
+    ...{ replicas: 0, selector: { matchLabels: { app: 'db' } } },
+    template: { metadata: { labels: { app: 'db' } }, spec: { containers: [{ name: 'db', image: 'db' }] } },
+    volumeClaimTemplates: ['data', 'wal'].map((name) => ({
+      metadata: { name },
+      spec: { accessModes: ['ReadWriteOnce'], storageClassName: '', resources: { requests: { storage: '1Gi' } } },
+    })),
+  },
+};
 const zoneLabel = 'topology.kubernetes.io/zone';
 const driver = 'ebs.csi.aws.com';
+const dlmTags = { 'aws:dlm:lifecycle-policy-id': 'policy-01' };
 const iso = (ms = Date.now()) => new Date(ms).toISOString();
 const kubernetesTime = () => iso().replace(/\.\d+/, '');
 const tick = () => vi.setSystemTime(Date.now() + 600_000);
@@ -46,22 +61,30 @@ export class FakeWorld implements World {
   readonly clusters = { prod: new FakeKubernetes(), standby: new FakeKubernetes() };
   /** By volume or snapshot ID. */
   readonly #rows = new Map<string, readonly number[]>();
-  readonly #backups = new Map<string, { claim: object; volume: object; snapshotId: string; tarball: Buffer }>();
+  readonly #backups = new Map<string, { saved: { claim; volume; snapshotId: string }[]; tarball: Buffer }>();
+  /** The snapshots that were taken together, by the ID of the first PVC's. */
+  readonly #rounds = new Map<string, { ids: string[]; backup: string | false }>();
+  readonly #pvcs;
+  /** Volume IDs by PV name. */
+  readonly #clones = new Map<string, string>();
   readonly #bin = new Map();
   #omitsLineage = false;
   readonly #activities;
 
-  static async create() {
-    const world = new FakeWorld();
+  /** `hasWal`: the database writes each row to two PVCs. */
+  static async create({ hasWal = false } = {}) {
+    const world = new FakeWorld(hasWal ? [pvc, wal] : [pvc]);
     await world.#install();
     return world;
   }
 
-  private constructor() {
+  private constructor(pvcs) {
+    this.#pvcs = pvcs;
     for (const cluster of Object.values(this.clusters)) {
       // Discovery lists only the kinds that have an object.
       for (const kind of [kinds.claim, kinds.volume, kinds.namespace, kinds.pod])
         cluster.add(kind, { metadata: { name: 'other', ...(kind.namespaced && { namespace: 'other' }) }, spec: {} });
+      if (pvcs.length > 1) cluster.add(kinds.statefulSet, statefulSet);
       for (const zone of this.ec2.zones) {
         const status = { conditions: [{ type: 'Ready', status: 'True' }] };
         cluster.add(kinds.node, { metadata: { name: zone, labels: { [zoneLabel]: zone } }, spec: {}, status });
@@ -75,50 +98,128 @@ export class FakeWorld implements World {
 
   async write(row: number, cluster: 'prod' | 'standby' = 'prod') {
     tick();
-    this.#rows.set(await this.#volumeId(cluster), [...(await this.read(cluster)), row]);
+    const rows = [...(await this.read(cluster)), row];
+    for (const one of this.#pvcs) this.#rows.set(await this.#volumeId(cluster, one), rows);
   }
 
   async read(cluster: 'prod' | 'standby' = 'prod') {
-    return this.#rows.get(await this.#volumeId(cluster)) ?? [];
+    const ids = await Promise.all(this.#pvcs.map((one) => this.#volumeId(cluster, one)));
+    const [rows, ...others] = ids.map((id) => this.#rows.get(id) ?? []);
+    for (const other of others) expect(other, 'the PVCs of the pod have different rows').toEqual(rows);
+    return rows;
   }
 
-  async snapshot(tool: Tool, source = 'prod') {
+  async snapshot(tool: Tool, source = 'prod', pvcs = this.#pvcs) {
     tick();
-    const { claim, volume } = await this.#bound(source);
-    const live = this.ec2.volumes.get(volume.spec.csi.volumeHandle);
     const backup = `nightly-${this.#backups.size}`;
-    const tags = {
-      dlm: { ...live.tags, 'aws:dlm:lifecycle-policy-id': 'policy-01' },
-      csi: { ...this.#provisionerTags(volume.metadata.name), CSIVolumeSnapshotName: `snapshot-${randomUUID()}` },
-      untagged: {},
-      velero: { ...live.tags, 'velero.io/backup': backup, 'velero.io/pv': volume.metadata.name },
-    }[tool];
-    const { snapshotId } = this.#snapshotVolume(live.volumeId, tags);
-    if (tool === 'velero') this.#addBackup(backup, source, claim, volume, snapshotId);
+    const bound = await Promise.all(pvcs.map((one) => this.#bound(source, one)));
+    const saved = bound.map(({ claim, volume }) => {
+      const live = this.ec2.volumes.get(volume.spec.csi.volumeHandle);
+      const tags = {
+        dlm: { ...live.tags, ...dlmTags },
+        csi: {
+          ...this.#provisionerTags(claim.metadata, volume.metadata.name),
+          CSIVolumeSnapshotName: `snapshot-${randomUUID()}`,
+        },
+        untagged: {},
+        velero: { ...live.tags, 'velero.io/backup': backup, 'velero.io/pv': volume.metadata.name },
+      }[tool];
+      return { claim, volume, live, snapshotId: this.#snapshotVolume(live.volumeId, tags).snapshotId };
+    });
+    if (tool === 'velero') this.#addBackup(backup, source, saved);
+    if (tool === 'velero' && source === 'prod') {
+      vi.setSystemTime(Date.now() + 2_000);
+      for (const [name, id] of this.#clones)
+        this.#snapshotVolume(id, {
+          ...this.ec2.volumes.get(id).tags,
+          'velero.io/backup': backup,
+          'velero.io/pv': name,
+        });
+    }
     if (tool === 'dlm') {
       vi.setSystemTime(Date.now() + 2_000);
       for (const other of this.ec2.volumes.values())
-        if (other !== live && other.tags['kubernetes.io/cluster/prod'])
-          this.#snapshotVolume(other.volumeId, other.tags);
+        if (!saved.some(({ live }) => live === other) && other.tags['kubernetes.io/cluster/prod'])
+          this.#snapshotVolume(other.volumeId, { ...other.tags, ...dlmTags });
     }
     tick();
-    return snapshotId;
+    const ids = saved.map(({ snapshotId }) => snapshotId);
+    this.#rounds.set(ids[0], { ids, backup: tool === 'velero' && source === 'prod' && backup });
+    return ids[0];
+  }
+
+  async snapshotWal() {
+    if (this.#pvcs.includes(wal)) return this.snapshot('csi', 'prod', [wal]);
+  }
+
+  /** As `velero restore --namespace-mappings` does, which leaves the original's tags on the new volumes. */
+  async clone() {
+    tick();
+    const backup = (await this.clusters.prod.list(veleroKinds.backup)).at(-1).metadata.name;
+    for (const { claim, volume, snapshotId } of this.#backups.get(backup).saved) {
+      const name = `velero-clone-${randomUUID()}`;
+      const { volumeId } = this.ec2.addVolume({
+        createdAt: iso(),
+        sourceSnapshotId: snapshotId,
+        tags: this.ec2.known.get(snapshotId).tags,
+      });
+      this.#rows.set(volumeId, [...this.#rows.get(snapshotId), -1]);
+      this.#clones.set(name, volumeId);
+      const claimRef = { namespace: name, name: claim.metadata.name, uid: randomUUID() };
+      const spec = { ...volume.spec, claimRef, csi: { ...volume.spec.csi, volumeHandle: volumeId } };
+      this.#add('prod', kinds.volume, { metadata: { name }, spec, status: { phase: 'Bound' } });
+    }
+  }
+
+  async deleteClones() {
+    for (const [name, id] of this.#clones) {
+      this.ec2.volumes.delete(id);
+      await this.clusters.prod.remove(kinds.volume, { name });
+    }
+    this.#clones.clear();
+  }
+
+  async expire(snapshotId: string) {
+    const { ids, backup } = this.#rounds.get(snapshotId);
+    for (const id of ids) this.ec2.known.delete(id);
+    for (const cluster of backup ? Object.values(this.clusters) : [])
+      await cluster.remove(veleroKinds.backup, { namespace: 'velero', name: backup });
+  }
+
+  /** The other PVC keeps its volume: still bound, or in a Released PV. */
+  async loseWal(by: Scenario, other: 'bound' | 'retained', options = {}) {
+    tick();
+    const { prod } = this.clusters;
+    const { volume } = await this.#bound('prod', wal);
+    this.ec2.volumes.delete(volume.spec.csi.volumeHandle);
+    await prod.remove(kinds.claim, wal);
+    await prod.remove(kinds.volume, volume.metadata);
+    if (other === 'retained') {
+      prod.edit(kinds.volume, (await this.#bound()).volume.metadata, {
+        spec: { persistentVolumeReclaimPolicy: 'Retain' },
+      });
+      await prod.remove(kinds.claim, pvc);
+    }
+    await this.#bind();
+    return by === 'volume-rebind' ? this.#rebind({}, [wal]) : this.#restore('prod', options);
   }
 
   async rollBack(by: Scenario, asOf: number, isUnrecorded = false) {
     const options = { asOf: iso(asOf) };
     this.#omitsLineage = isUnrecorded;
-    const recovery = await (by === 'volume-rebind' ? this.#rebind(options) : this.#restore('prod', options));
+    const recovery = await (by === 'volume-rebind' ? this.#rebind(options, [pvc]) : this.#restore('prod', options));
     this.#omitsLineage = false;
     return recovery;
   }
 
   async interruptRollback(asOf: number, isTerminated: boolean, steps = ['save-definitions']) {
-    const input = { namespace: pvc.namespace, pvc: pvc.name, asOf: iso(asOf) };
+    const input = { namespace, pvc: pvc.name, asOf: iso(asOf) };
     await this.#recover(
       rebind,
       input,
-      (work, context) => [...rebind.steps(work, rebind.memory(work), context).filter(({ id }) => steps.includes(id))],
+      (work, context) => [
+        ...rebind.steps(work, rebind.memory(work), context).filter(({ id }) => steps.some((one) => id.startsWith(one))),
+      ],
       isTerminated ? null : 'cancelled',
     );
   }
@@ -132,22 +233,26 @@ export class FakeWorld implements World {
     if (event === 'evacuate') return this.#evacuate();
     if (event === 'lose-zone') return this.#evacuate({ snapshotTimeoutSeconds: 0 });
     if (event === 'restore-standby') return this.#restore('standby');
-    const { volume } = await this.#bound();
-    const { volumeHandle: id } = volume.spec.csi;
-    if (event === 'change-zone')
-      return this.#rebind({
-        force: true,
-        zone: [...this.ec2.zones].find((zone) => zone !== this.ec2.volumes.get(id).zone),
-      });
-    if (isBinned) this.#bin.set(id, { volume: this.ec2.volumes.get(id), deletedAt: iso() });
+    if (event === 'change-zone') {
+      // A rebind cannot move one PVC of a pod alone.
+      if (this.#pvcs.length > 1) return this.#evacuate();
+      const { zone } = this.ec2.volumes.get(await this.#volumeId());
+      return this.#rebind({ force: true, zone: [...this.ec2.zones].find((other) => other !== zone) });
+    }
     const isKept = event.startsWith('delete-') && (await this.isRetained());
-    if (!isKept) this.ec2.volumes.delete(id);
+    for (const one of this.#pvcs) {
+      const { volume } = await this.#bound('prod', one);
+      const { volumeHandle: id } = volume.spec.csi;
+      if (isBinned) this.#bin.set(id, { volume: this.ec2.volumes.get(id), deletedAt: iso() });
+      if (!isKept) this.ec2.volumes.delete(id);
+      if (event === 'lose-volume') continue;
+      await this.clusters.prod.remove(kinds.claim, one);
+      if (!isKept) await this.clusters.prod.remove(kinds.volume, volume.metadata);
+    }
     if (event === 'lose-volume') return this.#rebind({});
-    await this.clusters.prod.remove(kinds.claim, pvc);
-    if (!isKept) await this.clusters.prod.remove(kinds.volume, volume.metadata);
     await this.#bind();
     if (event.endsWith('-pvc')) return this.#rebind({});
-    await this.clusters.prod.remove(kinds.namespace, { name: pvc.namespace });
+    await this.clusters.prod.remove(kinds.namespace, { name: namespace });
     if (event === 'reinstall') await this.#install();
     return this.#restore('prod');
   }
@@ -163,11 +268,11 @@ export class FakeWorld implements World {
     return { ...recovery, snapshotId };
   }
 
-  #provisionerTags(pvName: string) {
+  #provisionerTags(pvc, pvName: string) {
     return {
       'ebs.csi.aws.com/cluster': 'true',
       'kubernetes.io/cluster/prod': 'owned',
-      'kubernetes.io/created-for/pvc/namespace': pvc.namespace,
+      'kubernetes.io/created-for/pvc/namespace': namespace,
       'kubernetes.io/created-for/pvc/name': pvc.name,
       'kubernetes.io/created-for/pv/name': pvName,
     };
@@ -175,14 +280,19 @@ export class FakeWorld implements World {
 
   async #install() {
     tick();
+    for (const one of this.#pvcs) this.#provision(one);
+    await this.#bind();
+  }
+
+  #provision(pvc) {
     const name = `pvc-${randomUUID()}`;
     const { volumeId, zone } = this.ec2.addVolume({
       createdAt: iso(),
-      tags: { ...this.#provisionerTags(name), CSIVolumeName: name },
+      tags: { ...this.#provisionerTags(pvc, name), CSIVolumeName: name },
     });
     const shared = { accessModes: ['ReadWriteOnce'], storageClassName: '', volumeMode: 'Filesystem' };
     const matchExpressions = [{ key: zoneLabel, operator: 'In', values: [zone] }];
-    this.#add('prod', kinds.namespace, { metadata: { name: pvc.namespace } });
+    this.#add('prod', kinds.namespace, { metadata: { name: namespace } });
     this.#add('prod', kinds.volume, {
       metadata: { name },
       spec: {
@@ -193,7 +303,6 @@ export class FakeWorld implements World {
     });
     const resources = { requests: { storage: '1Gi' } };
     this.#add('prod', kinds.claim, { metadata: pvc, spec: { ...shared, resources, volumeName: name } });
-    await this.#bind();
   }
 
   #add(cluster: string, kind, object) {
@@ -204,11 +313,14 @@ export class FakeWorld implements World {
   /** The PV controller. */
   async #bind(name = 'prod') {
     const cluster = this.clusters[name];
-    const claim = await cluster.read(kinds.claim, pvc);
-    if (claim !== null) cluster.edit(kinds.claim, pvc, { status: { phase: 'Bound', capacity: { storage: '1Gi' } } });
+    const claims = await cluster.list(kinds.claim, { namespace });
+    for (const { metadata } of claims)
+      cluster.edit(kinds.claim, metadata, { status: { phase: 'Bound', capacity: { storage: '1Gi' } } });
     for (const { metadata, spec, status } of await cluster.list(kinds.volume)) {
-      if (metadata.name === claim?.spec.volumeName) {
-        const claimRef = { ...pvc, uid: claim.metadata.uid };
+      if (this.#clones.has(metadata.name)) continue;
+      const claim = claims.find((one) => one.spec.volumeName === metadata.name);
+      if (claim !== undefined) {
+        const claimRef = { namespace, name: claim.metadata.name, uid: claim.metadata.uid };
         cluster.edit(kinds.volume, metadata, { spec: { claimRef }, status: { phase: 'Bound' } });
       } else if (status?.phase !== 'Released' || !spec.claimRef?.uid) {
         const phase = spec.claimRef?.uid ? 'Released' : 'Available';
@@ -217,13 +329,13 @@ export class FakeWorld implements World {
     }
   }
 
-  async #bound(cluster = 'prod') {
-    const claim = await this.clusters[cluster].read(kinds.claim, pvc);
+  async #bound(cluster = 'prod', ref = pvc) {
+    const claim = await this.clusters[cluster].read(kinds.claim, ref);
     return { claim, volume: await this.clusters[cluster].read(kinds.volume, { name: claim.spec.volumeName }) };
   }
 
-  async #volumeId(cluster = 'prod'): Promise<string> {
-    return (await this.#bound(cluster)).volume.spec.csi.volumeHandle;
+  async #volumeId(cluster = 'prod', ref = pvc): Promise<string> {
+    return (await this.#bound(cluster, ref)).volume.spec.csi.volumeHandle;
   }
 
   #snapshotVolume(volumeId: string, tags) {
@@ -232,33 +344,38 @@ export class FakeWorld implements World {
     return snapshot;
   }
 
-  #addBackup(name: string, source: string, claim, volume, snapshotId: string) {
-    const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: pvc.namespace } };
-    const files = Object.entries({
-      'resources/namespaces/cluster/shop.json': namespace,
-      'resources/persistentvolumeclaims/namespaces/shop/data.json': claim,
-      [`resources/persistentvolumes/cluster/${volume.metadata.name}.json`]: volume,
-    });
+  #addBackup(name: string, source: string, saved) {
+    const files = [
+      [
+        'resources/namespaces/cluster/shop.json',
+        { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
+      ],
+      ...(saved.length > 1 ? [['resources/statefulsets.apps/namespaces/shop/db.json', statefulSet]] : []),
+      ...saved.flatMap(({ claim, volume }) => [
+        [`resources/persistentvolumeclaims/namespaces/shop/${claim.metadata.name}.json`, claim],
+        [`resources/persistentvolumes/cluster/${volume.metadata.name}.json`, volume],
+      ]),
+    ];
     const tarball = tarballOf(files.map(([path, object]) => ({ path, content: JSON.stringify(object) })));
-    this.#backups.set(name, { claim, volume, snapshotId, tarball });
+    this.#backups.set(name, { saved, tarball });
     const status = { phase: 'Completed', startTimestamp: kubernetesTime(), completionTimestamp: kubernetesTime() };
     for (const cluster of Object.keys(this.clusters)) {
       const storageLocation = cluster === source ? 'default' : `rekindle-from-${source}`;
-      const spec = { includedNamespaces: [pvc.namespace], storageLocation };
+      const spec = { includedNamespaces: [namespace], storageLocation };
       this.#add(cluster, veleroKinds.backup, { metadata: { namespace: 'velero', name }, spec, status });
     }
   }
 
   #download(url: string): Buffer {
     const [kind, name] = url.split('/');
-    const { tarball, volume, snapshotId } = this.#backups.get(name);
+    const { tarball, saved } = this.#backups.get(name);
     if (kind === 'BackupContents') return tarball;
-    const info = {
-      ...{ pvName: volume.metadata.name, pvcNamespace: pvc.namespace, pvcName: pvc.name },
+    const infos = saved.map(({ claim, volume, snapshotId }) => ({
+      ...{ pvName: volume.metadata.name, pvcNamespace: namespace, pvcName: claim.metadata.name },
       ...{ backupMethod: 'NativeSnapshot', result: 'succeeded' },
       nativeSnapshotInfo: { snapshotHandle: snapshotId, volumeType: 'gp3', volumeAZ: 'us-east-1a' },
-    };
-    return gzipSync(JSON.stringify(kind === 'BackupVolumeInfos' ? [info] : {}));
+    }));
+    return gzipSync(JSON.stringify(kind === 'BackupVolumeInfos' ? infos : {}));
   }
 
   #createActivities() {
@@ -347,14 +464,22 @@ export class FakeWorld implements World {
       findFailingWorkloads: async () => [],
       readZoneStatus: async () => ({ zones: [], zonesUnread: null, zonalShift: { kind: 'enabled', shifts: [] } }),
       surveyZone: async ({ zone }) => {
-        const { claim, volume } = await this.#bound();
-        const objects = { nodes: await open('prod').list(kinds.node), pods: [], claims: [claim], volumes: [volume] };
-        const rest = { workloads: [], storageClasses: [], attributesClasses: { parameters: {} } };
+        const bound = await Promise.all(this.#pvcs.map((one) => this.#bound('prod', one)));
+        const [claims, volumes] = ['claim', 'volume'].map((field) => bound.map((one) => one[field]));
+        const objects = { nodes: await open('prod').list(kinds.node), pods: [], claims, volumes };
+        const rest = {
+          workloads: await open('prod').list(kinds.statefulSet),
+          storageClasses: [],
+          attributesClasses: { parameters: {} },
+        };
         return summarizeZone(new ZoneState(zone, objects), rest);
       },
       readZoneVolumes: (input) => readZoneVolumes(ec2, input, pace.signal()),
       snapshotZoneVolumes: (input) => snapshotZoneVolumes(ec2, input, pace),
-      moveZoneVolumes: async ({ moves }) => (await putVolume('prod', moves[0].desired)) && [],
+      moveZoneVolumes: async ({ moves }) => {
+        for (const { desired } of moves) await putVolume('prod', desired);
+        return [];
+      },
     };
   }
 
@@ -392,9 +517,18 @@ export class FakeWorld implements World {
     });
   }
 
-  #rebind(options: object) {
-    const input = { namespace: pvc.namespace, pvc: pvc.name, ...options };
-    return this.#recover(rebind, input, (work, context) => rebind.steps(work, rebind.memory(work), context));
+  /** One after the other. Returns the first recovery with all approvals, or the one that failed. */
+  async #rebind(options: object, pvcs = this.#pvcs) {
+    const listSteps = (work, context) => rebind.steps(work, rebind.memory(work), context);
+    const recoveries = [];
+    for (const { name } of pvcs)
+      recoveries.push(await this.#recover(rebind, { namespace, pvc: name, ...options }, listSteps));
+    return (
+      recoveries.find(({ status }) => status !== 'recovered') ?? {
+        ...recoveries[0],
+        approval: recoveries.map(({ approval }) => approval).join('; '),
+      }
+    );
   }
 
   async #evacuate(options: object = {}) {
@@ -406,7 +540,7 @@ export class FakeWorld implements World {
 
   /** Follows the command that a refusal prints. */
   async #restore(cluster: string, options: object = {}): Promise<Recovery> {
-    const input = { cluster, namespaces: [pvc.namespace], backup: 'latest', ...options };
+    const input = { cluster, namespaces: [namespace], backup: 'latest', ...options };
     const recovery = await this.#recover(restore, input, (work, context) => [
       ...listRecycleBinSteps(work, context),
       ...listClaimDataSteps(work, restore.scenario.memory(work), context),
@@ -419,8 +553,8 @@ export class FakeWorld implements World {
 
   /** The AWS plugin gives the new volume the snapshot's tags, with the cluster's own name. */
   async #restoreWithVelero(cluster: string, backup: string) {
-    if (!this.clusters[cluster].has(kinds.claim, pvc)) {
-      const { claim, volume, snapshotId } = this.#backups.get(backup);
+    for (const { claim, volume, snapshotId } of this.#backups.get(backup).saved) {
+      if (this.clusters[cluster].has(kinds.claim, claim.metadata)) continue;
       const { 'kubernetes.io/cluster/prod': _source, ...copied } = this.ec2.known.get(snapshotId).tags;
       const tags = { ...copied, [`kubernetes.io/cluster/${cluster}`]: 'owned' };
       const zone = volume.spec.nodeAffinity.required.nodeSelectorTerms[0].matchExpressions[0].values[0];
@@ -432,7 +566,7 @@ export class FakeWorld implements World {
       });
       const spec = { ...volume.spec, csi: { ...volume.spec.csi, volumeHandle: volumeId } };
       if (this.clusters[cluster].has(kinds.volume, volume.metadata)) throw new Error('Velero would wait for the PV');
-      this.#add(cluster, kinds.namespace, { metadata: { name: pvc.namespace } });
+      this.#add(cluster, kinds.namespace, { metadata: { name: namespace } });
       this.#add(cluster, kinds.volume, { metadata: labelled(volume), spec });
       this.#add(cluster, kinds.claim, { metadata: labelled(claim), spec: claim.spec });
     }

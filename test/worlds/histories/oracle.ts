@@ -22,6 +22,12 @@ export type Event =
   | { readonly kind: 'change-zone' }
   /** A rollback ends after it has saved the definitions. A terminated one leaves no report. */
   | { readonly kind: 'cancel-rollback' | 'terminate-rollback' }
+  /** Retention deletes the `back`-th newest snapshot, with its backup. The first backup stays. */
+  | { readonly kind: 'expire'; readonly back: number }
+  /** A snapshot of only one PVC of the pod, which is therefore no restore point. */
+  | { readonly kind: 'snapshot-wal' }
+  /** Velero restores the last backup into another namespace, where it gets other writes. */
+  | { readonly kind: 'clone' | 'delete-clones' }
   /** A planned move to the standby, a write there, and a move back. */
   | { readonly kind: 'move' }
   /** The PVC and its volume are deleted, and a new, empty one takes the name. */
@@ -47,10 +53,17 @@ export interface World {
   rollBack(by: Scenario, asOf: number, isUnrecorded?: boolean): Promise<Recovery>;
   /** Each causes the event, and recovers as the product advises. */
   survive(
-    event: Exclude<Event['kind'], 'write' | 'snapshot' | 'rollback' | 'move' | `${string}-rollback`>,
+    event: Exclude<
+      Event['kind'],
+      'write' | `snapshot${string}` | 'expire' | 'clone' | 'delete-clones' | 'rollback' | 'move' | `${string}-rollback`
+    >,
     isBinned?: boolean,
   ): Promise<Recovery>;
   interruptRollback?(asOf: number, isTerminated: boolean): Promise<void>;
+  expire?(snapshotId: string): Promise<void>;
+  snapshotWal?(): Promise<unknown>;
+  clone?(): Promise<void>;
+  deleteClones?(): Promise<void>;
   isRetained?(): Promise<boolean>;
   getVolumeId(): Promise<string>;
   move(to?: 'standby'): Promise<Recovery>;
@@ -82,10 +95,14 @@ const onlyOnFakes = fc.constantFrom(
   'change-zone',
   'cancel-rollback',
   'terminate-rollback',
+  'snapshot-wal',
+  'clone',
+  'delete-clones',
 );
 const anyEvent = fc.oneof(
-  { weight: 6, arbitrary: event },
-  { weight: 1, arbitrary: onlyOnFakes.map((kind) => ({ kind })) },
+  { weight: 12, arbitrary: event },
+  { weight: 1, arbitrary: fc.nat(3).map((back) => ({ kind: 'expire' as const, back })) },
+  { weight: 3, arbitrary: onlyOnFakes.map((kind) => ({ kind })) },
 );
 
 export const histories = (maxLength: number, { isFake = false } = {}) =>
@@ -99,6 +116,9 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
   const copies: Copy[] = [];
   let rows: readonly number[] = [];
   let isRejected = false;
+  let volumeId = '';
+  /** Copies from after the target of a rollback. Their rows may equal the target's, but nothing can know that once it has expired. */
+  const [passed, optional] = [new Set<Copy>(), new Set<Copy>()];
 
   /** `wanted`: the application's rows at the time to recover. `sources`: the copies that the scenario can know of. */
   async function check(recovery: Recovery, wanted: readonly number[], sources: readonly Copy[], cluster?: 'standby') {
@@ -106,15 +126,16 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     const found = await world.read(cluster);
     expect(wanted.slice(0, found.length), 'discarded writes returned').toEqual(found);
     const isNewer = (copy: Copy) => copy.rows.length > found.length && isPrefix(copy.rows, wanted);
-    const newer = sources.filter(isNewer);
+    const newer = sources.filter((copy) => isNewer(copy) && !optional.has(copy));
     // It may name an untagged snapshot instead, if that is at least as new.
     const untagged = copies.filter(
       (copy) => isNewer(copy) && newer.every((one) => one.rows.length <= copy.rows.length) && copy.tool === 'untagged',
     );
     const isNamed = newer.length === 0 || [...newer, ...untagged].some(({ id }) => recovery.approval.includes(id));
-    expect(isNamed, `has [${found}], and passed over ${JSON.stringify(newer)}`).toBe(true);
     // An operator would not confirm that a terminated rollback was completed, so the history ends here.
     isRejected = events.some(({ kind }) => kind === 'terminate-rollback') && /it was completed/.test(recovery.approval);
+    const isAsked = isNamed || (isRejected && recovery.approval.includes(volumeId));
+    expect(isAsked, `has [${found}], and passed over ${JSON.stringify(newer)}`).toBe(true);
     const firstLost = wanted[found.length];
     if (firstLost !== undefined && recovery.dataAt !== null)
       expect(recovery.dataAt, 'the reported data loss is too low').toBeLessThanOrEqual(writtenAt[firstLost] ?? 0);
@@ -129,6 +150,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
 
   for (const one of [{ kind: 'write' }, { kind: 'snapshot', tool: 'velero' }, ...events] as const) {
     if (isRejected) break;
+    volumeId = await world.getVolumeId();
     // Nothing links an untagged snapshot to a PVC once its volume and PV are gone.
     const tagged = copies.filter(({ tool }) => tool !== 'untagged');
     if (one.kind === 'write') {
@@ -137,9 +159,20 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       writtenAt.push(world.now());
     } else if (one.kind === 'snapshot') {
       copies.push({ id: await world.snapshot(one.tool), tool: one.tool, rows, doneAt: world.now() });
+    } else if (one.kind === 'snapshot-wal') {
+      await world.snapshotWal();
+    } else if (one.kind === 'clone') {
+      await world.clone();
+    } else if (one.kind === 'delete-clones') {
+      await world.deleteClones();
+    } else if (one.kind === 'expire') {
+      for (const { id } of copies.splice(Math.max(1, copies.length - 1 - one.back), 1)) await world.expire(id);
+      for (const copy of passed) optional.add(copy);
     } else if (one.kind === 'rollback') {
       const known = one.by === 'volume-rebind' ? tagged : copies.filter(({ tool }) => tool === 'velero');
       const target = known.at(-1 - (one.back % known.length)) as Copy;
+      optional.delete(target);
+      for (const copy of copies) if (copy.doneAt > target.doneAt) passed.add(copy);
       rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
     } else if (one.kind === 'cancel-rollback' || one.kind === 'terminate-rollback') {
       await world.interruptRollback(copies[0].doneAt, one.kind === 'terminate-rollback');
@@ -155,7 +188,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     } else if (one.kind === 'restore-standby') {
       await check(await world.survive(one.kind), rows, tagged, 'standby');
     } else {
-      const live = { id: await world.getVolumeId(), tool: 'dlm', rows, doneAt: 0 } as const;
+      const live = { id: volumeId, tool: 'dlm', rows, doneAt: 0 } as const;
       const isBinned = 'isBinned' in one;
       const isIntact =
         /^(evacuate|change-zone)$/.test(one.kind) ||
@@ -237,6 +270,30 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
   [
     'a dozen rollbacks followed the one that discarded a write',
     [write, snapshot('dlm'), ...Array(13).fill(rollback('volume-rebind', 1))],
+    [0],
+  ],
+  [
+    'a rollback discarded more than two days of hourly snapshots',
+    [write, snapshot('dlm'), write, ...Array(60).fill(snapshot('dlm')), rollback('volume-rebind', 60)],
+    [0, 1],
+  ],
+  ...(['dlm', 'velero'] as const).flatMap((tool): [string, Event[], number[]][] => [
+    [`${tool} has a snapshot of a copy with the same tags`, [write, { kind: 'clone' }, snapshot(tool)], [0, 1]],
+    [
+      `${tool} has a snapshot of a deleted copy`,
+      [write, { kind: 'clone' }, snapshot(tool), { kind: 'delete-clones' }],
+      [0, 1],
+    ],
+  ]),
+  [
+    'two rollbacks passed the snapshot of a deleted copy',
+    [
+      { kind: 'clone' },
+      snapshot('dlm'),
+      { kind: 'delete-clones' },
+      rollback('namespace-restore', 0),
+      rollback('volume-rebind', 0),
+    ],
     [0],
   ],
   ['an evacuation was rolled back', [write, { kind: 'evacuate' }, rollback('namespace-restore', 0)], [0]],

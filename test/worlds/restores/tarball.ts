@@ -12,7 +12,19 @@ export const formatMember: Member = { path: 'metadata/version', content: '1.1.0\
 
 /** Without a format and an end of their own. */
 export function tarOf(members: readonly Member[]): Buffer {
-  return Buffer.concat(members.flatMap((member) => [headerOf(member), padded(Buffer.from(member.content))]));
+  return Buffer.concat(
+    members.flatMap(withLongName).flatMap((member) => [headerOf(member), padded(Buffer.from(member.content))]),
+  );
+}
+
+/** A file name that does not fit into its header is stored in a PAX record before it. */
+function withLongName(member: Member): Member[] {
+  if (!/^.{0,500}\/[^/]{101,258}$/.test(member.path)) return [member];
+  const record = ` path=${member.path}\n`;
+  return [
+    { path: 'PaxHeaders', type: 'x', content: `${Buffer.byteLength(record) + 3}${record}` },
+    { ...member, path: 'long' },
+  ];
 }
 
 export const tarEnd = Buffer.alloc(1024);

@@ -5,6 +5,7 @@ import type { ReadDefinitionsResult } from '../../../activities/storage/reports/
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { volumeId as volumeIdRule } from '../../../contracts/names.ts';
 import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import { listPossibleClones } from '../../../contracts/restore-points/ownership.ts';
 import { prefetch } from '../../engine/concurrency.ts';
 import { findMigration } from '../../engine/migration/migration.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -18,7 +19,7 @@ import {
   readVolume,
 } from '../../shared/volumes/proxies.ts';
 import { decide } from './decide.ts';
-import { findRelatedVolumes } from './ebs/related-volumes.ts';
+import { findClones, findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
 import type { RebindFacts, RebindRequest } from './model.ts';
 import { canJoinBatch, listBatch, toBatchRequest } from './pod-batch.ts';
@@ -110,7 +111,11 @@ async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
   return { ...(await readSources(admitted, { ...cluster, volume: null, attachments: [] })), replacedPv };
 }
 
-async function readSources(admitted: RebindRequest, cluster: ClaimFacts): Promise<RebindFacts> {
+async function readSources(
+  admitted: RebindRequest,
+  cluster: ClaimFacts,
+  clones?: ReadonlySet<string>,
+): Promise<RebindFacts> {
   const { input, settings } = admitted;
   const { cluster: name, namespace, pvc } = input;
   const { region, artefactBucket: bucket } = settings;
@@ -170,10 +175,11 @@ async function readSources(admitted: RebindRequest, cluster: ClaimFacts): Promis
     snapshotHandles: clusterSnapshots.snapshots.flatMap(({ content }) => content.snapshotHandle ?? []),
     snapshotId: input.snapshotId ?? null,
   });
+  const isOwn = ({ volumeId }: { readonly volumeId: string | null }): boolean => !clones?.has(volumeId ?? '');
   const askShared = async () => (await findMoreSnapshots({ region, sharedBy: accounts })).shared ?? [];
   const shared =
     accounts.length === 0 ? [] : await readOptional('snapshots shared by other accounts', askShared, [], unread);
-  const ec2Snapshots = { ...found, shared };
+  const ec2Snapshots = { ...found, shared, candidates: found.candidates.filter(isOwn) };
   const copies: SnapshotSearchResult[] = [];
   for (const other of regions.filter((one) => one !== region)) {
     const nothing = { vantage: { ...ec2Snapshots.vantage, region: other }, candidates: [], missing: [] };
@@ -181,9 +187,13 @@ async function readSources(admitted: RebindRequest, cluster: ClaimFacts): Promis
     copies.push(await readOptional(`snapshots in ${other}`, ask, nothing, unread));
   }
   // A snapshot records its volume id even if every object that named it was deleted. A copy has a dummy id.
+  const doubtful = listPossibleClones(ec2Snapshots.candidates);
   const remembered = ec2Snapshots.candidates.find(
     ({ matches, volumeId }) =>
-      volumeId !== null && volumeId !== unrelatedVolume && matches.some((match) => match !== 'named'),
+      volumeId !== null &&
+      volumeId !== unrelatedVolume &&
+      !doubtful.has(volumeId) &&
+      matches.some((match) => match !== 'named'),
   );
   const volumeId = known?.volumeId ?? remembered?.volumeId ?? null;
   if (known === null && remembered !== undefined && definitions.record !== undefined) {
@@ -196,7 +206,7 @@ async function readSources(admitted: RebindRequest, cluster: ClaimFacts): Promis
         matches: remembered.matches.filter((match) => match !== 'named'),
         clusters: remembered.clusters,
       }));
-    ec2Snapshots.candidates = [...found.candidates, ...untagged];
+    ec2Snapshots.candidates = [...ec2Snapshots.candidates, ...untagged];
   }
   const facts: RebindFacts = {
     cluster,
@@ -208,11 +218,12 @@ async function readSources(admitted: RebindRequest, cluster: ClaimFacts): Promis
     volumeIdBasis: volumeId === null ? null : (known?.basis ?? 'snapshot'),
   };
   const related = { ...facts, ...(await findRelatedVolumes(admitted, facts)) };
+  const cloned = clones ?? findClones(input, related);
+  // Their snapshots may have named the wrong volume.
+  if (clones === undefined && cloned.size > 0) return readSources(admitted, cluster, cloned);
+  related.volumes &&= { ...related.volumes, candidates: related.volumes.candidates.filter(isOwn) };
   return withRecycleBin(admitted, await withEarlierSnapshots(admitted, related, unread));
 }
-
-/** As many as the lineage tags of a volume record. */
-const maxEarlierVolumes = 10;
 
 /** Adds the snapshots of volumes that earlier recoveries replaced. Without tags, only the volume id links them to the PVC. */
 async function withEarlierSnapshots(
@@ -230,9 +241,9 @@ async function withEarlierSnapshots(
   );
   if (admitted.input.asOf === undefined && (hasOwn || lineage?.volume === undefined)) return facts;
   const { abandoned } = findLineage(admitted, facts);
-  const earlier = [...new Set(listAncestors({ restoredFrom: lineage?.restoredFrom ?? null, abandoned }))]
-    .filter((id) => volumeIdRule.accepts(id) && id !== ec2Volume?.volumeId)
-    .slice(-maxEarlierVolumes);
+  const earlier = [...new Set(listAncestors({ restoredFrom: lineage?.restoredFrom ?? null, abandoned }))].filter(
+    (id) => volumeIdRule.accepts(id) && id !== ec2Volume?.volumeId,
+  );
   const candidates = new Map(ec2Snapshots.candidates.map((one) => [one.snapshotId, one]));
   for (const volumeId of earlier) {
     const find = async () => (await findMoreSnapshots({ region, volumeId })).candidates;

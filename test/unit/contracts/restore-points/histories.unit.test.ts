@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { summarizeSnapshots } from '../../../../activities/aws/ec2/snapshot-search.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 import { cases, histories, runHistory } from '../../../worlds/histories/oracle.ts';
 
@@ -15,8 +16,13 @@ describe.each([
   'evacuate',
   'restore-standby',
 ] as const)('%s', (kind) => {
-  it.each(cases)('keeps the right rows if %s', async (_title, events, rows) => {
-    const world = await FakeWorld.create();
+  it.each(
+    cases.flatMap((one) => [
+      [1, ...one],
+      [2, ...one],
+    ]),
+  )('keeps the right rows on %i PVCs if %s', async (count, _title, events, rows) => {
+    const world = await FakeWorld.create({ hasWal: count === 2 });
     await runHistory(world, [...events, { kind }, { kind }]);
     expect(await world.read(kind === 'restore-standby' ? 'standby' : 'prod')).toEqual(rows);
   });
@@ -182,13 +188,113 @@ it('keeps a write discarded once the record is full', { timeout: 120_000 }, asyn
   expect(await runHistory(await FakeWorld.create(), [...events, ...losses])).toEqual([0]);
 });
 
+it('restores an untagged snapshot again, after a dozen earlier volumes', async () => {
+  const losses = Array(12).fill({ kind: 'lose-volume' });
+  const events = [...losses, { kind: 'write' }, { kind: 'snapshot', tool: 'untagged' }, ...losses];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
+it.each([[[]], [[{ kind: 'delete-pvc' }]], [[{ kind: 'lose-volume', isBinned: true }]]])(
+  'names a deleted volume whose source snapshot has expired, after %j',
+  async (more) => {
+    const events = [{ kind: 'move' }, ...more, { kind: 'expire', back: 0 }, { kind: 'lose-namespace', isBinned: true }];
+    expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+  },
+);
+
+it('binds a retained volume that came from the Recycle Bin', async () => {
+  const events = [
+    ...[
+      { kind: 'rollback', by: 'namespace-restore', back: 0 },
+      { kind: 'snapshot', tool: 'velero' },
+    ],
+    ...[
+      { kind: 'rollback', by: 'volume-rebind', back: 1 },
+      { kind: 'snapshot', tool: 'dlm' },
+    ],
+    ...[{ kind: 'lose-namespace', isBinned: true }, { kind: 'write' }, { kind: 'delete-namespace' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
+it('returns to data from after a terminated rollback', async () => {
+  const events = [
+    ...[{ kind: 'write' }, { kind: 'terminate-rollback' }, { kind: 'snapshot', tool: 'dlm' }],
+    ...['namespace-restore', 'volume-rebind'].map((by) => ({ kind: 'rollback', by, back: 0 })),
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
+it.each(['lose-namespace', 'restore-standby'])(
+  'names a later backup in %s if a terminated rollback has left its volume behind',
+  async (kind) => {
+    const world = await FakeWorld.create();
+    await runHistory(world, []);
+    await world.interruptRollback(world.now(), true, ['save-definitions', 'create-volume']);
+    const id = await world.snapshot('velero');
+    expect((await world.survive(kind)).approval).toMatch(new RegExp(`${id}.*was completed`));
+  },
+);
+
+it('names the snapshots of both volumes that Velero restored, if either may be a copy', async () => {
+  const events = [{ kind: 'lose-namespace' }, { kind: 'write' }, { kind: 'clone' }, { kind: 'snapshot', tool: 'dlm' }];
+  expect(
+    await runHistory(await FakeWorld.create(), [...events, { kind: 'delete-clones' }, { kind: 'lose-pvc' }]),
+  ).toEqual([0]);
+});
+
+it('does not list the backup of a copy as a restore point of the original PVC', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, [{ kind: 'clone' }, { kind: 'snapshot', tool: 'velero' }]);
+  const { snapshots } = summarizeSnapshots([...world.ec2.known.values()], { snapshotIds: [] });
+  expect(snapshots.map(({ claim }) => claim?.name)).toEqual([undefined, 'data-db-0', 'data-db-0']);
+});
+
+describe('a pod with a data and a WAL PVC', () => {
+  async function createWorld() {
+    const world = await FakeWorld.create({ hasWal: true });
+    await runHistory(world, [{ kind: 'write' }]);
+    return world;
+  }
+
+  it.each(['lose-volume', 'lose-pvc', 'lose-namespace', 'lose-zone', 'reinstall', 'restore-standby'])(
+    'gets snapshots of the same time after %s',
+    async (kind) => {
+      const world = await createWorld();
+      const id = await world.snapshotWal();
+      expect((await world.survive(kind)).approval).toContain(id);
+      expect(await world.read(kind === 'restore-standby' ? 'standby' : 'prod')).toEqual([0]);
+    },
+  );
+
+  it.each(['lose-volume', 'lose-zone'])('gets the newest DLM snapshots after a Velero restore and %s', async (kind) => {
+    const hour = [{ kind: 'write' }, { kind: 'snapshot', tool: 'dlm' }];
+    const world = await FakeWorld.create({ hasWal: true });
+    expect(await runHistory(world, [{ kind: 'lose-namespace' }, ...hour, ...hour, { kind }])).toEqual([0, 1, 2]);
+  });
+
+  describe.each(['bound', 'retained'])('whose data is still %s', (other) => {
+    it.each(['volume-rebind', 'namespace-restore'])('gets an older WAL from %s only with approval', async (by) => {
+      const { approval } = await (await createWorld()).loseWal(by, other);
+      expect(approval).toMatch(/data-db-0 (keeps its newest|of the same pod may hold newer) data/);
+    });
+
+    it('is consistent if the advice of a restore is followed', async () => {
+      const world = await createWorld();
+      const options = { volumeSource: 'backup', ...(other === 'bound' && { replaceVolumes: ['shop/data-db-0'] }) };
+      expect((await world.loseWal('namespace-restore', other, options)).approval).not.toContain('must match');
+      expect(await world.read()).toEqual([0]);
+    });
+  });
+});
+
 const numRuns = Number(process.env.REKINDLE_HISTORIES ?? 40);
 
 it(`each recovery in ${numRuns} histories gives the newest writes that were not discarded`, {
   timeout: 0,
 }, async () => {
-  const property = fc.asyncProperty(histories(24, { isFake: true }), async (events) => {
-    await runHistory(await FakeWorld.create(), events);
+  const property = fc.asyncProperty(histories(24, { isFake: true }), fc.boolean(), async (events, hasWal) => {
+    await runHistory(await FakeWorld.create({ hasWal }), events);
   });
   await fc.assert(property, { numRuns, seed: Number(process.env.REKINDLE_SEED ?? 1), includeErrorInReport: true });
 });

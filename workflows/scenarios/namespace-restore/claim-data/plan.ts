@@ -12,6 +12,7 @@ import type {
   SnapshotVolume,
 } from '../../../../activities/restore/core/contract.ts';
 import { listBlockingPvcFinalizers } from '../../../../contracts/finalizers.ts';
+import { getFormerPolicy } from '../../../../contracts/pv-rules.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
 import { type Advice, adviseRecovery, mergeNextActions } from '../../../../contracts/recovery/advice.ts';
 import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
@@ -85,6 +86,7 @@ export function planClaimData(
     approvalReasons: [
       ...(replaced.length === 0 ? [] : [describeReplacedData(replaced)]),
       ...claimData.doubts.slice(0, 5),
+      ...(claimData.doubts.length > 5 ? ['further PVCs need approval too: see the warnings'] : []),
     ],
     warnings: [
       ...claimData.sources,
@@ -128,13 +130,13 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
   };
 }
 
-function planUndeletedVolume({ volumeId, volume, hasPv, ...wanted }: BinnedClaimVolume): UndeletedVolume {
+function planUndeletedVolume({ volumeId, volume, hasPv, lineage, ...wanted }: BinnedClaimVolume): UndeletedVolume {
   const object = planVolumeObject(volume, { ...wanted, name: volume.metadata.name });
   return {
     volumeId,
-    desired: toPv({ object }, volumeId),
+    desired: toPv({ object, lineage }, volumeId),
     hasPv,
-    formerPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain',
+    formerPolicy: getFormerPolicy(volume),
   };
 }
 

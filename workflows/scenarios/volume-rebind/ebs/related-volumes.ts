@@ -1,9 +1,10 @@
 import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
+import { listClones } from '../../../../contracts/restore-points/ownership.ts';
 import { findVolumes, readVolumeUsers } from '../../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
-import { savedVolume } from '../storage.ts';
+import { knownVolumeId, savedVolume } from '../storage.ts';
 import { listExistingVolumes } from './choose-volume.ts';
 
 /**
@@ -34,6 +35,28 @@ export async function findRelatedVolumes(
     instanceIds: [...new Set(instances)],
   });
   return { volumes, volumeUsers };
+}
+
+/** The volumes of the PVC's copies in other namespaces, unless the operator or the PVC's own records name them. Pure. */
+export function findClones(
+  { namespace, pvc, volumeId, snapshotId }: VolumeRebindInput,
+  facts: RebindFacts,
+): Set<string> {
+  const { cluster, saved, volumes, volumeUsers, ec2Snapshots } = facts;
+  const snapshots = ec2Snapshots?.candidates ?? [];
+  const isOfOtherPvc = (id: string): boolean =>
+    (volumeUsers?.objects ?? []).some(
+      ({ volumeId, claim }) =>
+        volumeId === id && claim !== null && (claim.namespace !== namespace || claim.name !== pvc),
+    );
+  // A PVC that is itself a copy is not named in the tags of its volume.
+  const tagged = [...(volumes?.candidates ?? []), ...snapshots].filter(({ matches }) =>
+    matches.some((match) => match === 'created-for-claim'),
+  );
+  const clones = listClones(tagged, isOfOtherPvc);
+  const named = snapshots.find((one) => one.snapshotId === snapshotId)?.volumeId;
+  for (const id of [volumeId, named, knownVolumeId(cluster.volume, saved)?.volumeId]) clones.delete(id ?? '');
+  return clones;
 }
 
 /** An existing PV identifies the volume. Without a PV, every other record is used. */

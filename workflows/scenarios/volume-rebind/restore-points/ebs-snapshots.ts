@@ -5,14 +5,14 @@ import { snapshotMaker, snapshotMakers } from '../../../../contracts/backup-tool
 import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
 import type { PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
 import { explainEarlierPvc } from '../../../../contracts/restore-points/lineage.ts';
-import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
+import { classifyOwner, listPossibleClones } from '../../../../contracts/restore-points/ownership.ts';
 import { fromEbsSnapshot, toEbsCandidate } from '../../../../contracts/restore-points/select.ts';
 import { plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import { copySeconds, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
 import { isForeign, isOfVolume, listClusterTagNames } from '../ebs/other-volumes.ts';
 import type { PointOf, RebindFacts, RebindPoint, RebindRequest, Refusal } from '../model.ts';
-import { getPvcIdentity, readLiveLineage } from '../storage.ts';
+import { findCurrentVolume, getPvcIdentity, readLiveLineage } from '../storage.ts';
 
 /** A restored volume is usable before its blocks are fetched. */
 export const volumeSeconds = 30;
@@ -40,6 +40,9 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
   // A PV that was recreated for a volume from the Recycle Bin has no record, but EC2 knows the source.
   const sourceId =
     readLiveLineage(facts).lineage?.restoredFrom?.id ?? (identity.volumeId && facts.ec2Volume?.sourceSnapshotId);
+  const possibleClones = listPossibleClones(local);
+  const { restoredFrom } = readLiveLineage(facts).lineage ?? facts.savedRecord?.lineage ?? {};
+  for (const id of [findCurrentVolume(facts), restoredFrom?.volume ?? null]) possibleClones.delete(id);
   return [...local, ...elsewhere].map((snapshot) => {
     const { snapshotId, ownerAccountId, storageTier, state, sizeGiB } = snapshot;
     const isDistant = ownerAccountId !== vantage.accountId || !isLocal.has(snapshot);
@@ -51,7 +54,9 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
     const isLinked = snapshotId === sourceId || identity.ancestors?.includes(snapshot.volumeId ?? '');
     const owner = classifyOwner(snapshot.clusters, names, isLinked);
     const isCertain = owner === 'own' || (owner === 'untagged' && rankMatch(snapshot) >= 2);
-    const doubt = explainEarlierClaim(snapshot, identity);
+    const doubt = possibleClones.has(snapshot.volumeId)
+      ? `Velero restored ${snapshot.volumeId}, the volume of ${snapshotId}, perhaps into another namespace; to use it, pass it as snapshotId`
+      : explainEarlierClaim(snapshot, identity);
     return {
       ...{ ...toEbsCandidate(snapshot), kind: 'ebs-snapshot', snapshot, fetch, doubt },
       ...{ obstacle: obstacle?.message, code: obstacle?.code, isFailed: state === 'error' },

@@ -197,8 +197,11 @@ describe('two PVCs of one pod', () => {
     const [concurrent, sequential] = [data, restored].map((sibling) => {
       const facts = beside(wal, 'data-db-0', sibling);
       const second = plan(facts, ofWal);
-      // No snapshot of `wal` is passed over.
-      expect(second).toMatchObject({ id: walId, approval: reason?.includes('newer') ? undefined : approval });
+      // The recovery of a restored sibling has named its newer snapshot.
+      expect(second).toMatchObject({
+        id: walId,
+        approval: sibling === restored && reason?.includes('newer') ? undefined : approval,
+      });
       return identifyPlan(second.work, facts, ofWal as VolumeRebindInput);
     });
     expect(sequential).toEqual(concurrent);

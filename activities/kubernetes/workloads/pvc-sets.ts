@@ -1,0 +1,59 @@
+/** Which PVCs belong together, so that they must be restored to the same time. Pure. */
+import { groupBy } from '../../../lib/objects.ts';
+import {
+  controllerOf,
+  listPvcNames,
+  type PersistentVolumeClaim,
+  type Pod,
+  type PodTemplate,
+  type Workload,
+} from '../api/objects.ts';
+import { listReadOnlyClaims, templateOf } from './workload-reference.ts';
+
+/** Joins the keys of each list, and the lists that share a key. The result maps a key to one that identifies its set. */
+export function joinSets(lists: Iterable<readonly string[]>): (key: string) => string {
+  const parents = new Map<string, string>();
+  const findRoot = (key: string): string => {
+    let root = key;
+    for (let parent = parents.get(root); parent !== undefined; parent = parents.get(root)) root = parent;
+    if (root !== key) parents.set(key, root);
+    return root;
+  };
+  for (const list of lists) {
+    const [root = '', ...others] = new Set(list.map(findRoot));
+    for (const other of others) parents.set(other, root);
+  }
+  return findRoot;
+}
+
+/**
+ * Sets of the PVCs that one pod writes, by `namespace/name`. Templates count, because a workload may be scaled down and a
+ * backup may exclude pods. A Job, such as a backup job, and a file share do not tie PVCs together.
+ */
+export function findWrittenSets(
+  pvcs: readonly PersistentVolumeClaim[],
+  users: Iterable<Pod | Workload>,
+): (path: string) => string {
+  const paths = new Set(
+    pvcs.flatMap(({ metadata, spec }) =>
+      spec.accessModes?.includes('ReadWriteMany') ? [] : `${metadata.namespace}/${metadata.name}`,
+    ),
+  );
+  const byPrefix = groupBy([...paths], (path) => path.replace(/\d+$/, ''));
+  const lists: (readonly string[])[] = [];
+  for (const user of users) {
+    const { namespace, name } = user.metadata;
+    if (controllerOf(user)?.kind === 'Job') continue;
+    const pod = templateOf(user as Workload) ?? (user as PodTemplate);
+    const readOnly = listReadOnlyClaims(pod.spec);
+    const named = listPvcNames(pod)
+      .flatMap((pvc) => (readOnly.includes(pvc) ? [] : `${namespace}/${pvc}`))
+      .filter((path) => paths.has(path));
+    const members = ((user as Workload).spec.volumeClaimTemplates ?? []).flatMap(
+      ({ metadata }) => byPrefix.get(`${namespace}/${metadata.name}-${name}-`) ?? [],
+    );
+    const byOrdinal = groupBy(members, (path) => path.split('-').at(-1));
+    lists.push(named, ...[...byOrdinal.values()].map((own) => [...own, ...named]));
+  }
+  return joinSets(lists);
+}
