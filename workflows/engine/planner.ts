@@ -45,14 +45,13 @@ export async function callPlanner<Request, Value>(
     if (replayed !== null) return replayed;
   }
   const result = await callDirectActivity<Value>(name, request, context, planning);
-  checkFormat('plan', `the result of ${name}`, result);
   for (const note of result.notes) context.report(note);
   if (result.recorded !== undefined) context.record(result.recorded.drill, result.recorded.target);
   return result.value;
 }
 
 /** Calls an activity of `worker/direct/`. */
-export function callDirectActivity<Value>(
+export async function callDirectActivity<Value>(
   name: PlannerName | 'runSteps',
   request: unknown,
   { workflowId, recoveryId, settings, requestedBy, isPart }: ScenarioContext,
@@ -60,5 +59,7 @@ export function callDirectActivity<Value>(
 ): Promise<PlannerResult<Value>> {
   type Activities = Record<typeof name, (input: PlannerInput<unknown>) => Promise<PlannerResult<Value>>>;
   const activity = proxyActivities<Activities>(options)[name];
-  return activity({ request, context: { workflowId, recoveryId, settings, requestedBy, isPart } });
+  const result = await activity({ request, context: { workflowId, recoveryId, settings, requestedBy, isPart } });
+  checkFormat('plan', `the result of ${name}`, result);
+  return result;
 }
