@@ -53,6 +53,11 @@ describe.concurrent('a database', { timeout: 1_500_000 }, () => {
       [write, dlm, { kind: 'cancel-rollback' }, { kind: 'lose-namespace' }],
       [0, 1],
     ],
+    [
+      'loses its PVC after Velero has backed up its copy',
+      [{ kind: 'clone' }, { kind: 'lose-pvc' }, { kind: 'delete-clones' }],
+      [0],
+    ],
     ['is restored into a standby twice', [standby, write, backup, standby], [0, 1]],
     ['changes its zone with an intact volume', [write, { kind: 'evacuate' }], [0, 1]],
   ])('keeps the right rows if it %s', async (_title, events, rows) => {

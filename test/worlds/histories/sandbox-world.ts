@@ -119,6 +119,18 @@ export async function createSandboxWorld(
       await handle.cancel();
       expect(await resultOf(handle)).toMatchObject({ status: 'cancelled', left: [] });
     },
+    async clone() {
+      const copy = `${namespace}-copy`;
+      const input = { ...latest, engine: 'velero', namespaceMapping: { [namespace]: copy } };
+      expect(await recover(restore, input)).toMatchObject({ status: 'recovered' });
+      await query(
+        podDatabase(sandbox.context, { cluster: 'prod', namespace: copy, name: 'db-0' }),
+        'INSERT INTO writes VALUES (-1)',
+      );
+      expect((await takeBackup(port, copy, [copy], {}, 300)).phase).toBe('Completed');
+      await waitForSnapshot({ 'tag:velero.io/backup': copy, 'tag:kubernetes.io/created-for/pvc/namespace': namespace });
+    },
+    deleteClones: () => loseNamespace(port, `${namespace}-copy`),
     /** Needs a backup policy with the name of the namespace in both clusters. */
     move(to) {
       const [fromCluster, toCluster] = to === 'standby' ? ['prod', 'dr'] : ['dr', 'prod'];
