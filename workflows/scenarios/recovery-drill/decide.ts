@@ -120,7 +120,10 @@ function draftOf(
         : [`The leftovers of these earlier drills are deleted first: ${leftovers.join(', ')}`]),
       ...earlier.skipped.map((why) => `Not compared with an earlier drill: ${why}`),
       ...(previous.length === 0 ? ['There is no earlier drill to compare with'] : []),
-      ...base.warnings.filter((warning) => warning !== noCancelWarning),
+      // The modifiers are the drill's own isolation rules.
+      ...base.warnings.filter(
+        (warning) => warning !== noCancelWarning && !warning.startsWith('`modifiers` has no effect'),
+      ),
     ],
   };
 }
