@@ -81,13 +81,28 @@ export async function putUnderGitOps(
     await port.patch(kind, target, patch);
     reverts.push(kind.kind);
   };
-  // Each reads its child first, as if its cache were current.
-  const reconcile = async () => {
-    const rules = (await readSpec(kinds.argoApplicationSet)).ignoreApplicationDifferences;
-    if (!isDeepStrictEqual(rules, ignoreApplicationDifferences) && !(await readSpec(kinds.fluxKustomization)).suspend) {
-      if (isDeepStrictEqual(rules, (await readSpec(kinds.argoApplicationSet)).ignoreApplicationDifferences))
+  /** A sync that has begun applies its manifests even if the Kustomization is suspended meanwhile. */
+  const syncFlux = async () => {
+    const { metadata, spec } = await flux.read(kinds.fluxKustomization, ref);
+    if (spec.suspend) return;
+    const conditions = [{ type: 'Reconciling', status: 'True', reason: 'Progressing', message: 'Building manifests' }];
+    await flux.patch(
+      kinds.fluxKustomization,
+      ref,
+      { status: { conditions } },
+      { resourceVersion: metadata.resourceVersion },
+    );
+    try {
+      await sleep(3_000);
+      const rules = (await readSpec(kinds.argoApplicationSet)).ignoreApplicationDifferences;
+      if (!isDeepStrictEqual(rules, ignoreApplicationDifferences))
         await revert(flux, kinds.argoApplicationSet, ref, { spec: { ignoreApplicationDifferences } });
+    } finally {
+      await flux.patch(kinds.fluxKustomization, ref, { status: null });
     }
+  };
+  // Each reads its child first, as if its cache were current.
+  const syncArgo = async () => {
     const application = await sets.read(kinds.argoApplication, ref);
     const spec = await readSpec(kinds.argoApplicationSet);
     const pointers = objectsOf(spec.ignoreApplicationDifferences).flatMap(
@@ -119,13 +134,13 @@ export async function putUnderGitOps(
     );
   const original = await readAll();
   let isRemoved = false;
-  const running = (async () => {
+  const running = [syncFlux, syncArgo].map(async (reconcile) => {
     while (!isRemoved) {
       // As a controller does, it tries again after an error.
       await reconcile().catch(() => {});
       await sleep(250);
     }
-  })();
+  });
   return {
     reverts,
     async listChanged() {
@@ -138,7 +153,7 @@ export async function putUnderGitOps(
     },
     async remove() {
       isRemoved = true;
-      await running;
+      await Promise.all(running);
       await flux.remove(kinds.namespace, { name: ref.namespace });
     },
   };

@@ -29,14 +29,22 @@ export async function pauseReconcilers(
   const gitOps = reconcilers.filter(({ kind, operator }) => !operator && gitOpsKinds.includes(kind));
   for (let round = 1; ; round++) {
     const paused: string[] = [];
-    for (const reconciler of reconcilers) {
+    const deadline = pace.now() + settleMs + syncLimitMs;
+    for (const [index, reconciler] of reconcilers.entries()) {
+      // The running sync of its parent would revert this pause.
+      await waitForSyncs(
+        port,
+        gitOps.filter((one) => one === reconcilers[index - 1]),
+        deadline,
+        pace,
+      );
       if ((await holdObject(port, reconciler, { recoveryId, workflowId }, pace)) === null) continue;
       paused.push(describeObject(reconciler));
       if (reconciler.kind === 'ScaledObject') await waitForKeda(port, reconciler, pace);
     }
     if (paused.length > 1 || gitOps.length > 0 || reconcilers.some(({ operator }) => operator))
       await pace.sleep(settleMs);
-    await waitForSyncs(port, gitOps, pace);
+    await waitForSyncs(port, gitOps, deadline, pace);
     const reverted = (await findResumed(port, reconcilers, pace.signal())).filter(({ isExpected }) => !isExpected);
     if (reverted.length === 0) return paused;
     if (round === maxRounds) throw new RekindleError('hold-reverted', describeResumed(reverted));
@@ -47,9 +55,9 @@ export async function pauseReconcilers(
 async function waitForSyncs(
   port: KubernetesPort,
   reconcilers: readonly Reconciler[],
+  deadline: number,
   pace: ActivityRuntime,
 ): Promise<void> {
-  const deadline = pace.now() + syncLimitMs;
   for (const one of reconcilers) {
     while (pace.now() < deadline && isSyncing(await port.read(holdMethodOf(one).kind, one, pace.signal())))
       await pace.sleep(200);
