@@ -18,30 +18,31 @@ export function classifyOwner(clusters: readonly string[], ownNames: Iterable<st
 interface Tagged {
   readonly volumeId: string | null;
   readonly tags: Readonly<Record<string, string>>;
-  readonly startedAt?: string | null;
 }
 
 const veleroPvTag = 'velero.io/pv';
 
-/**
- * The volumes that Velero has restored into another namespace. They and their snapshots keep the tags of the original PVC.
- * `isOfOtherPvc`: whether a PV of that volume names another PVC.
- */
-export function listClones(tagged: readonly Tagged[], isOfOtherPvc?: (volumeId: string) => boolean): Set<string> {
-  const ids = tagged.flatMap(({ volumeId, tags, startedAt }) => {
-    const pv = tags[veleroPvTag];
-    if (pv === undefined || volumeId === null || volumeId === unrelatedVolume) return [];
-    const isRenamed = pv.startsWith('velero-clone-') && pv !== tags[marks.persistentVolume];
-    // A snapshot has the tag from its backup, but a volume only from a restore.
-    return isRenamed || (startedAt === undefined && isOfOtherPvc?.(volumeId)) ? volumeId : [];
-  });
-  return new Set(ids);
+/** Only Velero's restore copies this tag from a snapshot to a volume. It also copies the tags that name the original PVC. */
+export function isRestoredByVelero(volume: Tagged): boolean {
+  return veleroPvTag in volume.tags;
 }
 
-/** The volumes that may be such clones: Velero restored them, and no backup shows which PV they got. */
-export function listPossibleClones(snapshots: readonly Tagged[]): Set<string | null> {
+/** The volumes that Velero has restored into another namespace. `isOfOtherPvc`: whether a PV of that volume names another PVC. */
+export function listClones(volumes: readonly Tagged[], isOfOtherPvc: (volumeId: string) => boolean): Set<string> {
+  return new Set(volumes.filter(isRestoredByVelero).flatMap(({ volumeId: id }) => (id && isOfOtherPvc(id) ? id : [])));
+}
+
+/** Whether Velero took the snapshot of a PV that it had renamed for another namespace. `pvName`: the PVC's own PV. */
+export function isOfRenamedPv({ tags }: Tagged, pvName?: string | null): boolean {
+  const name = tags[veleroPvTag] ?? '';
+  return name.startsWith('velero-clone-') && name !== pvName && name !== tags[marks.persistentVolume];
+}
+
+/** The volumes that may be such clones: Velero restored them, and no backup shows that they kept the name of their PV. */
+export function listPossibleClones(snapshots: readonly Tagged[], pvName?: string | null): Set<string | null> {
   const ids = new Set(snapshots.flatMap(({ volumeId, tags }) => (veleroPvTag in tags ? [volumeId] : [])));
-  for (const { volumeId, tags } of snapshots) if (snapshotMaker(tags) === 'velero') ids.delete(volumeId);
+  for (const one of snapshots)
+    if (snapshotMaker(one.tags) === 'velero' && !isOfRenamedPv(one, pvName)) ids.delete(one.volumeId);
   ids.delete(unrelatedVolume);
   return ids;
 }

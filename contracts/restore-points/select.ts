@@ -88,6 +88,7 @@ const keptPerVolume = { usable: 50, other: 3 } as const;
 export function limitCandidates<Point extends Candidate>(
   history: PvcHistory<Point>,
   policy: SelectionPolicy = {},
+  keptIds?: ReadonlySet<string>,
 ): Point[] {
   const eligible = new Set(listEligible(history, policy));
   const counts = new Map<string, number>();
@@ -95,7 +96,7 @@ export function limitCandidates<Point extends Candidate>(
     const key = [point.volume, eligible.has(point), point.obstacle, gradeOf(point)].join();
     const count = counts.get(key) ?? 0;
     counts.set(key, count + 1);
-    return count < keptPerVolume[eligible.has(point) && !point.obstacle ? 'usable' : 'other'];
+    return keptIds?.has(point.id) || count < keptPerVolume[eligible.has(point) && !point.obstacle ? 'usable' : 'other'];
   });
 }
 

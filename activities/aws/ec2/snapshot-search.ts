@@ -1,7 +1,7 @@
 import { backedUpVolume, snapshotMaker, unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
-import { listClones } from '../../../contracts/restore-points/ownership.ts';
+import { isOfRenamedPv } from '../../../contracts/restore-points/ownership.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { newestOfEach } from '../../../lib/newest-of-each.ts';
 import { plural } from '../../../lib/text.ts';
@@ -130,9 +130,7 @@ export function summarizeSnapshots(
   { snapshotIds, keep = maxPerVolume }: Pick<SnapshotSurveyInput, 'snapshotIds' | 'keep'>,
 ) {
   const byId = new Map(found.map((snapshot) => [snapshot.snapshotId, snapshot]));
-  const clones = listClones(found);
-  const surveyed = [...byId.values()].map((one) => toSurveyedSnapshot(one, clones.has(one.volumeId ?? '')));
-  const { kept, omitted } = newestOfEach(surveyed, {
+  const { kept, omitted } = newestOfEach([...byId.values()].map(toSurveyedSnapshot), {
     groupOf: ({ volumeId, claim, snapshotId }) =>
       volumeId ?? (claim === null ? snapshotId : `${claim.namespace}/${claim.name}`),
     takenAt: ({ startedAt }) => startedAt,
@@ -142,7 +140,7 @@ export function summarizeSnapshots(
   return { snapshots: kept, omitted, missing: snapshotIds.filter((id) => !byId.has(id)) };
 }
 
-function toSurveyedSnapshot(snapshot: Ec2Snapshot, isOfClone: boolean): SurveyedSnapshot {
+function toSurveyedSnapshot(snapshot: Ec2Snapshot): SurveyedSnapshot {
   const { snapshotId, state, progressPercent, ownerAccountId, startedAt, sizeGiB, storageTier, tags } = snapshot;
   const { [claimTags.namespace]: namespace, [claimTags.name]: name } = tags;
   return {
@@ -150,7 +148,7 @@ function toSurveyedSnapshot(snapshot: Ec2Snapshot, isOfClone: boolean): Surveyed
     volumeId: backedUpVolume(tags) ?? (snapshot.volumeId === unrelatedVolume ? null : snapshot.volumeId),
     maker: snapshotMaker(tags),
     isCopy: snapshot.volumeId === unrelatedVolume,
-    claim: isOfClone || namespace === undefined || name === undefined ? null : { namespace, name },
+    claim: isOfRenamedPv(snapshot) || namespace === undefined || name === undefined ? null : { namespace, name },
     clusters: clustersOf(tags),
   };
 }

@@ -28,7 +28,7 @@ export function joinSets(lists: Iterable<readonly string[]>): (key: string) => s
 
 /**
  * Sets of the PVCs that one pod writes, by `namespace/name`. Templates count, because a workload may be scaled down and a
- * backup may exclude pods. A Job, such as a backup job, and a file share do not tie PVCs together.
+ * backup may exclude pods. Neither a file share nor a Job, such as a backup job, ties the PVCs of other workloads together.
  */
 export function findWrittenSets(
   pvcs: readonly PersistentVolumeClaim[],
@@ -36,14 +36,16 @@ export function findWrittenSets(
 ): (path: string) => string {
   const paths = new Set(
     pvcs.flatMap(({ metadata, spec }) =>
-      spec.accessModes?.includes('ReadWriteMany') ? [] : `${metadata.namespace}/${metadata.name}`,
+      spec.accessModes?.includes('ReadWriteMany') && spec.volumeMode !== 'Block'
+        ? []
+        : `${metadata.namespace}/${metadata.name}`,
     ),
   );
   const byPrefix = groupBy([...paths], (path) => path.replace(/\d+$/, ''));
   const lists: (readonly string[])[] = [];
+  const ofJobs: typeof lists = [];
   for (const user of users) {
     const { namespace, name } = user.metadata;
-    if (controllerOf(user)?.kind === 'Job') continue;
     const pod = templateOf(user as Workload) ?? (user as PodTemplate);
     const readOnly = listReadOnlyClaims(pod.spec);
     const named = listPvcNames(pod)
@@ -53,7 +55,11 @@ export function findWrittenSets(
       ({ metadata }) => byPrefix.get(`${namespace}/${metadata.name}-${name}-`) ?? [],
     );
     const byOrdinal = groupBy(members, (path) => path.split('-').at(-1));
-    lists.push(named, ...[...byOrdinal.values()].map((own) => [...own, ...named]));
+    (controllerOf(user)?.kind === 'Job' ? ofJobs : lists).push(
+      named,
+      ...[...byOrdinal.values()].map((own) => [...own, ...named]),
+    );
   }
-  return joinSets(lists);
+  const used = new Set(lists.flat());
+  return joinSets([...lists, ...ofJobs.map((list) => list.filter((path) => !used.has(path)))]);
 }

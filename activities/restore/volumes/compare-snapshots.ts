@@ -34,11 +34,18 @@ export async function compareSnapshots(
   // A restore must work without the artefact bucket.
   const records = await catchFailure(Promise.all(reads));
   const savedRecords = new Map(records instanceof RekindleError ? [] : records);
+  const savedIds = new Set([...infos.values()].flatMap((info) => findEbsSnapshotId(info) ?? []));
   // The snapshots of another account or region are out of reach.
   const histories =
     input.isOtherAccount || input.isOffsite
       ? []
-      : await readVolumeHistories(savedClaims, live, { targetNames, isTarget: isOwnBackup, asOf, savedRecords });
+      : await readVolumeHistories(savedClaims, live, {
+          targetNames,
+          isTarget: isOwnBackup,
+          asOf,
+          savedIds,
+          savedRecords,
+        });
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
   const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;

@@ -351,9 +351,11 @@ function describeMixedAges(planned: readonly PlannedClaim[]): string[] {
     const { claim, data, binned, history, isInPlace } = newer;
     const [older] = (binned ? ofNamespace.get(namespaceOf(newer)) : ofPod.get(history?.set)) ?? [];
     if (older === undefined || !isInPlace || (data.source !== 'retained' && data.source !== 'existing')) return [];
-    const state = binned ? 'comes from the Recycle Bin, but' : 'keeps its newest data, but its pod gets';
-    const replace = data.source === 'existing' ? ` and name ${claim} in \`replaceVolumes\`` : '';
-    return `PVC ${claim} ${state} PVC ${older.claim} from the older backup. If they must match, set \`volumeSource: backup\`${replace}`;
+    if (binned)
+      return `PVC ${claim} comes from the Recycle Bin, but PVC ${older.claim} from the older backup. If they must match, set \`volumeSource: backup\``;
+    // A PVC without a restore point, such as a cache, cannot be made to match.
+    if (!history?.point) return [];
+    return `PVC ${claim} keeps its data, which may be newer than the restored data of PVC ${older.claim} of the same pod. If they must match, run volume-rebind for it afterwards with \`--as-of now\``;
   });
   return lines.slice(0, maxListed);
 }

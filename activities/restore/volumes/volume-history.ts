@@ -57,6 +57,8 @@ export interface BackupOrigin {
   readonly isTarget: boolean;
   /** Which snapshots still count when there are too many. */
   readonly asOf: string | undefined;
+  /** The backup's own snapshots, which always count. */
+  readonly savedIds: ReadonlySet<string>;
   readonly savedRecords: ReadonlyMap<SavedClaim, SavedRecord>;
 }
 
@@ -97,7 +99,15 @@ async function readBatch(
   const ofPvc = groupBy(snapshots ?? [], ({ tags }) => getTaggedPvc(tags));
 
   return claims.map((saved, index): VolumeHistory => {
-    const { volumeIds: own = [], records = [], removals = [], record, problem, boundVolume } = known[index] ?? {};
+    const {
+      volumeIds: own = [],
+      usedIds = [],
+      records = [],
+      removals = [],
+      record,
+      problem,
+      boundVolume,
+    } = known[index] ?? {};
     if (!onEbs.includes(saved))
       return { candidates: [], ...resolveLineage({ onObjects: records, saved: record }), problem };
     const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
@@ -109,7 +119,7 @@ async function readBatch(
       (live.volumesByHandle.get(id) ?? []).some(
         ({ spec: { claimRef } }) => claimRef && `${claimRef.namespace}/${claimRef.name}` !== path,
       );
-    const clones = listClones([taggedVolumes.get(path) ?? [], ofPvc.get(path) ?? []].flat(), isOfOtherPvc);
+    const clones = listClones(taggedVolumes.get(path) ?? [], isOfOtherPvc);
     const isOurs = ({ volumeId, tags }: Ec2Volume | Ec2Snapshot): boolean =>
       !clones.has(volumeId ?? '') && isOfOrigin(clustersOf(tags), names, origin);
     const others = (taggedVolumes.get(path) ?? []).filter(isOurs);
@@ -139,8 +149,8 @@ async function readBatch(
       ...recorded.map(({ volume }) => volume),
       ...restored.map(({ volumeId }) => volumeId),
     ]);
-    const used = [backedUp.volume, boundVolume, record?.lineage?.restoredFrom?.volume];
-    for (const id of listPossibleClones([...all])) if (!used.includes(id)) certain.delete(id);
+    for (const id of listPossibleClones([...all], saved.claim.spec.volumeName))
+      if (!usedIds.includes(id)) certain.delete(id);
     const found = [...all]
       .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
       .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
@@ -152,7 +162,11 @@ async function readBatch(
     const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
     const later = candidates.flatMap((one) => (isLater(one) && one.volume) || []);
     return {
-      candidates: limitCandidates({ candidates: candidates.filter((one) => !isLater(one)), abandoned }, origin),
+      candidates: limitCandidates(
+        { candidates: candidates.filter((one) => !isLater(one)), abandoned },
+        origin,
+        origin.savedIds,
+      ),
       recordedIds: [record?.lineage?.restoredFrom?.id ?? [], record?.lineage?.volume ?? []].flat(),
       laterVolumes: [...new Set(later)],
       ...{ abandoned, unconfirmed, problem },
@@ -189,6 +203,8 @@ function readObjects(
   { isTarget, savedRecords }: BackupOrigin,
 ): {
   readonly volumeIds: readonly string[];
+  /** The volumes that the PVC certainly had. A record also names those whose snapshots were only passed over. */
+  readonly usedIds: readonly (string | null | undefined)[];
   readonly records: readonly (readonly AbandonedData[])[];
   readonly removals: readonly AbandonedData[];
   readonly record: SavedRecord;
@@ -216,6 +232,10 @@ function readObjects(
   ];
   return {
     volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],
+    usedIds: [
+      ...[volume ?? [], pvs].flat().map(getHandle),
+      ...[...lineages, record.lineage].map((one) => one?.restoredFrom?.volume),
+    ],
     records: lineages.map((lineage) => lineage?.abandoned ?? []),
     removals: pvs.flatMap((pv) => readMemberRemoval(pv, pv.spec.claimRef?.uid)),
     record,

@@ -187,7 +187,7 @@ export class FakeWorld implements World {
   }
 
   /** The other PVC keeps its volume: still bound, or in a Released PV. */
-  async loseWal(by: Scenario, other: 'bound' | 'retained', options = {}) {
+  async loseWal(by: Scenario, other: 'bound' | 'retained') {
     tick();
     const { prod } = this.clusters;
     const { volume } = await this.#bound('prod', wal);
@@ -201,7 +201,7 @@ export class FakeWorld implements World {
       await prod.remove(kinds.claim, pvc);
     }
     await this.#bind();
-    return by === 'volume-rebind' ? this.#rebind({}, [wal]) : this.#restore('prod', options);
+    return by === 'volume-rebind' ? this.#rebind({}, [wal]) : this.#restore('prod');
   }
 
   async rollBack(by: Scenario, asOf: number, isUnrecorded = false) {

@@ -187,14 +187,12 @@ async function readSources(
     copies.push(await readOptional(`snapshots in ${other}`, ask, nothing, unread));
   }
   // A snapshot records its volume id even if every object that named it was deleted. A copy has a dummy id.
-  const doubtful = listPossibleClones(ec2Snapshots.candidates);
-  const remembered = ec2Snapshots.candidates.find(
+  const doubtful = listPossibleClones(ec2Snapshots.candidates, search.pvName);
+  const linked = ec2Snapshots.candidates.filter(
     ({ matches, volumeId }) =>
-      volumeId !== null &&
-      volumeId !== unrelatedVolume &&
-      !doubtful.has(volumeId) &&
-      matches.some((match) => match !== 'named'),
+      volumeId !== null && volumeId !== unrelatedVolume && matches.some((match) => match !== 'named'),
   );
+  const remembered = linked.find(({ volumeId }) => !doubtful.has(volumeId)) ?? linked[0];
   const volumeId = known?.volumeId ?? remembered?.volumeId ?? null;
   if (known === null && remembered !== undefined && definitions.record !== undefined) {
     // That volume's untagged snapshots belong to the PVC exactly as certainly as the tagged one.

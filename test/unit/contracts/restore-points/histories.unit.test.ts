@@ -250,6 +250,13 @@ it('does not list the backup of a copy as a restore point of the original PVC', 
   expect(snapshots.map(({ claim }) => claim?.name)).toEqual([undefined, 'data-db-0', 'data-db-0']);
 });
 
+it('names the backup of a deleted copy, which may have been bound to the original PVC', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, [{ kind: 'clone' }, { kind: 'snapshot', tool: 'velero' }, { kind: 'delete-clones' }]);
+  const id = [...world.ec2.known.keys()].at(-1);
+  expect((await world.survive('lose-pvc')).approval).toContain(id);
+});
+
 describe('a pod with a data and a WAL PVC', () => {
   async function createWorld() {
     const world = await FakeWorld.create({ hasWal: true });
@@ -276,14 +283,16 @@ describe('a pod with a data and a WAL PVC', () => {
   describe.each(['bound', 'retained'])('whose data is still %s', (other) => {
     it.each(['volume-rebind', 'namespace-restore'])('gets an older WAL from %s only with approval', async (by) => {
       const { approval } = await (await createWorld()).loseWal(by, other);
-      expect(approval).toMatch(/data-db-0 (keeps its newest|of the same pod may hold newer) data/);
+      expect(approval).toMatch(/data-db-0 (keeps its|of the same pod may hold newer) data/);
     });
 
     it('is consistent if the advice of a restore is followed', async () => {
       const world = await createWorld();
-      const options = { volumeSource: 'backup', ...(other === 'bound' && { replaceVolumes: ['shop/data-db-0'] }) };
-      expect((await world.loseWal('namespace-restore', other, options)).approval).not.toContain('must match');
-      expect(await world.read()).toEqual([0]);
+      await world.snapshot('dlm');
+      await world.write(2);
+      expect((await world.loseWal('namespace-restore', other)).approval).toContain('--as-of now');
+      await world.rollBack('volume-rebind', world.now());
+      expect(await world.read()).toEqual([0, 1]);
     });
   });
 });

@@ -1,7 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { inferLineage, recordRestore } from '../../../../contracts/restore-points/lineage.ts';
 import { readLineage, withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
-import { describePassedOver, selectRestorePoints } from '../../../../contracts/restore-points/select.ts';
+import {
+  describePassedOver,
+  limitCandidates,
+  selectRestorePoints,
+} from '../../../../contracts/restore-points/select.ts';
 
 const at = (clock: string) => `2026-01-01T${clock}:00.000Z`;
 const point = (volume: string, clock: string, more = {}) => ({
@@ -77,4 +81,16 @@ describe('lineage', () => {
     const saved = withLineage(pv, recordRestore([], point('old', '09:00'), ['old'], at('10:00')));
     expect(readLineage([saved]).lineage).toMatchObject({ abandoned: [], restoredFrom: null });
   });
+});
+
+it('keeps a requested point and the usable ones among many that were abandoned', () => {
+  const candidates = Array.from({ length: 99 }, (_, hour) => ({
+    id: `${hour}`,
+    volume: 'v',
+    backup: null,
+    time: new Date(hour * 3_600_000).toISOString(),
+  }));
+  const abandoned = [{ volume: 'v', after: candidates[1].time, until: candidates[98].time }];
+  const kept = limitCandidates({ candidates, abandoned }, {}, new Set(['7']));
+  expect(kept.map(({ id }) => id)).toEqual(['98', '97', '96', '7', '1', '0']);
 });

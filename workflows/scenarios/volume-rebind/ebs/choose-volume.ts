@@ -1,6 +1,7 @@
 import type { VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import { marks } from '../../../../contracts/marks.ts';
 import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
+import { isRestoredByVelero } from '../../../../contracts/restore-points/ownership.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { RebindFacts } from '../model.ts';
@@ -43,8 +44,9 @@ export function chooseVolume(facts: RebindFacts, clusterNames: readonly string[]
   return pickVolume(likely, facts, 'it is the only volume that belongs to a PVC of this name', listOwnershipDoubts);
 }
 
-function listOwnershipDoubts({ volumeId, clusters, matches }: VolumeCandidate): readonly string[] {
+function listOwnershipDoubts({ volumeId, clusters, matches, tags }: VolumeCandidate): readonly string[] {
   return [
+    ...(isRestoredByVelero({ volumeId, tags }) ? [`Velero restored ${volumeId}, perhaps into another namespace`] : []),
     ...(clusters.length > 0 ? [] : [`${volumeId} has no cluster tag, and another cluster may have a PVC of this name`]),
     ...(matches.includes('created-for-claim')
       ? []

@@ -49,11 +49,7 @@ export function findClones(
       ({ volumeId, claim }) =>
         volumeId === id && claim !== null && (claim.namespace !== namespace || claim.name !== pvc),
     );
-  // A PVC that is itself a copy is not named in the tags of its volume.
-  const tagged = [...(volumes?.candidates ?? []), ...snapshots].filter(({ matches }) =>
-    matches.some((match) => match === 'created-for-claim'),
-  );
-  const clones = listClones(tagged, isOfOtherPvc);
+  const clones = listClones(volumes?.candidates ?? [], isOfOtherPvc);
   const named = snapshots.find((one) => one.snapshotId === snapshotId)?.volumeId;
   for (const id of [volumeId, named, knownVolumeId(cluster.volume, saved)?.volumeId]) clones.delete(id ?? '');
   return clones;

@@ -40,9 +40,10 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
   // A PV that was recreated for a volume from the Recycle Bin has no record, but EC2 knows the source.
   const sourceId =
     readLiveLineage(facts).lineage?.restoredFrom?.id ?? (identity.volumeId && facts.ec2Volume?.sourceSnapshotId);
-  const possibleClones = listPossibleClones(local);
+  const possibleClones = listPossibleClones(local, identity.pvName);
   const { restoredFrom } = readLiveLineage(facts).lineage ?? facts.savedRecord?.lineage ?? {};
-  for (const id of [findCurrentVolume(facts), restoredFrom?.volume ?? null]) possibleClones.delete(id);
+  const current = facts.volumeIdBasis === 'snapshot' ? null : findCurrentVolume(facts);
+  for (const id of [current, restoredFrom?.volume ?? null]) possibleClones.delete(id);
   return [...local, ...elsewhere].map((snapshot) => {
     const { snapshotId, ownerAccountId, storageTier, state, sizeGiB } = snapshot;
     const isDistant = ownerAccountId !== vantage.accountId || !isLocal.has(snapshot);

@@ -23,7 +23,8 @@ it.each([
   ],
   ['a file share', [pod('a', 'share'), pod('b', 'share')], [['a'], ['b'], ['share']]],
   ['a read-only PVC', [pod('a', 'seed')], [['a'], ['seed']]],
-  ['a backup job', [{ ...pod('a', 'b'), metadata: ofJob }], [['a'], ['b']]],
+  ['a Job with its own PVCs', [{ ...pod('a', 'b'), metadata: ofJob }], [['a', 'b']]],
+  ['a backup job', [pod('a'), { ...pod('a', 'b'), metadata: ofJob }], [['a'], ['b']]],
 ])('groups the PVCs for %s', (_title, users, sets) => {
   const pvcs = sets.flat().map((name) => ({
     metadata: metadata(name),
