@@ -2,11 +2,12 @@
 
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
 import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.ts';
-import type { OffsiteCopy, OffsiteCopySummary, OffsiteListing } from '../../../activities/offsite/contract.ts';
+import type { OffsiteCopy, OffsiteListing } from '../../../activities/offsite/contract.ts';
 import type { SurveyStoredInput } from '../../../activities/restore/cross-cluster/contract.ts';
 import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { PlanDraft } from '../../../contracts/recovery/plan.ts';
 import { isAtOrBefore } from '../../../contracts/restore-points/as-of.ts';
+import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
@@ -47,11 +48,13 @@ async function chooseLocation(input: Selection, destinations: readonly string[],
   const { fromCluster: cluster, backup = 'latest', namespaces, asOf } = input;
   const narrows = destinations.length > 1 && namespaces !== undefined;
   const { copies } = narrows ? await listOffsiteCopies({ cluster, destinations, namespaces }) : listing;
-  const isWanted = (one: OffsiteCopySummary) =>
-    backup === 'latest'
-      ? one.isIntact && (asOf === undefined || isAtOrBefore(one.newestDataAt, asOf))
-      : one.backup === backup;
-  return (copies.find(isWanted) ?? copies[0] ?? listing.copies[0])?.location ?? null;
+  const candidates = copies.map(({ backup: id, newestDataAt: time, isIntact, location }) => ({
+    ...{ id, time, location, volume: null, backup: id },
+    obstacle: isIntact ? null : 'it is damaged',
+  }));
+  const best =
+    backup === 'latest' ? rankRestorePoints({ candidates }, { asOf })[0] : candidates.find(({ id }) => id === backup);
+  return (best ?? copies[0] ?? listing.copies[0])?.location ?? null;
 }
 
 /** A lost snapshot of a namespace that is not restored does no harm. Pure. */

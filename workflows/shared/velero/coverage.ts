@@ -5,6 +5,8 @@ import type {
   ScopeClaim,
 } from '../../../activities/velero/backup/contract.ts';
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
+import { epoch } from '../../../contracts/restore-points/lineage.ts';
+import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
 
@@ -41,11 +43,14 @@ export function backupObstacle({ phase, narrowedTo }: Pick<ListedBackup, 'phase'
 /** The newest completed, unfiltered backup of each namespace. Pure. */
 export function findCoveringBackups({ namespaces, backups }: BackupInventory): ReadonlyMap<string, string> {
   const covering = new Map<string, string>();
+  const candidates = backups.map((one) => ({
+    ...{ id: one.name, backup: one.name, volume: null, time: one.startedAt ?? epoch },
+    ...{ namespaces: one.namespaces, obstacle: backupObstacle(one) },
+  }));
+  const ranked = rankRestorePoints({ candidates });
   for (const namespace of namespaces) {
-    const found = backups.find(
-      (backup) => backupObstacle(backup) === null && includesNamespace(backup.namespaces, namespace),
-    );
-    if (found !== undefined) covering.set(namespace, found.name);
+    const found = ranked.find((backup) => includesNamespace(backup.namespaces, namespace));
+    if (found !== undefined) covering.set(namespace, found.id);
   }
   return covering;
 }
