@@ -75,7 +75,10 @@ describe.concurrent('the data of a PVC', { timeout: 600_000 }, () => {
     const newer = await writeOrders(database(namespace), 150);
     await loseNamespace(ground.port, namespace);
 
-    const rebound = await ground.restore(wanted);
+    const handle = await ground.start(wanted);
+    await approveWhenAsked(handle, 120_000);
+    const rebound = await ground.ended(handle);
+    expect(rebound.report.plan?.approvalBecause).toContain('wal-db-0 of the same pod');
     expect(claimsOf(rebound).slice(0, 3), JSON.stringify(rebound.result)).toEqual(passed.slice(0, 3));
     expect(rebound.report.plan?.warnings).toEqual(
       expect.arrayContaining([
