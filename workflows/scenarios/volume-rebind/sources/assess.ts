@@ -1,7 +1,9 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { normalizeAsOf } from '../../../../contracts/restore-points/as-of.ts';
+import { isAbandoned, listAbandonedAt } from '../../../../contracts/restore-points/lineage.ts';
 import { failureFacts } from '../../../engine/failure.ts';
+import { findMigration } from '../../../engine/migration/migration.ts';
 import { tryRead } from '../../../engine/retries.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
 import {
@@ -14,6 +16,7 @@ import {
 } from '../../../shared/volumes/proxies.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
+import { findLineage } from '../restore-points/list.ts';
 import { findRbdPool } from './mirror.ts';
 
 export function findCopies({
@@ -29,16 +32,41 @@ export function findCopies({
 
 /** Adds the PVC's copies in backup tools, which `find` returns, and in Rook mirrors. */
 export async function withOtherSources(
-  { input: { cluster } }: Admitted<VolumeRebindInput>,
+  request: Admitted<VolumeRebindInput>,
   facts: RebindFacts,
   find: () => ReturnType<typeof findCopies>,
 ): Promise<RebindFacts> {
   if (!facts.cluster.namespaceFound) return facts;
+  const { cluster } = request.input;
+  const findAll = async (): Promise<Copies> => withEarlierCopies(request, facts, await find());
   const unread = [...(facts.unread ?? [])];
-  const tools = await readOptional('copies in backup tools', find, { copies: [], unusable: [], unread: [] }, unread);
+  const tools = await readOptional('copies in backup tools', findAll, { copies: [], unusable: [], unread: [] }, unread);
   if (findRbdPool(facts.cluster) === null) return { ...facts, tools, unread };
   const mirrors = await readOptional('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);
   return { ...facts, tools, mirrors, unread };
+}
+
+type Copies = Awaited<ReturnType<typeof findCopies>>;
+
+/** Only the newest copies are read. If a rollback has abandoned them, this adds those from before its time. */
+async function withEarlierCopies(
+  request: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  newest: Copies,
+): Promise<Copies> {
+  const { input } = request;
+  if (input.backup !== undefined || newest.copies.length === 0 || findMigration() !== null) return newest;
+  const abandoned = listAbandonedAt(findLineage(request, facts).abandoned, input.asOf);
+  const copies = new Map(newest.copies.map((one) => [`${one.from.kind}/${one.name}`, one]));
+  const times = new Set<string>();
+  // The loop also visits the copies that it adds.
+  for (const { name: id, takenAt: time } of copies.values()) {
+    const asOf = abandoned.find((entry) => isAbandoned({ id, time, volume: null, backup: null }, [entry]))?.after;
+    if (asOf === undefined || times.has(asOf)) continue;
+    times.add(asOf);
+    for (const one of (await findCopies({ ...input, asOf })).copies) copies.set(`${one.from.kind}/${one.name}`, one);
+  }
+  return { ...newest, copies: [...copies.values()] };
 }
 
 /** Dry-runs the first step of the chosen source. */

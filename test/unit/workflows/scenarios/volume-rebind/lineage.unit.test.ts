@@ -13,6 +13,8 @@ import type {
   RebindFacts,
   RebindPlanData,
 } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
+import { withOtherSources } from '../../../../../workflows/scenarios/volume-rebind/sources/assess.ts';
+import { withActivities } from '../../../../adapters/workflow-context.ts';
 import {
   alive,
   ceph,
@@ -104,6 +106,27 @@ describe('after a rollback', () => {
     { snapshotId: 'snap-good', force: true },
   ).work;
   const objectless = { ...cluster, claim: null, volume: null };
+
+  it("the next recovery finds a backup tool's copy behind the abandoned ones", async () => {
+    const all = [600, 300, -60].map((seconds) => ({
+      name: `point${seconds}`,
+      takenAt: at(seconds),
+      claimUid: null,
+      from: { kind: 'kasten' },
+    }));
+    const find = async ({ asOf = at(9_000) } = {}) => ({
+      copies: [all.find(({ takenAt }) => takenAt <= asOf)],
+      unusable: [],
+      unread: [],
+    });
+    const request = { input: { cluster: 'prod', namespace: 'production', pvc: 'data-db-0' }, settings: {} };
+
+    const facts = await withActivities({ answer: (_name, [input]) => find(input) }, () =>
+      withOtherSources(request, onEbs('vol-02', [], rollback), find),
+    );
+
+    expect(facts.tools.copies).toEqual([all[0], all[2]]);
+  });
 
   it('the next recovery skips the abandoned snapshots, also those taken of the old volume later', () => {
     const next = plan(onEbs('vol-02', [taken('snap-later', 9_000), bad, good], rollback));
