@@ -1,6 +1,7 @@
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
+import { isMigrated } from '../../engine/migration/migration.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import {
@@ -129,12 +130,14 @@ function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: Sc
 }
 
 /**
- * An undeleted volume keeps its id, so a VolumeAttachment that outlived the PV would pass for its attachment, and Kubernetes would never
- * attach it. After `step` has created the PV, this waits until that attachment is deleted.
+ * A VolumeAttachment that outlived the PV refers to it by name. It would pass for the attachment of an undeleted volume, and its removal
+ * would detach a new volume from the running pod. After `step` has created the PV, this waits until that attachment is deleted.
  */
 function thenWaitDetached(step: Step, work: EbsPlanData, waitUnused: WorkloadSteps['waitUnused']): Step {
   const { oldVolume, source, volumeObject } = work;
-  if (oldVolume !== null || source.kind !== 'ebs-volume' || !source.undelete) return step;
+  // Earlier releases waited only for an undeleted volume.
+  const isAtRisk = source.kind === 'ebs-volume' ? source.undelete : !isMigrated();
+  if (oldVolume !== null || !isAtRisk) return step;
   const run = async (): Promise<string> => {
     const detail = await step.run();
     await waitUnused(volumeObject.name);
