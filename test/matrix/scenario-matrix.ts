@@ -34,8 +34,8 @@ export interface Situation {
   readonly extras?: readonly string[];
   /** What the inventory says of `prod` beyond the usual, for the world of that name. */
   inventory?(name: string): Pick<InventoryFile['clusters'][string], 'policies' | 'snapshotCopies'>;
-  /** Makes the world and breaks it. `name` is unique and fit for a namespace. */
-  prepare(ground: Ground, name: string): Promise<BrokenWorld>;
+  /** Makes the world and breaks it. `name` is unique and fit for a namespace. `isUpgraded`: an earlier release starts the run. */
+  prepare(ground: Ground, name: string, options?: { readonly isUpgraded: boolean }): Promise<BrokenWorld>;
 }
 
 export interface MatrixEntry<SituationName extends string = string> {

@@ -131,7 +131,7 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
     return startWorkerProcess(temporal.env, join(sandbox.dir, 'logs', `${name}.log`), order, undefined, from);
   };
   let worker = await startWorker(activity, checkout);
-  const world = await situation.prepare(ground, name).catch(async (error) => {
+  const world = await situation.prepare(ground, name, { isUpgraded: true }).catch(async (error) => {
     await worker.kill();
     throw error;
   });

@@ -35,7 +35,7 @@ export interface GitOpsWorld {
 export async function putUnderGitOps(
   sandbox: Sandbox,
   deployment: { readonly namespace: string; readonly name: string },
-  { ignoresPause = () => false }: { readonly ignoresPause?: () => boolean } = {},
+  { ignoresPause = () => false, syncsSlowly = true } = {},
 ): Promise<GitOpsWorld> {
   const connect = (manager: string) =>
     connectKubernetes({ prod: { context: 'prod', kubeconfig: sandbox.kubeconfigPath } }, manager).cluster('prod');
@@ -93,8 +93,9 @@ export async function putUnderGitOps(
       { resourceVersion: metadata.resourceVersion },
     );
     try {
-      await sleep(3_000);
+      await sleep(syncsSlowly ? 3_000 : 0);
       const rules = (await readSpec(kinds.argoApplicationSet)).ignoreApplicationDifferences;
+      if (!syncsSlowly && (await readSpec(kinds.fluxKustomization)).suspend) return;
       if (!isDeepStrictEqual(rules, ignoreApplicationDifferences))
         await revert(flux, kinds.argoApplicationSet, ref, { spec: { ignoreApplicationDifferences } });
     } finally {

@@ -12,10 +12,11 @@ export function underGitOps(cancelledIn?: string): Situation {
   return {
     workflowId: (name) => workflowId({ cluster, namespaces: [name] }),
     ...(cancelledIn !== undefined && { cancelledIn }),
-    async prepare({ sandbox }, namespace) {
+    async prepare({ sandbox }, namespace, options) {
       const port = openPort(sandbox);
       await webNamespace(port, namespace);
-      const gitOps = await putUnderGitOps(sandbox, { namespace, name: 'web' });
+      // Earlier releases do not wait for a running sync.
+      const gitOps = await putUnderGitOps(sandbox, { namespace, name: 'web' }, { syncsSlowly: !options?.isUpgraded });
       await takeBackup(port, namespace, [namespace]);
       await deleteNamespace(port, namespace);
       return {
