@@ -120,10 +120,7 @@ function draftOf(
         : [`The leftovers of these earlier drills are deleted first: ${leftovers.join(', ')}`]),
       ...earlier.skipped.map((why) => `Not compared with an earlier drill: ${why}`),
       ...(previous.length === 0 ? ['There is no earlier drill to compare with'] : []),
-      // The modifiers are the drill's own isolation rules.
-      ...base.warnings.filter(
-        (warning) => warning !== noCancelWarning && !warning.startsWith('`modifiers` has no effect'),
-      ),
+      ...base.warnings.filter((warning) => warning !== noCancelWarning),
     ],
   };
 }

@@ -28,7 +28,7 @@ const draft = {
   summary: 'restored',
   recoveryPoint: { seconds: 90_000, basis: 'the backup' },
   preconditions: [],
-  warnings: [noCancelWarning, '`modifiers` has no effect for rule 2: no selected object matches', 'a warning'],
+  warnings: [noCancelWarning, 'a warning'],
   approvalBecause: 'an older one covers more',
 } as const;
 const facts: DrillFacts = {
@@ -60,7 +60,6 @@ describe('a drill', () => {
     expect(verdict.draft).not.toHaveProperty('approvalBecause');
     expect(verdict.draft.warnings).toContain('A real recovery would require approval: an older one covers more');
     expect(verdict.draft.warnings.join()).not.toContain(noCancelWarning);
-    expect(verdict.draft.warnings.join()).not.toContain('modifiers');
     expect(verdict.draft.preconditions).toMatchObject([{ met: true, blocking: true }]);
   });
 
