@@ -17,6 +17,8 @@ export async function planParallelScript({ sandbox, access: { api } }: Stage, { 
     region: homeRegion,
     credentials: sandboxCredentials,
     maxAttempts: 20,
+    // Gets the same latency and throttling.
+    customUserAgent: 'aws-cli',
   });
   const { Snapshots = [] } = await ec2.send(new DescribeSnapshotsCommand({ OwnerIds: ['self'] }));
   const pvs = (await api.list(resources.volumes)).items;
@@ -36,7 +38,7 @@ export async function planParallelScript({ sandbox, access: { api } }: Stage, { 
     }
   };
 
-  async function replace({ namespace, name, volumeName }) {
+  async function replace({ namespace, name, claim, volumeName }) {
     const { metadata, spec } = pvs.find((one) => one.metadata.name === volumeName);
     const ref = { name: volumeName };
     const terms = spec.nodeAffinity.required.nodeSelectorTerms.flatMap((term) => term.matchExpressions);
@@ -70,6 +72,10 @@ export async function planParallelScript({ sandbox, access: { api } }: Stage, { 
       metadata: { name: volumeName, annotations: metadata.annotations },
       spec: desired,
     });
+    // Otherwise the PVC stays Lost until the PV controller's next resync, up to 15 s later.
+    const isSeen = async () => (await api.get(resources.volumes, ref)).status.phase !== 'Pending';
+    await waitFor(`PV ${volumeName}`, isSeen, patience);
+    await api.patch(resources.claims, { namespace, name: claim }, { metadata: { annotations: { rebound: 'true' } } });
     await api.patch(resources.deployments, { namespace, name }, { spec: { replicas: 1 } });
   }
 
