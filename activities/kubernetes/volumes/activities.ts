@@ -15,7 +15,7 @@ import { dryRunChanges } from './dry-run.ts';
 import { readClaimFacts } from './read-claim-facts.ts';
 import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
 import { recreateClaim, restoreClaim } from './recreate-claim.ts';
-import { restorePersistentVolume, swapPersistentVolume } from './swap-volume.ts';
+import { restorePersistentVolume, swapPersistentVolume, waitForEarlierAttachments } from './swap-volume.ts';
 import { getEbsVolumeId } from './volume-state.ts';
 import { readBinding, readReadiness, waitClaimBound, waitWorkloadQuiet, waitWorkloadReady } from './waits.ts';
 import { releaseWriters, stopWriters, surveyWriters } from './writers.ts';
@@ -97,7 +97,11 @@ export function createClaimActivities({
     restoreReclaimPolicy: async (input) => restoreReclaimPolicy(open(input), input),
 
     /** Safe to retry: finds the PV that it created. The input suffices to create the PV after a crash. */
-    swapPersistentVolume: async (input) => swapPersistentVolume(open(input), input, pace),
+    swapPersistentVolume: async (input) => {
+      const swapped = await swapPersistentVolume(open(input), input, pace);
+      if (input.oldUid === null) await waitForEarlierAttachments(open(input), swapped.name, pace, createCleaner(input));
+      return swapped;
+    },
 
     /** Safe to retry: deletes only this recovery's PV, and creates the original only if it is absent. */
     restorePersistentVolume: async (input) => restorePersistentVolume(open(input), input, pace),

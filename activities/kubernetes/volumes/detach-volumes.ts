@@ -14,9 +14,9 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { getRecoveryId, recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
-import { isReady } from '../api/node-objects.ts';
-import type { Node, PersistentVolume, VolumeAttachment } from '../api/objects.ts';
+import type { Node, PersistentVolume } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { isUnmounted, listAttachments } from './attachments.ts';
 import type { DetachStrayVolumesInput } from './contract.ts';
 import { getEbsVolumeId } from './volume-state.ts';
 
@@ -37,8 +37,7 @@ export async function detachStrayVolumes(
     const name = `csi-${createHash('sha256').update(`${volumeId}${attacher}${nodeName}`).digest('hex')}`;
     let isCreated = false;
     await poll(pace, limitSeconds, 'not-yet', async () => {
-      const all = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
-      const own = all.filter(({ spec }) => spec.source.persistentVolumeName === pvName);
+      const own = await listAttachments(port, pvName, pace.signal());
       const attachment = own.find(({ spec }) => spec.nodeName === nodeName);
       const node = await port.read<Node>(kinds.node, { name: nodeName }, pace.signal());
       // It may be from an earlier run that was interrupted.
@@ -52,7 +51,7 @@ export async function detachStrayVolumes(
       // Kubernetes detaches a volume that has a VolumeAttachment.
       if (isCreated || attachment !== undefined || node === null || own.some(({ status }) => status?.attached))
         return { done: true };
-      if (!isReady(node) || JSON.stringify(fieldsOf(node.status).volumesInUse ?? []).includes(volumeId))
+      if (!isUnmounted(node, volumeId))
         return { missing: `the kubelet of ${nodeName} has not confirmed that ${volumeId} is unmounted` };
       const metadata = { name, annotations: recoveryAnnotations({ recoveryId, workflowId }) };
       await port.create(kinds.attachment, {

@@ -11,8 +11,10 @@ import {
 } from '../api/annotations.ts';
 import { withAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '../api/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
+import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
+import { listAttachments, releaseAttachments } from './attachments.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
 
 /**
@@ -43,6 +45,27 @@ export async function swapPersistentVolume(
   if (input.claim !== null) await waitForPvController(port, created, pace);
   await annotatePvc(port, input.claim, input.recoveryId);
   return { name, uid: created.metadata.uid ?? '', alreadyThere: false };
+}
+
+/**
+ * A VolumeAttachment that outlived a deleted PV refers to the new PV by name. It would pass for the attachment of an undeleted volume, and
+ * its late removal would detach a new volume from the running pod. The attacher can remove it only while a PV of that name exists.
+ */
+export async function waitForEarlierAttachments(
+  port: KubernetesPort,
+  name: string,
+  pace: ActivityRuntime,
+  cleaner?: TerminatedInstanceCleaner,
+): Promise<void> {
+  await poll(pace, limitSeconds, 'workload-not-quiet', async () => {
+    const all = await listAttachments(port, name, pace.signal());
+    const volume = all.length === 0 ? null : await port.read(kinds.volume, { name }, pace.signal());
+    const createdAt = volume?.metadata.creationTimestamp ?? '';
+    const earlier = all.filter(({ metadata }) => (metadata.creationTimestamp ?? '') < createdAt);
+    if (earlier.length === 0) return { done: true };
+    await releaseAttachments(port, earlier, pace.signal(), cleaner);
+    return { missing: `the deleted PV ${name} is still attached to ${earlier[0]?.spec.nodeName}` };
+  });
 }
 
 /**
@@ -158,8 +181,7 @@ async function requireClaim(port: KubernetesPort, { claim }: SwapVolumeInput, pa
 }
 
 async function requireUnattached(port: KubernetesPort, name: string, pace: ActivityRuntime): Promise<void> {
-  const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
-  const attached = attachments.find(({ spec }) => spec.source.persistentVolumeName === name);
+  const [attached] = await listAttachments(port, name, pace.signal());
   if (attached === undefined) return;
   throw new RekindleError('workload-not-quiet', `PV ${name} is attached to ${attached.spec.nodeName}`);
 }

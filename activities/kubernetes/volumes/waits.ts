@@ -6,7 +6,7 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { holdAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim, Pod, VolumeAttachment, Workload } from '../api/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim, Pod, Workload } from '../api/objects.ts';
 import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
@@ -16,6 +16,7 @@ import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
 import { findMember, listMemberNames } from '../workloads/members.ts';
 import { podUsesClaim, templateUseOf } from '../workloads/workload-reference.ts';
+import { listAttachments, releaseAttachments } from './attachments.ts';
 import type {
   ClaimBinding,
   ClaimName,
@@ -64,12 +65,10 @@ export async function waitWorkloadQuiet(
       for (const pod of pods) await cleaner?.releasePod(pod);
       return { missing: withNotes(`the PVC is still used by ${plural(pods.length, 'pod')}: ${names(pods)}`) };
     }
-    const attachments = (await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal())).filter(
-      ({ spec }) => volumeName !== null && spec.source.persistentVolumeName === volumeName,
-    );
+    const attachments = volumeName === null ? [] : await listAttachments(port, volumeName, pace.signal());
     if (attachments.length > 0) {
       const nodes = attachments.map(({ spec }) => spec.nodeName).join(', ');
-      for (const attachment of attachments) await cleaner?.releaseAttachment(attachment);
+      await releaseAttachments(port, attachments, pace.signal(), cleaner);
       return { missing: withNotes(`the volume is still attached to ${nodes}`) };
     }
     return { done: withNotes('no pod uses the PVC, and its volume is detached') };

@@ -31,6 +31,23 @@ describe('a lost volume', () => {
     expect(ended.report.left).toEqual([]);
   });
 
+  it('comes back although Kubernetes keeps a failed attachment that has no pod', async () => {
+    const { api } = ground.access;
+    const namespace = ground.namespace('failed-attachment');
+    const database = await deployDatabase(ground.access, { namespace });
+    const [{ name, volumeName }] = database.claims;
+    const [pod] = await readyPods(api, namespace, 'db');
+    await ground.loseVolume(namespace, name);
+    // The controller does not know this one, so no update of the Node by another test releases it.
+    const source = { persistentVolumeName: volumeName };
+    const spec = { attacher: 'ebs.csi.aws.com', nodeName: pod.spec.nodeName, source };
+    await api.create(resources.attachments, { metadata: { name: namespace }, spec });
+
+    expect((await ground.recover({ namespace, pvc: name })).result.status).toBe('recovered');
+    expect(await api.find(resources.attachments, { name: namespace })).toBeUndefined();
+    expect(await ground.rows(database)).toEqual(database.table);
+  });
+
   it('comes back as an in-tree PersistentVolume where it was one', async () => {
     const namespace = ground.namespace('in-tree');
     const database = await deployInTreeDatabase(ground.access, { namespace });

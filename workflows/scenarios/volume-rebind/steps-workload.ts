@@ -13,8 +13,6 @@ export interface WorkloadSteps {
   readonly ready: readonly Step[];
   /** For a step that needs the PVC unused. */
   guard(step: Step): Step;
-  /** `volumeName`: the PV that must be detached. */
-  waitUnused(volumeName: string): Promise<string>;
 }
 
 export function createWorkloadSteps(
@@ -80,7 +78,6 @@ export function createWorkloadSteps(
     start: workloads.length === 0 ? [] : [...member.before, start, ...member.after],
     ready: workloads.length === 0 ? [] : [ready, ...member.ready],
     guard: (step) => holds.guard(step, pvc),
-    waitUnused: (volumeName) => holds.waitUnused({ ...pvc, volumeName }),
   };
 }
 

@@ -1,7 +1,6 @@
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
-import { isMigrated } from '../../engine/migration/migration.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import {
@@ -15,19 +14,12 @@ import { importSnapshot, replaceClaim } from './csi/steps.ts';
 import { listFreshSnapshotSteps, unlessRestarted } from './ebs/move-zone.ts';
 import { claimSteps, createVolume, swapVolumeObject } from './ebs/steps.ts';
 import { retainInput } from './effects.ts';
-import {
-  claimTarget,
-  type EbsPlanData,
-  identityOf,
-  isCopyPlan,
-  type RebindPlanData,
-  type RebindStepState,
-} from './model.ts';
+import { claimTarget, identityOf, isCopyPlan, type RebindPlanData, type RebindStepState } from './model.ts';
 import { listBatchWorkloads, listParts } from './pod-batch.ts';
 import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { undeleteSnapshots, undeleteVolume } from './recycle-bin/steps.ts';
 import { fetchSnapshot, stageStep, takeOverVolume } from './sources/steps.ts';
-import { createWorkloadSteps, type WorkloadSteps } from './steps-workload.ts';
+import { createWorkloadSteps } from './steps-workload.ts';
 
 /**
  * The workload is untouched until the new volume exists, unless that needs a fresh snapshot. Nothing is deleted until its definition is saved and the PV
@@ -75,7 +67,7 @@ const batchOrder = [
 function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   const save = saveObjects(work, memory, context);
   const before = [...save, ...retainOldVolume(work, context)];
-  const { stop, start, ready, guard, waitUnused } = createWorkloadSteps(work, memory, context);
+  const { stop, start, ready, guard } = createWorkloadSteps(work, memory, context);
   const bound = waitBound(work, memory);
   if (isCopyPlan(work)) {
     return [
@@ -99,7 +91,7 @@ function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: Sc
   // After the PV is set to Retain, so that the driver does not delete the volume again.
   const fetch = [...undeleteVolume(work), ...fetchSnapshot(work, memory, context)];
   const create = source.kind === 'ebs-snapshot' ? [createVolume(work, memory, context, source)] : [];
-  const swap = thenWaitDetached(guard(swapVolumeObject(work, memory, context)), work, waitUnused);
+  const swap = guard(swapVolumeObject(work, memory, context));
   if (source.kind === 'ebs-snapshot' && source.fresh !== undefined) {
     const [early, final] = listFreshSnapshotSteps(work, memory, context, source.fresh);
     const exchange = [...claimSteps(work, memory, context).map(guard), swap].map((step) =>
@@ -127,23 +119,6 @@ function listPvcSteps(work: RebindPlanData, memory: RebindStepState, context: Sc
     ...start,
     ...ready,
   ];
-}
-
-/**
- * A VolumeAttachment that outlived the PV refers to it by name. It would pass for the attachment of an undeleted volume, and its removal
- * would detach a new volume from the running pod. After `step` has created the PV, this waits until that attachment is deleted.
- */
-function thenWaitDetached(step: Step, work: EbsPlanData, waitUnused: WorkloadSteps['waitUnused']): Step {
-  const { oldVolume, source, volumeObject } = work;
-  // Earlier releases waited only for an undeleted volume.
-  const isAtRisk = source.kind === 'ebs-volume' ? source.undelete : !isMigrated();
-  if (oldVolume !== null || !isAtRisk) return step;
-  const run = async (): Promise<string> => {
-    const detail = await step.run();
-    await waitUnused(volumeObject.name);
-    return detail;
-  };
-  return { ...step, run };
 }
 
 /** Saves the definitions outside the cluster before anything is deleted. */
