@@ -20,6 +20,13 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, volumeattachments, volumeattributesclasses]
     verbs: [list]
+  # Finds a zone in which each pod can be scheduled.
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [list]
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [list]
   # Makes the CSI driver detach a volume that was moved back from the node that it had before.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]

@@ -98,6 +98,23 @@ const anchored: Variant['change'] = async (access, [first, ...others]) => {
   };
 };
 
+/** The first volume's snapshot completes only after the other workload runs again. */
+const slowSnapshot: Variant['change'] = async (access, workloads) => {
+  const [first, ...others] = workloads;
+  await access.front.slowSnapshots(600_000, first.volumeId);
+  const hasMoved = async () => (await listEvacuationProblems(access, others, zone)).length === 0;
+  const late = waitFor('the other workload', hasMoved, { timeoutMs: 240_000, intervalMs: 1_000 })
+    .then(
+      () => [],
+      ({ message }) => [message],
+    )
+    .finally(() => access.front.finishSnapshots(first.volumeId));
+  return {
+    ...{ input: {}, end: 'recovered' },
+    problems: async () => [...(await late), ...(await listEvacuationProblems(access, workloads, zone))],
+  };
+};
+
 /** The first volume is as an evacuation moves it back: attached to a node, without a VolumeAttachment. */
 const strayAttachment: Variant['change'] = async ({ api, cloud }, [{ namespace, name, claim, volumeId }]) => {
   const node = (await podsOf(api, namespace, name))[0]?.spec?.nodeName ?? '';
@@ -186,6 +203,7 @@ const situations = {
   'zone-cancelled': situation({ cancelledIn: 'stopZonePods' }),
   'zone-planned': situation({ isPlanned: true }),
   'zone-planned-cancelled': situation({ isPlanned: true, cancelledIn: 'stopZonePods' }),
+  'zone-slow-snapshot': situation({ change: slowSnapshot }),
   'zone-unschedulable': situation({ change: anchored }),
   'zone-returned': situation({ isPlanned: true, change: strayAttachment }),
 };
@@ -216,7 +234,10 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     stopZonePods: everyTime,
     snapshotZoneVolumes: everyTime,
     createVolumeFromSnapshot: [{ situation: 'zone-down', points: ['effect'] }],
-    moveZoneVolumes: [{ situation: 'zone-down', writes: pvDeletion }],
+    moveZoneVolumes: [
+      { situation: 'zone-down', writes: pvDeletion },
+      { situation: 'zone-slow-snapshot', call: 2, points: ['effect'] },
+    ],
     waitZoneEvacuated: once,
     returnZoneVolumes: [{ situation: 'zone-unschedulable', writes: pvDeletion }],
     releaseZoneVolumes: [{ situation: 'zone-planned-cancelled', writes: pvDeletion }],

@@ -179,6 +179,12 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
         );
       }
       const volume = found[0] ?? (await region.createVolume(volumeRequest(input)));
+      // After a takeover, a snapshot may have completed that the lost run had to do without.
+      if (found[0]?.sourceSnapshotId && found[0].sourceSnapshotId !== input.snapshotId)
+        throw new RekindleError(
+          'drifted',
+          `${volume.volumeId} was created from ${volume.sourceSnapshotId}, not ${input.snapshotId}`,
+        );
       return {
         volumeId: volume.volumeId,
         state: volume.state,

@@ -39,6 +39,7 @@ export const kinds = {
   storageClass: kind('storage.k8s.io/v1', 'StorageClass', 'storageclasses', 'cluster'),
   attributesClass: kind('storage.k8s.io/v1', 'VolumeAttributesClass', 'volumeattributesclasses', 'cluster'),
   csiDriver: kind('storage.k8s.io/v1', 'CSIDriver', 'csidrivers', 'cluster'),
+  csiNode: kind('storage.k8s.io/v1', 'CSINode', 'csinodes', 'cluster'),
   attachment: kind('storage.k8s.io/v1', 'VolumeAttachment', 'volumeattachments', 'cluster'),
   volumeSnapshot: kind('snapshot.storage.k8s.io/v1', 'VolumeSnapshot', 'volumesnapshots'),
   volumeSnapshotContent: kind(

@@ -58,6 +58,43 @@ export interface Taint {
   readonly effect: string;
 }
 
+export interface PodAffinityTerm {
+  readonly topologyKey: string;
+  readonly labelSelector?: LabelSelector;
+  readonly namespaces?: readonly string[];
+  readonly namespaceSelector?: LabelSelector;
+  readonly matchLabelKeys?: readonly string[];
+  readonly mismatchLabelKeys?: readonly string[];
+}
+
+export interface SpreadConstraint extends Pick<PodAffinityTerm, 'topologyKey' | 'labelSelector' | 'matchLabelKeys'> {
+  readonly maxSkew: number;
+  readonly whenUnsatisfiable: string;
+  readonly minDomains?: number;
+  readonly nodeAffinityPolicy?: string;
+  readonly nodeTaintsPolicy?: string;
+}
+
+export type Quantities = Readonly<Record<string, string>>;
+
+export interface Container {
+  readonly name: string;
+  readonly image: string;
+  readonly ports?: readonly {
+    readonly name?: string;
+    readonly containerPort: number;
+    readonly hostPort?: number;
+    readonly hostIP?: string;
+    readonly protocol?: string;
+  }[];
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
+  readonly env?: readonly { readonly name: string; readonly value?: string }[];
+  readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string; readonly readOnly?: boolean }[];
+  readonly resources?: { readonly requests?: Quantities; readonly limits?: Quantities };
+  readonly restartPolicy?: string;
+}
+
 export interface PodSpec {
   readonly nodeName?: string;
   readonly restartPolicy?: string;
@@ -68,36 +105,23 @@ export interface PodSpec {
         readonly nodeSelectorTerms: readonly NodeSelectorTerm[];
       };
     };
-    readonly podAntiAffinity?: {
-      readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly {
-        readonly topologyKey: string;
-        readonly labelSelector?: LabelSelector;
-        readonly namespaces?: readonly string[];
-        readonly namespaceSelector?: LabelSelector;
-        readonly matchLabelKeys?: readonly string[];
-        readonly mismatchLabelKeys?: readonly string[];
-      }[];
-    };
+    readonly podAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly PodAffinityTerm[] };
+    readonly podAntiAffinity?: { readonly requiredDuringSchedulingIgnoredDuringExecution?: readonly PodAffinityTerm[] };
   };
+  readonly topologySpreadConstraints?: readonly SpreadConstraint[];
+  readonly priority?: number;
+  readonly preemptionPolicy?: string;
+  readonly hostNetwork?: boolean;
+  readonly overhead?: Quantities;
+  readonly resources?: Container['resources'];
   readonly tolerations?: readonly Toleration[];
   readonly volumes?: readonly {
     readonly name: string;
     readonly persistentVolumeClaim?: { readonly claimName: string; readonly readOnly?: boolean };
     readonly ephemeral?: unknown;
   }[];
-  readonly containers?: readonly {
-    readonly name: string;
-    readonly image: string;
-    readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
-    readonly command?: readonly string[];
-    readonly args?: readonly string[];
-    readonly env?: readonly { readonly name: string; readonly value?: string }[];
-    readonly volumeMounts?: readonly {
-      readonly name: string;
-      readonly mountPath: string;
-      readonly readOnly?: boolean;
-    }[];
-  }[];
+  readonly containers?: readonly Container[];
+  readonly initContainers?: readonly Container[];
 }
 
 export interface Service extends KubernetesObject {
@@ -219,7 +243,13 @@ export interface StorageClass extends KubernetesObject {
 
 export interface Node extends KubernetesObject {
   readonly spec: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
-  readonly status?: { readonly conditions?: readonly Condition[] };
+  readonly status?: { readonly conditions?: readonly Condition[]; readonly allocatable?: Quantities };
+}
+
+export interface CsiNode extends KubernetesObject {
+  readonly spec: {
+    readonly drivers?: readonly { readonly name: string; readonly allocatable?: { readonly count?: number } }[] | null;
+  };
 }
 
 export interface VolumeAttachment extends KubernetesObject {

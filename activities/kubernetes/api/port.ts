@@ -2,7 +2,9 @@
  * The Kubernetes API as activities use it: the port, kinds, object types and pure helpers. `../client` implements the
  * port.
  */
+
 import type { Duplex } from 'node:stream';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Discovery } from './discovery.ts';
 import type { Kind, ObjectRef } from './kinds.ts';
 import type { KubernetesObject } from './objects.ts';
@@ -181,4 +183,10 @@ export function mergePatches(first: MergePatch, second: MergePatch): MergePatch 
 
 function isBranch(value: unknown): value is MergePatch {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
+}
+
+/** For an optional request that the roles of an earlier release may not allow. */
+export function ignoreForbidden(error: unknown): never[] {
+  if (error instanceof RekindleError && error.code === 'forbidden') return [];
+  throw error;
 }

@@ -12,10 +12,7 @@ export function zoneOf({ metadata }: Node): string | null {
   return null;
 }
 
-/**
- * Why a pod cannot be scheduled on a node, or null. Checks readiness, cordon, taints, node selector, required node
- * affinity and volume topology. Ignores free CPU and memory, which change constantly.
- */
+/** Why a node itself rules out a pod, or null. `../scheduler/` has the constraints that depend on other pods. */
 export function explainUnschedulable(
   node: Node,
   pod: PodSpec,
@@ -24,19 +21,24 @@ export function explainUnschedulable(
   const ready = node.status?.conditions?.find(({ type }) => type === 'Ready')?.status;
   if (ready !== 'True') return 'not ready';
   if (node.spec.unschedulable === true) return 'cordoned';
+  const reason = explainTaints(node, pod) ?? explainNodeAffinity(node, pod);
+  if (reason !== null || volumePlaces.every((place) => place.some((term) => matches(node, term)))) return reason;
+  return 'node affinity of another volume of the pod';
+}
+
+export function explainTaints(node: Node, pod: PodSpec): string | null {
   const taint = node.spec.taints?.find(
     (one) => blocksScheduling(one) && !pod.tolerations?.some((other) => tolerates(other, one)),
   );
-  if (taint !== undefined) return `taint ${taint.key}`;
+  return taint === undefined ? null : `taint ${taint.key}`;
+}
+
+export function explainNodeAffinity(node: Node, pod: PodSpec): string | null {
   for (const [label, value] of Object.entries(pod.nodeSelector ?? {})) {
     if (node.metadata.labels?.[label] !== value) return `node selector ${label}=${value}`;
   }
   const terms = pod.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-  if (terms !== undefined && !terms.some((term) => matches(node, term))) return 'required node affinity';
-  for (const place of volumePlaces) {
-    if (!place.some((term) => matches(node, term))) return 'node affinity of another volume of the pod';
-  }
-  return null;
+  return terms === undefined || terms.some((term) => matches(node, term)) ? null : 'required node affinity';
 }
 
 function blocksScheduling({ effect }: Taint): boolean {

@@ -1,13 +1,12 @@
 /** The VolumeAttachments of a PV that is being replaced. */
 
-import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import { kinds } from '../api/kinds.ts';
 import { isReady } from '../api/node-objects.ts';
 import type { Node, PersistentVolume, VolumeAttachment } from '../api/objects.ts';
-import type { KubernetesPort } from '../api/port.ts';
+import { ignoreForbidden, type KubernetesPort } from '../api/port.ts';
 import { deleteAttachment, type TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
-import { sourceOf } from './volume-state.ts';
+import { getEbsVolumeId } from './volume-state.ts';
 
 export async function listAttachments(
   port: KubernetesPort,
@@ -35,8 +34,7 @@ export async function releaseAttachments(
       if (await isFailedAndUnused(port, attachment, signal)) await deleteAttachment(port, attachment);
       else await cleaner?.releaseAttachment(attachment);
     } catch (error) {
-      // With the roles of an earlier release, the wait takes as long as Kubernetes does.
-      if (!(error instanceof RekindleError) || error.code !== 'forbidden') throw error;
+      ignoreForbidden(error);
     }
   }
 }
@@ -55,7 +53,7 @@ async function isFailedAndUnused(
     port.read<PersistentVolume>(kinds.volume, { name: spec.source.persistentVolumeName ?? '' }, signal),
     port.list<Node>(kinds.node, { fieldSelector: `metadata.name=${spec.nodeName}` }, signal),
   ]);
-  const source = volume && sourceOf(volume);
+  const handle = volume && (getEbsVolumeId(volume) ?? volume.spec.csi?.volumeHandle);
   const node = nodes.find((one) => one.metadata.name === spec.nodeName);
-  return node !== undefined && source !== null && source.kind !== 'other' && isUnmounted(node, source.handle);
+  return node !== undefined && !!handle && isUnmounted(node, handle);
 }

@@ -123,6 +123,8 @@ export interface ZoneFit {
   readonly fittingNodes: number;
   /** The same, ignoring other volumes. */
   readonly fittingAlone: number;
+  /** The pod affinity or topology spread that no node in the zone can meet. */
+  readonly conflict?: string;
   readonly reasons: readonly string[];
 }
 

@@ -1,7 +1,6 @@
 import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
 import { explainSelfReplication } from '../../../contracts/operators/self-replicating.ts';
 import { builtInOperators, type OperatorRow } from '../../../contracts/operators/table.ts';
-import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Kind } from '../api/kinds.ts';
 import { kinds } from '../api/kinds.ts';
@@ -12,21 +11,26 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
-  PodSpec,
   PodTemplate,
   StorageClass,
   VolumeAttachment,
   Workload,
 } from '../api/objects.ts';
-import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
-import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
+import { ignoreForbidden, type KubernetesObject, type KubernetesPort } from '../api/port.ts';
+import { type PlacedPod, zoneFits } from '../scheduler/zone-fits.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { Consumer } from '../workloads/contract.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
 import { readOperator, summarizeOperator } from '../workloads/operators.ts';
-import { claimsOf, listReadOnlyClaims, otherClaimsOf, templateOf } from '../workloads/workload-reference.ts';
-import type { AttachmentState, ClaimFacts, ReadClaimFactsInput, ZoneFit } from './contract.ts';
+import {
+  claimsOf,
+  listReadOnlyClaims,
+  otherClaimsOf,
+  podUsesClaim,
+  templateOf,
+} from '../workloads/workload-reference.ts';
+import type { AttachmentState, ClaimFacts, ReadClaimFactsInput } from './contract.ts';
 import {
   claimState,
   listAttributesClasses,
@@ -82,7 +86,11 @@ export async function readClaimFacts(
     attachments: attachments
       .filter(({ spec }) => volume !== null && spec.source.persistentVolumeName === volume.metadata.name)
       .map(attachmentState),
-    zones: zoneFits(nodes, placedPods(name, consumers, claims, volumes)),
+    zones: zoneFits(
+      nodes,
+      placedPods(name, consumers, claims, volumes),
+      contents.pods.filter(({ spec }) => !podUsesClaim(spec, name)),
+    ),
     warnings: warningsOf(events, name, consumers),
   };
 }
@@ -184,12 +192,13 @@ function placedPods(
     });
   return consumers
     .filter(({ means }) => means.kind !== 'none')
-    .map(({ kind, name, object }) => {
+    .map(({ namespace, name, object }) => {
       const others =
         object.kind === 'Pod'
           ? claimsOf((object as Pod).spec).filter((other) => other !== claim)
           : otherClaimsOf(object as Workload, claim);
-      return { consumer: `${kind} ${name}`, pod: podTemplateOf(object).spec, otherVolumePlaces: places(others) };
+      const { metadata, spec } = podTemplateOf(object);
+      return { pod: { metadata: { ...metadata, namespace, name }, spec }, otherVolumePlaces: places(others) };
     });
 }
 
@@ -256,44 +265,4 @@ export async function readNamespaceContents(
     ]);
   const gitOps = { applications, applicationSets, kustomizations, helmReleases };
   return { ...workloads, ...gitOps, autoscalers, scaledObjects, budgets };
-}
-
-/** For kinds that the role of release 0.1.0 may not list. */
-function ignoreForbidden(error: unknown): never[] {
-  if (error instanceof RekindleError && error.code === 'forbidden') return [];
-  throw error;
-}
-
-/** A consumer's pod spec, and the node affinity of its other volumes. */
-export interface PlacedPod {
-  readonly consumer: string;
-  readonly pod: PodSpec;
-  readonly otherVolumePlaces: readonly (readonly NodeSelectorTerm[])[];
-}
-
-/** For each zone, sorted by name: how many nodes fit every consumer. */
-export function zoneFits(nodes: readonly Node[], pods: readonly PlacedPod[]): ZoneFit[] {
-  const zones = new Map<string, Node[]>();
-  for (const node of nodes) {
-    const zone = zoneOf(node);
-    if (zone !== null) zones.set(zone, [...(zones.get(zone) ?? []), node]);
-  }
-  return [...zones]
-    .sort(([left], [right]) => left.localeCompare(right))
-    .map(([zone, members]) => zoneFit(zone, members, pods));
-}
-
-function zoneFit(zone: string, nodes: readonly Node[], pods: readonly PlacedPod[]): ZoneFit {
-  const asked = pods.length > 0 ? pods : [{ consumer: 'any pod', pod: {}, otherVolumePlaces: [] }];
-  const reasons = new Set<string>();
-  let fittingNodes = nodes.length;
-  let fittingAlone = nodes.length;
-  for (const { pod, otherVolumePlaces } of asked) {
-    const refusals = nodes.map((node) => explainUnschedulable(node, pod, otherVolumePlaces));
-    for (const refusal of refusals) if (refusal !== null) reasons.add(refusal);
-    // Consumers may run on different nodes, so the most constrained one decides.
-    fittingNodes = Math.min(fittingNodes, refusals.filter((refusal) => refusal === null).length);
-    fittingAlone = Math.min(fittingAlone, nodes.filter((node) => explainUnschedulable(node, pod, []) === null).length);
-  }
-  return { zone, nodes: nodes.length, fittingNodes, fittingAlone, reasons: [...reasons].sort() };
 }

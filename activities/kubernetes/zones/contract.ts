@@ -134,6 +134,8 @@ export interface FreshSnapshots {
   readonly completed: Readonly<Record<string, ZoneSnapshot>>;
   /** The progress in percent, by volume ID. Absent in results of release 0.2.0. */
   readonly pending?: Readonly<Record<string, number>>;
+  /** Returned before the time limit, because of `gatherSeconds`. */
+  readonly isInterim?: true;
   /** The last error of CreateSnapshot. */
   readonly error: string | null;
 }
@@ -203,7 +205,9 @@ export const zoneInputs = {
   snapshotZoneVolumes: z.strictObject({
     region,
     ...identity,
-    volumes: z.array(z.strictObject({ ...pvc, volumeId: awsId, pvName: objectName })),
+    volumes: z.array(z.strictObject({ ...pvc, volumeId: awsId, pvName: objectName, set: z.exactOptional(text) })),
+    /** After this long, returns as soon as one set waits for no snapshot. */
+    gatherSeconds: z.exactOptional(seconds),
     /** The cluster's name in tags. */
     clusterName: text,
     /** The pods still run, so a later call takes other snapshots. */

@@ -1,25 +1,33 @@
 /**
- * Plans each pod's zone together with the node that it needs there. It knows taints, node selectors, and required node
- * affinity and pod anti-affinity. The scheduler decides the rest, and a pod that it cannot place gets its old volumes back.
+ * Plans each pod's zone together with the node that it needs there, with the filters of the default scheduler. The scheduler has no dry
+ * run, and a probe pod would conflict with the pod that it stands for. A pod that it cannot place after all gets its old volumes back.
  */
 
-import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
+import { ebsDriver, isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { selects } from '../api/label-selector.ts';
 import { instanceIdOf, isEvacuated, isReady, zoneOf } from '../api/node-objects.ts';
-import type { Node, PodSpec } from '../api/objects.ts';
-import { controllerOf, hasPodFinished } from '../api/objects.ts';
+import type { CsiNode, KubernetesObject, Node, Pod } from '../api/objects.ts';
+import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
+import { type Demand, getDemand, NodeCapacity } from '../scheduler/node-capacity.ts';
+import { describeSpread, hostLabel, PodTopology } from '../scheduler/pod-topology.ts';
 import type { MovableVolume, NodeGroup, ZonePvc } from './contract.ts';
-import { asSchedulable, type ZoneState } from './zone-state.ts';
+import { asSchedulable, listPvcKeys, type ZoneState } from './zone-state.ts';
 
-export interface DisplacedPod {
-  readonly namespace: string;
-  readonly labels: Readonly<Record<string, string>>;
-  readonly specs: readonly PodSpec[];
+/** The pods that share a set of PVCs, as their controllers will recreate them. */
+export interface DisplacedPods {
+  readonly pods: readonly Pod[];
+  /** The PVCs, as `namespace/name`. */
+  readonly pvcs: readonly string[];
   /** The same for the replicas of one workload. */
   readonly owner: string;
+}
+
+export interface PlacementObjects {
+  readonly groups?: readonly NodeGroup[];
+  readonly csiNodes?: readonly CsiNode[];
+  readonly namespaces?: readonly KubernetesObject[];
 }
 
 export type Place = Pick<MovableVolume, 'targetZone' | 'newNode'>;
@@ -28,108 +36,121 @@ export type Place = Pick<MovableVolume, 'targetZone' | 'newNode'>;
 interface Host {
   readonly node: Node;
   readonly zone: string;
+  readonly capacity: NodeCapacity;
   /** The Auto Scaling group that launches it. */
   readonly group?: string;
+  /** A member of that group. Without one, the node is taken to be large enough. */
+  readonly like?: Node | undefined;
   /** Set once the plan needs it. */
   readonly index?: number;
 }
 
-const hostLabel = 'kubernetes.io/hostname';
+const zoneIdLabel = 'topology.k8s.aws/zone-id';
 
 /** Spreads pods over the healthy zones: replicas of one workload apart, and otherwise by the number of nodes. */
 export class Placement {
   readonly zones: readonly string[];
+  readonly #state: ZoneState;
   readonly #existing: readonly Host[];
   readonly #launchable: readonly Host[];
   readonly #planned: Host[] = [];
-  /** The pods outside the zone, and those that are placed so far, by namespace. */
-  readonly #neighbours: Map<string | undefined, { readonly labels: DisplacedPod['labels']; readonly node: Node }[]>;
+  readonly #topology: PodTopology;
+  /** Both by node name. */
+  readonly #podsByNode: ReadonlyMap<string | undefined, readonly Pod[]>;
+  readonly #csiNodes: ReadonlyMap<string, CsiNode>;
   /** By zone, and by `zone owner`. */
   readonly #counts = new Map<string, number>();
 
-  constructor(state: ZoneState, groups: readonly NodeGroup[]) {
-    const { nodes, pods } = state.objects;
-    this.#existing = nodes.flatMap((node) => {
+  constructor(state: ZoneState, objects: PlacementObjects, displaced: readonly DisplacedPods[]) {
+    const pods = state.objects.pods.filter((pod) => !hasPodFinished(pod));
+    this.#state = state;
+    this.#podsByNode = groupBy(pods, ({ spec }) => spec.nodeName);
+    this.#csiNodes = new Map(objects.csiNodes?.map((one) => [one.metadata.name, one]));
+    this.#existing = state.objects.nodes.flatMap((node) => {
       const zone = zoneOf(node);
       const isWorker = !node.spec.taints?.some(({ key }) => key === 'node-role.kubernetes.io/control-plane');
       const isUsable = isReady(node) && node.spec.unschedulable !== true && !isEvacuated(node) && isWorker;
-      return isUsable && zone !== null && zone !== state.zone ? { node, zone } : [];
+      return isUsable && zone !== '' && zone !== state.zone ? { node, zone, capacity: this.#measure(node) } : [];
     });
     this.zones = [...new Set(this.#existing.map(({ zone }) => zone))].sort();
-    this.#launchable = listLaunchable(state, groups, this.zones);
-    const byName = new Map(nodes.map((node) => [node.metadata.name, node]));
-    this.#neighbours = new Map();
-    for (const pod of pods) {
-      const node = byName.get(pod.spec.nodeName ?? '');
-      if (node === undefined || state.isInZone(pod) || hasPodFinished(pod)) continue;
-      this.#add(
-        {
-          namespace: pod.metadata.namespace ?? '',
-          labels: pod.metadata.labels ?? {},
-          owner: controllerOf(pod)?.uid ?? '',
-        },
-        node,
-      );
+    this.#launchable = listLaunchable(state, objects.groups ?? [], this.zones).map((host) => ({
+      ...host,
+      capacity: this.#measure(host.like, isNodeBoundPod),
+    }));
+
+    const nodes = new Map(
+      [...state.nodes].map(([name, node]) => [name, state.zoneNodes.has(name) ? fence(node) : node]),
+    );
+    const moving = new Set(displaced.flatMap(({ pvcs }) => pvcs));
+    this.#topology = new PodTopology(nodes.values(), objects.namespaces);
+    for (const pod of displaced.flatMap((one) => one.pods)) this.#topology.add(pod, null);
+    for (const pod of pods.filter((one) => !listPvcKeys(one).some((key) => moving.has(key)))) {
+      const hasZonalPvc = (): boolean => listPvcKeys(pod).some((key) => state.isZonal(key));
+      const isRecreated = state.isInZone(pod) && controllerOf(pod) !== undefined && !hasZonalPvc();
+      const node = isRecreated ? undefined : nodes.get(pod.spec.nodeName ?? '');
+      this.#topology.add(pod, node ?? null);
+      if (node !== undefined) this.#count(`${zoneOf(node)} ${controllerOf(pod)?.uid}`);
     }
   }
 
-  place(pod: DisplacedPod): Place | NonNullable<ZonePvc['obstacle']> {
-    const explain = this.#createFilter(pod);
+  place({ pods, pvcs, owner }: DisplacedPods): Place | NonNullable<ZonePvc['obstacle']> {
+    const filters = pods.map((pod, index) => ({
+      pod,
+      demand: this.#getDemand(pod, index === 0 ? pvcs : []),
+      explainTopology: this.#topology.createFilter(pod),
+    }));
+    const explain = ({ node, capacity }: Host): string[] =>
+      filters.flatMap(
+        ({ pod, demand, explainTopology }) =>
+          explainUnschedulable(node, pod.spec, []) ?? explainTopology(node) ?? capacity.explainShortage(demand) ?? [],
+      );
     const hosts = [this.#existing, this.#planned, this.#launchable]
-      .map((all) => all.filter(({ node }) => explain(node) === null))
+      .map((all) => all.filter((host) => explain(host).length === 0))
       .find((all) => all.length > 0);
     const rank = ([zone, { length }]: readonly [string, readonly Host[]]): readonly [number, number] => [
-      this.#counts.get(`${zone} ${pod.owner}`) ?? 0,
+      this.#counts.get(`${zone} ${owner}`) ?? 0,
       ((this.#counts.get(zone) ?? 0) + 1) / length,
     ];
     const [[, [best] = []] = []] = [...groupBy(hosts ?? [], ({ zone }) => zone)].sort(
       (one, other) => rank(one)[0] - rank(other)[0] || rank(one)[1] - rank(other)[1] || one[0].localeCompare(other[0]),
     );
     if (best === undefined) {
-      const reasons = new Set([...this.#existing, ...this.#launchable].flatMap(({ node }) => explain(node) ?? []));
-      return {
-        cause: `its pod cannot be scheduled in any other zone (${formatList([...reasons])}), and no node group there can launch a node for it`,
-        next: 'Add a matching node group in another zone, or relax that constraint of the workload, then re-run.',
-      };
+      for (const pod of pods) this.#topology.remove(pod);
+      return describeObstacle([...new Set([...this.#existing, ...this.#launchable].flatMap(explain))], pods);
     }
-    const { zone, group, index, node } = this.#launchable.includes(best) ? this.#launch(best) : best;
-    this.#add(pod, node);
+    const { zone, group, index, node, capacity } = this.#launchable.includes(best) ? this.#launch(best) : best;
+    for (const { pod, demand } of filters) {
+      this.#topology.add(pod, node);
+      capacity.add(demand);
+    }
+    this.#count(`${zone} ${owner}`);
     this.#count(zone);
     return { targetZone: zone, ...(group !== undefined && index !== undefined && { newNode: { group, index } }) };
   }
 
-  #createFilter({ namespace, specs }: DisplacedPod): (node: Node) => string | null {
-    const terms = specs
-      .flatMap(({ affinity }) => affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
-      .filter((term) => !(term.namespaceSelector ?? term.matchLabelKeys ?? term.mismatchLabelKeys));
-    const taken = terms.map(({ labelSelector, namespaces = [namespace], topologyKey }) => {
-      const neighbours = namespaces.flatMap((one) => this.#neighbours.get(one) ?? []);
-      const matching = neighbours.filter(({ labels }) => labelSelector !== undefined && selects(labelSelector, labels));
-      return {
-        topologyKey,
-        domains: new Set(matching.flatMap(({ node }) => node.metadata.labels?.[topologyKey] ?? [])),
-      };
-    });
-    return (node) => {
-      const conflict = taken.find(({ topologyKey, domains }) => domains.has(node.metadata.labels?.[topologyKey] ?? ''));
-      const [reason] = specs.flatMap((spec) => explainUnschedulable(node, spec, []) ?? []);
-      return reason ?? (conflict === undefined ? null : `pod anti-affinity by ${conflict.topologyKey}`);
-    };
+  #getDemand({ spec }: Pod, pvcs: readonly string[]): Demand {
+    const volumes = pvcs.flatMap((key) => this.#state.getVolume(key) ?? []);
+    return getDemand(
+      spec,
+      volumes.flatMap(({ spec: one }) => one.csi?.driver ?? (one.awsElasticBlockStore ? ebsDriver : [])),
+    );
+  }
+
+  #measure(node: Node | undefined, counts: (pod: Pod) => boolean = () => true): NodeCapacity {
+    if (node === undefined) return new NodeCapacity();
+    const capacity = new NodeCapacity(node, this.#csiNodes.get(node.metadata.name));
+    for (const pod of this.#podsByNode.get(node.metadata.name)?.filter(counts) ?? [])
+      capacity.add(this.#getDemand(pod, listPvcKeys(pod)));
+    return capacity;
   }
 
   #launch({ node, ...rest }: Host): Host {
     const index = this.#planned.length;
     const labels = { ...node.metadata.labels, [hostLabel]: `planned ${index}` };
-    const host = { ...rest, index, node: { ...node, metadata: { name: '', labels } } };
+    const capacity = this.#measure(rest.like, isNodeBoundPod);
+    const host = { ...rest, index, capacity, node: { ...node, metadata: { name: '', labels } } };
     this.#planned.push(host);
     return host;
-  }
-
-  #add({ namespace, labels, owner }: Omit<DisplacedPod, 'specs'>, node: Node): void {
-    const neighbours = this.#neighbours.get(namespace) ?? [];
-    neighbours.push({ labels, node });
-    this.#neighbours.set(namespace, neighbours);
-    this.#count(`${zoneOf(node)} ${owner}`);
   }
 
   #count(key: string): void {
@@ -137,18 +158,42 @@ export class Placement {
   }
 }
 
+function describeObstacle(reasons: readonly string[], pods: readonly Pod[]): NonNullable<ZonePvc['obstacle']> {
+  const isSpread = pods
+    .flatMap(({ spec }) => spec.topologySpreadConstraints ?? [])
+    .some(({ topologyKey }) => reasons.includes(describeSpread(topologyKey)));
+  return {
+    cause: `its pod cannot be scheduled in any other zone (${formatList(reasons)}), and no node group there can launch a node for it`,
+    next: isSpread
+      ? 'Set `nodeTaintsPolicy: Honor` and no `minDomains` in the topology spread constraints of the workload, so that they ignore the fenced zone, then re-run.'
+      : 'Add a matching node group in another zone, or relax that constraint of the workload, then re-run.',
+  };
+}
+
+function fence(node: Node): Node {
+  const taint = { key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' };
+  return { ...node, spec: { taints: [...(node.spec.taints ?? []), taint] } };
+}
+
 /** A node of the zone that is in no known group, such as one of Karpenter, is taken to be available in every zone. */
-function listLaunchable(state: ZoneState, groups: readonly NodeGroup[], zones: readonly string[]): Host[] {
+function listLaunchable(
+  state: ZoneState,
+  groups: readonly NodeGroup[],
+  zones: readonly string[],
+): Omit<Host, 'capacity'>[] {
   const byInstance = new Map(state.objects.nodes.map((node) => [instanceIdOf(node), node]));
   const grouped = new Set(groups.flatMap(({ memberIds }) => memberIds));
   const ofGroups = groups
     .filter(({ canLaunch }) => canLaunch)
     .flatMap(({ name: group, memberIds, nodeTemplate, zones: own }) => {
-      const like = memberIds.map((id) => byInstance.get(id)).find(Boolean) ?? fromTemplate(nodeTemplate);
-      return zones.filter((zone) => own.includes(zone)).map((zone) => ({ node: relocate(like, zone), zone, group }));
+      const like = memberIds.map((id) => byInstance.get(id)).find(Boolean);
+      const template = like ?? fromTemplate(nodeTemplate);
+      return zones
+        .filter((zone) => own.includes(zone))
+        .map((zone) => ({ node: relocate(template, zone, state), zone, group, like }));
     });
   const others = [...state.zoneNodes.values()].filter((node) => !grouped.has(instanceIdOf(node) ?? ''));
-  return [...ofGroups, ...others.flatMap((node) => zones.map((zone) => ({ node: relocate(node, zone), zone })))];
+  return [...ofGroups, ...others.flatMap((node) => zones.map((zone) => ({ node: relocate(node, zone, state), zone })))];
 }
 
 /** The tags are `label/KEY=VALUE` and `taint/KEY=VALUE:EFFECT`. */
@@ -163,11 +208,15 @@ function fromTemplate(tags: NodeGroup['nodeTemplate']): Node {
   return { metadata: { name: '', labels }, spec: { taints } };
 }
 
-/** A new node like this one. It has neither the hostname, the zone ID nor the temporary taints of the original. */
-function relocate({ metadata, spec }: Node, zone: string): Node {
-  const labels = Object.entries({ ...metadata.labels, [zoneLabels[0]]: zone })
-    .filter(([key]) => key !== hostLabel && key !== 'topology.k8s.aws/zone-id')
-    .map(([key, value]) => [key, isZoneLabel(key) ? zone : value]);
+/** A new node like this one. It has its own hostname, the ID of its zone, and no temporary taints. */
+function relocate({ metadata, spec }: Node, zone: string, { objects }: ZoneState): Node {
+  const zoneId = objects.nodes.find((node) => zoneOf(node) === zone)?.metadata.labels?.[zoneIdLabel] ?? zone;
+  const labels = Object.entries({
+    ...metadata.labels,
+    [zoneLabels[0]]: zone,
+    [hostLabel]: 'new node',
+    [zoneIdLabel]: zoneId,
+  }).map(([key, value]) => [key, isZoneLabel(key) ? zone : value]);
   const temporary =
     /^(node\.kubernetes\.io|rekindle\.io|karpenter\.sh|eks\.amazonaws\.com)\/|ClusterAutoscaler$|agent-not-ready$/;
   const taints = (spec.taints ?? []).filter(({ key }) => !temporary.test(key));

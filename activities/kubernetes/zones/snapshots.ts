@@ -110,7 +110,8 @@ export async function snapshotZoneVolumes(
   input: SnapshotZoneVolumesInput,
   pace: ActivityRuntime,
 ): Promise<FreshSnapshots> {
-  const { recoveryId, volumes, isEarly = false } = input;
+  const { recoveryId, volumes, isEarly = false, gatherSeconds = Infinity } = input;
+  const sets = [...groupBy(volumes, ({ set }) => set).values()];
   const wanted = new Set(volumes.map(({ volumeId }) => volumeId));
   const deadline = getWaitDeadline(pace, pace.began(), input.limitSeconds);
   const query = { owner: 'self', filters: { [`tag:${recoveryTags.recovery}`]: [recoveryId] } } as const;
@@ -155,8 +156,15 @@ export async function snapshotZoneVolumes(
     const pending = snapshots.filter(({ state }) => state === 'pending');
     const open = listUnstarted().length + pending.length;
     const completed = snapshots.filter(isRestorable);
-    if (open === 0 || pace.now() >= deadline) {
+    const isOver = open === 0 || pace.now() >= deadline;
+    const isInterim =
+      !isOver &&
+      open === pending.length &&
+      pace.now() >= pace.began() + gatherSeconds * 1000 &&
+      sets.some((set) => set.every(({ volumeId }) => started.get(volumeId)?.state !== 'pending'));
+    if (isOver || isInterim) {
       return {
+        ...(isInterim && { isInterim }),
         completed: Object.fromEntries(completed.map((one) => [one.volumeId, toZoneSnapshot(one)])),
         pending: Object.fromEntries(pending.map((one) => [one.volumeId, one.progressPercent ?? 0])),
         error,

@@ -11,17 +11,27 @@ import { groupBy } from '../../../lib/objects.ts';
 import { cleanDefinition, withoutAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, isEvacuated, isReady, nodePoolLabel, readyCondition } from '../api/node-objects.ts';
-import type { PersistentVolume, PersistentVolumeClaim, Pod, PodSpec, StorageClass, Workload } from '../api/objects.ts';
+import type {
+  Container,
+  CsiNode,
+  PersistentVolume,
+  PersistentVolumeClaim,
+  Pod,
+  PodSpec,
+  StorageClass,
+  Workload,
+} from '../api/objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
-import type { KubernetesPort } from '../api/port.ts';
+import { ignoreForbidden, type KubernetesPort } from '../api/port.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
+import { hasPodAffinity } from '../scheduler/pod-topology.ts';
 import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../volumes/volume-state.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
 import { joinSets } from '../workloads/pvc-sets.ts';
 import { templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { NodeGroup, ZonePvc, ZoneSurvey } from './contract.ts';
 import { isVolumeHeld, withoutVolumeHold } from './hold-volumes.ts';
-import type { DisplacedPod, Place } from './placement.ts';
+import type { DisplacedPods, Place, PlacementObjects } from './placement.ts';
 import { Placement } from './placement.ts';
 import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
 
@@ -32,12 +42,11 @@ const maxListed = 20;
 
 type Obstacle = NonNullable<ZonePvc['obstacle']>;
 
-export interface SurveyedObjects {
+export interface SurveyedObjects extends PlacementObjects {
   /** StatefulSets and Deployments. */
   readonly workloads: readonly Workload[];
   readonly storageClasses: readonly StorageClass[];
   readonly attributesClasses: AttributesClasses;
-  readonly groups?: readonly NodeGroup[];
 }
 
 /** A PVC in the zone, with everything that uses it. */
@@ -56,36 +65,49 @@ export async function surveyZone(
   groups: readonly NodeGroup[],
   signal: AbortSignal,
 ): Promise<ZoneSurvey> {
-  const [state, statefulSets, deployments, storageClasses, attributesClasses] = await Promise.all([
-    ZoneState.read(port, zone, signal),
-    port.list<Workload>(kinds.statefulSet, {}, signal),
-    port.list<Workload>(kinds.deployment, {}, signal),
-    port.list<StorageClass>(kinds.storageClass, {}, signal),
-    listAttributesClasses(port, signal),
-  ]);
+  const [state, statefulSets, deployments, storageClasses, attributesClasses, csiNodes, namespaces] = await Promise.all(
+    [
+      ZoneState.read(port, zone, signal),
+      port.list<Workload>(kinds.statefulSet, {}, signal),
+      port.list<Workload>(kinds.deployment, {}, signal),
+      port.list<StorageClass>(kinds.storageClass, {}, signal),
+      listAttributesClasses(port, signal),
+      port.list<CsiNode>(kinds.csiNode, {}, signal).catch(ignoreForbidden),
+      port.list(kinds.namespace, {}, signal).catch(ignoreForbidden),
+    ],
+  );
   const workloads = [...statefulSets.map((one) => ({ ...one, kind: 'StatefulSet' })), ...deployments];
-  return summarizeZone(state, { workloads, storageClasses, attributesClasses, groups });
+  return summarizeZone(state, { workloads, storageClasses, attributesClasses, groups, csiNodes, namespaces });
 }
 
 /** Pure. */
 export function summarizeZone(state: ZoneState, objects: SurveyedObjects): ZoneSurvey {
   const nodes = [...state.zoneNodes.values()];
-  const placement = new Placement(state, objects.groups ?? []);
+  const usages = listUsages(state, objects.workloads);
+  const sets = groupIntoSets(usages).map((set) => ({
+    ...describePods(set),
+    members: set.map((usage) => ({ usage, ...describeReplication(state, usage) })),
+    obstacle: set.map((usage) => findObstacle(state, usage)).find((one) => one !== null),
+  }));
+  const placement = new Placement(
+    state,
+    objects,
+    sets.filter(({ obstacle }) => obstacle === undefined),
+  );
+  // Self-replicating members usually stay, so they must not take the room of others. A pod with an affinity follows its neighbours.
+  const getTurn = ({ members, pods }: (typeof sets)[number]): number =>
+    members.some(({ selfReplicating }) => selfReplicating !== null) ? 2 : Number(pods.some(hasPodAffinity));
+  const getPriority = ({ pods }: DisplacedPods): number => pods[0]?.spec.priority ?? 0;
   const pvcs: ZonePvc[] = [];
   let movable = 0;
-  const usages = listUsages(state, objects.workloads);
-  for (const set of groupIntoSets(usages)) {
-    const place = placement.place(describePod(set));
-    const obstacle =
-      set.map((usage) => findObstacle(state, usage)).find((one) => one !== null) ??
-      ('cause' in place ? place : movable + set.length > maxPvcsPerRun ? overLimit : null);
-    if (obstacle === null) movable += set.length;
-    for (const usage of set) {
+  for (const set of sets.sort((one, other) => getTurn(one) - getTurn(other) || getPriority(other) - getPriority(one))) {
+    const place = set.obstacle ?? (movable + set.members.length > maxPvcsPerRun ? overLimit : placement.place(set));
+    if (!('cause' in place)) movable += set.members.length;
+    for (const { usage, ...replication } of set.members) {
       const { namespace = '', name } = usage.claim.metadata;
       pvcs.push({
-        ...{ namespace, name, set: set[0]?.key ?? usage.key },
-        ...describeReplication(state, usage),
-        ...(obstacle === null ? { volume: describeVolume(state, usage, place as Place, objects) } : { obstacle }),
+        ...{ namespace, name, set: set.pvcs[0] ?? usage.key, ...replication },
+        ...('cause' in place ? { obstacle: place } : { volume: describeVolume(state, usage, place, objects) }),
       });
     }
   }
@@ -134,14 +156,31 @@ function toDefinition(volume: PersistentVolume, { zone }: ZoneState): Persistent
   return withoutVolumeHold({ ...pv, apiVersion: 'v1', kind: 'PersistentVolume' } as PersistentVolume, zone);
 }
 
-function describePod(set: readonly Usage[]): DisplacedPod {
-  const [pod] = set.flatMap(({ pods }) => pods);
-  const [{ key = '', claim, workload } = {}] = set;
-  return {
-    ...{ namespace: claim?.metadata.namespace ?? '', specs: set.flatMap(listPodSpecs) },
-    labels: (pod ?? workload?.spec.template)?.metadata?.labels ?? {},
-    owner: (pod && controllerOf(pod)?.uid) ?? workload?.metadata.uid ?? key,
+function describePods(set: readonly Usage[]): DisplacedPods {
+  const [first] = set.flatMap(({ pods }) => pods);
+  const [{ key = '', workload } = {}] = set;
+  const byUser = new Map(set.flatMap(listNextPods).map((pod) => [pod.metadata.name, pod]));
+  const owner = (first && controllerOf(first)?.uid) ?? workload?.metadata.uid ?? key;
+  return { pods: [...byUser.values()], pvcs: set.map((usage) => usage.key), owner };
+}
+
+/** The template decides where a replacement may run. The current pod shows what admission adds, such as its priority and sidecars. */
+function listNextPods({ pods, workload }: Usage): readonly Pod[] {
+  const template = workload && templateOf(workload);
+  if (!template) return pods.map(({ metadata: { deletionTimestamp: _, ...metadata }, spec }) => ({ metadata, spec }));
+  const { priority = 0, preemptionPolicy = '', overhead = {}, ...current } = pods[0]?.spec ?? {};
+  const withInjected = (field: 'containers' | 'initContainers'): Container[] => {
+    const all = [...(current[field] ?? []), ...(template.spec[field] ?? [])];
+    return [...new Map(all.map((one) => [one.name, one])).values()];
   };
+  const { name, namespace = '' } = workload.metadata;
+  const containers = { containers: withInjected('containers'), initContainers: withInjected('initContainers') };
+  return [
+    {
+      metadata: { name, namespace, labels: { ...pods[0]?.metadata.labels, ...template.metadata?.labels } },
+      spec: { priority, preemptionPolicy, overhead, ...template.spec, ...containers },
+    },
+  ];
 }
 
 /** Sorted by name. A generic ephemeral volume is left out: it is deleted with its pod. */
@@ -199,7 +238,6 @@ function findObstacle(state: ZoneState, { key, claim, volume, pods }: Usage): Ob
 
 function listPodSpecs({ pods, workload }: Usage): readonly PodSpec[] {
   const template = workload && templateOf(workload);
-  // The template decides where the replacement may run.
   return template ? [template.spec] : pods.map(({ spec }) => spec);
 }
 

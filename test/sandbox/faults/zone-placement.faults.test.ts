@@ -133,6 +133,64 @@ it('keeps every acknowledged row while snapshots are slow and Karpenter can laun
   expect(await run({ end: true })).toMatchObject({ status: 'recovered' });
 });
 
+it('brings each database back when its own snapshot completes, and leaves one that its topology spread would strand', {
+  timeout,
+}, async () => {
+  const namespaces = ['quick', 'slow', 'stuck', 'spread'];
+  const deployed = await deployInZone(access, zone, () =>
+    Promise.all(namespaces.map((namespace) => deployDatabase(access, { namespace }))),
+  );
+  const old = Object.fromEntries(deployed.map(({ namespace, claims }) => [namespace, claims[0].handle]));
+  const topologyKey = 'topology.kubernetes.io/zone';
+  for (const name of ['us-east-1b', 'us-east-1c']) {
+    await access.api.create(resources.pods, {
+      metadata: { namespace: 'spread', name, labels: { app: 'peer' } },
+      spec: { nodeSelector: { [topologyKey]: name }, containers: [{ name: 'app', image: 'busybox:1' }] },
+    });
+  }
+  const labelSelector = { matchExpressions: [{ key: 'app', operator: 'Exists' }] };
+  const constraint = { maxSkew: 1, topologyKey, whenUnsatisfiable: 'DoNotSchedule', labelSelector };
+  await changeDatabasePod(access, 'spread', { topologySpreadConstraints: [constraint] });
+  const newer = await Promise.all(namespaces.map((namespace) => writeOrders(database(namespace), 150)));
+  for (const volumeId of [old.slow, old.stuck]) await access.front.slowSnapshots(30 * 3_600_000, volumeId);
+  const handle = await start({ snapshotTimeoutSeconds: 5, addCapacity: false });
+  const question = (stepId, text) =>
+    progressAtRest(
+      handle,
+      stepId,
+      ({ operatorRequest: asked }) => asked?.stepId === stepId && asked.message.includes(text),
+      timeout,
+    );
+  const decide = (stepId, decision) =>
+    handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId, decision }] });
+
+  await question('snapshot-early', '');
+  await decide('snapshot-early', 'skip');
+  await question('move-late-pvcs', 'slow/data-db-0');
+  expect(await waitForOrders('quick')).toEqual(newer[0]);
+  expect(await volumeOf('quick')).not.toBe(old.quick);
+  await access.front.finishSnapshots(old.slow);
+  await decide('move-late-pvcs', 'retry');
+  expect(await waitForOrders('slow')).toEqual(newer[1]);
+  await question('move-late-pvcs', 'PVC stuck/data-db-0');
+  expect(await volumeOf('stuck')).toBe(old.stuck);
+  await decide('move-late-pvcs', 'skip');
+
+  expect(JSON.stringify(await resultOf(handle, timeout))).toMatch(/spread.*topology spread.*nodeTaintsPolicy: Honor/);
+  await access.front.finishSnapshots(old.stuck);
+  expect(await waitForOrders('stuck')).toEqual(deployed[2].table);
+  expect([await volumeOf('spread'), await readOrders(database('spread'))]).toEqual([old.spread, newer[3]]);
+
+  const spec = { template: { spec: { topologySpreadConstraints: [{ ...constraint, nodeTaintsPolicy: 'Honor' }] } } };
+  await access.api.patch(resources.statefulSets, { namespace: 'spread', name: 'db' }, { spec });
+  await waitFor('the rollout', async () => (await podsOf(access.api, 'spread', 'db'))[0]?.status.phase === 'Pending', {
+    timeoutMs: timeout,
+  });
+  expect(await run({ addCapacity: false })).toMatchObject({ status: 'recovered' });
+  expect(await waitForOrders('spread')).toEqual(newer[3]);
+  expect(await run({ end: true })).toMatchObject({ status: 'recovered' });
+});
+
 it('leaves PVCs their volumes if their pods cannot run elsewhere, so they lose nothing when the zone returns', {
   timeout,
 }, async () => {

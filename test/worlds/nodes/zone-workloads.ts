@@ -101,8 +101,8 @@ async function deployOne(access: ClusterAccess, namespace: string, name: string)
 }
 
 /**
- * Makes the next pod of the StatefulSet require a neighbour that stays in the zone. The planner does not evaluate pod
- * affinity, so only the scheduler finds out.
+ * Makes the next pod of the StatefulSet require a neighbour that stays in the zone. A second such pod is Pending and might
+ * get any zone, so only the scheduler finds out.
  */
 export async function anchorInZone(
   { api }: ClusterAccess,
@@ -120,6 +120,10 @@ export async function anchorInZone(
     },
   });
   await readyPods(api, namespace, 'anchor');
+  await api.create(resources.pods, {
+    metadata: { namespace, name: 'anchor-gated', labels, annotations: { 'rekindle.io/outcome-check': 'ignore' } },
+    spec: { schedulingGates: [{ name: 'example.com/never' }], containers: [{ name: 'app', image: 'busybox:1' }] },
+  });
   const terms = [{ topologyKey: zoneLabel, labelSelector: { matchLabels: labels } }];
   const affinity = { podAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } };
   const spec = { updateStrategy: { type: 'OnDelete', rollingUpdate: null }, template: { spec: { affinity } } };

@@ -8,7 +8,8 @@ import { createEarlySnapshotStep } from '../../shared/volumes/fresh-snapshots.ts
 import type { EvacuationPlanData, PlannedMove, ZoneStepState } from './model.ts';
 import { keyOf, stateOf } from './model.ts';
 import { holdZoneVolumes, releaseZoneVolumes, returnZoneVolumes } from './proxies.ts';
-import { deleteVolumes, listSavedPvs, savePvs, toBatches, toSnapshotInput } from './volume-steps.ts';
+import { toSnapshotInput } from './snapshots.ts';
+import { deleteVolumes, listSavedPvs, savePvs, toBatches } from './volume-steps.ts';
 
 /** Calls the activity for whole sets, in batches. */
 async function callInBatches<Result>(

@@ -54,7 +54,7 @@ export interface EvacuationPlanData {
   readonly looksHealthy: boolean;
   /** No pod runs in the zone and EC2 reports its volumes, as when it has only run out of capacity. */
   readonly isIdle?: true;
-  /** Sorted by set. */
+  /** The PVCs of one set are adjacent, and pods with a higher priority come first. */
   readonly moves: readonly PlannedMove[];
   readonly left: readonly LeftPvc[];
   readonly storageClasses: readonly StorageClassState[];
@@ -64,6 +64,8 @@ export interface EvacuationPlanData {
   readonly readyTimeoutSeconds: number;
   /** PVs are held until they move, and moved back if their pods cannot be scheduled. Plans of release 0.2.0 do neither. */
   readonly guardsPvcs?: true;
+  /** Several sets take fresh snapshots, and none waits for those of another. */
+  readonly movesInWaves?: true;
 }
 
 export interface EndPlanData {
@@ -89,6 +91,8 @@ export interface MoveState {
   /** Taken while its pod still ran. */
   early?: ZoneSnapshot;
   fresh?: ZoneSnapshot;
+  /** Other sets went ahead. Its set is `waiting` for snapshots or `ready`, or an operator was `asked` about older ones and `accepted`. */
+  late?: 'waiting' | 'ready' | 'asked' | 'accepted';
   /** The attempt to create its volume; absent before the first. */
   creation?: { attempt: number };
   volumeId?: string;

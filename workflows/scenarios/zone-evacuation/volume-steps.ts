@@ -2,7 +2,6 @@ import { isCancellation } from '@temporalio/workflow';
 import type { KubernetesDefinition, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type {
   MoveZoneVolumesInput,
-  SnapshotZoneVolumesInput,
   WaitZoneEvacuatedInput,
   ZoneSnapshot,
 } from '../../../activities/kubernetes/zones/contract.ts';
@@ -18,26 +17,25 @@ import {
   withLineage,
 } from '../../../contracts/restore-points/lineage-record.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { duration, plural } from '../../../lib/text.ts';
+import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { concurrentVolumes, toPv, VolumeExecutor, type VolumeReplacement } from '../../shared/volumes/executor.ts';
-import { createSnapshotFailure, takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
 import { saveDefinitions } from '../../shared/volumes/proxies.ts';
 import { planVolumeObject } from '../../shared/volumes/volume-object.ts';
 import { planNewVolume } from '../../shared/volumes/volume-request.ts';
 import {
   type EvacuationPlanData,
-  formatNames,
-  keyOf,
+  type MoveState,
   type PlannedMove,
   stateOf,
   toRestorePoint,
   type ZoneStepState,
 } from './model.ts';
 import { moveZoneVolumes } from './proxies.ts';
+import { createSnapshotStep, createStallFailure, leastGatherSeconds, waitForSnapshots } from './snapshots.ts';
 
 /** PVs per activity. Each activity lists the cluster's pods and PVs. */
 const batchSize = 100;
@@ -53,58 +51,55 @@ export function createVolumeSteps(
     createVolumesStep(work, memory, context),
     createSaveStep(work, memory, context),
     createMoveStep(work, memory, context),
+    ...(work.movesInWaves ? createLateSteps(work, memory, context) : []),
   ];
 }
 
-export function toSnapshotInput(
-  work: EvacuationPlanData,
-  { recoveryId, workflowId }: ScenarioContext,
-): SnapshotZoneVolumesInput {
-  const { region, clusterName, moves, snapshotTimeoutSeconds: limitSeconds } = work;
-  const volumes = moves.map(({ namespace, name, volumeId, pv }) => ({
-    namespace,
-    name,
-    volumeId,
-    pvName: pv.metadata.name,
-  }));
-  return { region, recoveryId, workflowId, clusterName, volumes, limitSeconds };
-}
-
-/** All stopped workloads wait for the slowest snapshot, so in an outage an operator then decides whether that is worth it. */
-const maxWaitsInOutage = 5;
-
-function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
-  const { moves, snapshotTimeoutSeconds: limitSeconds, guardsPvcs = false } = work;
-  return {
-    id: 'snapshot-volumes',
-    title: `Take fresh snapshots, waiting up to ${duration(limitSeconds)}${guardsPvcs ? ' for progress' : ''}`,
-    target: plural(moves.length, 'EBS volume'),
-    effect: 'create',
-    expectedSeconds: Math.min(limitSeconds, guardsPvcs ? 180 : Infinity),
-    skippable: guardsPvcs,
-    undo: null,
+/** Repeats the three steps before it for each wave of sets whose snapshots took longer. */
+function createLateSteps(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): readonly Step[] {
+  const list = (late: MoveState['late']): PlannedMove[] =>
+    work.moves.filter((move) => stateOf(memory, move).late === late);
+  const mark = (moves: readonly PlannedMove[], late: NonNullable<MoveState['late']>): void => {
+    for (const move of moves) stateOf(memory, move).late = late;
+  };
+  const move = async (moves: readonly PlannedMove[]): Promise<string> => {
+    if (moves.length === 0) return 'no PVC needed it';
+    await createVolumesStep({ ...work, moves }, memory, context).run();
+    await createSaveStep(work, memory, context).run();
+    return createMoveStep({ ...work, moves }, memory, context).run();
+  };
+  const common = { effect: 'delete', expectedSeconds: 1, skippable: true, undo: null } as const;
+  const late: Step = {
+    ...{ ...common, id: 'move-late-pvcs', target: 'PVCs with slower snapshots' },
+    title: 'Move each remaining PVC in the same way when its snapshot completes',
     run: async () => {
-      const maxWaits = work.looksHealthy ? Infinity : maxWaitsInOutage;
-      const { completed, pending = {}, error } = await takeSnapshots(toSnapshotInput(work, context), context, maxWaits);
-      for (const move of moves) {
-        const fresh = completed[move.volumeId];
-        if (fresh !== undefined) stateOf(memory, move).fresh = fresh;
+      const began = Date.now();
+      mark(list('asked'), 'waiting');
+      await move(list('ready'));
+      for (let moves = list('waiting'); moves.length > 0; moves = list('waiting')) {
+        // Waves become rarer, which bounds the history.
+        const gatherSeconds = Math.max(leastGatherSeconds, Math.round((Date.now() - began) / 10_000));
+        const { waiting, detail } = await waitForSnapshots({ ...work, moves }, memory, context, gatherSeconds);
+        if (waiting.length === moves.length) {
+          mark(waiting, 'asked');
+          throw createStallFailure(waiting, detail);
+        }
+        const ready = moves.filter((one) => !waiting.includes(one));
+        mark(ready, 'ready');
+        context.report(await move(ready));
       }
-      if (error !== null) memory.snapshotError = error;
-      const done = `${Object.keys(completed).length} of ${moves.length} completed${error === null ? '' : `; ${error}`}`;
-      // The plan accepts an older snapshot for a volume that is out of reach, but these volumes can still be read.
-      const readable = moves.filter((move) => {
-        const { fresh, isStopped } = stateOf(memory, move);
-        const isReachable = work.looksHealthy || work.isIdle || (isStopped && move.lastNode !== undefined);
-        return fresh === undefined && (isReachable || (pending[move.volumeId] ?? 0) > 0);
-      });
-      if (!guardsPvcs || readable.length === 0) return done;
-      throw createSnapshotFailure(
-        `${done}; no fresh snapshot yet for PVC ${formatNames(readable.map(keyOf))}`,
-        'Decide `retry` to keep waiting, or `skip` to use older snapshots and lose the writes since.',
-      );
+      return `${listMoved(work, memory).length} of ${plural(work.moves.length, 'PVC')} moved`;
     },
   };
+  const fallback: Step = {
+    ...{ ...common, id: 'move-stalled-pvcs', target: 'PVCs with stalled snapshots' },
+    title: 'Move PVCs from older snapshots, only if an operator accepts that',
+    run: () => {
+      mark(list('asked'), 'accepted');
+      return move(list('accepted'));
+    },
+  };
+  return [late, fallback];
 }
 
 /** A PVC with the snapshot that it is restored from. */
@@ -123,6 +118,7 @@ export function listRestorableSets(
   memory: ZoneStepState,
 ): readonly (readonly Restore[])[] {
   return [...groupBy(moves, ({ set }) => set).values()].flatMap((set) => {
+    if (set.some((move) => ['waiting', 'asked'].includes(stateOf(memory, move).late ?? ''))) return [];
     const hasEarly = set.every((move) => stateOf(memory, move).early !== undefined);
     const getOld = (move: PlannedMove): ZoneSnapshot | null =>
       hasEarly ? (stateOf(memory, move).early ?? null) : move.snapshot;

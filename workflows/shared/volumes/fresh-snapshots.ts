@@ -17,8 +17,8 @@ import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 const graceSeconds = 90;
 
 /**
- * Waits for as long as a pending snapshot makes progress within `limitSeconds`, at most `maxWaits` times. A failure is part of the result.
- * Idempotent: a second call waits for the same snapshots.
+ * Waits for as long as a pending snapshot makes progress within `limitSeconds`, at most `maxWaits` times. With `gatherSeconds`, it
+ * returns once any set has no pending snapshot. A failure is part of the result. Idempotent: a second call waits for the same snapshots.
  */
 export async function takeSnapshots(
   input: SnapshotZoneVolumesInput,
@@ -36,7 +36,9 @@ export async function takeSnapshots(
     result = { ...found, completed: { ...before.completed, ...found.completed }, error: found.error ?? before.error };
     const { pending = {} } = found;
     volumes = volumes.filter(({ volumeId }) => volumeId in pending);
+    const waitingSets = new Set(volumes.map(({ set }) => set));
     if (
+      (input.gatherSeconds !== undefined && input.volumes.some(({ set }) => !waitingSets.has(set))) ||
       waits >= maxWaits ||
       !volumes.some(({ volumeId }) => (pending[volumeId] ?? 0) > (before.pending?.[volumeId] ?? 0))
     )

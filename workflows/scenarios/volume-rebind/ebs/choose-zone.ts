@@ -32,7 +32,7 @@ export function chooseZone(fits: readonly ZoneFit[], original: string | null, re
     return { kind: 'chosen', zone: there.zone, reason: 'the zone of the lost volume', moved: false, warning: null };
   }
   const best = fits
-    .filter(({ fittingNodes }) => fittingNodes > 0)
+    .filter(({ fittingNodes, conflict }) => fittingNodes > 0 && conflict === undefined)
     .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone))[0];
   if (best === undefined)
     return { kind: 'refused', message: `no zone has a node that can run the pods; ${describeZones(fits)}` };
@@ -64,15 +64,17 @@ export function keepVolumeZone(
 
 function warnIfNoNodes(fits: readonly ZoneFit[], wanted: string): string | null {
   const fit = fits.find(({ zone }) => zone === wanted);
-  if (fit !== undefined && fit.fittingAlone > 0) return null;
-  const why = fit === undefined ? 'it has no nodes' : fit.reasons.join(', ');
+  if (fit !== undefined && fit.fittingAlone > 0 && fit.conflict === undefined) return null;
+  const why = fit === undefined ? 'it has no nodes' : listReasons(fit);
   return `no node in ${wanted} can run the pods now (${why}); they stay Pending until one can`;
+}
+
+function listReasons({ reasons, conflict }: ZoneFit): string {
+  return reasons.concat(conflict ?? []).join(', ');
 }
 
 /** Describes why no zone can run the pods. */
 function describeZones(fits: readonly ZoneFit[]): string {
   if (fits.length === 0) return 'the cluster has no node with a zone label';
-  return fits
-    .map(({ zone, nodes, reasons }) => `${zone}: 0 of ${plural(nodes, 'node')} (${reasons.join(', ')})`)
-    .join('; ');
+  return fits.map((fit) => `${fit.zone}: 0 of ${plural(fit.nodes, 'node')} (${listReasons(fit)})`).join('; ');
 }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Node, NodeSelectorTerm, PodSpec } from '../../../../../activities/kubernetes/api/objects.ts';
 import { explainUnschedulable } from '../../../../../activities/kubernetes/nodes/scheduling.ts';
-import { zoneFits } from '../../../../../activities/kubernetes/volumes/read-claim-facts.ts';
+import { zoneFits } from '../../../../../activities/kubernetes/scheduler/zone-fits.ts';
+import { chooseZone } from '../../../../../workflows/scenarios/volume-rebind/ebs/choose-zone.ts';
 
 const zone = 'topology.kubernetes.io/zone';
 
@@ -124,10 +125,29 @@ describe('the zones', () => {
       node('3', { labels: { [zone]: 'b' }, ready: 'False' }),
       { ...node('4'), metadata: { name: 'without-zone' } },
     ];
-    const placed = (pod: PodSpec) => ({ consumer: 'c', pod, otherVolumePlaces: [] });
+    const placed = (spec: PodSpec) => ({ pod: { metadata: { name: 'c' }, spec }, otherVolumePlaces: [] });
     expect(zoneFits(nodes, [placed({}), placed({ nodeSelector: { disk: 'ssd' } })])).toEqual([
       { zone: 'a', nodes: 2, fittingNodes: 1, fittingAlone: 1, reasons: ['node selector disk=ssd'] },
       { zone: 'b', nodes: 1, fittingNodes: 0, fittingAlone: 0, reasons: ['not ready'] },
     ]);
+  });
+
+  it.each([
+    [zone, 'c'],
+    ['kubernetes.io/hostname', 'b'],
+  ])('are chosen so that anti-affinity by %s can be met, if need be with a new node', (topologyKey, expected) => {
+    const nodes = [...'bc'].map((name) => node(name, { labels: { [zone]: name, 'kubernetes.io/hostname': name } }));
+    const metadata = { namespace: 'shop', name: 'db', labels: { app: 'db' } };
+    const terms = [{ topologyKey, labelSelector: { matchLabels: metadata.labels } }];
+    const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
+    const fits = zoneFits(
+      nodes,
+      [{ pod: { metadata, spec }, otherVolumePlaces: [] }],
+      [{ metadata, spec: { nodeName: 'b' } }],
+    );
+    expect(chooseZone(fits, 'a', null)).toMatchObject({ zone: expected });
+    expect(chooseZone(fits, 'a', 'b').warning).toEqual(
+      expected === 'b' ? null : expect.stringContaining('anti-affinity'),
+    );
   });
 });

@@ -29,6 +29,7 @@ function survey(apps, groups, hasPeers = false) {
       { 'kubernetes.io/hostname': metadata.name },
       metadata.name === 'a' && { pool: 'db' },
     );
+  for (const { status } of nodes) status.allocatable = { cpu: '2', pods: '10' };
   const peers = [...(hasPeers ? 'bc' : '')].map((name) => ({
     metadata: { namespace: 'shop', name, labels: { app: 'store' } },
     spec: { nodeName: name, containers: [] },
@@ -76,4 +77,42 @@ it('leaves a PVC whose pod needs a zone of its own', () => {
   expect(survey(apps, standard, true).pvcs).toMatchObject([
     { obstacle: { cause: expect.stringContaining('pod anti-affinity') } },
   ]);
+});
+
+const requesting = (cpu, priority) => ({
+  priority,
+  containers: [{ name: 'app', image: 'app', resources: { requests: { cpu } } }],
+});
+
+it('adds nodes for pods that have no room, and leaves a pod that no node can hold', () => {
+  const apps = ['2', '2', '1500m', '500m', '3'].map((cpu, index) => ({ name: `app${index}`, spec: requesting(cpu) }));
+  const { pvcs } = survey(apps, standard);
+  expect(pvcs.slice(0, 4).map(({ volume }) => volume.newNode?.index)).toEqual([undefined, undefined, 0, 0]);
+  expect(pvcs[4].obstacle.cause).toContain('insufficient cpu');
+});
+
+it('gives the last room to the pods with the highest priority, and moves them first', () => {
+  const apps = [0, 5, 9].map((priority) => ({ name: `p${priority}`, spec: requesting('2', priority) }));
+  const { pvcs } = survey(
+    apps,
+    standard.map((one) => ({ ...one, canLaunch: false })),
+  );
+  expect(pvcs.filter(({ volume }) => volume).map(({ name }) => name)).toEqual(['data-p9-0', 'data-p5-0']);
+});
+
+it('leaves a pod whose topology spread counts the fenced zone, until the advice is followed', () => {
+  const constraint = {
+    ...{ maxSkew: 1, topologyKey: 'topology.kubernetes.io/zone', whenUnsatisfiable: 'DoNotSchedule' },
+    labelSelector: { matchLabels: { app: 'store' } },
+  };
+  const place = (more) =>
+    survey([{ name: 'db', spec: { topologySpreadConstraints: [{ ...constraint, ...more }] } }], standard, true).pvcs[0];
+  expect(place({}).obstacle.next).toContain('nodeTaintsPolicy: Honor');
+  expect(place({ nodeTaintsPolicy: 'Honor' }).volume.targetZone).toBe('us-east-1b');
+});
+
+it('moves a pod to the zone of the displaced pod that it requires', () => {
+  const affinity = { podAffinity: apart('topology.kubernetes.io/zone').podAntiAffinity };
+  const { pvcs } = survey([{ name: 'cache', affinity }, { name: 'db' }], standard);
+  expect(pvcs.map(({ volume }) => volume.targetZone)).toEqual(['us-east-1b', 'us-east-1b']);
 });

@@ -19,6 +19,8 @@ export interface App {
   readonly replicas?: number;
   readonly nodeSelector?: Readonly<Record<string, string>>;
   readonly affinity?: object;
+  /** Further fields of the pod spec. */
+  readonly spec?: object;
 }
 
 function createNode(letter: string): Node {
@@ -32,10 +34,11 @@ function createNode(letter: string): Node {
 /** Each app is a StatefulSet whose first pod is in the zone. */
 export function createObjects(apps: readonly App[], letters = 'abc'): ZoneObjects & { workloads: readonly Workload[] } {
   const listClaims = ({ name, templates = ['data'] }: App) => templates.map((template) => `${template}-${name}-0`);
-  const specOf = ({ image = 'busybox:1', nodeSelector = {}, affinity = {} }: App) => ({
+  const specOf = ({ image = 'busybox:1', nodeSelector = {}, affinity = {}, spec }: App) => ({
     containers: [{ name: 'app', image }],
     nodeSelector,
     affinity,
+    ...spec,
   });
   const names = apps.flatMap(listClaims);
   const nodeSelectorTerms = [{ matchExpressions: [{ key: zoneLabel, operator: 'In', values: [zone] }] }];

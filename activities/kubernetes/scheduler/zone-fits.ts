@@ -1,0 +1,60 @@
+/** Where the pods of one PVC can run. Pure. */
+
+import { groupBy } from '../../../lib/objects.ts';
+import { hasPodFinished, type Node, type NodeSelectorTerm, type Pod } from '../api/objects.ts';
+import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
+import type { ZoneFit } from '../volumes/contract.ts';
+import { hostLabel, PodTopology } from './pod-topology.ts';
+
+/** A consumer's pod, and the node affinity of its other volumes. */
+export interface PlacedPod {
+  readonly pod: Pod;
+  readonly otherVolumePlaces: readonly (readonly NodeSelectorTerm[])[];
+}
+
+const anyPod: PlacedPod = { pod: { metadata: { name: '' }, spec: {} }, otherVolumePlaces: [] };
+
+/** For each zone, sorted by name: how many nodes fit every consumer. `neighbours`: the other pods of the namespace. */
+export function zoneFits(
+  nodes: readonly Node[],
+  pods: readonly PlacedPod[],
+  neighbours: readonly Pod[] = [],
+): ZoneFit[] {
+  const byName = new Map(nodes.map((node) => [node.metadata.name, node]));
+  const topology = new PodTopology(nodes);
+  for (const pod of neighbours)
+    if (!hasPodFinished(pod)) topology.add(pod, byName.get(pod.spec.nodeName ?? '') ?? null);
+  for (const { pod } of pods) topology.add(pod, null);
+  const filters = pods.map(({ pod }) => topology.createFilter(pod));
+  return [...groupBy(nodes, zoneOf)]
+    .flatMap(([zone, members]) => {
+      if (zone === null) return [];
+      // A conflict that another node in the zone would resolve does not strand the volume.
+      const candidates = [...members.map(withNewHostname), ...members];
+      const unmet = filters.find((explain) => candidates.every(explain));
+      const conflict = unmet && candidates.map(unmet)[0];
+      return { ...zoneFit(zone, members, pods.length > 0 ? pods : [anyPod]), ...(conflict && { conflict }) };
+    })
+    .sort((left, right) => left.zone.localeCompare(right.zone));
+}
+
+function withNewHostname(node: Node): Node {
+  return { ...node, metadata: { name: '', labels: { ...node.metadata.labels, [hostLabel]: 'new node' } } };
+}
+
+function zoneFit(zone: string, nodes: readonly Node[], pods: readonly PlacedPod[]): ZoneFit {
+  const reasons = new Set<string>();
+  let fittingNodes = nodes.length;
+  let fittingAlone = nodes.length;
+  for (const { pod, otherVolumePlaces } of pods) {
+    const refusals = nodes.map((node) => explainUnschedulable(node, pod.spec, otherVolumePlaces));
+    for (const refusal of refusals) if (refusal !== null) reasons.add(refusal);
+    // Consumers may run on different nodes, so the most constrained one decides.
+    fittingNodes = Math.min(fittingNodes, refusals.filter((refusal) => refusal === null).length);
+    fittingAlone = Math.min(
+      fittingAlone,
+      nodes.filter((node) => explainUnschedulable(node, pod.spec, []) === null).length,
+    );
+  }
+  return { zone, nodes: nodes.length, fittingNodes, fittingAlone, reasons: [...reasons].sort() };
+}
