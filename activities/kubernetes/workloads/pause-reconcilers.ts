@@ -29,7 +29,7 @@ export async function pauseReconcilers(
   const gitOps = reconcilers.filter(({ kind, operator }) => !operator && gitOpsKinds.includes(kind));
   for (let round = 1; ; round++) {
     const paused: string[] = [];
-    const deadline = pace.now() + settleMs + syncLimitMs;
+    let deadline = pace.now() + settleMs + syncLimitMs;
     for (const [index, reconciler] of reconcilers.entries()) {
       // The running sync of its parent would revert this pause.
       await waitForSyncs(
@@ -40,7 +40,10 @@ export async function pauseReconcilers(
       );
       if ((await holdObject(port, reconciler, { recoveryId, workflowId }, pace)) === null) continue;
       paused.push(describeObject(reconciler));
-      if (reconciler.kind === 'ScaledObject') await waitForKeda(port, reconciler, pace);
+      if (reconciler.kind !== 'ScaledObject') continue;
+      const syncLeftMs = deadline - pace.now();
+      await waitForKeda(port, reconciler, pace);
+      deadline = pace.now() + syncLeftMs;
     }
     if (paused.length > 1 || gitOps.length > 0 || reconcilers.some(({ operator }) => operator))
       await pace.sleep(settleMs);
