@@ -6,7 +6,7 @@ import { plural } from '../../lib/text.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import { parseSelector, selects } from '../kubernetes/api/label-selector.ts';
 import type { Pod, Service } from '../kubernetes/api/objects.ts';
-import { hasPodFinished } from '../kubernetes/api/objects.ts';
+import { hasPodFinished, listPvcNames } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { isPodReady } from '../kubernetes/health/pods.ts';
 import type { DatabaseKind } from '../kubernetes/workloads/contract.ts';
@@ -94,14 +94,10 @@ function describeUnknownWorkload({ metadata }: Pod): string {
   return `pod ${metadata.name} mounts it, but runs no supported database`;
 }
 
-function claimsOf({ spec }: Pod): readonly string[] {
-  return (spec.volumes ?? []).flatMap(({ persistentVolumeClaim: claim }) => (claim ? [claim.claimName] : []));
-}
-
 const placeOf = (pod: Pod) => ({
   namespace: pod.metadata.namespace ?? '',
   pod: pod.metadata.name,
-  claims: claimsOf(pod),
+  claims: listPvcNames(pod),
   because: isPodReady(pod) ? null : `pod ${pod.metadata.name} is not ready yet`,
 });
 
@@ -109,7 +105,7 @@ const placeOf = (pod: Pod) => ({
 function detectDatabaseCheck(pod: Pod): LocatedCheck | null {
   const { name, labels = {}, annotations = {} } = pod.metadata;
   const found = detectDatabase({ pod: { name, labels, annotations, containers: pod.spec.containers ?? [] } });
-  const [claim] = claimsOf(pod);
+  const [claim] = listPvcNames(pod);
   if (found === null || claim === undefined) return null;
   const { kind, container } = found;
   return {

@@ -219,6 +219,8 @@ export function listPassedOver<Point extends Candidate>(
   });
 }
 
+const abandonedReason = 'an earlier recovery abandoned its data';
+
 /** For the plan: one sentence for the newest point of each cause. Only abandoned data is passed over without approval. */
 export function describePassedOver(passedOver: readonly PassedOver<Candidate>[]): {
   readonly warnings: readonly string[];
@@ -229,7 +231,7 @@ export function describePassedOver(passedOver: readonly PassedOver<Candidate>[])
   const newest = [...groups.values()].flatMap((group) => group.slice(0, 1));
   const describe = ({ point, cause }: PassedOver<Candidate>) => {
     const reasons = {
-      abandoned: 'an earlier recovery abandoned its data',
+      abandoned: abandonedReason,
       unusable: point.obstacle,
       unconfirmed: point.doubt ?? 'nothing confirms that it belongs to this PVC',
       slower: `it takes about ${duration(point.delaySeconds ?? 0)} to restore; \`prefer: newest\` waits for it`,
@@ -238,4 +240,38 @@ export function describePassedOver(passedOver: readonly PassedOver<Candidate>[])
     return `${point.id} (${formatTime(point.time)}) is newer, but is not used: ${reasons[cause]}`;
   };
   return { warnings: newest.map(describe), doubts: newest.filter(({ cause }) => cause !== 'abandoned').map(describe) };
+}
+
+export interface VolumeSelection<Volume> {
+  /** Newest first. More than one needs approval: the newest may be the empty volume of a reinstall. */
+  readonly usable: readonly Volume[];
+  readonly rejected: readonly { readonly point: Volume; readonly reason: string }[];
+}
+
+/**
+ * Ranks volumes that outlived their PVC: retained, unbound or in the Recycle Bin. A usable one loses no write, so it comes before any
+ * snapshot. Its `time` is the last at which the PVC is known to have had it. `snapshots`: those of the PVC's current lineage.
+ */
+export function selectVolumes<Volume extends Candidate>(
+  { candidates, abandoned = [] }: PvcHistory<Volume>,
+  snapshots: readonly RestorePoint[] = [],
+): VolumeSelection<Volume> {
+  const explain = (point: Volume): string | undefined => {
+    if (abandoned.some(({ volume }) => volume === point.volume)) return abandonedReason;
+    const later = snapshots.find((one) => one.volume && one.volume !== point.volume && timeOf(one) > timeOf(point));
+    return point.obstacle ?? (later && `${later.id} shows that the PVC had ${later.volume} afterwards`);
+  };
+  const judged = sortNewestFirst(candidates).map((point) => ({ point, reason: explain(point) }));
+  return {
+    usable: judged.flatMap(({ point, reason }) => (reason === undefined ? [point] : [])),
+    rejected: judged.flatMap(({ point, reason }) => (reason === undefined ? [] : { point, reason })),
+  };
+}
+
+export function toVolumeCandidate(volume: string, time: string | null | undefined, id: string = volume): Candidate {
+  return { id, volume, time: time ?? '', isUndated: !time, backup: null };
+}
+
+export function describeOlderPv({ id }: Candidate, chosen: string): string {
+  return `PV ${id} also holds its data, but was released before PV ${chosen}`;
 }

@@ -52,8 +52,8 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     return { accountId: await region.callerAccountId(pace.signal()), region: region.region };
   }
 
-  async function factsOf(region: Ec2Region, volumeId: string, vantage: AwsCallerContext): Promise<VolumeFacts> {
-    const answer = await region.volume(volumeId, pace.signal());
+  async function factsOf(region: Ec2Region, volumeId: string): Promise<VolumeFacts> {
+    const [vantage, answer] = await Promise.all([vantageOf(region), region.volume(volumeId, pace.signal())]);
     if ('notFound' in answer) return missingVolume(volumeId, vantage, answer.notFound);
     return { ...answer, vantage, notFoundMessage: null, ...(await readStatus(region, answer)) };
   }
@@ -76,7 +76,7 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
     async readVolume(input) {
       const region = regions.region(input.region);
       const volumeId = parseVolumeHandle(input.volumeId)?.volumeId ?? input.volumeId;
-      return factsOf(region, volumeId, await vantageOf(region));
+      return factsOf(region, volumeId);
     },
 
     /** Safe to retry: reads only. Source: EC2 DescribeVolumes, all pages. */

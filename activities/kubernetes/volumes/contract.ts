@@ -7,6 +7,7 @@ import { z } from 'zod';
 import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
 import { operatorAccessSchema } from '../../../contracts/operators/schema.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
@@ -44,6 +45,8 @@ export interface ClaimFacts {
   readonly claim: ClaimState | null;
   /** The PVC's PV or, if the PVC is deleted, the PV whose claimRef names it. */
   readonly volume: VolumeState | null;
+  /** The other PVs that a deleted PVC has left, by name. */
+  readonly olderPvs?: readonly Candidate[];
   readonly storageClass: StorageClassState | null;
   /** Absent if the PVC and its PV exist and neither names a VolumeAttributesClass. */
   readonly attributesClasses?: AttributesClasses;

@@ -1,6 +1,7 @@
 import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
 import { explainSelfReplication } from '../../../contracts/operators/self-replicating.ts';
 import { builtInOperators, type OperatorRow } from '../../../contracts/operators/table.ts';
+import { type Candidate, selectVolumes, toVolumeCandidate } from '../../../contracts/restore-points/select.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Kind } from '../api/kinds.ts';
 import { kinds } from '../api/kinds.ts';
@@ -16,28 +17,25 @@ import type {
   VolumeAttachment,
   Workload,
 } from '../api/objects.ts';
+import { listPvcNames } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesObject, type KubernetesPort } from '../api/port.ts';
-import { type PlacedPod, zoneFits } from '../scheduler/zone-fits.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { Consumer } from '../workloads/contract.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
 import { readOperator, summarizeOperator } from '../workloads/operators.ts';
-import {
-  claimsOf,
-  listReadOnlyClaims,
-  otherClaimsOf,
-  podUsesClaim,
-  templateOf,
-} from '../workloads/workload-reference.ts';
+import { listReadOnlyClaims, otherClaimsOf, podUsesClaim, templateOf } from '../workloads/workload-reference.ts';
 import type { AttachmentState, ClaimFacts, ReadClaimFactsInput } from './contract.ts';
 import {
   claimState,
+  getEbsVolumeId,
+  getReleaseTime,
   listAttributesClasses,
   listClaimsAndVolumes,
   storageClassState,
   volumeState,
 } from './volume-state.ts';
+import { type PlacedPod, zoneFits } from './zone-fits.ts';
 
 const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
 
@@ -62,7 +60,10 @@ export async function readClaimFacts(
     readNamespaceContents(port, namespace, signal),
   ]);
   const claim = claims.find(({ metadata }) => metadata.name === name) ?? null;
-  const volume = volumeOf(claim, namespace, name, volumes);
+  const [newest, ...olderPvs] = selectVolumes({
+    candidates: claim ? [] : listFormerPvs(namespace, name, volumes),
+  }).usable;
+  const volume = volumes.find(({ metadata }) => metadata.name === (claim?.spec.volumeName ?? newest?.id)) ?? null;
   const operator = await readOperator(port, operators, { namespace, pvc: name }, { ...contents, claim }, signal);
   const consumers = consumersOf(name, { ...contents, claim, operator });
   const selfReplicating = explainReplication(claim, consumers, claims);
@@ -77,6 +78,7 @@ export async function readClaimFacts(
     namespaceFound: found !== null,
     claim: claim === null ? null : claimState(claim),
     volume: volume === null ? null : volumeState(volume),
+    ...(olderPvs.length > 0 && { olderPvs }),
     storageClass: storageClass === undefined ? null : storageClassState(storageClass),
     csiDrivers: drivers.map(({ metadata }) => metadata.name).sort(),
     consumers: consumers.map(withDatabase),
@@ -95,21 +97,16 @@ export async function readClaimFacts(
   };
 }
 
-/** The PVC's PV or, without a PVC, the newest PV whose claimRef names it. */
-function volumeOf(
-  claim: PersistentVolumeClaim | null,
-  namespace: string,
-  name: string,
-  volumes: readonly PersistentVolume[],
-): PersistentVolume | null {
-  const named = claim?.spec.volumeName;
-  if (claim !== null) return volumes.find(({ metadata }) => metadata.name === named) ?? null;
-  const naming = volumes.filter(({ spec }) => spec.claimRef?.namespace === namespace && spec.claimRef.name === name);
-  return naming.toSorted((left, right) => createdAt(right).localeCompare(createdAt(left)))[0] ?? null;
-}
-
-function createdAt({ metadata }: KubernetesObject): string {
-  return metadata.creationTimestamp ?? '';
+function listFormerPvs(namespace: string, name: string, volumes: readonly PersistentVolume[]): Candidate[] {
+  const createdAt = ({ metadata }: PersistentVolume): string => metadata.creationTimestamp ?? '';
+  // Release times are whole seconds, so the creation breaks a tie.
+  return volumes
+    .filter(({ spec }) => spec.claimRef?.namespace === namespace && spec.claimRef.name === name)
+    .sort((one, other) => createdAt(other).localeCompare(createdAt(one)))
+    .map((pv) => {
+      const handle = getEbsVolumeId(pv) ?? pv.spec.csi?.volumeHandle ?? pv.metadata.name;
+      return toVolumeCandidate(handle, getReleaseTime(pv) || createdAt(pv), pv.metadata.name);
+    });
 }
 
 function isDefaultClass({ metadata }: StorageClass): boolean {
@@ -170,7 +167,7 @@ function listSiblings(claim: string, consumers: readonly PlainConsumer[], pods: 
     .flatMap(({ object, pods: uses }) => {
       const running = pods.filter(({ metadata }) => uses.some(({ name }) => name === metadata.name));
       const readOnly = [podTemplateOf(object), ...running].flatMap(({ spec }) => listReadOnlyClaims(spec));
-      const all = [...otherClaimsOf(object as Workload, claim), ...running.flatMap(({ spec }) => claimsOf(spec))];
+      const all = [...otherClaimsOf(object as Workload, claim), ...running.flatMap(listPvcNames)];
       return readOnly.includes(claim) ? [] : all.filter((name) => name !== claim && !readOnly.includes(name));
     });
   return [...new Set(names)].sort();
@@ -195,7 +192,7 @@ function placedPods(
     .map(({ namespace, name, object }) => {
       const others =
         object.kind === 'Pod'
-          ? claimsOf((object as Pod).spec).filter((other) => other !== claim)
+          ? listPvcNames(object as Pod).filter((other) => other !== claim)
           : otherClaimsOf(object as Workload, claim);
       const { metadata, spec } = podTemplateOf(object);
       return { pod: { metadata: { ...metadata, namespace, name }, spec }, otherVolumePlaces: places(others) };

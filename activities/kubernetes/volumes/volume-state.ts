@@ -125,3 +125,7 @@ export function indexParameters(classes: readonly KubernetesObject[]): Attribute
     Object.fromEntries(Object.entries(fieldsOf(parameters)).map(([key, value]) => [key, String(value)]));
   return Object.fromEntries(classes.map(({ metadata, parameters }) => [metadata.name, toStrings(parameters)]));
 }
+
+export function getReleaseTime({ status }: PersistentVolume): string {
+  return String(fieldsOf(status).lastPhaseTransitionTime ?? '');
+}

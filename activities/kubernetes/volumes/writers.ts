@@ -8,7 +8,7 @@ import { poll } from '../../runtime/polling.ts';
 import { changedAnnotation, holdAllowedAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { KubernetesObject, PersistentVolumeClaim, Pod, Workload } from '../api/objects.ts';
-import { controllerOf, hasPodFinished } from '../api/objects.ts';
+import { controllerOf, hasPodFinished, listPvcNames } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { explainNotStopped } from '../workloads/check-stopped.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
@@ -19,7 +19,6 @@ import type { HeldObjectRef } from '../workloads/hold-object.ts';
 import { holdObject, releaseObject } from '../workloads/hold-object.ts';
 import { describeResumed, findResumed, pauseReconcilers } from '../workloads/pause-reconcilers.ts';
 import { findNamespaceChain, findWorkloadChain } from '../workloads/reconcilers.ts';
-import { claimsOf } from '../workloads/workload-reference.ts';
 import type { ReleaseWritersInput, StopWritersInput } from './contract.ts';
 import { readNamespaceContents } from './read-claim-facts.ts';
 
@@ -119,7 +118,7 @@ async function findWritingPod(
         if (owners.has(controllerOf(child)?.uid)) owners.add(child.metadata.uid);
     }
     const pod = (await port.list<Pod>(kinds.pod, { namespace }, signal)).find(
-      (one) => !hasPodFinished(one) && (owners.has(controllerOf(one)?.uid) || claimsOf(one.spec).length > 0),
+      (one) => !hasPodFinished(one) && (owners.has(controllerOf(one)?.uid) || listPvcNames(one).length > 0),
     );
     if (pod !== undefined) return `pod ${namespace}/${pod.metadata.name} is still running`;
   }

@@ -46,7 +46,9 @@ export function findWrittenSets(
   const ofJobs: typeof lists = [];
   for (const user of users) {
     const { namespace, name } = user.metadata;
-    const pod = templateOf(user as Workload) ?? (user as PodTemplate);
+    const pod = (user.spec && templateOf(user as Workload)) ?? (user as PodTemplate);
+    // A saved object has not passed the API server's validation.
+    if (!pod.spec) continue;
     const readOnly = listReadOnlyClaims(pod.spec);
     const named = listPvcNames(pod)
       .flatMap((pvc) => (readOnly.includes(pvc) ? [] : `${namespace}/${pvc}`))

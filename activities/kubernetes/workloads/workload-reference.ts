@@ -1,11 +1,8 @@
 import type { PersistentVolumeClaim, PodSpec, PodTemplate, Workload } from '../api/objects.ts';
+import { listPvcNames } from '../api/objects.ts';
 
 export function podUsesClaim(pod: PodSpec, claim: string): boolean {
   return pod.volumes?.some((volume) => volume.persistentVolumeClaim?.claimName === claim) ?? false;
-}
-
-export function claimsOf(pod: PodSpec): string[] {
-  return (pod.volumes ?? []).flatMap(({ persistentVolumeClaim }) => persistentVolumeClaim?.claimName ?? []);
 }
 
 /** The PVCs that no container of the pod can write to. */
@@ -49,7 +46,7 @@ export function workloadUsesClaim(workload: Workload, claim: string): boolean {
 /** The other PVCs of the pod that would use this one. */
 export function otherClaimsOf(workload: Workload, claim: string): string[] {
   const use = workload.kind === 'StatefulSet' ? templateUseOf(workload, claim) : null;
-  const named = claimsOf(templateOf(workload)?.spec ?? {});
+  const named = listPvcNames(templateOf(workload) ?? { spec: {} });
   const made =
     use === null
       ? []

@@ -1,13 +1,14 @@
 import { findMemberName, nameArchive, nameArchiveRecord } from '../../../contracts/operators/wal-archive.ts';
 import { readMemberRemoval } from '../../../contracts/restore-points/lineage-record.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
+import { getReleaseTime } from '../../kubernetes/volumes/volume-state.ts';
 import { SavedHistory } from '../../storage/reports/saved-history.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { SinceBackup } from '../plan/cloudnative-pg.ts';
 import { isRetained } from './lineage.ts';
-import { findLoss, getReleaseTime } from './retained.ts';
+import { findLoss } from './retained.ts';
 import { readStorage } from './wanted-claims.ts';
 
 /** What is left of a deleted CloudNativePG Cluster. `savedAt`: when the backup started. */

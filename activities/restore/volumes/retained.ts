@@ -1,11 +1,16 @@
 /** Finds the PV that outlived a PVC and still holds its data. */
 
-import { timeOf } from '../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { readLineage, readMemberRemoval } from '../../../contracts/restore-points/lineage-record.ts';
+import {
+  type Candidate,
+  describeOlderPv,
+  selectVolumes,
+  toVolumeCandidate,
+} from '../../../contracts/restore-points/select.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
-import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
+import { getReleaseTime, zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import { descendsFrom, type EbsVolumes, getHandle, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
 
 /** On a retained PV whose claimRef this recovery has reset: the recovery's id. The PV is Available until its PVC exists. */
@@ -44,27 +49,23 @@ export async function findRetainedVolume(
 ): Promise<RetainedSearch> {
   const named = live.volumes.get(saved.claim.spec.volumeName ?? '');
   const unclaimed = named !== undefined && named.spec.claimRef === undefined ? [named] : [];
-  const candidates = [...(live.volumesByClaim.get(claim) ?? []), ...unclaimed]
-    .filter((volume) => hasOutlivedClaim(volume, saved))
-    .sort((left, right) => getReleaseTime(right).localeCompare(getReleaseTime(left)));
-  const usable: PersistentVolume[] = [];
-  const rejected: string[] = [];
-  for (const volume of candidates) {
-    const isGivenUp = abandoned.some((entry) => entry.volume === getHandle(volume));
-    const reason = isGivenUp
-      ? 'an earlier recovery abandoned its data'
-      : await findObstacle(volume, saved, point, live);
-    if (reason === null) usable.push(volume);
-    else rejected.push(`retained PV ${volume.metadata.name} is not used: ${reason}`);
+  const candidates: (Candidate & { readonly pv: PersistentVolume })[] = [];
+  for (const pv of [...(live.volumesByClaim.get(claim) ?? []), ...unclaimed].filter((one) =>
+    hasOutlivedClaim(one, saved),
+  )) {
+    const obstacle = await findObstacle(pv, saved, live);
+    candidates.push({ ...toVolumeCandidate(getHandle(pv), getReleaseTime(pv), pv.metadata.name), pv, obstacle });
   }
-  const [volume = null, ...older] = usable;
+  const selection = selectVolumes({ candidates, abandoned }, point ? [point] : []);
+  const rejected = selection.rejected.map((one) => `retained PV ${one.point.id} is not used: ${one.reason}`);
+  const [{ pv: volume = null } = {}, ...older] = selection.usable;
   if (volume === null) return { volume, doubts: [], rejected };
   const { name } = volume.metadata;
   const ebs = await live.ebs.get(volume);
   const instances = ebs === null || typeof ebs === 'string' ? [] : ebs.attachments.map(({ instanceId }) => instanceId);
   const foreign = instances.filter((id) => !isNodeOf(live, id));
   const doubts = [
-    ...older.map(({ metadata }) => `PV ${metadata.name} also holds its data, but was released before PV ${name}`),
+    ...older.map((one) => describeOlderPv(one, name)),
     ...(ebs === 'unknown' || ebs === 'missing' ? [`EC2 did not confirm that ${getHandle(volume)} still exists`] : []),
     ...foreign.map((id) => `${getHandle(volume)} is attached to ${id}, which is not a node of this cluster`),
   ];
@@ -99,12 +100,7 @@ function hasOutlivedClaim(volume: PersistentVolume, saved: SavedClaim): boolean 
   return status?.phase === 'Available' && wasUsed;
 }
 
-async function findObstacle(
-  volume: PersistentVolume,
-  saved: SavedClaim,
-  point: RestorePoint | null,
-  live: LiveStorage,
-): Promise<string | null> {
+async function findObstacle(volume: PersistentVolume, saved: SavedClaim, live: LiveStorage): Promise<string | null> {
   if (readMemberRemoval(volume, volume.spec.claimRef?.uid).length > 0) return 'its database member was replaced';
   const handle = getHandle(volume);
   const { lineage } = readLineage([volume]);
@@ -113,16 +109,10 @@ async function findObstacle(
     return 'it was released by another PVC of the same name';
   const isStale = Date.parse(getReleaseTime(volume)) < Date.parse(live.savedAt ?? '');
   if (isStale && !isSameVolume(volume, saved)) return 'it was released before the backup was taken';
-  if (point?.volume && point.volume !== handle && Date.parse(getReleaseTime(volume)) < timeOf(point))
-    return `${point.id} shows that the PVC had ${point.volume} afterwards`;
   const loss = await findLoss(volume, live);
   if (loss !== null) return loss;
   const user = live.volumesByHandle.get(handle)?.find((other) => other !== volume && other.status?.phase === 'Bound');
   // Several PVs of one file share are normal.
   const isExclusive = (await live.ebs.get(volume)) !== null;
   return user !== undefined && isExclusive ? `PV ${user.metadata.name} uses ${handle} now` : null;
-}
-
-export function getReleaseTime({ status }: PersistentVolume): string {
-  return String(fieldsOf(status).lastPhaseTransitionTime ?? '');
 }

@@ -2,8 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
+import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { approveWhenAsked } from '../../matrix/approve.ts';
+import { awaitsApproval, progressAtRest } from '../../worlds/recovery-in-namespace.ts';
 import { retainDeleted } from '../../worlds/restores/retention-rules.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { provedClaims, rebindGround } from './rebind-ground.ts';
@@ -25,6 +27,38 @@ describe('a claim that was deleted', () => {
     expect(provedClaims(ended)).toEqual(allProved);
     expect((await ground.claim(namespace, claim.name))?.metadata?.uid).not.toBe(claim.uid);
     expect((await ground.claim(namespace, claim.name))?.spec?.volumeName).toBe(claim.volumeName);
+    expect(await ground.rows(database)).toEqual(database.table);
+  });
+
+  it('names its older retained PV after a reinstall, and binds it once the advice is followed', async () => {
+    const { api } = ground.access;
+    const namespace = ground.namespace('two-pvs');
+    const database = await deployDatabase(ground.access, { namespace, kind: 'Deployment', storage: 'gp3Retain' });
+    const [{ name, volumeName }] = database.claims;
+    const { spec } = await ground.claim(namespace, name);
+    const scale = (replicas) => api.patch(resources.deployments, { namespace, name: 'db' }, { spec: { replicas } });
+    const uninstall = async (pv) => {
+      await scale(0);
+      await api.delete(resources.claims, { namespace, name });
+      await waitFor(`the release of ${pv}`, async () => (await ground.volume(pv)).status.phase === 'Released', {
+        timeoutMs: 120_000,
+      });
+      await scale(1);
+    };
+    await uninstall(volumeName);
+    await api.create(resources.claims, { metadata: { namespace, name }, spec: { ...spec, volumeName: undefined } });
+    const empty = (await whenBound(api, namespace, name)).volume.metadata.name;
+    await uninstall(empty);
+
+    const asked = await ground.start({ namespace, pvc: name });
+    const { plan } = await progressAtRest(asked, 'the plan', awaitsApproval);
+    expect(plan.warnings.join()).toContain(`PV ${volumeName} also holds its data`);
+    await asked.cancel();
+    await ground.ended(asked);
+
+    await api.delete(resources.volumes, { name: empty });
+    await waitFor(`the deletion of ${empty}`, async () => !(await ground.volume(empty)), { timeoutMs: 120_000 });
+    expect((await ground.recover({ namespace, pvc: name })).result.status).toBe('recovered');
     expect(await ground.rows(database)).toEqual(database.table);
   });
 

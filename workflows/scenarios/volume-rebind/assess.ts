@@ -243,9 +243,11 @@ async function withEarlierSnapshots(
     (id) => volumeIdRule.accepts(id) && id !== ec2Volume?.volumeId,
   );
   const candidates = new Map(ec2Snapshots.candidates.map((one) => [one.snapshotId, one]));
-  for (const volumeId of earlier) {
-    const find = async () => (await findMoreSnapshots({ region, volumeId })).candidates;
-    for (const one of await readOptional(`snapshots of ${volumeId}`, find, [], unread))
+  const searches = earlier.map((volumeId) =>
+    prefetch(async () => (await findMoreSnapshots({ region, volumeId })).candidates),
+  );
+  for (const [index, find] of searches.entries()) {
+    for (const one of await readOptional(`snapshots of ${earlier[index]}`, find, [], unread))
       candidates.set(one.snapshotId, one);
   }
   return { ...facts, ec2Snapshots: { ...ec2Snapshots, candidates: [...candidates.values()] } };

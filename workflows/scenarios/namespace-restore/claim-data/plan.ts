@@ -91,6 +91,7 @@ export function planClaimData(
     warnings: [
       ...claimData.sources,
       ...claimData.warnings,
+      ...claimData.doubts.slice(5).filter((doubt) => !claimData.warnings.includes(doubt)),
       ...(names === '' ? [] : [`New PVs get the reclaim policy Retain: ${names}`]),
     ],
     isAllRetained: retainedCount > 0 && retainedCount === claimsWithData,

@@ -5,11 +5,12 @@ import { listOwnNames } from '../../../../contracts/cluster-tags.ts';
 import { marks } from '../../../../contracts/marks.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
+import { selectVolumes, toVolumeCandidate } from '../../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { getClaimLifecycle } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
-import { type BinnedChoice, chooseBinnedVolume, createdMs } from '../recycle-bin/volume.ts';
+import { type BinnedChoice, chooseBinnedVolume, toBinnedCandidate } from '../recycle-bin/volume.ts';
 import { chooseVolume } from './choose-volume.ts';
 import { describeHealth, refuseImpaired } from './impaired.ts';
 import { chooseFreshSnapshot } from './move-zone.ts';
@@ -56,8 +57,12 @@ export function chooseExistingVolume(admitted: Admitted<VolumeRebindInput>, fact
   const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
   if (choice?.kind === 'refused') return stopWithRefusal(choice.code, choice.message);
   // An existing volume may be one that the deleted volume had replaced.
-  const existingMs = choice?.kind === 'chosen' ? Date.parse(choice.volume.createdAt ?? '') : 0;
-  if (deleted !== null && createdMs(deleted.binned) > existingMs) return undeleteVolume(deleted, facts, admitted);
+  const candidates = [
+    ...(choice?.kind === 'chosen' ? [toVolumeCandidate(choice.volume.volumeId, choice.volume.createdAt)] : []),
+    ...(deleted === null ? [] : [toBinnedCandidate(deleted.binned)]),
+  ];
+  if (deleted !== null && selectVolumes({ candidates }).usable[0]?.id === deleted.binned.volumeId)
+    return undeleteVolume(deleted, facts, admitted);
   if (choice?.kind === 'chosen') return rebindVolume(choice.volume, choice.reason, choice.doubts, facts, admitted);
   // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.
   return { kind: 'none', own: current.kind === 'alive' && !force ? null : facts.ec2Volume };

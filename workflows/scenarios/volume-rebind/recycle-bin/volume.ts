@@ -5,6 +5,12 @@ import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contra
 import { unrelatedVolume } from '../../../../contracts/backup-tools.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
+import {
+  type Candidate,
+  fromEbsSnapshot,
+  selectVolumes,
+  toVolumeCandidate,
+} from '../../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { Amendment } from '../draft.ts';
@@ -26,9 +32,10 @@ export function chooseBinnedVolume(admitted: Admitted<VolumeRebindInput>, facts:
   if (recycleBin === undefined || ec2Snapshots === null) return null;
   if (volumeId === undefined && (force || (snapshotId ?? backup ?? asOf) !== undefined)) return null;
   const wanted = volumeId ?? (cluster.volume === null ? null : (ec2Volume?.volumeId ?? ''));
-  const [binned] = recycleBin.volumes
+  const candidates = recycleBin.volumes
     .filter((one) => wanted === null || one.volumeId === wanted)
-    .toSorted((one, other) => createdMs(other) - createdMs(one));
+    .map(toBinnedCandidate);
+  const [{ binned } = {}] = selectVolumes({ candidates }).usable;
   if (binned === undefined) return null;
   const doubts = wanted === null ? listOwnershipDoubts(admitted, facts, binned) : [];
   if (doubts === null) return null;
@@ -55,8 +62,9 @@ function canRunIn(zone: string, { cluster }: RebindFacts): boolean {
   return cluster.zones.some((one) => one.zone === zone && one.fittingAlone > 0);
 }
 
-export function createdMs({ createdAt, deletedAt }: BinnedVolume): number {
-  return Date.parse(createdAt ?? deletedAt);
+/** The PVC may have had another volume long before this one was deleted, so only its creation counts. */
+export function toBinnedCandidate(binned: BinnedVolume): Candidate & { readonly binned: BinnedVolume } {
+  return { ...toVolumeCandidate(binned.volumeId, binned.createdAt ?? binned.deletedAt), binned };
 }
 
 /** For a volume that no PV names. Null if a snapshot shows that the PVC had another volume afterwards. */
@@ -70,7 +78,7 @@ function listOwnershipDoubts(
   const snapshots = (facts.ec2Snapshots?.candidates ?? []).filter(
     (one) => one.volumeId !== unrelatedVolume && !isForeign(one, names),
   );
-  if (snapshots.some((one) => one.volumeId !== volumeId && Date.parse(one.startedAt ?? '') > createdMs(binned)))
+  if (selectVolumes({ candidates: [toBinnedCandidate(binned)] }, snapshots.map(fromEbsSnapshot)).usable.length === 0)
     return null;
   const claimCreatedAt = facts.cluster.claim?.createdAt ?? null;
   if (claimCreatedAt !== null && Date.parse(deletedAt) < Date.parse(claimCreatedAt))

@@ -9,7 +9,7 @@ import {
   timeOf,
 } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { listPassedOver } from '../../../../contracts/restore-points/select.ts';
+import { describeOlderPv, listPassedOver, selectVolumes } from '../../../../contracts/restore-points/select.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { Amendment } from '../draft.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
@@ -51,7 +51,13 @@ export function explainLineage(
   const isReleased = chosen === null && facts.cluster.claim === null && input.volumeId === undefined;
   const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
+  const { olderPvs = [], volume: pv } = facts.cluster;
+  const rivals = isReleased && pv ? olderPvs.filter(({ volume }) => volume !== findCurrentVolume(facts)) : [];
   const risks = [
+    ...selectVolumes({ candidates: rivals, abandoned: recorded }, points).usable.map((one) => ({
+      key: 'older-pv',
+      message: `${describeOlderPv(one, pv?.name ?? '')}; to bind it instead, delete the later PV while its reclaim policy is Retain, and re-run`,
+    })),
     ...(chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf)),
     ...(facts.replacedPv === undefined
       ? []

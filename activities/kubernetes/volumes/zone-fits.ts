@@ -3,8 +3,8 @@
 import { groupBy } from '../../../lib/objects.ts';
 import { hasPodFinished, type Node, type NodeSelectorTerm, type Pod } from '../api/objects.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
-import type { ZoneFit } from '../volumes/contract.ts';
-import { hostLabel, PodTopology } from './pod-topology.ts';
+import { hostLabel, PodTopology } from '../scheduler/pod-topology.ts';
+import type { ZoneFit } from './contract.ts';
 
 /** A consumer's pod, and the node affinity of its other volumes. */
 export interface PlacedPod {
