@@ -26,8 +26,8 @@ export function describeSpread(topologyKey: string): string {
 
 export class PodTopology {
   readonly #nodes: Set<Node>;
-  /** Null for a pod whose node is not decided yet. */
-  readonly #pods = new Map<Pod, Node | null>();
+  /** By namespace. Null for a pod whose node is not decided yet. */
+  readonly #pods = new Map<string, Map<Pod, Node | null>>();
   readonly #antiAffinities: { readonly owner: Pod; readonly term: PodAffinityTerm; readonly node: Node }[] = [];
   readonly #namespaces: ReadonlyMap<string, KubernetesObject>;
 
@@ -38,7 +38,8 @@ export class PodTopology {
   }
 
   add(pod: Pod, node: Node | null): void {
-    this.#pods.set(pod, node);
+    const { namespace = '' } = pod.metadata;
+    this.#pods.set(namespace, (this.#pods.get(namespace) ?? new Map()).set(pod, node));
     if (node === null) return;
     this.#nodes.add(node);
     for (const term of listAntiAffinity(pod)) this.#antiAffinities.push({ owner: pod, term, node });
@@ -46,7 +47,7 @@ export class PodTopology {
 
   /** For a pod that was added without a node, and gets none. */
   remove(pod: Pod): void {
-    this.#pods.delete(pod);
+    this.#pods.get(pod.metadata.namespace ?? '')?.delete(pod);
   }
 
   createFilter(pod: Pod): NodeFilter {
@@ -117,22 +118,26 @@ export class PodTopology {
   }
 
   #find(owner: Pod, terms: readonly PodAffinityTerm[]): [Pod, Node | null][] {
-    return [...this.#pods].filter(([pod]) => pod !== owner && terms.every((term) => this.#matches(owner, term, pod)));
+    return [...this.#pods]
+      .flatMap(([namespace, pods]) => (terms.every((term) => this.#covers(owner, term, namespace)) ? [...pods] : []))
+      .filter(([pod]) => pod !== owner && terms.every((term) => this.#matches(owner, term, pod)));
   }
 
-  #matches({ metadata: own }: Pod, term: PodAffinityTerm, { metadata }: Pod): boolean {
-    const { labelSelector, namespaceSelector, namespaces = [], matchLabelKeys = [], mismatchLabelKeys = [] } = term;
-    const { namespace = '', labels = {} } = metadata;
-    const isInScope = namespaceSelector
-      ? selects(namespaceSelector, this.#getNamespaceLabels(namespace))
-      : namespaces.length === 0 && namespace === own.namespace;
-    if (!labelSelector || !(isInScope || namespaces.includes(namespace))) return false;
+  #matches(owner: Pod, term: PodAffinityTerm, { metadata: { namespace = '', labels = {} } }: Pod): boolean {
+    if (!term.labelSelector || !this.#covers(owner, term, namespace)) return false;
+    const { labelSelector, matchLabelKeys = [], mismatchLabelKeys = [] } = term;
+    const own = owner.metadata;
     const compare = (keys: readonly string[], isEqual: boolean): boolean =>
       keys.every((key) => own.labels?.[key] === undefined || (own.labels[key] === labels[key]) === isEqual);
     return selects(labelSelector, labels) && compare(matchLabelKeys, true) && compare(mismatchLabelKeys, false);
   }
 
-  #getNamespaceLabels(name: string): Readonly<Record<string, string>> {
-    return this.#namespaces.get(name)?.metadata.labels ?? { 'kubernetes.io/metadata.name': name };
+  #covers({ metadata }: Pod, { namespaces = [], namespaceSelector }: PodAffinityTerm, name: string): boolean {
+    if (namespaces.includes(name)) return true;
+    if (!namespaceSelector) return namespaces.length === 0 && name === metadata.namespace;
+    return selects(
+      namespaceSelector,
+      this.#namespaces.get(name)?.metadata.labels ?? { 'kubernetes.io/metadata.name': name },
+    );
   }
 }

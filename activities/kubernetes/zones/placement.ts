@@ -4,6 +4,7 @@
  */
 
 import { ebsDriver, isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
+import { quantityBytes } from '../../../contracts/quantity.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
 import { instanceIdOf, isEvacuated, isReady, zoneOf } from '../api/node-objects.ts';
@@ -39,7 +40,7 @@ interface Host {
   readonly capacity: NodeCapacity;
   /** The Auto Scaling group that launches it. */
   readonly group?: string;
-  /** A member of that group. Without one, the node is taken to be large enough. */
+  /** The largest member of that group. Without one, the node is taken to be large enough. */
   readonly like?: Node | undefined;
   /** Set once the plan needs it. */
   readonly index?: number;
@@ -183,10 +184,13 @@ function listLaunchable(
 ): Omit<Host, 'capacity'>[] {
   const byInstance = new Map(state.objects.nodes.map((node) => [instanceIdOf(node), node]));
   const grouped = new Set(groups.flatMap(({ memberIds }) => memberIds));
+  const getMemory = ({ status }: Node): number => quantityBytes(status?.allocatable?.memory) ?? 0;
   const ofGroups = groups
     .filter(({ canLaunch }) => canLaunch)
     .flatMap(({ name: group, memberIds, nodeTemplate, zones: own }) => {
-      const like = memberIds.map((id) => byInstance.get(id)).find(Boolean);
+      const [like] = memberIds
+        .flatMap((id) => byInstance.get(id) ?? [])
+        .sort((one, other) => getMemory(other) - getMemory(one));
       const template = like ?? fromTemplate(nodeTemplate);
       return zones
         .filter((zone) => own.includes(zone))

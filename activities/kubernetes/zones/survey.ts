@@ -165,15 +165,21 @@ function describePods(set: readonly Usage[]): DisplacedPods {
 }
 
 /** The template decides where a replacement may run. The current pod shows what admission adds, such as its priority and sidecars. */
-function listNextPods({ pods, workload }: Usage): readonly Pod[] {
+function listNextPods(usage: Usage): readonly Pod[] {
+  const { pods, workload } = usage;
   const template = workload && templateOf(workload);
   if (!template) return pods.map(({ metadata: { deletionTimestamp: _, ...metadata }, spec }) => ({ metadata, spec }));
+  const { name, namespace = '' } = workload.metadata;
+  if (!isInUse(usage)) {
+    // The PVC of a scaled-down replica needs a matching kind of node, but takes no room from running pods.
+    const { nodeSelector = {}, tolerations = [], affinity: { nodeAffinity = {} } = {} } = template.spec;
+    return [{ metadata: { name, namespace }, spec: { nodeSelector, tolerations, affinity: { nodeAffinity } } }];
+  }
   const { priority = 0, preemptionPolicy = '', overhead = {}, ...current } = pods[0]?.spec ?? {};
   const withInjected = (field: 'containers' | 'initContainers'): Container[] => {
     const all = [...(current[field] ?? []), ...(template.spec[field] ?? [])];
     return [...new Map(all.map((one) => [one.name, one])).values()];
   };
-  const { name, namespace = '' } = workload.metadata;
   const containers = { containers: withInjected('containers'), initContainers: withInjected('initContainers') };
   return [
     {
@@ -236,6 +242,13 @@ function findObstacle(state: ZoneState, { key, claim, volume, pods }: Usage): Ob
   return null;
 }
 
+function isInUse({ claim, pods, workload }: Usage): boolean {
+  const index = workload ? (templateUseOf(workload, claim.metadata.name)?.ordinal ?? 0) : 0;
+  const isWanted =
+    workload !== undefined && index < (workload.spec.ordinals?.start ?? 0) + (workload.spec.replicas ?? 1);
+  return isWanted || pods.some((one) => controllerOf(one)?.kind !== 'Job');
+}
+
 function listPodSpecs({ pods, workload }: Usage): readonly PodSpec[] {
   const template = workload && templateOf(workload);
   return template ? [template.spec] : pods.map(({ spec }) => spec);
@@ -268,9 +281,6 @@ function describeVolume(
   const { claim, volume, pods, workload } = usage;
   const attributes = findVolumeAttributes(claim, volume, attributesClasses);
   const attributesClassName = getAttributesClassName(claim);
-  const index = workload ? (templateUseOf(workload, claim.metadata.name)?.ordinal ?? 0) : 0;
-  const isWanted =
-    workload !== undefined && index < (workload.spec.ordinals?.start ?? 0) + (workload.spec.replicas ?? 1);
   const { labels, annotations } = pods[0]?.metadata ?? workload?.spec.template?.metadata ?? {};
   const containers = listPodSpecs(usage)[0]?.containers ?? [];
   const pod = { name: '', containers, ...(labels && { labels }), ...(annotations && { annotations }) };
@@ -286,7 +296,7 @@ function describeVolume(
     requestBytes: quantityBytes(claim.spec.resources?.requests?.storage),
     ...(attributes && { attributes }),
     ...(attributesClassName && { attributesClassName }),
-    isInUse: isWanted || pods.some((one) => controllerOf(one)?.kind !== 'Job'),
+    isInUse: isInUse(usage),
     isDatabase: detectDatabase({ pod }) !== null,
   };
 }

@@ -91,6 +91,8 @@ export interface MoveState {
   /** Taken while its pod still ran. */
   early?: ZoneSnapshot;
   fresh?: ZoneSnapshot;
+  /** A fresh snapshot has made progress, so the volume can be read. */
+  hasProgressed?: true;
   /** Other sets went ahead. Its set is `waiting` for snapshots or `ready`, or an operator was `asked` about older ones and `accepted`. */
   late?: 'waiting' | 'ready' | 'asked' | 'accepted';
   /** The attempt to create its volume; absent before the first. */

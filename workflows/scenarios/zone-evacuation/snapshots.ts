@@ -62,13 +62,15 @@ export async function waitForSnapshots(
     for (const move of moves) {
       const fresh = completed[move.volumeId];
       if (fresh !== undefined) stateOf(memory, move).fresh = fresh;
+      if ((pending[move.volumeId] ?? 0) > 0) stateOf(memory, move).hasProgressed = true;
     }
     if (error !== null) [memory.snapshotError, cause] = [error, `; ${error}`];
     const open = work.moves.filter((move) => stateOf(memory, move).fresh === undefined);
     // The plan accepts an older snapshot for a volume that is out of reach, but these volumes can still be read.
     const readable = open.filter((move) => {
-      const isReachable = work.looksHealthy || work.isIdle || (stateOf(memory, move).isStopped && move.lastNode);
-      return isReachable || (isInterim ? move.volumeId in pending : (pending[move.volumeId] ?? 0) > 0);
+      const { isStopped, hasProgressed } = stateOf(memory, move);
+      const isReachable = work.looksHealthy || work.isIdle || (isStopped && move.lastNode);
+      return isReachable || hasProgressed || (isInterim && move.volumeId in pending);
     });
     const waiting = work.guardsPvcs ? withSets(readable) : [];
     // A set whose snapshot failed must not end the wait for the others.

@@ -112,6 +112,13 @@ describe('making a volume', () => {
     expect(ec2.effects).toEqual([`create ${first.volumeId}`]);
   });
 
+  it('does not pass off its volume as one of another snapshot', async () => {
+    await activities.createVolumeFromSnapshot(input);
+    await expect(activities.createVolumeFromSnapshot({ ...input, snapshotId: 'snap-0ff' })).rejects.toMatchObject({
+      code: 'drifted',
+    });
+  });
+
   it('makes no second one when the reply was lost and the lists do not show the first yet', async () => {
     ec2.behaviour.loseCreationReply = true;
     await expect(activities.createVolumeFromSnapshot(input)).rejects.toMatchObject({

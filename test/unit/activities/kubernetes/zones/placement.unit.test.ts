@@ -34,7 +34,11 @@ function survey(apps, groups, hasPeers = false) {
     metadata: { namespace: 'shop', name, labels: { app: 'store' } },
     spec: { nodeName: name, containers: [] },
   }));
-  const state = new ZoneState(zone, { ...rest, nodes, pods: [...pods, ...peers] });
+  const state = new ZoneState(zone, {
+    ...rest,
+    nodes,
+    pods: [...pods.filter((_pod, index) => apps[index].replicas !== 0), ...peers],
+  });
   return summarizeZone(state, { workloads, storageClasses: [], attributesClasses: { parameters: {} }, groups });
 }
 
@@ -115,4 +119,9 @@ it('moves a pod to the zone of the displaced pod that it requires', () => {
   const affinity = { podAffinity: apart('topology.kubernetes.io/zone').podAntiAffinity };
   const { pvcs } = survey([{ name: 'cache', affinity }, { name: 'db' }], standard);
   expect(pvcs.map(({ volume }) => volume.targetZone)).toEqual(['us-east-1b', 'us-east-1b']);
+});
+
+it('needs no room for the PVC of a scaled-down workload', () => {
+  const [{ volume }] = survey([{ name: 'idle', replicas: 0, spec: requesting('3') }], standard).pvcs;
+  expect([volume.targetZone, volume.newNode]).toEqual(['us-east-1b', undefined]);
 });
