@@ -5,6 +5,7 @@ import { type ClusterAccess, openCluster } from '../../sandbox/seed/cluster-acce
 import { deployLightWorkloads } from '../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import bringUpToDate from '../built.ts';
+import { ensureRelease, pruneInventory } from '../matrix/worker/earlier-release.ts';
 import { recoveredProblems } from '../worlds/claim-problems.ts';
 import { type ClaimWorld, inputOf, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world.ts';
 import { withInventory } from '../worlds/own-inventory.ts';
@@ -41,14 +42,22 @@ export function withDefaultHeartbeats(sandbox: Sandbox): Sandbox {
 export async function openBenchGround(
   sandbox: Sandbox,
   variables: Readonly<Record<string, string>> = {},
+  release?: string,
 ): Promise<BenchGround> {
   // Once, and not in each worker and agent.
   bringUpToDate();
   const access = await openCluster(sandbox.context);
-  const ground = await openRecoveryGround(sandbox, `bench-${randomUUID().slice(0, 6)}`, {
-    ...memorySettings(),
-    ...variables,
-  });
+  const checkout = release && (await ensureRelease(release));
+  const own = checkout ? withInventory(sandbox, release, (all) => pruneInventory(all, checkout)) : sandbox;
+  const ground = await openRecoveryGround(
+    own,
+    `bench-${randomUUID().slice(0, 6)}`,
+    {
+      ...memorySettings(),
+      ...variables,
+    },
+    checkout,
+  );
   return {
     ...ground,
     sandbox,

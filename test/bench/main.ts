@@ -44,6 +44,7 @@ namespace-restore:
   --objects N,...    objects of each backup (default 10,10000); 31000 and 100000 are worth a look, too
   --by-velero N      Velero restores no more than that (default 10000)
   --mixed N          objects of a backup with custom resources and PVCs (default 4000; 0 for none)
+  --release COMMIT   measures the worker of that release, and writes no figures
 
 zone-evacuation:
   --pvcs N,...       PVCs in the zone that goes down (default 30,300)
@@ -91,6 +92,7 @@ const { values, positionals } = readOptions(
       pvcs: { type: 'string', default: '30,300' },
       recoveries: { type: 'string', default: '500' },
       workers: { type: 'string', default: '1,2,4' },
+      release: { type: 'string' },
       temporal: { type: 'string' },
       sandbox: { type: 'string' },
       write: { type: 'boolean', default: true },
@@ -104,7 +106,7 @@ const benchmarks = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta
 
 function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: Sandbox) => Promise<string> {
   return async (sandbox) => {
-    const ground = await openBenchGround(sandbox);
+    const ground = await openBenchGround(sandbox, {}, values.release);
     try {
       return await measure(ground);
     } finally {
@@ -185,7 +187,7 @@ async function main(): Promise<number> {
 
 function publish(slug: string, section: string): void {
   console.log(`\n${section}`);
-  if (!values.write) return;
+  if (!values.write || values.release !== undefined) return;
   writeFileSync(benchmarks, replaceSection(readFileSync(benchmarks, 'utf8'), slug, section));
 }
 

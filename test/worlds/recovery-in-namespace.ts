@@ -30,6 +30,7 @@ export async function openRecoveryGround(
   sandbox: Sandbox,
   namespace: string,
   more: Readonly<Record<string, string>> = {},
+  checkout?: string,
 ): Promise<RecoveryGround> {
   const { TEMPORAL_ADDRESS, REKINDLE_CONFIG } = more;
   const elsewhere =
@@ -37,12 +38,13 @@ export async function openRecoveryGround(
   const temporal = await openNamespace(sandbox, namespace, elsewhere);
   const env = { ...temporal.env, ...more };
   const logFile = join(sandbox.dir, 'logs', `${namespace}.log`);
-  let worker = await startWorkerProcess(env, logFile);
+  const launch = () => startWorkerProcess(env, logFile, undefined, undefined, checkout);
+  let worker = await launch();
   return {
     temporal,
     worker: () => worker,
     async startWorker() {
-      worker = await startWorkerProcess(env, logFile);
+      worker = await launch();
       return worker;
     },
     start: (workflowType, workflowId, input) =>

@@ -1,6 +1,7 @@
 /** The outages of `npm run bench -- rto`. Each one happens in a new sandbox. */
 import { SuspendProcessesCommand } from '@aws-sdk/client-auto-scaling';
 import type { V1Node, V1Pod } from '@kubernetes/client-node';
+import { forEachLimited } from '../../../lib/concurrency.ts';
 import { groupName } from '../../../sandbox/aws/seed.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
@@ -81,10 +82,10 @@ async function loseVolumes(
 ): Promise<Outage> {
   const lostVolumes = await deploy(stage, 'lost', size);
   const pods = (await listPods(stage)).filter(({ metadata }) => metadata?.namespace === 'lost');
-  for (const world of lostVolumes) {
+  await forEachLimited(lostVolumes, 10, async (world) => {
     await before?.(world);
     await lose(stage.sandbox, world);
-  }
+  });
   await applyAwsTiming(stage.access.front);
   const input = { cluster, namespace: 'lost', pvc: lostVolumes[0]?.claim ?? '' };
   const recovery =
