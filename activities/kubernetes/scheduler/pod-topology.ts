@@ -1,5 +1,6 @@
 /** The scheduler's InterPodAffinity and PodTopologySpread filters. Pure. */
 
+import { groupBy } from '../../../lib/objects.ts';
 import { selects } from '../api/label-selector.ts';
 import type { KubernetesObject, Node, Pod, PodAffinityTerm, SpreadConstraint } from '../api/objects.ts';
 import { explainNodeAffinity, explainTaints } from '../nodes/scheduling.ts';
@@ -55,7 +56,7 @@ export class PodTopology {
       ({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule',
     );
     const filters = [
-      this.#createAntiAffinityFilter(pod),
+      ...this.#createAntiAffinityFilters(pod),
       ...this.#createAffinityFilters(pod),
       ...constraints.map((one) => this.#createSpreadFilter(pod, one, constraints)),
     ];
@@ -63,15 +64,15 @@ export class PodTopology {
   }
 
   /** Anti-affinity is symmetric: the terms of the running pods keep this one away too. */
-  #createAntiAffinityFilter(pod: Pod): NodeFilter {
+  #createAntiAffinityFilters(pod: Pod): NodeFilter[] {
     const conflicts = [
       ...listAntiAffinity(pod).flatMap((term) => this.#find(pod, [term]).map(([, node]) => ({ term, node }))),
       ...this.#antiAffinities.filter(({ owner, term }) => this.#matches(owner, term, pod)),
     ].filter(({ term, node }) => getDomain(node, term) !== undefined);
-    return (candidate) => {
-      const conflict = conflicts.find(({ term, node }) => getDomain(node, term) === getDomain(candidate, term));
-      return conflict === undefined ? null : `pod anti-affinity by ${conflict.term.topologyKey}`;
-    };
+    return [...groupBy(conflicts, ({ term }) => term.topologyKey)].map(([topologyKey, all]) => {
+      const taken = new Set(all.map(({ term, node }) => getDomain(node, term)));
+      return (node) => (taken.has(getDomain(node, { topologyKey })) ? `pod anti-affinity by ${topologyKey}` : null);
+    });
   }
 
   /** One pod must match all terms. The first of a group of pods that require each other may run anywhere. */

@@ -14,7 +14,7 @@ import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
-import { listAttachments, releaseAttachments } from './attachments.ts';
+import { listAttachments } from './attachments.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
 
 /**
@@ -63,7 +63,7 @@ export async function waitForEarlierAttachments(
     const createdAt = volume?.metadata.creationTimestamp ?? '';
     const earlier = all.filter(({ metadata }) => (metadata.creationTimestamp ?? '') < createdAt);
     if (earlier.length === 0) return { done: true };
-    await releaseAttachments(port, earlier, pace.signal(), cleaner);
+    for (const attachment of earlier) await cleaner?.releaseAttachment(attachment);
     return { missing: `the deleted PV ${name} is still attached to ${earlier[0]?.spec.nodeName}` };
   });
 }

@@ -7,7 +7,7 @@ import { ebsDriver, isZoneLabel, zoneLabels } from '../../../contracts/ebs-drive
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { instanceIdOf, isEvacuated, isReady, zoneOf } from '../api/node-objects.ts';
+import { instanceIdOf, isEvacuated, isReady, nodePoolLabel, zoneOf } from '../api/node-objects.ts';
 import type { CsiNode, KubernetesObject, Node, Pod } from '../api/objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
@@ -105,12 +105,13 @@ export class Placement {
         ({ pod, demand, explainTopology }) =>
           explainUnschedulable(node, pod.spec, []) ?? explainTopology(node) ?? capacity.explainShortage(demand) ?? [],
       );
-    const hosts = [this.#existing, this.#planned, this.#launchable]
+    // A planned node of unknown size is never full, so it must not draw all pods to its zone.
+    const hosts = [this.#existing, this.#planned.filter(({ like }) => like), [...this.#planned, ...this.#launchable]]
       .map((all) => all.filter((host) => explain(host).length === 0))
       .find((all) => all.length > 0);
-    const rank = ([zone, { length }]: readonly [string, readonly Host[]]): readonly [number, number] => [
+    const rank = ([zone, all]: readonly [string, readonly Host[]]): readonly [number, number] => [
       this.#counts.get(`${zone} ${owner}`) ?? 0,
-      ((this.#counts.get(zone) ?? 0) + 1) / length,
+      ((this.#counts.get(zone) ?? 0) + 1) / (all.filter(({ index }) => index === undefined).length || 1),
     ];
     const [[, [best] = []] = []] = [...groupBy(hosts ?? [], ({ zone }) => zone)].sort(
       (one, other) => rank(one)[0] - rank(other)[0] || rank(one)[1] - rank(other)[1] || one[0].localeCompare(other[0]),
@@ -197,7 +198,16 @@ function listLaunchable(
         .map((zone) => ({ node: relocate(template, zone, state), zone, group, like }));
     });
   const others = [...state.zoneNodes.values()].filter((node) => !grouped.has(instanceIdOf(node) ?? ''));
-  return [...ofGroups, ...others.flatMap((node) => zones.map((zone) => ({ node: relocate(node, zone, state), zone })))];
+  // The zone's own nodes may be deleted already, and a NodePool can launch more wherever it has one.
+  const pooled = state.objects.nodes.filter(
+    (node) => node.metadata.labels?.[nodePoolLabel] && zones.includes(zoneOf(node)),
+  );
+  const ofPools = pooled.map((node) => ({ node: relocate(node, zoneOf(node), state), zone: zoneOf(node) }));
+  return [
+    ...ofGroups,
+    ...ofPools,
+    ...others.flatMap((node) => zones.map((zone) => ({ node: relocate(node, zone, state), zone }))),
+  ];
 }
 
 /** The tags are `label/KEY=VALUE` and `taint/KEY=VALUE:EFFECT`. */

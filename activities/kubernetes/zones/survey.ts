@@ -171,14 +171,22 @@ function listNextPods(usage: Usage): readonly Pod[] {
   if (!template) return pods.map(({ metadata: { deletionTimestamp: _, ...metadata }, spec }) => ({ metadata, spec }));
   const { name, namespace = '' } = workload.metadata;
   if (!isInUse(usage)) {
-    // The PVC of a scaled-down replica needs a matching kind of node, but takes no room from running pods.
+    // The PVC of a scaled-down replica needs a matching kind of node, but takes no CPU or memory from running pods.
     const { nodeSelector = {}, tolerations = [], affinity: { nodeAffinity = {} } = {} } = template.spec;
     return [{ metadata: { name, namespace }, spec: { nodeSelector, tolerations, affinity: { nodeAffinity } } }];
   }
   const { priority = 0, preemptionPolicy = '', overhead = {}, ...current } = pods[0]?.spec ?? {};
   const withInjected = (field: 'containers' | 'initContainers'): Container[] => {
-    const all = [...(current[field] ?? []), ...(template.spec[field] ?? [])];
-    return [...new Map(all.map((one) => [one.name, one])).values()];
+    const byName = new Map(current[field]?.map((one) => [one.name, one]));
+    for (const one of template.spec[field] ?? []) {
+      const requests = {
+        ...byName.get(one.name)?.resources?.requests,
+        ...one.resources?.limits,
+        ...one.resources?.requests,
+      };
+      byName.set(one.name, { ...one, resources: { requests } });
+    }
+    return [...byName.values()];
   };
   const containers = { containers: withInjected('containers'), initContainers: withInjected('initContainers') };
   return [

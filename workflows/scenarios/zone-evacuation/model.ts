@@ -115,6 +115,8 @@ export interface ZoneStepState {
   keepsCapacity: boolean;
   shiftFailure?: string;
   snapshotError?: string;
+  /** Until when a snapshot at 0% is worth waiting for, in epoch milliseconds. */
+  snapshotDeadline?: number;
 }
 
 /** `namespace/name` */

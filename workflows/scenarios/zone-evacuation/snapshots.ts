@@ -35,6 +35,7 @@ export function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepSta
     skippable: guardsPvcs,
     undo: null,
     run: async () => {
+      if (work.movesInWaves) memory.snapshotDeadline = Date.now() + limitSeconds * 1000;
       const { waiting, detail } = await waitForSnapshots(work, memory, context, leastGatherSeconds);
       if (waiting.length > 0 && (!work.movesInWaves || waiting.length === moves.length))
         throw createStallFailure(waiting, detail);
@@ -58,7 +59,9 @@ export async function waitForSnapshots(
   };
   for (let { moves } = work, cause = ''; ; ) {
     const input = { ...toSnapshotInput({ ...work, moves }, context), ...(work.movesInWaves && { gatherSeconds }) };
-    const { completed, pending = {}, error, isInterim } = await takeSnapshots(input, context, maxWaits);
+    const result = await takeSnapshots(input, context, maxWaits);
+    const { completed, pending = {}, error } = result;
+    const mayStart = result.isInterim && Date.now() < (memory.snapshotDeadline ?? 0);
     for (const move of moves) {
       const fresh = completed[move.volumeId];
       if (fresh !== undefined) stateOf(memory, move).fresh = fresh;
@@ -68,9 +71,11 @@ export async function waitForSnapshots(
     const open = work.moves.filter((move) => stateOf(memory, move).fresh === undefined);
     // The plan accepts an older snapshot for a volume that is out of reach, but these volumes can still be read.
     const readable = open.filter((move) => {
-      const { isStopped, hasProgressed } = stateOf(memory, move);
+      const { isStopped, hasProgressed, late } = stateOf(memory, move);
       const isReachable = work.looksHealthy || work.isIdle || (isStopped && move.lastNode);
-      return isReachable || hasProgressed || (isInterim && move.volumeId in pending);
+      // EC2 did not respond, so a snapshot that was pending may have completed.
+      const isUnknown = late !== undefined && result.pending === undefined;
+      return isReachable || hasProgressed || isUnknown || (mayStart && move.volumeId in pending);
     });
     const waiting = work.guardsPvcs ? withSets(readable) : [];
     // A set whose snapshot failed must not end the wait for the others.

@@ -63,8 +63,13 @@ export const {
   startSnapshotFetch,
   deleteRecoveryVolume: deleteFailedVolume,
 } = proxyChanges<Ec2Activities>(changing);
-export const { retainVolume, holdWorkload, swapPersistentVolume, recreateClaim, releaseWorkload, pauseReconcilers } =
+export const { retainVolume, holdWorkload, recreateClaim, releaseWorkload, pauseReconcilers } =
   proxyChanges<ClaimActivities>(changing);
+/** It may have to wait for the attachment of a deleted PV. */
+export const { swapPersistentVolume } = proxyChanges<ClaimActivities>({
+  ...changing,
+  scheduleToCloseTimeout: limits.quiet * 1000,
+});
 export const { importClusterSnapshot } = proxyChanges<SnapshotActivities>(changing);
 
 export const { endedHolders } = proxyChanges<CoordinationActivities>(waiting(120));

@@ -51,10 +51,11 @@ export function explainLineage(
   const isReleased = chosen === null && facts.cluster.claim === null && input.volumeId === undefined;
   const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
+  // The snapshots of the later PV do not rule out these: a policy also takes them of the empty volume of a reinstall.
   const { olderPvs = [], volume: pv } = facts.cluster;
   const rivals = isReleased && pv ? olderPvs.filter(({ volume }) => volume !== findCurrentVolume(facts)) : [];
   const risks = [
-    ...selectVolumes({ candidates: rivals, abandoned: recorded }, points).usable.map((one) => ({
+    ...selectVolumes({ candidates: rivals, abandoned: recorded }).usable.map((one) => ({
       key: 'older-pv',
       message: `${describeOlderPv(one, pv?.name ?? '')}; to bind it instead, delete the later PV while its reclaim policy is Retain, and re-run`,
     })),

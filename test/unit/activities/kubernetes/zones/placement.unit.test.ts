@@ -21,13 +21,13 @@ const apart = (topologyKey) => ({
 });
 
 /** The lost node has the label `pool=db`. With `hasPeers`, each other node runs a pod like those of the apps. */
-function survey(apps, groups, hasPeers = false) {
+function survey(apps, groups, hasPeers = false, labels = {}) {
   const { workloads, nodes, pods, ...rest } = createObjects(apps);
   for (const { metadata } of nodes)
     Object.assign(
       metadata.labels,
       { 'kubernetes.io/hostname': metadata.name },
-      metadata.name === 'a' && { pool: 'db' },
+      metadata.name === 'a' ? { pool: 'db' } : labels,
     );
   for (const { status } of nodes) status.allocatable = { cpu: '2', pods: '10' };
   const peers = [...(hasPeers ? 'bc' : '')].map((name) => ({
@@ -124,4 +124,10 @@ it('moves a pod to the zone of the displaced pod that it requires', () => {
 it('needs no room for the PVC of a scaled-down workload', () => {
   const [{ volume }] = survey([{ name: 'idle', replicas: 0, spec: requesting('3') }], standard).pvcs;
   expect([volume.targetZone, volume.newNode]).toEqual(['us-east-1b', undefined]);
+});
+
+it('lets the NodePools of the healthy zones launch nodes, and spreads the pods over them', () => {
+  const apps = ['one', 'two'].map((name) => ({ name, spec: requesting('3') }));
+  const { pvcs } = survey(apps, [group('a')], false, { 'karpenter.sh/nodepool': 'default' });
+  expect(pvcs.map(({ volume }) => volume.targetZone)).toEqual(['us-east-1b', 'us-east-1c']);
 });

@@ -44,8 +44,11 @@ it('uses the planned snapshot of an unreachable volume whose fresh one never sta
   expect(used).toEqual(['fresh-0', 'snap-1']);
 });
 
-it('asks before it gives up on a snapshot that made progress, also if EC2 stops responding', async () => {
-  const { run, used } = evacuate(secondAt(40), new Error('unavailable'));
+it.each([
+  ['made progress and failed', 40, { completed: {}, pending: {} }],
+  ['EC2 no longer reports', 0, new Error('unavailable')],
+])('asks before it gives up on a snapshot that %s', async (_title, percent, next) => {
+  const { run, used } = evacuate(secondAt(percent), next);
   await expect(run(...firstWave, 'move-late-pvcs')).rejects.toThrow('shop/data-b-0');
   expect(used).toEqual(['fresh-0']);
   await run('move-stalled-pvcs');
