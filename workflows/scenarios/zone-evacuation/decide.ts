@@ -303,7 +303,9 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
  */
 export function identifyPlan(work: ZonePlanData): unknown {
   if (work.kind === 'end') return work;
-  const { cluster, zone, shiftMinutes, additions, snapshotTimeoutSeconds } = work;
+  const { cluster, zone, shiftMinutes, snapshotTimeoutSeconds } = work;
+  // The groups that get the nodes follow the target zones. Release 0.2.0 hashed them.
+  const additions = work.guardsPvcs ? work.additions.reduce((sum, { count }) => sum + count, 0) : work.additions;
   return {
     ...{ cluster, zone, shiftMinutes, additions, snapshotTimeoutSeconds },
     moves: work.moves.map(({ claimUid, pvUid, volumeId, snapshot }) => [

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { summarizeZone } from '../../../../../activities/kubernetes/zones/survey.ts';
 import { ZoneState } from '../../../../../activities/kubernetes/zones/zone-state.ts';
-import { decide } from '../../../../../workflows/scenarios/zone-evacuation/decide.ts';
+import { decide, identifyPlan } from '../../../../../workflows/scenarios/zone-evacuation/decide.ts';
 import {
   admit,
   createFacts,
@@ -130,4 +130,11 @@ it('lets the NodePools of the healthy zones launch nodes, and spreads the pods o
   const apps = ['one', 'two'].map((name) => ({ name, spec: requesting('3') }));
   const { pvcs } = survey(apps, [group('a')], false, { 'karpenter.sh/nodepool': 'default' });
   expect(pvcs.map(({ volume }) => volume.targetZone)).toEqual(['us-east-1b', 'us-east-1c']);
+});
+
+it('needs a new approval for more nodes, but not for the same number in another zone', () => {
+  const { work } = decide(admit(), createFacts([{ name: 'db' }]), now);
+  const identify = (name, count) => identifyPlan({ ...work, additions: [{ name, count }] });
+  expect(identify('workers-b', 1)).toEqual(identify('workers-c', 1));
+  expect(identify('workers-b', 1)).not.toEqual(identify('workers-b', 2));
 });
