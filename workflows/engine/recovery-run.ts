@@ -118,6 +118,7 @@ export class RecoveryRun {
       isPart: workflowInfo().parent !== undefined,
       paused: () => this.gate.paused,
       isStepOpen: (stepId) => !this.journal.isOver(stepId),
+      saveCheckpoint: async () => this.checkpoints?.during(),
       partBegun: (workflowId, stepId) => {
         this.#parts.begun(workflowId);
         this.journal.beginChild(workflowId, stepId);

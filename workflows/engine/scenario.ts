@@ -35,6 +35,8 @@ export interface ScenarioContext extends RecoveryIdentity {
   report(detail: string, stepId?: string): void;
   /** Whether another step is still to be done. Lets a concurrent step wait for it. */
   isStepOpen?(stepId: string): boolean;
+  /** For a step of the workflow that decides something in `memory` and then acts on it, so that a successor decides the same. */
+  saveCheckpoint?(): Promise<void>;
   /** Sets the drill section of the report; the last call wins. `target` replaces the recovery's target. */
   record(drill: DrillRecord, target?: string): void;
 }

@@ -6,7 +6,7 @@
  * 2. The checkpoint records the start of a rollback, so a successor never continues from reverted changes.
  * 3. A superseded run neither continues nor rolls back: its changes belong to its successor.
  */
-import { ApplicationFailure } from '@temporalio/workflow';
+import { ApplicationFailure, CancelledFailure } from '@temporalio/workflow';
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
 import type { CheckpointPlace, SaveCheckpointInput } from '../../../activities/storage/checkpoints/contract.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
@@ -92,12 +92,16 @@ export class Checkpoints {
    */
   async before(step: Step | null): Promise<void> {
     if (!this.#isNeeded(step)) return;
-    const { id, title } = checkpointStep;
-    setActivitySummary(title);
-    const save = () => this.#save(this.#position(false));
-    if ((await runUntilResolved(id, title, ['retry', 'skip', 'abort'], this.#run, save)) === null) this.giveUp();
+    setActivitySummary(checkpointStep.title);
+    await this.#saveOrAsk();
     if (this.#superseded) throw supersededFailure();
     if (step !== null) await this.#run.gate.pass();
+  }
+
+  /** Call within a step. A superseded run cancels that step, because a failure would wait for an operator. */
+  async during(): Promise<void> {
+    if (this.#isNeeded(null)) await this.#saveOrAsk();
+    if (this.#superseded) throw new CancelledFailure(supersededFailure().message);
   }
 
   /** For the activity of direct steps: what to save before this step, or with null after a passed verification. */
@@ -126,6 +130,12 @@ export class Checkpoints {
 
   async end(): Promise<void> {
     await this.#save(null, closingActivities(isOutageAccepted(this.#run.journal.state)).saveCheckpoint);
+  }
+
+  async #saveOrAsk(): Promise<void> {
+    const { id, title } = checkpointStep;
+    const save = () => this.#save(this.#position(false));
+    if ((await runUntilResolved(id, title, ['retry', 'skip', 'abort'], this.#run, save)) === null) this.giveUp();
   }
 
   #position(undoing: boolean): string {

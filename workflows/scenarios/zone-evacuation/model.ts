@@ -95,6 +95,8 @@ export interface MoveState {
   hasProgressed?: true;
   /** Other sets went ahead. Its set is `waiting` for snapshots or `ready`, or an operator was `asked` about older ones and `accepted`. */
   late?: 'waiting' | 'ready' | 'asked' | 'accepted';
+  /** Its wave has begun to replace PVs, so its new volume may be in use. */
+  isSwapping?: true;
   /** The attempt to create its volume; absent before the first. */
   creation?: { attempt: number };
   volumeId?: string;

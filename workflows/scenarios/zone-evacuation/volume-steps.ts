@@ -64,14 +64,23 @@ function createLateSteps(work: EvacuationPlanData, memory: ZoneStepState, contex
   };
   const move = async (moves: readonly PlannedMove[]): Promise<string> => {
     if (moves.length === 0) return 'no PVC needed it';
+    // A fresh snapshot may complete later, but a successor must ask EC2 for the same volumes.
+    await context.saveCheckpoint?.();
     await createVolumesStep({ ...work, moves }, memory, context).run();
     await createSaveStep(work, memory, context).run();
+    for (const one of moves) stateOf(memory, one).isSwapping = true;
+    await context.saveCheckpoint?.();
     return createMoveStep({ ...work, moves }, memory, context).run();
+  };
+  const deleteUnused = (): Promise<string> => {
+    const unused = [...list('ready'), ...list('accepted')].filter((one) => !stateOf(memory, one).isSwapping);
+    return deleteVolumes(work, unused, memory, context);
   };
   const common = { effect: 'delete', expectedSeconds: 1, skippable: true, undo: null } as const;
   const late: Step = {
     ...{ ...common, id: 'move-late-pvcs', target: 'PVCs with slower snapshots' },
     title: 'Move each remaining PVC in the same way when its snapshot completes',
+    undo: { kind: 'put-back', title: 'Delete the new EBS volumes of PVCs that have not moved', run: deleteUnused },
     run: async () => {
       const began = Date.now();
       mark(list('asked'), 'waiting');

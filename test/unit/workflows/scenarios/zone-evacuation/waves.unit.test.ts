@@ -13,7 +13,7 @@ const secondAt = (percent) => ({ completed: fresh(0), pending: { 'vol-1': percen
 /** Two workloads in a zone that is down. `waits`: the results of the waits for snapshots. `used`: the sources of the new volumes. */
 function evacuate(...waits) {
   const { work } = scenario.decide(admit(), createFacts([{ name: 'a' }, { name: 'b' }]), now);
-  const [memory, used] = [scenario.memory(), []];
+  const [memory, used, deleted, checkpoints] = [scenario.memory(), [], [], []];
   const activities = {
     snapshotZoneVolumes: () =>
       waits[0] instanceof Error ? Promise.reject(waits.shift()) : { error: null, ...waits.shift() },
@@ -21,13 +21,21 @@ function evacuate(...waits) {
     waitVolumeAvailable: () => ({ outcome: 'available' }),
     saveDefinitions: () => ({ objects: 2 }),
     moveZoneVolumes: () => [],
+    deleteRecoveryVolume: ({ volumeId }) => deleted.push(volumeId) && { deleted: [volumeId], alreadyGone: [] },
   };
-  const steps = scenario.steps(work, memory, { ...readOnlyContext, settings: admit().settings, report() {} });
+  const saveCheckpoint = async () => void checkpoints.push(structuredClone(memory));
+  const steps = scenario.steps(work, memory, {
+    ...readOnlyContext,
+    settings: admit().settings,
+    report() {},
+    saveCheckpoint,
+  });
   const run = (...ids) =>
     withActivities({ answer: async (name, [input]) => activities[name](input) }, async () => {
-      for (const id of ids) await steps.find((step) => step.id === id).run();
+      for (const id of ids)
+        await steps.flatMap((step) => (id === step.id ? step : id === `undo ${step.id}` ? step.undo : []))[0].run();
     });
-  return { run, used, memory };
+  return { run, used, memory, deleted, checkpoints, activities };
 }
 
 it('does not give up on a snapshot at 0% because another one has completed', async () => {
@@ -66,4 +74,29 @@ it('keeps waiting for one workload when the snapshot of another has failed', asy
   memory.pvcs['shop/data-a-0'] = { isStopped: true };
   await run(...firstWave);
   expect(used).toEqual(['fresh-1']);
+});
+
+it.each([
+  [0, ['snap-1']],
+  [1, []],
+])('keeps the snapshot of a wave after a takeover from its checkpoint %i', async (index, created) => {
+  const lost = evacuate(secondAt(0), { completed: {}, pending: { 'vol-1': 0 } });
+  await lost.run(...firstWave, 'move-late-pvcs');
+  const { run, used, memory } = evacuate({ completed: fresh(1) });
+  Object.assign(memory, lost.checkpoints[index]);
+  await run('move-late-pvcs');
+  expect(used).toEqual(created);
+  expect(memory.pvcs['shop/data-b-0'].movedAt).toBeDefined();
+});
+
+it.each([
+  ['saveDefinitions', ['new-2']],
+  ['moveZoneVolumes', []],
+])('deletes only the volumes that no PV can have if a wave ends in %s', async (name, unused) => {
+  const { run, deleted, activities } = evacuate(secondAt(40), { completed: fresh(1) });
+  await run(...firstWave);
+  activities[name] = () => Promise.reject(new Error('denied'));
+  await expect(run('move-late-pvcs')).rejects.toThrow();
+  await run('undo move-late-pvcs');
+  expect(deleted).toEqual(unused);
 });
