@@ -6,7 +6,7 @@
  * schema by file name, and `worker/workflow-index.ts` lists the workflows.
  */
 export const catalogue = {
-  'cluster-recovery': 'Recover a whole cluster layer by layer, verifying each layer before the next',
+  'cluster-recovery': 'Recover a whole cluster: its control plane, nodes, data and applications',
   'volume-rebind': 'Restore a lost volume from a snapshot and bind it to the same PVC',
   'etcd-backup': 'Snapshot a healthy etcd member, test-restore the snapshot and upload it to S3',
   'etcd-restore': 'Repair etcd, or restore it from a snapshot on every control-plane host',
