@@ -8,7 +8,7 @@ import type { AbandonedData, Lineage, RestorePoint, SavedRecord } from './lineag
 export const epoch = new Date(0).toISOString();
 
 /** Bounds the annotation and the tags. */
-const maxEntries = 50;
+export const maxEntries = 50;
 
 export function timeOf({ time }: Pick<RestorePoint, 'time'>): number {
   return Date.parse(time);

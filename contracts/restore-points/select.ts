@@ -243,8 +243,9 @@ export function describePassedOver(passedOver: readonly PassedOver<Candidate>[])
 }
 
 export interface VolumeSelection<Volume> {
-  /** Newest first. More than one needs approval: the newest may be the empty volume of a reinstall. */
-  readonly usable: readonly Volume[];
+  readonly chosen: Volume | null;
+  /** Passed over only because the PVC had another volume later. That needs approval: it may be the empty one of a reinstall. */
+  readonly rivals: readonly Volume[];
   readonly rejected: readonly { readonly point: Volume; readonly reason: string }[];
 }
 
@@ -256,15 +257,18 @@ export function selectVolumes<Volume extends Candidate>(
   { candidates, abandoned = [] }: PvcHistory<Volume>,
   snapshots: readonly RestorePoint[] = [],
 ): VolumeSelection<Volume> {
-  const explain = (point: Volume): string | undefined => {
-    if (abandoned.some(({ volume }) => volume === point.volume)) return abandonedReason;
-    const later = snapshots.find((one) => one.volume && one.volume !== point.volume && timeOf(one) > timeOf(point));
-    return point.obstacle ?? (later && `${later.id} shows that the PVC had ${later.volume} afterwards`);
-  };
-  const judged = sortNewestFirst(candidates).map((point) => ({ point, reason: explain(point) }));
+  const judged = sortNewestFirst(candidates).map((point) => ({
+    point,
+    reason: abandoned.some(({ volume }) => volume === point.volume) ? abandonedReason : point.obstacle,
+  }));
+  const usable = judged.flatMap(({ point, reason }) => (reason ? [] : [point]));
+  const isLast = (point: Volume): boolean =>
+    !snapshots.some((one) => one.volume && one.volume !== point.volume && timeOf(one) > timeOf(point));
+  const chosen = usable.find(isLast) ?? null;
   return {
-    usable: judged.flatMap(({ point, reason }) => (reason === undefined ? [point] : [])),
-    rejected: judged.flatMap(({ point, reason }) => (reason === undefined ? [] : { point, reason })),
+    chosen,
+    rivals: usable.filter(({ volume }) => volume !== chosen?.volume),
+    rejected: judged.flatMap(({ point, reason }) => (reason ? { point, reason } : [])),
   };
 }
 
@@ -272,6 +276,6 @@ export function toVolumeCandidate(volume: string, time: string | null | undefine
   return { id, volume, time: time ?? '', isUndated: !time, backup: null };
 }
 
-export function describeOlderPv({ id }: Candidate, chosen: string): string {
-  return `PV ${id} also holds its data, but was released before PV ${chosen}`;
+export function describeRival({ id, volume }: Candidate): string {
+  return `${id === volume ? id : `PV ${id}`} also holds its data, but is not used, because the PVC had another volume later, which may be the empty one of a reinstall`;
 }

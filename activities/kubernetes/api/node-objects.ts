@@ -169,3 +169,9 @@ export async function patchNode(port: KubernetesPort, { metadata }: Node, body: 
     throw error;
   }
 }
+
+/** Whether an ordinary new pod may be scheduled on it. */
+export function isUsableWorker(node: Node): boolean {
+  const isWorker = !node.spec.taints?.some(({ key }) => key === 'node-role.kubernetes.io/control-plane');
+  return isReady(node) && node.spec.unschedulable !== true && !isEvacuated(node) && isWorker;
+}

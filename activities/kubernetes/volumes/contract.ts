@@ -4,6 +4,7 @@
  */
 
 import { z } from 'zod';
+import type { ZoneFit } from '../../../contracts/choose-zone.ts';
 import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
 import { operatorAccessSchema } from '../../../contracts/operators/schema.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
@@ -46,7 +47,7 @@ export interface ClaimFacts {
   /** The PVC's PV or, if the PVC is deleted, the PV whose claimRef names it. */
   readonly volume: VolumeState | null;
   /** The other PVs that a deleted PVC has left, by name. */
-  readonly olderPvs?: readonly Candidate[];
+  readonly otherPvs?: readonly Candidate[];
   readonly storageClass: StorageClassState | null;
   /** Absent if the PVC and its PV exist and neither names a VolumeAttributesClass. */
   readonly attributesClasses?: AttributesClasses;
@@ -117,18 +118,6 @@ export interface AttachmentState {
   readonly node: string;
   readonly attached: boolean;
   readonly error: string | null;
-}
-
-export interface ZoneFit {
-  readonly zone: string;
-  readonly nodes: number;
-  /** Nodes that fit every consumer, including the topology of its other volumes. */
-  readonly fittingNodes: number;
-  /** The same, ignoring other volumes. */
-  readonly fittingAlone: number;
-  /** The pod affinity or topology spread that no node in the zone can meet. */
-  readonly conflict?: string;
-  readonly reasons: readonly string[];
 }
 
 export interface ClaimActivities {
@@ -291,7 +280,8 @@ const restoreClaim = z.strictObject({
 });
 
 export const claimInputs = {
-  readClaimFacts: z.strictObject(ofClaim),
+  /** `volumeId` selects one of the PVs that a deleted PVC has left. */
+  readClaimFacts: z.strictObject({ ...ofClaim, volumeId: z.exactOptional(awsId) }),
   readVolumeUsers: z.strictObject({ ...ofCluster, volumeIds: z.array(awsId), instanceIds: z.array(awsId) }),
   readClaimUse: z.strictObject({ ...ofClaim, recoveryId, workloads: awaited }),
   /** The inputs of the steps and their rollbacks. Null for steps that the plan omits. */
@@ -373,7 +363,7 @@ export const claimInputs = {
 };
 
 export type ReadClaimFactsInput = Input<typeof claimInputs.readClaimFacts>;
-export type ClaimName = Input<typeof claimInputs.readClaimFacts>;
+export type ClaimName = Omit<ReadClaimFactsInput, 'volumeId'>;
 export type ReadVolumeUsersInput = Input<typeof claimInputs.readVolumeUsers>;
 export type DryRunInput = Input<typeof claimInputs.dryRunChanges>;
 export type RetainVolumeInput = Input<typeof retainVolume>;

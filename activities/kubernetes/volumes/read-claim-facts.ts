@@ -1,7 +1,7 @@
 import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
 import { explainSelfReplication } from '../../../contracts/operators/self-replicating.ts';
 import { builtInOperators, type OperatorRow } from '../../../contracts/operators/table.ts';
-import { type Candidate, selectVolumes, toVolumeCandidate } from '../../../contracts/restore-points/select.ts';
+import { selectVolumes } from '../../../contracts/restore-points/select.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { Kind } from '../api/kinds.ts';
 import { kinds } from '../api/kinds.ts';
@@ -28,11 +28,10 @@ import { listReadOnlyClaims, otherClaimsOf, podUsesClaim, templateOf } from '../
 import type { AttachmentState, ClaimFacts, ReadClaimFactsInput } from './contract.ts';
 import {
   claimState,
-  getEbsVolumeId,
-  getReleaseTime,
   listAttributesClasses,
   listClaimsAndVolumes,
   storageClassState,
+  toPvCandidates,
   volumeState,
 } from './volume-state.ts';
 import { type PlacedPod, zoneFits } from './zone-fits.ts';
@@ -45,7 +44,7 @@ const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
  */
 export async function readClaimFacts(
   port: KubernetesPort,
-  { namespace, claim: name }: ReadClaimFactsInput,
+  { namespace, claim: name, volumeId }: ReadClaimFactsInput,
   signal: AbortSignal,
   operators: readonly OperatorRow[] = builtInOperators,
 ): Promise<ClaimFacts> {
@@ -60,10 +59,12 @@ export async function readClaimFacts(
     readNamespaceContents(port, namespace, signal),
   ]);
   const claim = claims.find(({ metadata }) => metadata.name === name) ?? null;
-  const [newest, ...olderPvs] = selectVolumes({
-    candidates: claim ? [] : listFormerPvs(namespace, name, volumes),
-  }).usable;
-  const volume = volumes.find(({ metadata }) => metadata.name === (claim?.spec.volumeName ?? newest?.id)) ?? null;
+  const former = toPvCandidates(
+    claim ? [] : volumes.filter(({ spec }) => spec.claimRef?.namespace === namespace && spec.claimRef.name === name),
+  ).map(({ pv: _pv, ...candidate }) => candidate);
+  const last = former.find((one) => one.volume === volumeId) ?? selectVolumes({ candidates: former }).chosen;
+  const otherPvs = former.filter((one) => one.volume !== last?.volume);
+  const volume = volumes.find(({ metadata }) => metadata.name === (claim?.spec.volumeName ?? last?.id)) ?? null;
   const operator = await readOperator(port, operators, { namespace, pvc: name }, { ...contents, claim }, signal);
   const consumers = consumersOf(name, { ...contents, claim, operator });
   const selfReplicating = explainReplication(claim, consumers, claims);
@@ -78,7 +79,7 @@ export async function readClaimFacts(
     namespaceFound: found !== null,
     claim: claim === null ? null : claimState(claim),
     volume: volume === null ? null : volumeState(volume),
-    ...(olderPvs.length > 0 && { olderPvs }),
+    ...(otherPvs.length > 0 && { otherPvs }),
     storageClass: storageClass === undefined ? null : storageClassState(storageClass),
     csiDrivers: drivers.map(({ metadata }) => metadata.name).sort(),
     consumers: consumers.map(withDatabase),
@@ -95,18 +96,6 @@ export async function readClaimFacts(
     ),
     warnings: warningsOf(events, name, consumers),
   };
-}
-
-function listFormerPvs(namespace: string, name: string, volumes: readonly PersistentVolume[]): Candidate[] {
-  const createdAt = ({ metadata }: PersistentVolume): string => metadata.creationTimestamp ?? '';
-  // Release times are whole seconds, so the creation breaks a tie.
-  return volumes
-    .filter(({ spec }) => spec.claimRef?.namespace === namespace && spec.claimRef.name === name)
-    .sort((one, other) => createdAt(other).localeCompare(createdAt(one)))
-    .map((pv) => {
-      const handle = getEbsVolumeId(pv) ?? pv.spec.csi?.volumeHandle ?? pv.metadata.name;
-      return toVolumeCandidate(handle, getReleaseTime(pv) || createdAt(pv), pv.metadata.name);
-    });
 }
 
 function isDefaultClass({ metadata }: StorageClass): boolean {

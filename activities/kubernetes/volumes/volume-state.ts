@@ -1,6 +1,7 @@
 import { parseVolumeHandle, zoneLabels } from '../../../contracts/ebs-driver.ts';
 import type { AttributesClasses } from '../../../contracts/ebs-volume-types.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
+import { type Candidate, toVolumeCandidate } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import { getRecoveryId } from '../api/annotations.ts';
@@ -128,4 +129,17 @@ export function indexParameters(classes: readonly KubernetesObject[]): Attribute
 
 export function getReleaseTime({ status }: PersistentVolume): string {
   return String(fieldsOf(status).lastPhaseTransitionTime ?? '');
+}
+
+/** Identifies the storage behind a PV. */
+export function getHandle(volume: PersistentVolume): string {
+  return getEbsVolumeId(volume) ?? volume.spec.csi?.volumeHandle ?? volume.metadata.name;
+}
+
+/** For `selectVolumes`. Release times are whole seconds, so the creation breaks a tie. */
+export function toPvCandidates(pvs: readonly PersistentVolume[]): (Candidate & { readonly pv: PersistentVolume })[] {
+  const createdAt = ({ metadata }: PersistentVolume): string => metadata.creationTimestamp ?? '';
+  return pvs
+    .toSorted((one, other) => createdAt(other).localeCompare(createdAt(one)))
+    .map((pv) => ({ ...toVolumeCandidate(getHandle(pv), getReleaseTime(pv) || createdAt(pv), pv.metadata.name), pv }));
 }

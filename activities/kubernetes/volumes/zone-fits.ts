@@ -1,10 +1,10 @@
 /** Where the pods of one PVC can run. Pure. */
 
+import type { ZoneFit } from '../../../contracts/choose-zone.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { hasPodFinished, type Node, type NodeSelectorTerm, type Pod } from '../api/objects.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
 import { hostLabel, PodTopology } from '../scheduler/pod-topology.ts';
-import type { ZoneFit } from './contract.ts';
 
 /** A consumer's pod, and the node affinity of its other volumes. */
 export interface PlacedPod {

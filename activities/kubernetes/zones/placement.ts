@@ -7,7 +7,7 @@ import { ebsDriver, isZoneLabel, zoneLabels } from '../../../contracts/ebs-drive
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { instanceIdOf, isEvacuated, isReady, nodePoolLabel, zoneOf } from '../api/node-objects.ts';
+import { instanceIdOf, isUsableWorker, nodePoolLabel, zoneOf } from '../api/node-objects.ts';
 import type { CsiNode, KubernetesObject, Node, Pod } from '../api/objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
@@ -69,9 +69,9 @@ export class Placement {
     this.#csiNodes = new Map(objects.csiNodes?.map((one) => [one.metadata.name, one]));
     this.#existing = state.objects.nodes.flatMap((node) => {
       const zone = zoneOf(node);
-      const isWorker = !node.spec.taints?.some(({ key }) => key === 'node-role.kubernetes.io/control-plane');
-      const isUsable = isReady(node) && node.spec.unschedulable !== true && !isEvacuated(node) && isWorker;
-      return isUsable && zone !== '' && zone !== state.zone ? { node, zone, capacity: this.#measure(node) } : [];
+      return isUsableWorker(node) && zone !== '' && zone !== state.zone
+        ? { node, zone, capacity: this.#measure(node) }
+        : [];
     });
     this.zones = [...new Set(this.#existing.map(({ zone }) => zone))].sort();
     this.#launchable = listLaunchable(state, objects.groups ?? [], this.zones).map((host) => ({
@@ -106,9 +106,10 @@ export class Placement {
           explainUnschedulable(node, pod.spec, []) ?? explainTopology(node) ?? capacity.explainShortage(demand) ?? [],
       );
     // A planned node of unknown size is never full, so it must not draw all pods to its zone.
+    const fits = (host: Host): boolean => explain(host).length === 0;
     const hosts = [this.#existing, this.#planned.filter(({ like }) => like), [...this.#planned, ...this.#launchable]]
-      .map((all) => all.filter((host) => explain(host).length === 0))
-      .find((all) => all.length > 0);
+      .find((all) => all.some(fits))
+      ?.filter(fits);
     const rank = ([zone, all]: readonly [string, readonly Host[]]): readonly [number, number] => [
       this.#counts.get(`${zone} ${owner}`) ?? 0,
       ((this.#counts.get(zone) ?? 0) + 1) / (all.filter(({ index }) => index === undefined).length || 1),
@@ -163,6 +164,7 @@ export class Placement {
 function describeObstacle(reasons: readonly string[], pods: readonly Pod[]): NonNullable<ZonePvc['obstacle']> {
   const isSpread = pods
     .flatMap(({ spec }) => spec.topologySpreadConstraints ?? [])
+    .filter(({ nodeTaintsPolicy, minDomains }) => nodeTaintsPolicy !== 'Honor' || minDomains !== undefined)
     .some(({ topologyKey }) => reasons.includes(describeSpread(topologyKey)));
   return {
     cause: `its pod cannot be scheduled in any other zone (${formatList(reasons)}), and no node group there can launch a node for it`,

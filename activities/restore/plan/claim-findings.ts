@@ -40,7 +40,11 @@ export async function findClaimProblems(
   );
   const classes = new Set((await cluster.list(kinds.storageClass, {}, signal)).map(({ metadata }) => metadata.name));
   const nodes = await cluster.list<Node>(kinds.node, {}, signal);
-  const zones = new Set(nodes.flatMap(({ metadata }) => zoneLabels.flatMap((label) => metadata.labels?.[label] ?? [])));
+  const zones = new Set(
+    nodes
+      .filter((node) => !node.spec?.unschedulable)
+      .flatMap(({ metadata }) => zoneLabels.flatMap((label) => metadata.labels?.[label] ?? [])),
+  );
   const live = new Map(
     (await cluster.list<PersistentVolume>(kinds.volume, {}, signal)).map((volume) => [volume.metadata.name, volume]),
   );
@@ -83,7 +87,7 @@ export async function findClaimProblems(
       findings.push({
         ...about,
         code: 'zone-without-nodes',
-        detail: `its volume would be created in ${zone}, which has no nodes`,
+        detail: `its volume would be created in ${zone}, which has no schedulable nodes`,
       });
     }
     const there = live.get(spec.volumeName ?? '');

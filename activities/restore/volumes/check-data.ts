@@ -4,11 +4,12 @@ import pLimit from 'p-limit';
 import { type AttributesCheck, checkAttributes } from '../../../contracts/ebs-volume-types.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject, ReadinessInput } from '../core/contract.ts';
 import { backupLabel } from '../core/saved-objects.ts';
 import type { ClaimData, ClaimDataCheck } from '../core/volume-data-contract.ts';
-import { EbsVolumes, getHandle } from './lineage.ts';
+import { EbsVolumes } from './lineage.ts';
 
 const maxNamed = 20;
 const claimsAtOnce = 8;

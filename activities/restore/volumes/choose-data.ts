@@ -5,17 +5,10 @@ import { fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
+import { getEbsVolumeId, getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import type { ClaimData, MismatchedClaim } from '../core/volume-data-contract.ts';
 import type { SnapshotChoice } from './choose-snapshots.ts';
-import {
-  compareWithPoint,
-  descendsFrom,
-  getHandle,
-  isFilledByRestore,
-  isRetained,
-  type SavedClaim,
-} from './lineage.ts';
+import { compareWithPoint, descendsFrom, isFilledByRestore, isRetained, type SavedClaim } from './lineage.ts';
 import { findLoss, findRetainedVolume, type LiveStorage, type RetainedSearch, reservedAnnotation } from './retained.ts';
 import { type BinSearch, findBinnedVolume, type StorageWithBin } from './undelete.ts';
 
@@ -88,7 +81,7 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
   return {
     ...choice,
     warnings,
-    doubts: [...(choice.data.source === 'retained' ? search.doubts : []), ...(inBin.doubts ?? [])],
+    doubts: [...(wantsBackup || choice.data.source === 'other' ? [] : search.doubts), ...(inBin.doubts ?? [])],
     ...(wantsBackup && search.volume !== null && { unusedVolumes: [getHandle(search.volume)] }),
     ...(inBin.isLeaving && { isLeaving: true }),
     ...(inBin.obstacle !== undefined && { obstacle: inBin.obstacle }),

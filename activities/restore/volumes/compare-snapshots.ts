@@ -2,6 +2,7 @@ import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.
 import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
+import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import { findWrittenSets } from '../../kubernetes/workloads/pvc-sets.ts';
 import { SavedHistory } from '../../storage/reports/saved-history.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
@@ -9,7 +10,6 @@ import type { SurveyInput } from '../core/contract.ts';
 import type { DataChoice, WantedClaim } from './choose-data.ts';
 import { chooseSnapshots, type PvcInBackup } from './choose-snapshots.ts';
 import { findEbsSnapshotId } from './data-time.ts';
-import { getHandle } from './lineage.ts';
 import { findReservationObstacle } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
 import { readVolumeHistories, useAnyway } from './volume-history.ts';

@@ -1,6 +1,7 @@
+import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupSummary } from '../../velero/api/contract.ts';
 import { getBackupMethod, type VolumeInfo } from '../../velero/api/volume-infos.ts';
-import { type EbsVolumes, getHandle, type SavedClaim } from './lineage.ts';
+import type { EbsVolumes, SavedClaim } from './lineage.ts';
 
 /** The EBS snapshot behind a native or CSI snapshot. One whose data was moved to the bucket has been deleted. */
 export function findEbsSnapshotId(info: VolumeInfo | undefined): string | undefined {

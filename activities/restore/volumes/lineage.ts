@@ -10,7 +10,7 @@ import type { Ec2Region, Ec2Snapshot, Ec2Volume, VolumeQuery } from '../../aws/e
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
 import { workflowAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
+import { getEbsVolumeId, getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import { backupLabel, labelValue } from '../core/saved-objects.ts';
 
@@ -35,10 +35,6 @@ interface VolumeSource {
   readonly snapshot: Ec2Snapshot | undefined;
   /** Of the volume that was created from it. */
   readonly volumeTags: Readonly<Record<string, string>>;
-}
-
-export function getHandle(volume: PersistentVolume): string {
-  return getEbsVolumeId(volume) ?? volume.spec.csi?.volumeHandle ?? volume.metadata.name;
 }
 
 /** Reads EBS volumes and their origins, each once. An EC2 error gives `unknown`, because objects can be restored without EC2. */

@@ -19,6 +19,7 @@ import { chooseData, reserveSnapshot, type WantedClaim } from './choose-data.ts'
 import { compareSnapshots, describeSnapshots, type RecordedChoice, withHistory } from './compare-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, originalNameAnnotation } from './lineage.ts';
+import { placeVolumes } from './place-volumes.ts';
 import { findReservationObstacle, listMissingPermissions } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
 import { describeUnread, type StorageWithBin } from './undelete.ts';
@@ -44,6 +45,8 @@ const claimsAtOnce = 8;
 
 interface PlannedClaim extends WantedClaim, RecordedChoice {
   readonly savedVolumeName: string;
+  /** Of its new volume, if that is not the zone of the backup. */
+  readonly zone?: string;
   /** What a volume from its snapshot needs. */
   readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName' | 'storageClass'>;
 }
@@ -238,7 +241,15 @@ export class ClaimPlan {
     });
   }
 
-  #planVolume({ claim, saved, data, savedVolumeName, settings, lineage }: PlannedClaim): SnapshotVolume | undefined {
+  #planVolume({
+    claim,
+    saved,
+    data,
+    savedVolumeName,
+    settings,
+    lineage,
+    zone,
+  }: PlannedClaim): SnapshotVolume | undefined {
     const { snapshots, storageClasses } = this.#sources;
     const [namespace = ''] = claim.split('/');
     const objects = [
@@ -253,7 +264,7 @@ export class ClaimPlan {
       ...found,
       ...settings,
       ...(lineage && { lineage }),
-      zone: ownValue(this.#input.zones, found.zone) ?? found.zone,
+      zone: zone ?? ownValue(this.#input.zones, found.zone) ?? found.zone,
       volume: { ...found.volume, metadata: { ...metadata, name: data.volumeName ?? '', annotations } },
       claim: { ...found.claim, metadata: { namespace, name: found.claim.metadata.name } },
     };
@@ -410,7 +421,10 @@ async function planVolumeSettings(
     };
     return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
+  // A restore into another cluster maps the zones of volumes and workloads together.
+  const changes = placeVolumes(input.zones ? [] : planned.map(([, one]) => one), sources.saved, storage);
   const reservesAll =
+    changes.size > 0 ||
     Boolean(sources.rebuiltVolumes?.length) ||
     assessed.some(({ one, defects }) => defects.length > 0 || one.needsRecord);
   const obstacle = reservesAll ? await findReservationObstacle(port, input, savedClaims) : undefined;
@@ -422,13 +436,20 @@ async function planVolumeSettings(
     const { data, description } = isReserved ? await reserveSnapshot(one, snapshot.snapshotId, storage) : one;
     const defect = `Velero would create its volume with ${defects.join(', ')}`;
     const remedy = obstacle === undefined ? 'so Rekindle creates it' : `and Rekindle cannot create it: ${obstacle}`;
+    const change = changes.get(one.claim);
+    const isPlaced = data.volumeName !== undefined && data.handle === undefined;
+    const placement = isPlaced
+      ? `its volume is created in ${change?.zone}, not in the zone of the backup: ${change?.reason}`
+      : `its pod may stay Pending, because its volume cannot be created in ${change?.zone} (${change?.reason}): ${obstacle ?? `PV ${data.volumeName} exists already`}`;
     completed.set(one, {
       ...one,
+      ...(change && isPlaced && { zone: change.zone }),
       description: one.history?.isOther ? one.description : description,
       settings,
       data: { ...data, ...(attributes !== undefined && { attributes }) },
       warnings: [
         ...(one.warnings ?? []),
+        ...(change ? [placement] : []),
         ...(defects.length === 0 ? [] : [`${defect}, ${remedy}`]),
         ...(attributes?.problems ?? []).map((problem) => `${problem}, so its volume may be slower than it requests`),
       ],

@@ -8,6 +8,7 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import { applyObject } from '../apply/apply-object.ts';
 import type { ApplySources } from '../apply/opened-plan.ts';
 import { ServedKinds } from '../apply/served-kinds.ts';
@@ -20,7 +21,7 @@ import { readList } from '../core/stored-list.ts';
 import { readModifiers } from '../transform/modifiers.ts';
 import { type Prepared, prepareObject } from '../transform/prepare-object.ts';
 import { noVolumes } from '../transform/volumes.ts';
-import { getHandle, isRetained, type SavedClaim } from './lineage.ts';
+import { isRetained, type SavedClaim } from './lineage.ts';
 import { reservedAnnotation } from './retained.ts';
 
 export async function reserveVolumes(deps: RestoreDependencies, input: ReserveVolumesInput): Promise<string> {

@@ -2,21 +2,15 @@
 
 import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { readLineage, readMemberRemoval } from '../../../contracts/restore-points/lineage-record.ts';
-import {
-  type Candidate,
-  describeOlderPv,
-  selectVolumes,
-  toVolumeCandidate,
-} from '../../../contracts/restore-points/select.ts';
+import { type Candidate, describeRival, selectVolumes } from '../../../contracts/restore-points/select.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
-import { getReleaseTime, zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
-import { descendsFrom, type EbsVolumes, getHandle, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
+import { hostLabel } from '../../kubernetes/scheduler/pod-topology.ts';
+import { getHandle, getReleaseTime, toPvCandidates, zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
+import { descendsFrom, type EbsVolumes, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
 
 /** On a retained PV whose claimRef this recovery has reset: the recovery's id. The PV is Available until its PVC exists. */
 export const reservedAnnotation = 'rekindle.io/reserved-by';
-
-const hostLabel = 'kubernetes.io/hostname';
 
 export interface LiveStorage {
   readonly volumes: ReadonlyMap<string, PersistentVolume>;
@@ -50,22 +44,18 @@ export async function findRetainedVolume(
   const named = live.volumes.get(saved.claim.spec.volumeName ?? '');
   const unclaimed = named !== undefined && named.spec.claimRef === undefined ? [named] : [];
   const candidates: (Candidate & { readonly pv: PersistentVolume })[] = [];
-  for (const pv of [...(live.volumesByClaim.get(claim) ?? []), ...unclaimed].filter((one) =>
-    hasOutlivedClaim(one, saved),
-  )) {
-    const obstacle = await findObstacle(pv, saved, live);
-    candidates.push({ ...toVolumeCandidate(getHandle(pv), getReleaseTime(pv), pv.metadata.name), pv, obstacle });
-  }
+  const pvs = [...(live.volumesByClaim.get(claim) ?? []), ...unclaimed].filter((one) => hasOutlivedClaim(one, saved));
+  for (const one of toPvCandidates(pvs)) candidates.push({ ...one, obstacle: await findObstacle(one.pv, saved, live) });
   const selection = selectVolumes({ candidates, abandoned }, point ? [point] : []);
   const rejected = selection.rejected.map((one) => `retained PV ${one.point.id} is not used: ${one.reason}`);
-  const [{ pv: volume = null } = {}, ...older] = selection.usable;
-  if (volume === null) return { volume, doubts: [], rejected };
-  const { name } = volume.metadata;
+  const volume = selection.chosen?.pv ?? null;
+  const rivals = selection.rivals.map(describeRival);
+  if (volume === null) return { volume, doubts: rivals, rejected };
   const ebs = await live.ebs.get(volume);
   const instances = ebs === null || typeof ebs === 'string' ? [] : ebs.attachments.map(({ instanceId }) => instanceId);
   const foreign = instances.filter((id) => !isNodeOf(live, id));
   const doubts = [
-    ...older.map((one) => describeOlderPv(one, name)),
+    ...rivals,
     ...(ebs === 'unknown' || ebs === 'missing' ? [`EC2 did not confirm that ${getHandle(volume)} still exists`] : []),
     ...foreign.map((id) => `${getHandle(volume)} is attached to ${id}, which is not a node of this cluster`),
   ];

@@ -1,5 +1,6 @@
 /** Finds the saved volumes and snapshots of a backup in the EBS Recycle Bin. */
 
+import { selectVolumes, toVolumeCandidate } from '../../../contracts/restore-points/select.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
@@ -94,15 +95,20 @@ export async function findBinnedVolume(
   const found = isCurrent(volumeId) ? await ebs.getById(volumeId) : 'missing';
   const state = typeof found === 'string' ? found : found.state;
   const isOnNode = ({ instanceId }: { readonly instanceId: string }): boolean => isNodeOf(live, instanceId);
+  const rank = (all: readonly BinnedVolume[]): BinnedVolume[] => {
+    const candidates = all.map((binned) => ({ ...toVolumeCandidate(binned.volumeId, binned.deletedAt), binned }));
+    const { chosen, rivals } = selectVolumes({ candidates, abandoned });
+    return [chosen ?? [], rivals].flat().map(({ binned }) => binned);
+  };
   // A namespace copy creates such volumes too, so only an operator can tell whose data they hold.
   const describeSuccessors = (all: readonly BinnedVolume[], since = point?.time ?? ''): string[] =>
-    all
-      .filter(
+    rank(
+      all.filter(
         ({ volumeId: own, sourceSnapshotId: id }) =>
           id !== null && (id === saved.snapshotId || knownIds.includes(id) || knownIds.includes(own)),
-      )
-      .filter((one) => isCurrent(one.volumeId) && one.deletedAt > since)
-      .sort((one, other) => other.deletedAt.localeCompare(one.deletedAt))
+      ),
+    )
+      .filter((one) => one.deletedAt > since)
       .slice(0, 3)
       .map(
         (one) =>
@@ -127,7 +133,7 @@ export async function findBinnedVolume(
       ? { doubts: unread }
       : { warnings: unread };
   }
-  const volume = binned.find((one) => one.volumeId === volumeId && isCurrent(volumeId));
+  const volume = rank(binned.filter((one) => one.volumeId === volumeId))[0];
   const successors = describeSuccessors(binned, volume?.deletedAt);
   if (volume === undefined)
     return { ...ask(successors), ...(state === 'deleting' && (await bin.retainsVolumes()) && { isLeaving: true }) };

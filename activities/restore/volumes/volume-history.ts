@@ -28,8 +28,8 @@ import {
 } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
-import { getEbsVolumeId } from '../../kubernetes/volumes/volume-state.ts';
-import { getHandle, type SavedClaim } from './lineage.ts';
+import { getEbsVolumeId, getHandle } from '../../kubernetes/volumes/volume-state.ts';
+import type { SavedClaim } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
 
 /** A PVC may have hundreds of snapshots. Only those of one batch are in memory with their tags. */

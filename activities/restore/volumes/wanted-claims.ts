@@ -2,6 +2,7 @@ import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod, NativeSnapshot, VolumeInfo } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
@@ -9,7 +10,7 @@ import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { WantedClaim } from './choose-data.ts';
 import { findEbsSnapshotId } from './data-time.ts';
-import { EbsVolumes, getHandle } from './lineage.ts';
+import { EbsVolumes } from './lineage.ts';
 import { BinContents, type StorageWithBin } from './undelete.ts';
 
 const claims = 'persistentvolumeclaims';

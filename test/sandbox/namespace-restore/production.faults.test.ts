@@ -4,12 +4,16 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../activities/kubernetes/api/port.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
-import { readOrders } from '../../../sandbox/seed/orders-table.ts';
+import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { productionDatabase } from '../../../sandbox/seed/production.ts';
+import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { restoreByVelero } from '../../conformance/by-velero.ts';
 import { differing } from '../../conformance/compare.ts';
 import { livingNamespace } from '../../conformance/living-namespace.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
+import { deployInZone } from '../../worlds/nodes/zone-workloads.ts';
+import { loseNamespace } from '../../worlds/restores/claim-volumes.ts';
 import {
   deleteNamespace,
   restoreKind,
@@ -55,6 +59,28 @@ async function working() {
   expect(await readOrders(database)).toEqual({ rows, checksum });
   return livingNamespace(ground.port, namespace);
 }
+
+it('restores a database, and rolls it back, while the zone of its backup is cordoned', async () => {
+  const moved = ground.named('moved');
+  const wanted = { backup: moved, namespaces: [moved] };
+  const database = () => podDatabase(sandbox.context, { cluster: 'prod', namespace: moved, name: 'db-0' });
+  const deploy = () => deployDatabase(ground.access, { namespace: moved, snapshot: 'none' });
+  const { table } = await deployInZone(ground.access, 'us-east-1a', deploy);
+  await takeBackup(ground.port, moved, [moved]);
+  await loseNamespace(ground.port, moved);
+
+  await deployInZone(ground.access, 'us-east-1c', async () => {
+    const { result, report } = await ground.restore(wanted);
+    expect(result).toMatchObject({ status: 'recovered' });
+    expect(report.plan.warnings.join()).toContain('its volume is created in us-east-1c');
+    await writeOrders(database(), 150);
+
+    const rollback = await ground.start({ ...wanted, asOf: new Date().toISOString() });
+    await approveWhenAsked(rollback, 120_000);
+    expect((await ground.ended(rollback)).result).toMatchObject({ status: 'recovered' });
+    expect(await readOrders(database())).toEqual(table);
+  });
+});
 
 it('a restore of our own ends as one by Velero: the objects, the PersistentVolume and the rows', async () => {
   await lose();

@@ -56,9 +56,8 @@ describe('a claim that was deleted', () => {
     await asked.cancel();
     await ground.ended(asked);
 
-    await api.delete(resources.volumes, { name: empty });
-    await waitFor(`the deletion of ${empty}`, async () => !(await ground.volume(empty)), { timeoutMs: 120_000 });
-    expect((await ground.recover({ namespace, pvc: name })).result.status).toBe('recovered');
+    const [, volumeId] = /re-run with volumeId (vol-\w+)/.exec(plan.warnings.join());
+    expect((await ground.recover({ namespace, pvc: name, volumeId })).result.status).toBe('recovered');
     expect(await ground.rows(database)).toEqual(database.table);
   });
 

@@ -74,7 +74,7 @@ export class FakeWorld implements World {
   /** `hasWal`: the database writes each row to two PVCs. */
   static async create({ hasWal = false } = {}) {
     const world = new FakeWorld(hasWal ? [pvc, wal] : [pvc]);
-    await world.#install();
+    await world.install();
     return world;
   }
 
@@ -204,6 +204,29 @@ export class FakeWorld implements World {
     return by === 'volume-rebind' ? this.#rebind({}, [wal]) : this.#restore('prod');
   }
 
+  /** Deletes the PVC. Returns the ID of its volume. */
+  async uninstall(fate: 'retained' | 'unbound' | 'binned' | 'deleted') {
+    tick();
+    const { prod } = this.clusters;
+    const { metadata, spec } = (await this.#bound()).volume;
+    const { volumeHandle: id } = spec.csi;
+    if (fate === 'binned') this.#bin.set(id, { volume: this.ec2.volumes.get(id), deletedAt: iso() });
+    if (fate === 'binned' || fate === 'deleted') this.ec2.volumes.delete(id);
+    prod.edit(kinds.volume, metadata, { spec: { persistentVolumeReclaimPolicy: 'Retain' } });
+    await prod.remove(kinds.claim, pvc);
+    if (fate !== 'retained') await prod.remove(kinds.volume, metadata);
+    await this.#bind();
+    return id;
+  }
+
+  planRebind() {
+    return this.#recover(rebind, { namespace, pvc: pvc.name }, () => [], null);
+  }
+
+  recover(by: Scenario, options: object = {}) {
+    return by === 'volume-rebind' ? this.#rebind(options) : this.#restore('prod', options);
+  }
+
   async rollBack(by: Scenario, asOf: number, isUnrecorded = false) {
     const options = { asOf: iso(asOf) };
     this.#omitsLineage = isUnrecorded;
@@ -253,7 +276,7 @@ export class FakeWorld implements World {
     await this.#bind();
     if (event.endsWith('-pvc')) return this.#rebind({});
     await this.clusters.prod.remove(kinds.namespace, { name: namespace });
-    if (event === 'reinstall') await this.#install();
+    if (event === 'reinstall') await this.install();
     return this.#restore('prod');
   }
 
@@ -278,7 +301,7 @@ export class FakeWorld implements World {
     };
   }
 
-  async #install() {
+  async install() {
     tick();
     for (const one of this.#pvcs) this.#provision(one);
     await this.#bind();

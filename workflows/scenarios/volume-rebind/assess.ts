@@ -103,8 +103,11 @@ function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimF
 }
 
 async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
-  const { cluster: name, namespace, pvc } = admitted.input;
-  const cluster = withMember(await readClaimFacts({ cluster: name, namespace, claim: pvc }), admitted);
+  const { cluster: name, namespace, pvc, volumeId } = admitted.input;
+  const cluster = withMember(
+    await readClaimFacts({ cluster: name, namespace, claim: pvc, ...(volumeId && { volumeId }) }),
+    admitted,
+  );
   const facts = await readSources(admitted, cluster);
   const replacedPv = findReplacedPv(admitted, facts);
   if (replacedPv === null) return facts;

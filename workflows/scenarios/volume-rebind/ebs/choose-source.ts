@@ -61,7 +61,7 @@ export function chooseExistingVolume(admitted: Admitted<VolumeRebindInput>, fact
     ...(choice?.kind === 'chosen' ? [toVolumeCandidate(choice.volume.volumeId, choice.volume.createdAt)] : []),
     ...(deleted === null ? [] : [toBinnedCandidate(deleted.binned)]),
   ];
-  if (deleted !== null && selectVolumes({ candidates }).usable[0]?.id === deleted.binned.volumeId)
+  if (deleted !== null && selectVolumes({ candidates }).chosen?.id === deleted.binned.volumeId)
     return undeleteVolume(deleted, facts, admitted);
   if (choice?.kind === 'chosen') return rebindVolume(choice.volume, choice.reason, choice.doubts, facts, admitted);
   // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.

@@ -1,5 +1,6 @@
 import type { KubernetesDefinition } from '../../../../activities/kubernetes/api/objects.ts';
 import { dataTime } from '../../../../contracts/backup-tools.ts';
+import { chooseZone, keepVolumeZone } from '../../../../contracts/choose-zone.ts';
 import { subdomain } from '../../../../contracts/names.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { formatAge } from '../../../shared/velero/coverage.ts';
@@ -12,7 +13,6 @@ import { nameOverride } from '../options.ts';
 import { savedVolume } from '../storage.ts';
 import { assembleVolume } from './assemble-volume.ts';
 import { listTaggedPvNames } from './choose-volume.ts';
-import { chooseZone, keepVolumeZone } from './choose-zone.ts';
 import { describeHealth } from './impaired.ts';
 import { listClusterTagNames } from './other-volumes.ts';
 import type { FoundSource } from './source-choice.ts';

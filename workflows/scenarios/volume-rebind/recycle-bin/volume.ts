@@ -35,7 +35,7 @@ export function chooseBinnedVolume(admitted: Admitted<VolumeRebindInput>, facts:
   const candidates = recycleBin.volumes
     .filter((one) => wanted === null || one.volumeId === wanted)
     .map(toBinnedCandidate);
-  const [{ binned } = {}] = selectVolumes({ candidates }).usable;
+  const binned = selectVolumes({ candidates }).chosen?.binned;
   if (binned === undefined) return null;
   const doubts = wanted === null ? listOwnershipDoubts(admitted, facts, binned) : [];
   if (doubts === null) return null;
@@ -78,7 +78,7 @@ function listOwnershipDoubts(
   const snapshots = (facts.ec2Snapshots?.candidates ?? []).filter(
     (one) => one.volumeId !== unrelatedVolume && !isForeign(one, names),
   );
-  if (selectVolumes({ candidates: [toBinnedCandidate(binned)] }, snapshots.map(fromEbsSnapshot)).usable.length === 0)
+  if (selectVolumes({ candidates: [toBinnedCandidate(binned)] }, snapshots.map(fromEbsSnapshot)).chosen === null)
     return null;
   const claimCreatedAt = facts.cluster.claim?.createdAt ?? null;
   if (claimCreatedAt !== null && Date.parse(deletedAt) < Date.parse(claimCreatedAt))

@@ -5,17 +5,27 @@ import {
   epoch,
   isAbandoned,
   listAbandonedAt,
+  maxEntries,
   recordRestore,
   timeOf,
 } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { describeOlderPv, listPassedOver, selectVolumes } from '../../../../contracts/restore-points/select.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
+import {
+  type Candidate,
+  describeRival,
+  listPassedOver,
+  selectVolumes,
+  toVolumeCandidate,
+} from '../../../../contracts/restore-points/select.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { Amendment } from '../draft.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import { freshSnapshotId } from '../ebs/move-zone.ts';
+import { isLinkedToPvc, listClusterTagNames, listOtherVolumes } from '../ebs/other-volumes.ts';
 import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
-import { findCurrentVolume } from '../storage.ts';
+import { toBinnedCandidate } from '../recycle-bin/volume.ts';
+import { findCurrentVolume, knownVolumeId } from '../storage.ts';
 import type { PointChoice } from './choose.ts';
 import type { PvcLineage } from './list.ts';
 import { listIds } from './list.ts';
@@ -24,11 +34,12 @@ import { findGaps } from './siblings.ts';
 
 /** `chosen` is null if the plan keeps the data of an existing volume. */
 export function explainLineage(
-  { input }: RebindRequest,
+  request: RebindRequest,
   facts: RebindFacts,
   choice: PointChoice,
   plan: { readonly work: RebindPlanData; readonly chosen: RebindPoint | null; readonly now: number },
 ): Amendment {
+  const { input } = request;
   const { points, siblings, rounds, problems } = choice;
   const { chosen, work } = plan;
   const { source } = work;
@@ -51,13 +62,10 @@ export function explainLineage(
   const isReleased = chosen === null && facts.cluster.claim === null && input.volumeId === undefined;
   const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
-  // The snapshots of the later PV do not rule out these: a policy also takes them of the empty volume of a reinstall.
-  const { olderPvs = [], volume: pv } = facts.cluster;
-  const rivals = isReleased && pv ? olderPvs.filter(({ volume }) => volume !== findCurrentVolume(facts)) : [];
   const risks = [
-    ...selectVolumes({ candidates: rivals, abandoned: recorded }).usable.map((one) => ({
-      key: 'older-pv',
-      message: `${describeOlderPv(one, pv?.name ?? '')}; to bind it instead, delete the later PV while its reclaim policy is Retain, and re-run`,
+    ...listRivals(request, facts, recorded, plan).map((one) => ({
+      key: 'rival-volume',
+      message: `${describeRival(one)}; to bind it instead, ${one.volume?.startsWith('vol-') ? `re-run with volumeId ${one.volume}` : 'delete the later PV while its reclaim policy is Retain, and re-run'}`,
     })),
     ...(chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf)),
     ...(facts.replacedPv === undefined
@@ -125,6 +133,35 @@ export function explainLineage(
   };
 }
 
+/** The other volumes that outlived a deleted PVC, unless the operator has chosen the data. */
+function listRivals(
+  request: RebindRequest,
+  facts: RebindFacts,
+  abandoned: readonly AbandonedData[],
+  { work: { source }, chosen, now }: Parameters<typeof explainLineage>[3],
+): readonly Candidate[] {
+  const { claim, otherPvs = [] } = facts.cluster;
+  if (claim !== null || request.input.force || request.input.volumeId !== undefined || chosen?.isNamed) return [];
+  const used = source.kind === 'ebs-volume' ? source.volumeId : (chosen?.volume ?? findCurrentVolume(facts));
+  const names = listClusterTagNames(request, facts);
+  // An earlier recovery has kept this volume in preference to the older ones.
+  const isSettled = facts.cluster.volume === null && knownVolumeId(null, facts.saved)?.volumeId === used;
+  // A plan that restores a snapshot already names the volumes that exist, and those that were deleted after it.
+  const unbound = (chosen === null && !isSettled ? listOtherVolumes(facts, null) : []).filter(
+    (one) => classifyOwner(one.clusters, names) !== 'foreign' && !otherPvs.some((pv) => pv.volume === one.volumeId),
+  );
+  const binned = (facts.recycleBin?.volumes ?? []).filter(
+    (one) => isLinkedToPvc(one, facts) && (chosen === null || Date.parse(one.deletedAt) <= timeOf(chosen)),
+  );
+  const candidates = [
+    ...(chosen === null ? otherPvs : []),
+    ...unbound.map((one) => toVolumeCandidate(one.volumeId, one.createdAt)),
+    ...binned.map(toBinnedCandidate),
+  ].filter(({ volume }) => volume !== used);
+  const planned = toVolumeCandidate(used ?? 'unknown', new Date(now).toISOString());
+  return selectVolumes({ candidates, abandoned }, [planned]).rivals.slice(0, 5);
+}
+
 function recordLineage(
   { volumeId: named }: VolumeRebindInput,
   facts: RebindFacts,
@@ -134,9 +171,11 @@ function recordLineage(
   const until = new Date(now).toISOString();
   const current = findCurrentVolume(facts);
   if (source.kind === 'ebs-volume') {
-    const isReplaced = current !== null && current !== source.volumeId && named !== undefined;
     const kept = earlier.filter(({ volume }) => volume !== source.volumeId);
-    const abandoned = isReplaced ? [...kept, { volume: current, after: epoch, until }] : kept;
+    const passedOver = (facts.cluster.otherPvs ?? []).filter((pv) => !kept.some(({ volume }) => volume === pv.volume));
+    const others = [current, ...passedOver.map(({ volume }) => volume)];
+    const replaced = named === undefined ? [] : others.flatMap((id) => (id === null || id === named ? [] : id));
+    const abandoned = [...kept, ...replaced.map((volume) => ({ volume, after: epoch, until }))].slice(-maxEntries);
     return { recordedAt: until, restoredFrom: null, abandoned, pending: [] };
   }
   const point = chosen ?? { id: freshSnapshotId, volume: current, time: until, backup: null };

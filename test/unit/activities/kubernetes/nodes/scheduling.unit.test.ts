@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Node, NodeSelectorTerm, PodSpec } from '../../../../../activities/kubernetes/api/objects.ts';
 import { explainUnschedulable } from '../../../../../activities/kubernetes/nodes/scheduling.ts';
 import { zoneFits } from '../../../../../activities/kubernetes/volumes/zone-fits.ts';
-import { chooseZone } from '../../../../../workflows/scenarios/volume-rebind/ebs/choose-zone.ts';
+import { chooseZone } from '../../../../../contracts/choose-zone.ts';
 
 const zone = 'topology.kubernetes.io/zone';
 

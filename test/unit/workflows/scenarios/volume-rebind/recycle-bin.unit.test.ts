@@ -33,16 +33,19 @@ describe('a volume in the Recycle Bin', () => {
     ['its PV exists', {}],
     ['it has no snapshot', { ec2Snapshots: none }],
     ['only a snapshot names it', withoutObjects],
-    [
-      'an older volume exists',
-      { ...withoutObjects, ...searched(living('vol-00', { createdAt: '2025-01-01T00:00:00Z' })) },
-    ],
   ])('is restored with no data loss if %s', (_case, change) => {
     const { work, draft } = proceeding({ ...volumeInBin, ...change });
     expect(work.source).toEqual(undeleted);
     expect(draft.recoveryPoint.seconds).toBe(0);
     expect(draft.approvalBecause).toBeUndefined();
     expect(draft.warnings.join()).toContain('permanently at 2026-01-02 00:50:00 UTC');
+  });
+
+  it('needs approval if an older volume exists', () => {
+    const older = searched(living('vol-00', { createdAt: '2025-01-01T00:00:00Z' }));
+    const { work, draft } = proceeding({ ...volumeInBin, ...withoutObjects, ...older });
+    expect(work.source).toEqual(undeleted);
+    expect(draft.approvalBecause).toContain('re-run with volumeId vol-00');
   });
 
   it('needs approval if only a saved definition names it', () => {

@@ -1,5 +1,17 @@
-import type { ZoneFit } from '../../../../activities/kubernetes/volumes/contract.ts';
-import { plural } from '../../../../lib/text.ts';
+/** The zone of a restored volume. */
+import { plural } from '../lib/text.ts';
+
+export interface ZoneFit {
+  readonly zone: string;
+  readonly nodes: number;
+  /** Nodes that fit every consumer, including the topology of its other volumes. */
+  readonly fittingNodes: number;
+  /** The same, ignoring other volumes. */
+  readonly fittingAlone: number;
+  /** The pod affinity or topology spread that no node in the zone can meet. */
+  readonly conflict?: string;
+  readonly reasons: readonly string[];
+}
 
 export type ZoneChoice =
   | {

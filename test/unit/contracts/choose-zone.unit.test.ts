@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { ZoneFit } from '../../../../../../activities/kubernetes/volumes/contract.ts';
-import { chooseZone, keepVolumeZone } from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-zone.ts';
+import type { ZoneFit } from '../../../contracts/choose-zone.ts';
+import { chooseZone, keepVolumeZone } from '../../../contracts/choose-zone.ts';
 
 function zoneWith(zone: string, fittingNodes: number, change: Partial<ZoneFit> = {}): ZoneFit {
   return { zone, nodes: 2, fittingNodes, fittingAlone: fittingNodes, reasons: [], ...change };

@@ -1,0 +1,40 @@
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
+import { runHistory } from '../../../worlds/histories/oracle.ts';
+
+beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-01-01T00:00:00.250Z') }));
+afterAll(() => void vi.useRealTimers());
+
+const survivals = ['retained', 'unbound', 'binned'] as const;
+const cases = survivals.flatMap((first) =>
+  [...survivals, 'deleted'].flatMap((second) => ['no tool', 'dlm', 'csi'].map((tool) => [first, second, tool])),
+);
+
+describe.each(['volume-rebind', 'namespace-restore'] as const)('%s after an empty reinstall was deleted too', (by) => {
+  it.each(cases)(
+    'gets the %s volume back, if the empty one is %s and %s has its snapshot',
+    async (first, second, tool) => {
+      const world = await FakeWorld.create();
+      await runHistory(world, [{ kind: 'write' }]);
+      const volumeId = await world.uninstall(first);
+      await world.install();
+      if (tool !== 'no tool') await world.snapshot(tool);
+      await world.uninstall(second);
+
+      const { approval, verdict } = await world.planRebind();
+      const needsAdvice = by === 'volume-rebind' && verdict.work?.source.volumeId !== volumeId;
+      if (needsAdvice) expect(approval).toContain(volumeId);
+      const recovery = await world.recover(by, needsAdvice ? { volumeId } : {});
+      expect(recovery.status).toBe('recovered');
+      if (by === 'namespace-restore' && first === 'unbound') {
+        expect(recovery.approval).toContain(volumeId);
+        await world.recover('volume-rebind', { volumeId, force: true });
+      }
+      expect(await world.read()).toEqual([0, 1]);
+
+      // The newest snapshot is still one of the empty volume.
+      expect((await world.survive('lose-volume')).status).toBe('recovered');
+      expect(await world.read()).toContain(0);
+    },
+  );
+});
