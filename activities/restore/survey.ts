@@ -219,7 +219,12 @@ export async function planSaved(
   const { states, labels } = await readNamespaceStates(deps, input, objects, saved);
   const remapped = Object.keys(input.namespaceMapping).length > 0;
   const { zones } = input;
-  const { findings, withData } = await findClaimProblems(cluster, saved, objects, methods, { remapped, zones, signal });
+  const { findings, withData } = await findClaimProblems(cluster, saved, objects, methods, {
+    remapped,
+    zones,
+    placed: claims.listZones(),
+    signal,
+  });
   await pause();
   const list = await storeList(regions, input.lists, input, 'plan', objects);
   await pause();

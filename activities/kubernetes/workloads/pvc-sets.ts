@@ -45,7 +45,7 @@ export function findWrittenSets(
   const lists: (readonly string[])[] = [];
   const ofJobs: typeof lists = [];
   for (const user of users) {
-    const { namespace, name } = user.metadata;
+    const { namespace } = user.metadata;
     const pod = (user.spec && templateOf(user as Workload)) ?? (user as PodTemplate);
     // A saved object has not passed the API server's validation.
     if (!pod.spec) continue;
@@ -53,15 +53,18 @@ export function findWrittenSets(
     const named = listPvcNames(pod)
       .flatMap((pvc) => (readOnly.includes(pvc) ? [] : `${namespace}/${pvc}`))
       .filter((path) => paths.has(path));
-    const members = ((user as Workload).spec.volumeClaimTemplates ?? []).flatMap(
-      ({ metadata }) => byPrefix.get(`${namespace}/${metadata.name}-${name}-`) ?? [],
-    );
-    const byOrdinal = groupBy(members, (path) => path.split('-').at(-1));
-    (controllerOf(user)?.kind === 'Job' ? ofJobs : lists).push(
-      named,
-      ...[...byOrdinal.values()].map((own) => [...own, ...named]),
-    );
+    const members = listMemberPvcs(user as Workload, (prefix) => byPrefix.get(`${namespace}/${prefix}`));
+    (controllerOf(user)?.kind === 'Job' ? ofJobs : lists).push(named, ...members.map((own) => [...own, ...named]));
   }
   const used = new Set(lists.flat());
   return joinSets([...lists, ...ofJobs.map((list) => list.filter((path) => !used.has(path)))]);
+}
+
+/** The PVCs of each member of a StatefulSet. `findByPrefix` gets a PVC's name without its ordinal. */
+export function listMemberPvcs(
+  { metadata: { name }, spec: { volumeClaimTemplates } }: Workload,
+  findByPrefix: (prefix: string) => readonly string[] | undefined,
+): (readonly string[])[] {
+  const pvcs = (volumeClaimTemplates ?? []).flatMap(({ metadata }) => findByPrefix(`${metadata.name}-${name}-`) ?? []);
+  return [...groupBy(pvcs, (pvc) => pvc.split('-').at(-1)).values()];
 }

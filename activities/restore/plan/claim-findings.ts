@@ -11,6 +11,8 @@ import type { SavedObject } from '../core/saved-objects.ts';
 
 export interface ClaimOptions {
   readonly remapped: boolean;
+  /** The zones that the plan has chosen, by `namespace/name`. */
+  readonly placed?: ReadonlyMap<string, string | undefined>;
   /** Source zone to target zone. */
   readonly zones?: Readonly<Record<string, string>> | undefined;
   readonly signal: AbortSignal;
@@ -22,7 +24,7 @@ export async function findClaimProblems(
   saved: readonly SavedObject[],
   planned: readonly PlannedObject[],
   volumes: ReadonlyMap<string, BackupMethod>,
-  { remapped, zones: zoneMapping = {}, signal }: ClaimOptions,
+  { remapped, placed, zones: zoneMapping = {}, signal }: ClaimOptions,
 ): Promise<{ findings: ClaimFinding[]; withData: number }> {
   const created = planned.filter(
     ({ resource, action }) => resource === 'persistentvolumeclaims' && action === 'create',
@@ -42,7 +44,7 @@ export async function findClaimProblems(
   const nodes = await cluster.list<Node>(kinds.node, {}, signal);
   const zones = new Set(
     nodes
-      .filter((node) => !node.spec?.unschedulable)
+      .filter((node) => !node.spec.unschedulable)
       .flatMap(({ metadata }) => zoneLabels.flatMap((label) => metadata.labels?.[label] ?? [])),
   );
   const live = new Map(
@@ -82,7 +84,7 @@ export async function findClaimProblems(
       });
     }
     const from = volume === undefined ? null : zoneOfVolume(volume);
-    const zone = from === null ? null : (ownValue(zoneMapping, from) ?? from);
+    const zone = from === null ? null : (placed?.get(claim) ?? ownValue(zoneMapping, from) ?? from);
     if (data === 'native-snapshot' && zone !== null && !zones.has(zone)) {
       findings.push({
         ...about,

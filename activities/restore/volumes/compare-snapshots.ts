@@ -80,7 +80,7 @@ export async function compareSnapshots(
 }
 
 /** One at a time, because each is read from disk. */
-function* readPvcUsers(objects: ClaimSources['saved']): Generator<Pod | Workload> {
+export function* readPvcUsers(objects: ClaimSources['saved']): Generator<Pod | Workload> {
   for (const one of objects) {
     if (!/^(pods|(statefulsets|deployments)\.apps)$/.test(one.resource)) continue;
     const user = one.object as Pod | Workload;

@@ -3,12 +3,20 @@
 import { chooseZone } from '../../../contracts/choose-zone.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { isUsableWorker, zoneOf } from '../../kubernetes/api/node-objects.ts';
-import { hasPodFinished, type PersistentVolume, type Pod } from '../../kubernetes/api/objects.ts';
+import {
+  hasPodFinished,
+  listPvcNames,
+  type PersistentVolume,
+  type Pod,
+  type Workload,
+} from '../../kubernetes/api/objects.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import { zoneFits } from '../../kubernetes/volumes/zone-fits.ts';
-import { podUsesClaim } from '../../kubernetes/workloads/workload-reference.ts';
+import { joinSets, listMemberPvcs } from '../../kubernetes/workloads/pvc-sets.ts';
+import { templateOf } from '../../kubernetes/workloads/workload-reference.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { DataChoice, WantedClaim } from './choose-data.ts';
+import { readPvcUsers } from './compare-snapshots.ts';
 import type { LiveStorage } from './retained.ts';
 
 type PlannedPvc = WantedClaim & DataChoice;
@@ -18,71 +26,109 @@ export interface ZoneChange {
   readonly reason: string;
 }
 
-const needsVolume = ({ data }: PlannedPvc): boolean => data.source === 'snapshot' && data.handle === undefined;
-const getZone = (pv: PersistentVolume | undefined): string | null => (pv ? zoneOfVolume(pv) : null);
+interface ZonalPvc {
+  readonly name: string;
+  /** Of the volume that it keeps, or else of the one in the backup. */
+  readonly zone: string;
+  readonly isNew: boolean;
+  /** Of the volume that is replaced. */
+  readonly currentZone?: string | undefined;
+}
 
-/** By `namespace/name` in the cluster. The PVCs of one pod get the same zone. */
+interface PvcUser {
+  readonly pod: Pod;
+  readonly pvcs: readonly string[];
+}
+
+/** By `namespace/name` in the cluster. The PVCs of one pod get the same zone, also those that it only reads. */
 export function placeVolumes(
   planned: readonly PlannedPvc[],
   objects: readonly SavedObject[],
   live: LiveStorage,
 ): ReadonlyMap<string, ZoneChange> {
-  const usable = new Set(live.nodes.filter(isUsableWorker).map(zoneOf));
-  const sets = [...groupBy(planned, ({ history, claim }) => history?.set ?? claim).values()].map((pvcs) => ({
-    pvcs,
-    place: findPlace(pvcs, usable, live),
-  }));
-  const savedPods = groupBy(
-    objects.filter(({ resource }) => resource === 'pods'),
-    ({ namespace }) => namespace,
-  );
-  for (const [namespace, own] of groupBy(sets, ({ pvcs }) => pvcs[0]?.saved.claim.metadata.namespace ?? null)) {
-    const open = own.filter(({ place }) => place.zone !== '' && !place.isFixed && !usable.has(place.zone));
-    if (open.length === 0) continue;
-    const pods = (savedPods.get(namespace) ?? [])
-      .map(({ object }) => object as Pod)
-      .filter((pod) => pod.spec && !hasPodFinished(pod))
-      .map((pod) => ({
-        pod,
-        set: own.find(({ pvcs }) => pvcs.some(({ saved }) => podUsesClaim(pod.spec, saved.claim.metadata.name))),
-      }));
-    const nodeNames = new Map(live.nodes.filter(isUsableWorker).map((node) => [zoneOf(node), node.metadata.name]));
-    for (const set of open) {
-      const users = pods.flatMap((one) => (one.set === set ? { pod: one.pod, otherVolumePlaces: [] } : []));
-      // Each of the other pods will run in the zone of its volumes.
-      const neighbours = pods
-        .filter((one) => one.set !== set)
-        .map(({ pod, set: its }) => ({
-          ...pod,
-          spec: { ...pod.spec, nodeName: nodeNames.get(its?.place.zone ?? '') ?? '' },
-        }));
-      const choice = chooseZone(zoneFits(live.nodes, users, neighbours), set.place.zone, null);
-      if (choice.kind === 'chosen' && choice.moved) set.place = choice;
-    }
+  const changes = new Map<string, ZoneChange>();
+  const savedIn = groupBy(objects, ({ namespace }) => namespace);
+  const bound = [...live.volumes.values()].filter(({ status }) => status?.phase === 'Bound');
+  const boundIn = groupBy(bound, ({ spec }) => spec.claimRef?.namespace);
+  for (const [source, own] of groupBy(planned, ({ saved }) => saved.claim.metadata.namespace ?? null)) {
+    const namespace = own[0]?.claim.split('/')[0];
+    const pvcs = listZonalPvcs(own, boundIn.get(namespace) ?? [], live);
+    const users = listUsers(savedIn.get(source) ?? [], new Set(pvcs.map(({ name }) => name)));
+    for (const [name, change] of placeInNamespace(pvcs, users, live)) changes.set(`${namespace}/${name}`, change);
   }
-  const changes = sets.flatMap(({ pvcs, place: { zone, reason } }) =>
-    pvcs
-      .filter((one) => needsVolume(one) && reason !== '' && getZone(one.saved.volume) !== zone)
-      .map(({ claim }) => [claim, { zone, reason }] as const),
-  );
-  return new Map(changes);
+  return changes;
 }
 
-/** The zone of a volume that stays, or else that of the backup if it has nodes, or else the current one. Empty if none is known. */
-function findPlace(
-  pvcs: readonly PlannedPvc[],
-  usable: ReadonlySet<string>,
-  { volumes }: LiveStorage,
-): ZoneChange & { readonly isFixed?: true } {
-  for (const { claim, data, binned, current, saved } of pvcs.filter((one) => !needsVolume(one))) {
-    const pv =
-      data.source === 'saved-volume' ? saved.volume : volumes.get(data.volumeName ?? current?.spec.volumeName ?? '');
-    const zone = binned?.zone ?? getZone(pv);
-    if (zone !== null) return { zone, reason: `PVC ${claim} of the same pod is there`, isFixed: true };
+function placeInNamespace(
+  pvcs: readonly ZonalPvc[],
+  users: readonly PvcUser[],
+  { nodes }: LiveStorage,
+): (readonly [string, ZoneChange])[] {
+  const usable = new Map(nodes.filter(isUsableWorker).map((node) => [zoneOf(node), node.metadata.name]));
+  const findSet = joinSets(users.map((user) => user.pvcs));
+  const usersOf = groupBy(users, (user) => findSet(user.pvcs[0] ?? ''));
+  const sets = [...groupBy(pvcs, ({ name }) => findSet(name))].map(([key, members]) => {
+    const kept = members.find(({ isNew }) => !isNew);
+    const { name, zone = '', currentZone } = kept ?? members[0] ?? {};
+    const place: ZoneChange =
+      currentZone === undefined || usable.has(zone)
+        ? { zone, reason: `PVC ${name} of the same pod is there` }
+        : { zone: currentZone, reason: 'its current volume is there' };
+    return { members, place, isFixed: kept !== undefined, pods: (usersOf.get(key) ?? []).map(({ pod }) => pod) };
+  });
+  for (const set of sets.filter(({ place, isFixed }) => !isFixed && !usable.has(place.zone))) {
+    // An unknown pod may be pinned to a zone that has only been scaled to zero.
+    if (set.pods.length === 0 && !nodes.some((node) => zoneOf(node) === set.place.zone)) continue;
+    // Each of the other pods will run in the zone of its volumes.
+    const neighbours = sets
+      .filter((other) => other !== set)
+      .flatMap(({ pods, place }) =>
+        pods.map((pod) => ({ ...pod, spec: { ...pod.spec, nodeName: usable.get(place.zone) ?? '' } })),
+      );
+    const placed = set.pods.map((pod) => ({ pod, otherVolumePlaces: [] }));
+    const choice = chooseZone(zoneFits(nodes, placed, neighbours), set.place.zone, null);
+    if (choice.kind === 'chosen' && choice.moved) set.place = choice;
   }
-  const [now] = pvcs.flatMap(({ current }) => getZone(volumes.get(current?.spec.volumeName ?? '')) ?? []);
-  const [saved = ''] = pvcs.filter(needsVolume).flatMap((one) => getZone(one.saved.volume) ?? []);
-  return now === undefined || usable.has(saved)
-    ? { zone: saved, reason: '' }
-    : { zone: now, reason: 'its current volume is there' };
+  return sets.flatMap(({ members, place }) =>
+    members.filter(({ isNew, zone }) => isNew && zone !== place.zone).map(({ name }) => [name, place] as const),
+  );
+}
+
+/** The selected PVCs, and the others that are bound in their namespace. */
+function listZonalPvcs(
+  planned: readonly PlannedPvc[],
+  bound: readonly PersistentVolume[],
+  { volumes }: LiveStorage,
+): ZonalPvc[] {
+  const pvcs = new Map<string, ZonalPvc>();
+  for (const pv of bound) {
+    const [name = '', zone] = [pv.spec.claimRef?.name, zoneOfVolume(pv)];
+    if (zone !== null) pvcs.set(name, { name, zone, isNew: false });
+  }
+  for (const { saved, data, binned } of planned) {
+    const { name } = saved.claim.metadata;
+    const isNew = data.source === 'snapshot' && data.handle === undefined;
+    const pv = isNew || data.source === 'saved-volume' ? saved.volume : volumes.get(data.volumeName ?? '');
+    const zone = binned?.zone ?? (pv && zoneOfVolume(pv));
+    if (zone) pvcs.set(name, { name, zone, isNew, currentZone: isNew ? pvcs.get(name)?.zone : undefined });
+  }
+  return [...pvcs.values()];
+}
+
+/** A template stands for the pods that the backup lacks. */
+function listUsers(objects: readonly SavedObject[], names: ReadonlySet<string>): PvcUser[] {
+  const [pods, templates]: [PvcUser[], PvcUser[]] = [[], []];
+  const byPrefix = groupBy([...names], (name) => name.replace(/\d+$/, ''));
+  for (const user of readPvcUsers(objects)) {
+    const template = templateOf(user as Workload);
+    const metadata = { ...user.metadata, labels: (template ?? user).metadata?.labels ?? {} };
+    const pod = template ? { metadata, spec: template.spec } : (user as Pod);
+    if (!pod.spec || hasPodFinished(pod)) continue;
+    const named = listPvcNames(pod).filter((name) => names.has(name));
+    const members = listMemberPvcs(user as Workload, (prefix) => byPrefix.get(prefix));
+    for (const pvcs of members.length === 0 ? [named] : members.map((own) => [...own, ...named]))
+      if (pvcs.length > 0) (template ? templates : pods).push({ pod: { ...pod }, pvcs });
+  }
+  const used = new Set(pods.flatMap(({ pvcs }) => pvcs));
+  return [...pods, ...templates.filter(({ pvcs }) => !pvcs.every((name) => used.has(name)))];
 }

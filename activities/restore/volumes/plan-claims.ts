@@ -112,6 +112,11 @@ export class ClaimPlan {
     });
   }
 
+  /** The zones that differ from those of the backup, by `namespace/name` in the cluster. */
+  listZones(): ReadonlyMap<string, string | undefined> {
+    return new Map([...this.#claims.values()].map(({ claim, zone }) => [claim, zone]));
+  }
+
   /** How each PV is restored, without those whose PVC must not get the backup's data from an engine. */
   listMethods(): ReadonlyMap<string, BackupMethod> {
     const all = [...this.#claims.values()];

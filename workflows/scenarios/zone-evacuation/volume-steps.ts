@@ -21,7 +21,7 @@ import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
-import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import { concurrentVolumes, toPv, VolumeExecutor, type VolumeReplacement } from '../../shared/volumes/executor.ts';
 import { saveDefinitions } from '../../shared/volumes/proxies.ts';
 import { planVolumeObject } from '../../shared/volumes/volume-object.ts';
@@ -68,13 +68,19 @@ function createLateSteps(work: EvacuationPlanData, memory: ZoneStepState, contex
     await context.saveCheckpoint?.();
     await createVolumesStep({ ...work, moves }, memory, context).run();
     await createSaveStep(work, memory, context).run();
-    for (const one of moves) stateOf(memory, one).isSwapping = true;
-    await context.saveCheckpoint?.();
+    const states = moves.map((one) => stateOf(memory, one)).filter(({ isSwapping }) => !isSwapping);
+    for (const state of states) state.isSwapping = true;
+    await context.saveCheckpoint?.().catch((error: unknown) => {
+      for (const state of states) delete state.isSwapping;
+      throw error;
+    });
     return createMoveStep({ ...work, moves }, memory, context).run();
   };
-  const deleteUnused = (): Promise<string> => {
+  const deleteUnused: StepUndo['run'] = async () => {
     const unused = [...list('ready'), ...list('accepted')].filter((one) => !stateOf(memory, one).isSwapping);
-    return deleteVolumes(work, unused, memory, context);
+    const detail = await deleteVolumes(work, unused, memory, context);
+    const hasMoved = work.moves.some((one) => stateOf(memory, one).isSwapping);
+    return hasMoved ? { left: `${detail}; the PVCs that have moved keep their new volumes` } : detail;
   };
   const common = { effect: 'delete', expectedSeconds: 1, skippable: true, undo: null } as const;
   const late: Step = {

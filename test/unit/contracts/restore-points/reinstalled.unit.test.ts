@@ -38,3 +38,31 @@ describe.each(['volume-rebind', 'namespace-restore'] as const)('%s after an empt
     },
   );
 });
+
+async function reinstall(first) {
+  const world = await FakeWorld.create();
+  await runHistory(world, [{ kind: 'write' }]);
+  const volumeId = await world.uninstall(first);
+  await world.install();
+  await world.snapshot('dlm');
+  await world.uninstall('retained');
+  return { world, volumeId };
+}
+
+describe.each(survivals)('after a choice between a %s volume and a later PV', (first) => {
+  it('the rejected PV is not bound when it is the only one left', async () => {
+    const { world, volumeId } = await reinstall(first);
+    await world.recover('volume-rebind', { volumeId });
+    await world.snapshot('dlm');
+    await world.uninstall('deleted');
+    await world.recover('volume-rebind');
+    expect(await world.read()).toEqual([0, 1]);
+  });
+
+  it('an approval is not asked for twice', async () => {
+    const { world, volumeId } = await reinstall(first);
+    expect((await world.recover('volume-rebind')).approval).toContain(volumeId);
+    await world.uninstall('retained');
+    expect((await world.recover('volume-rebind')).approval).toBe('');
+  });
+});

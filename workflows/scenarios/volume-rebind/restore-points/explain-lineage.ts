@@ -43,12 +43,13 @@ export function explainLineage(
   const { points, siblings, rounds, problems } = choice;
   const { chosen, work } = plan;
   const { source } = work;
-  const lineage = recordLineage(input, facts, choice, plan);
   const round = rounds.find(({ own }) => own.id === chosen?.id);
   const pending = chosen === null ? [] : siblings.filter(({ state, isInBatch }) => state !== 'restored' && !isInBatch);
   const isUndeleted = source.kind === 'ebs-volume' && source.undelete === true;
   const lost = (isUndeleted ? siblings : pending).filter(({ state }) => state === 'lost');
   const recorded = listAbandonedAt(choice.abandoned, input.asOf).filter((entry) => !choice.presumed.includes(entry));
+  const rivals = listRivals(request, facts, recorded, plan);
+  const lineage = recordLineage(input, facts, choice, plan, rivals);
   const newer = (
     chosen === null ? [] : listPassedOver({ ...choice, candidates: points }, chosen, choice.policy)
   ).flatMap(({ point, cause }) => (cause === 'abandoned' ? point : []));
@@ -63,7 +64,7 @@ export function explainLineage(
   const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
   const risks = [
-    ...listRivals(request, facts, recorded, plan).map((one) => ({
+    ...(input.force || input.volumeId !== undefined || chosen?.isNamed ? [] : rivals).map((one) => ({
       key: 'rival-volume',
       message: `${describeRival(one)}; to bind it instead, ${one.volume?.startsWith('vol-') ? `re-run with volumeId ${one.volume}` : 'delete the later PV while its reclaim policy is Retain, and re-run'}`,
     })),
@@ -133,7 +134,7 @@ export function explainLineage(
   };
 }
 
-/** The other volumes that outlived a deleted PVC, unless the operator has chosen the data. */
+/** The other volumes that outlived a deleted PVC. */
 function listRivals(
   request: RebindRequest,
   facts: RebindFacts,
@@ -141,7 +142,7 @@ function listRivals(
   { work: { source }, chosen, now }: Parameters<typeof explainLineage>[3],
 ): readonly Candidate[] {
   const { claim, otherPvs = [] } = facts.cluster;
-  if (claim !== null || request.input.force || request.input.volumeId !== undefined || chosen?.isNamed) return [];
+  if (claim !== null) return [];
   const used = source.kind === 'ebs-volume' ? source.volumeId : (chosen?.volume ?? findCurrentVolume(facts));
   const names = listClusterTagNames(request, facts);
   // An earlier recovery has kept this volume in preference to the older ones.
@@ -167,15 +168,19 @@ function recordLineage(
   facts: RebindFacts,
   { points, abandoned: earlier }: PvcLineage,
   { work: { source }, chosen, now }: Parameters<typeof explainLineage>[3],
+  rivals: readonly Candidate[],
 ): Lineage {
   const until = new Date(now).toISOString();
   const current = findCurrentVolume(facts);
   if (source.kind === 'ebs-volume') {
     const kept = earlier.filter(({ volume }) => volume !== source.volumeId);
-    const passedOver = (facts.cluster.otherPvs ?? []).filter((pv) => !kept.some(({ volume }) => volume === pv.volume));
-    const others = [current, ...passedOver.map(({ volume }) => volume)];
-    const replaced = named === undefined ? [] : others.flatMap((id) => (id === null || id === named ? [] : id));
-    const abandoned = [...kept, ...replaced.map((volume) => ({ volume, after: epoch, until }))].slice(-maxEntries);
+    const others = new Set([...(named === undefined ? [] : [current]), ...rivals.map(({ volume }) => volume)]);
+    // An approved plan passes over earlier volumes, whose snapshots remain the PVC's past.
+    const after = named === undefined ? until : epoch;
+    const added = [...others].flatMap((volume) =>
+      volume === null || volume === named ? [] : { volume, after, until },
+    );
+    const abandoned = [...kept, ...added].slice(-maxEntries);
     return { recordedAt: until, restoredFrom: null, abandoned, pending: [] };
   }
   const point = chosen ?? { id: freshSnapshotId, volume: current, time: until, backup: null };

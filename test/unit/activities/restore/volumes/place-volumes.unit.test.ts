@@ -19,7 +19,9 @@ it.each([
   await runHistory(world, [{ kind: 'evacuate' }]);
   prod.edit(kinds.node, { name: 'us-east-1a' }, { spec: { unschedulable: isFenced } });
 
-  expect((await recover(world)).status).toBe('recovered');
+  const { status, verdict } = await recover(world);
+  expect(status).toBe('recovered');
+  expect(verdict.draft.preconditions.filter(({ name, met }) => !met && name.includes('zones'))).toEqual([]);
 
   const bound = (await prod.list(kinds.volume)).filter(({ status }) => status.phase === 'Bound');
   const zones = bound.flatMap(({ spec }) => [
@@ -32,29 +34,50 @@ it.each([
 const apart = { labelSelector: { matchLabels: { app: 'db' } }, topologyKey: key };
 const affinity = { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } };
 
+const pinned = { nodeSelector: { [key]: 'a' } };
+const metadata = { namespace: 'shop', name: 'db', labels: { app: 'db' } };
+const saved = (resource, spec) => ({ resource, namespace: 'shop', object: { metadata, spec } });
+const pod = (spec, ...pvcs) =>
+  saved('pods', {
+    ...spec,
+    volumes: pvcs.map((claimName, index) => ({ persistentVolumeClaim: { claimName, readOnly: index > 0 } })),
+  });
+const statefulSet = (spec) =>
+  saved('statefulsets.apps', { template: { metadata, spec }, volumeClaimTemplates: [{ metadata: { name: 'data' } }] });
+const [first, second, third] = [0, 1, 2].map((ordinal) => `data-db-${ordinal}`);
+const replicas = [first, second, third].map((pvc) => pod({ affinity }, pvc));
+
+function createPv(name, zone) {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: 'In', values: [zone] }] }];
+  const spec = { claimRef: { namespace: 'shop', name }, nodeAffinity: { required: { nodeSelectorTerms } } };
+  return { metadata: { name }, spec, status: { phase: 'Bound' } };
+}
+
+// The zones of the restored PVCs in the backup, those of the PVCs that are not selected, and the new ones.
 it.each([
-  ['keeps replicas apart', ['a', 'b'], { affinity }, { 'shop/data-0': 'c' }],
-  ['moves two replicas to different zones', ['a', 'x'], { affinity }, { 'shop/data-0': 'b', 'shop/data-1': 'c' }],
-  ['leaves a replica for which no zone is free', ['a', 'b', 'c'], { affinity }, {}],
-  ['leaves a pod that is pinned to its zone', ['a'], { nodeSelector: { [key]: 'a' } }, {}],
-])('%s if only the zones b and c have nodes', (_title, zones, constraints, expected) => {
+  ['keeps replicas apart', replicas, { [first]: 'a', [second]: 'b' }, {}, ['c']],
+  ['moves two replicas to different zones', replicas, { [first]: 'a', [second]: 'x' }, {}, ['b', 'c']],
+  ['avoids a replica that is not selected', [statefulSet({ affinity })], { [first]: 'a' }, { [second]: 'b' }, ['c']],
+  ['leaves a replica for which no zone is free', replicas, { [first]: 'a', [second]: 'b', [third]: 'c' }, {}, []],
+  ['follows a PVC that is not selected', [pod({}, 'wal', first)], { wal: 'a' }, { [first]: 'c' }, ['c']],
+  [
+    'takes a read-only PVC along',
+    [pod({ affinity }, first, 'seed'), replicas[1]],
+    { [first]: 'a', seed: 'a' },
+    { [second]: 'b' },
+    ['c', 'c'],
+  ],
+  ['leaves a pinned pod', [pod(pinned, first, 'seed')], { [first]: 'a', seed: 'a' }, {}, []],
+  ['leaves a pinned workload without pods', [statefulSet(pinned)], { [first]: 'a' }, {}, []],
+  ['leaves a PVC whose pod is unknown', [], { [first]: 'a' }, {}, []],
+])('%s if only the zones b and c have nodes', (_title, objects, restored, others, expected) => {
   const status = { conditions: [{ type: 'Ready', status: 'True' }] };
   const nodes = ['b', 'c'].map((name) => ({ metadata: { name, labels: { [key]: name } }, spec: {}, status }));
-  const planned = zones.map((zone, index) => {
-    const nodeSelectorTerms = [{ matchExpressions: [{ key, operator: 'In', values: [zone] }] }];
-    const saved = {
-      claim: { metadata: { namespace: 'shop', name: `data-${index}` } },
-      volume: { metadata: {}, spec: { nodeAffinity: { required: { nodeSelectorTerms } } } },
-    };
-    return { claim: `shop/data-${index}`, saved, current: null, data: { source: 'snapshot' } };
-  });
-  const pods = zones.map((_zone, index) => ({
-    ...{ resource: 'pods', namespace: 'shop' },
-    object: {
-      metadata: { namespace: 'shop', name: `db-${index}`, labels: { app: 'db' } },
-      spec: { ...constraints, volumes: [{ persistentVolumeClaim: { claimName: `data-${index}` } }] },
-    },
+  const planned = Object.entries(restored).map(([name, zone]) => ({
+    claim: `shop/${name}`,
+    saved: { claim: { metadata: { namespace: 'shop', name } }, volume: createPv(name, zone) },
+    data: { source: 'snapshot' },
   }));
-  const changes = placeVolumes(planned, pods, { nodes, volumes: new Map() });
-  expect(Object.fromEntries([...changes].map(([pvc, { zone }]) => [pvc, zone]))).toEqual(expected);
+  const volumes = new Map(Object.entries(others).map(([name, zone]) => [name, createPv(name, zone)]));
+  expect([...placeVolumes(planned, objects, { nodes, volumes }).values()].map(({ zone }) => zone)).toEqual(expected);
 });
