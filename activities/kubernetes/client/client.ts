@@ -175,9 +175,21 @@ const bulkConnections = 128;
 /** Keeps connections between waves. undici's default is 4 s, and each new connection costs a handshake. */
 const bulkKeepAliveMs = 60_000;
 
+/** `stats` would visit every connection for each request, and miss one that replaces another. */
+class CountingPool extends Pool {
+  opened = 0;
+
+  constructor(origin: string, options: Pool.Options) {
+    super(origin, options);
+    this.on('connect', () => {
+      this.opened += 1;
+    });
+  }
+}
+
 interface ClusterTransport extends Transport {
   /** For bulk writes. Null behind a proxy. */
-  readonly pool: Pool | null;
+  readonly pool: CountingPool | null;
   /** For a WebSocket, which takes over its connection. */
   createAgent(): HttpAgent;
 }
@@ -188,7 +200,7 @@ function createTransport(endpoint: Endpoint, tls: TlsOptions): ClusterTransport 
   const agent = fenceAgent(createAgent(endpoint, { ...tls, keepAlive: true, maxSockets: 64 }));
   const pool =
     endpoint.proxy === null
-      ? new Pool(new URL(endpoint.server).origin, {
+      ? new CountingPool(new URL(endpoint.server).origin, {
           connections: bulkConnections,
           keepAliveTimeout: bulkKeepAliveMs,
           headersTimeout: bulkLimitMs,
@@ -208,9 +220,9 @@ function createAgent({ server, proxy }: Endpoint, options: AgentOptions): HttpAg
 }
 
 /** Uses `dispatch`, whose `onRequestStart` runs just before the request is written to a connection. */
-function poolExchange(pool: Pool, request: Dispatcher.DispatchOptions): Promise<HttpReply> {
+function poolExchange(pool: CountingPool, request: Dispatcher.DispatchOptions): Promise<HttpReply> {
   const fence = getSendingFence();
-  const connections = pool.stats.connected;
+  const connections = pool.opened;
   const parts: Buffer[] = [];
   let head: Pick<HttpReply, 'status' | 'retryAfterSeconds'>;
   return new Promise((resolve, reject) => {
@@ -225,7 +237,7 @@ function poolExchange(pool: Pool, request: Dispatcher.DispatchOptions): Promise<
       onResponseData: (_controller, part) => void parts.push(part),
       onResponseEnd() {
         const text = Buffer.concat(parts).toString('utf8');
-        resolve({ ...head, text, overNewConnection: pool.stats.connected > connections });
+        resolve({ ...head, text, overNewConnection: pool.opened > connections });
       },
       onResponseError: (_controller, error) => reject(error),
     });
