@@ -276,6 +276,14 @@ export function toVolumeCandidate(volume: string, time: string | null | undefine
   return { id, volume, time: time ?? '', isUndated: !time, backup: null };
 }
 
-export function describeRival({ id, volume }: Candidate): string {
-  return `${id === volume ? id : `PV ${id}`} also holds its data, but is not used, because the PVC had another volume later, which may be the empty one of a reinstall`;
+export function describeRival({ id }: Candidate): string {
+  return `${/^(vol|snap)-/.test(id) ? id : `PV ${id}`} also holds its data, but is not used, because the PVC had another volume later, which may be the empty one of a reinstall`;
+}
+
+/** Data from after `since` that nothing confirms as the PVC's: the newest point of each volume other than the `used` ones. */
+export function listUnconfirmed(history: PvcHistory<Candidate>, since: string, used: readonly unknown[]): Candidate[] {
+  const later = listEligible(history).filter(
+    (one) => one.doubt && !one.isUndated && !used.includes(one.volume) && timeOf(one) > Date.parse(since),
+  );
+  return [...groupBy(sortNewestFirst(later), ({ volume }) => volume).values()].flatMap((all) => all.slice(0, 1));
 }

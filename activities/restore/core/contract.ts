@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Code } from '../../../errors/codes.ts';
+import type { VolumeShape } from '../../aws/ec2/contract.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { type FailingObject, failingObjects } from '../../kubernetes/health/contract.ts';
@@ -249,6 +250,8 @@ export interface SnapshotVolume {
   readonly iops: number | null;
   /** What the PVC requests beyond that type and IOPS. */
   readonly attributes?: VolumeAttributes;
+  /** The volume that a rollback replaces, which may have been expanded, tuned or encrypted since the backup. */
+  readonly replaces?: VolumeShape;
   /** The live StorageClass of the restored PVC. */
   readonly storageClass?: StorageClassState;
   /** The target cluster's name in tags; default: its inventory name. */

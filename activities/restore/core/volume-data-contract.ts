@@ -43,7 +43,7 @@ export interface ClaimReplacement {
   readonly namespace: string;
   readonly name: string;
   readonly uid: string;
-  /** The PV that the PVC gets, with its class and capacity. */
+  /** The PV that the PVC gets, with its class, and its capacity unless it is created large enough. */
   readonly volumeName: string;
   readonly storageClassName: string;
   readonly capacity: string | null;

@@ -1,11 +1,11 @@
 /** Decides which data one PVC gets. */
 
 import { isAbandoned } from '../../../contracts/restore-points/lineage.ts';
-import { fromEbsSnapshot } from '../../../contracts/restore-points/select.ts';
+import { type Candidate, fromEbsSnapshot, listUnconfirmed } from '../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { getEbsVolumeId, getHandle } from '../../kubernetes/volumes/volume-state.ts';
+import { getEbsVolumeId, getHandle, getReleaseTime } from '../../kubernetes/volumes/volume-state.ts';
 import type { ClaimData, MismatchedClaim } from '../core/volume-data-contract.ts';
 import type { SnapshotChoice } from './choose-snapshots.ts';
 import { compareWithPoint, descendsFrom, isFilledByRestore, isRetained, type SavedClaim } from './lineage.ts';
@@ -61,7 +61,12 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
     const kept = await keepOrRollBack(wanted, bound, live, standing);
     // A copy or a standby lacks the writes that a newer, unusable snapshot may have.
     const newer = isInPlace || kept.data.source !== 'existing' ? [] : (wanted.history?.doubts ?? []);
-    return newer.length === 0 ? kept : { ...kept, warnings: [...(kept.warnings ?? []), ...newer] };
+    const loss = kept.data.source === 'existing' ? await findLoss(bound, live) : null;
+    const notes = [
+      ...newer,
+      ...(loss === null ? [] : [`it is Bound, but ${loss}; recover its data with volume-rebind`]),
+    ];
+    return notes.length === 0 ? kept : { ...kept, warnings: [...(kept.warnings ?? []), ...notes] };
   }
   const search = isInPlace ? await findRetainedVolume(claim, saved, live, wanted.history) : noRetained;
   const retained = wantsBackup ? null : search.volume;
@@ -73,7 +78,11 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
       : await chooseForMismatch(wanted, current, bound, retained, live);
   if (choice === null) return null;
   const skipped = wantsBackup && search.volume !== null ? search.volume.metadata.name : null;
+  const isChosen = isInPlace && !wantsBackup && choice.data.source !== 'other';
+  const later = isChosen ? listLaterData(wanted, choice, search, live) : [];
+  const unused = later.map(({ id, doubt }) => `${id} may hold newer data, but is not used: ${doubt}`);
   const warnings = [
+    ...unused,
     ...(inBin.volume ? [] : search.rejected),
     ...(inBin.warnings ?? []),
     ...(skipped === null ? [] : [`retained PV ${skipped} has newer data than the backup; it is kept and not used`]),
@@ -81,7 +90,8 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
   return {
     ...choice,
     warnings,
-    doubts: [...(wantsBackup || choice.data.source === 'other' ? [] : search.doubts), ...(inBin.doubts ?? [])],
+    doubts: [...(isChosen ? search.doubts : []), ...(wanted.isNamed ? [] : unused), ...(inBin.doubts ?? [])],
+    ...(later.length > 0 && { unusedVolumes: later.flatMap(({ volume }) => volume ?? []) }),
     ...(wantsBackup && search.volume !== null && { unusedVolumes: [getHandle(search.volume)] }),
     ...(inBin.isLeaving && { isLeaving: true }),
     ...(inBin.obstacle !== undefined && { obstacle: inBin.obstacle }),
@@ -90,6 +100,23 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
         obstacle: `the backup has no data for it; remove \`volumeSource\` to bind retained PV ${skipped} again`,
       }),
   };
+}
+
+/** The volumes that the PVC may have had after the one whose data it gets. */
+function listLaterData(
+  { history }: WantedClaim,
+  { data, binned }: DataChoice,
+  { volume: pv, unconfirmed = [] }: RetainedSearch,
+  { savedAt }: LiveStorage,
+): readonly Candidate[] {
+  const { unbound = [], doubtful = [], abandoned = [], point } = history ?? {};
+  const isIntact = data.source === 'retained';
+  // Newer snapshots are named already, but a policy may still take the newest ones of a volume that is no longer used.
+  const isIdle = isIntact || unbound.some(({ volume }) => volume === point?.volume);
+  const candidates = [...unconfirmed, ...unbound, ...(isIdle ? doubtful : [])];
+  const since = (isIntact && (binned?.deletedAt ?? (pv && getReleaseTime(pv)))) || savedAt || '';
+  const known = [isIntact ? data.handle : point?.volume, ...abandoned.map(({ volume }) => volume)];
+  return listUnconfirmed({ candidates }, since, known).slice(0, 3);
 }
 
 /** Never keeps or rebinds a volume: even one that was created from the same snapshot has been written to since. */

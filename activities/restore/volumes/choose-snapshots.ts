@@ -1,6 +1,7 @@
 /** Compares the backup's data with the other snapshots of each PVC. Pure. */
 import {
   describeUnconfirmed,
+  epoch,
   isAbandoned,
   listAbandonedAt,
   timeOf,
@@ -10,6 +11,7 @@ import {
   type Candidate,
   describePassedOver,
   listPassedOver,
+  listUnconfirmed,
   selectRestorePoints,
   toleratedSkewMs,
 } from '../../../contracts/restore-points/select.ts';
@@ -23,7 +25,7 @@ export interface PvcInBackup extends VolumeHistory {
   /** The same for the PVCs that one pod writes. */
   readonly set: string;
   /** The backup's own data; null if it has none. */
-  readonly saved: RestorePoint | null;
+  readonly saved: Candidate | null;
   /** Why the PVC cannot get a volume from another snapshot. */
   readonly obstacle: string | null;
   /** The saved definitions could not be listed. */
@@ -40,6 +42,9 @@ export interface SnapshotChoice extends Pick<PvcInBackup, 'set'> {
   readonly abandoned: readonly AbandonedData[];
   /** The volumes with snapshots that are newer than `point`. */
   readonly newerVolumes: readonly string[];
+  /** Volumes, and snapshots of volumes, that only tags link to the PVC. */
+  readonly unbound: readonly Candidate[];
+  readonly doubtful: readonly Candidate[];
   /** The PVC's snapshots, and `recordedIds`. */
   readonly knownIds: readonly string[];
   readonly warnings: readonly string[];
@@ -69,7 +74,6 @@ function chooseForSet(
     const others = candidates.filter(({ id }) => id !== saved?.id);
     return {
       abandoned: listAbandonedAt(abandoned, asOf),
-      // The backup's own snapshot is checked when its volume is planned: it may be shared, copied or in the Recycle Bin.
       candidates: [
         saved ?? [],
         others.map((one): Candidate => ({ ...one, obstacle: one.obstacle ?? obstacle })),
@@ -85,6 +89,7 @@ function chooseForSet(
         abandoned,
         set: key,
         recordedIds = [],
+        unbound = [],
         laterVolumes = [],
         isUnread,
         unconfirmed,
@@ -134,6 +139,8 @@ function chooseForSet(
           isOther,
           reason: point && isOther ? explainOther(point, saved) : null,
           abandoned,
+          unbound,
+          doubtful: listUnconfirmed(history, epoch, []),
           knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],
           newerVolumes: [...newerVolumes, ...laterVolumes],
           warnings,
@@ -148,9 +155,10 @@ function describeUnused({ id, time }: RestorePoint): string {
   return `${id} (${formatTime(time)}) is newer, but is not used, because the backup's data was requested`;
 }
 
-function explainOther(point: RestorePoint, saved: RestorePoint | null): string {
+function explainOther(point: RestorePoint, saved: Candidate | null): string {
   const taken = `taken at ${formatTime(point.time)}`;
   if (saved === null) return `${taken}; the backup has no data for it`;
+  if (saved.obstacle) return `${taken}; the backup's snapshot cannot be restored`;
   return timeOf(point) > timeOf(saved)
     ? `${taken}, after the backup; \`volumeSource: backup\` uses the backup's data instead`
     : `${taken}; an earlier recovery abandoned the backup's data`;

@@ -1,5 +1,6 @@
 import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { findEbsObstacle } from '../../../contracts/restore-points/select.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
 import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
@@ -12,6 +13,7 @@ import { chooseSnapshots, type PvcInBackup } from './choose-snapshots.ts';
 import { findEbsSnapshotId } from './data-time.ts';
 import { findReservationObstacle } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
+import type { StorageWithBin } from './undelete.ts';
 import { readVolumeHistories, useAnyway } from './volume-history.ts';
 import type { ClaimSources } from './wanted-claims.ts';
 
@@ -21,7 +23,7 @@ export async function compareSnapshots(
   input: SurveyInput,
   { saved: objects, infos, savedAt, isOwnBackup }: ClaimSources,
   wanted: readonly WantedClaim[],
-  live: LiveStorage,
+  live: StorageWithBin,
 ): Promise<readonly WantedClaim[]> {
   const { cluster, asOf, backup } = input;
   const savedClaims = wanted.map((one) => one.saved);
@@ -49,6 +51,12 @@ export async function compareSnapshots(
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
   const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
+  const unlisted = savedClaims.flatMap(({ claim }, index) => {
+    const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? ''));
+    const { candidates = [] } = histories[index] ?? {};
+    return id && candidates.length > 0 && !candidates.some((one) => one.id === id && !one.obstacle) ? id : [];
+  });
+  const lost = await explainLostSnapshots(unlisted, live);
   const findSet = findWrittenSets(
     savedClaims.map(({ claim }) => claim),
     readPvcUsers(objects),
@@ -65,7 +73,16 @@ export async function compareSnapshots(
       isBucketUnread: records instanceof RekindleError,
       path,
       set: findSet(path),
-      saved: method === 'none' ? null : { id, volume: volume ? getHandle(volume) : null, time, backup },
+      saved:
+        method === 'none'
+          ? null
+          : {
+              id,
+              volume: volume ? getHandle(volume) : null,
+              time,
+              backup,
+              ...(lost.has(id) && { obstacle: lost.get(id) }),
+            },
       obstacle: why === undefined ? null : `${why}; ${useAnyway}`,
     };
   });
@@ -77,6 +94,23 @@ export async function compareSnapshots(
     if (!history.isOther) return { ...one, history };
     return { ...one, history, saved: { ...one.saved, method: 'native-snapshot', snapshotId: history.point?.id } };
   });
+}
+
+/** Why these snapshots of the backup cannot be restored. One that is pending, shared or in the Recycle Bin can. */
+async function explainLostSnapshots(
+  ids: readonly string[],
+  { ebs, bin }: StorageWithBin,
+): Promise<Map<string, string>> {
+  const found = await ebs.listSnapshots(ids);
+  const listed = ids.every((id) => found.has(id)) ? [] : ((await bin?.listSnapshots()) ?? []);
+  const binned = new Set(listed instanceof RekindleError ? [] : listed.map(({ snapshotId }) => snapshotId));
+  return new Map(
+    ids.flatMap((id) => {
+      const snapshot = found.get(id);
+      const reason = snapshot ? findEbsObstacle(snapshot) : 'EC2 does not list it';
+      return reason === null || binned.has(id) || snapshot?.state === 'pending' ? [] : [[id, reason] as const];
+    }),
+  );
 }
 
 /** One at a time, because each is read from disk. */

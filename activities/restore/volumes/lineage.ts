@@ -70,8 +70,10 @@ export class EbsVolumes {
   }
 
   /** Undefined if EC2 does not answer. */
-  findVolumes(filters: VolumeQuery): Promise<readonly Ec2Volume[] | undefined> {
-    return this.#call((ec2) => ec2.volumesLike(filters, this.#signal));
+  async findVolumes(filters: VolumeQuery): Promise<readonly Ec2Volume[] | undefined> {
+    const found = await this.#call((ec2) => ec2.volumesLike(filters, this.#signal));
+    for (const volume of found ?? []) this.#volumes.set(volume.volumeId, Promise.resolve(volume));
+    return found;
   }
 
   /** The account's snapshots that match the filters, and all others of their volumes and of these. Undefined if EC2 does not answer. */

@@ -45,6 +45,7 @@ export function placeVolumes(
   planned: readonly PlannedPvc[],
   objects: readonly SavedObject[],
   live: LiveStorage,
+  revertsWorkloads = false,
 ): ReadonlyMap<string, ZoneChange> {
   const changes = new Map<string, ZoneChange>();
   const savedIn = groupBy(objects, ({ namespace }) => namespace);
@@ -54,7 +55,8 @@ export function placeVolumes(
     const namespace = own[0]?.claim.split('/')[0];
     const pvcs = listZonalPvcs(own, boundIn.get(namespace) ?? [], live);
     const users = listUsers(savedIn.get(source) ?? [], new Set(pvcs.map(({ name }) => name)));
-    for (const [name, change] of placeInNamespace(pvcs, users, live)) changes.set(`${namespace}/${name}`, change);
+    for (const [name, change] of placeInNamespace(pvcs, users, live, revertsWorkloads))
+      changes.set(`${namespace}/${name}`, change);
   }
   return changes;
 }
@@ -63,6 +65,7 @@ function placeInNamespace(
   pvcs: readonly ZonalPvc[],
   users: readonly PvcUser[],
   { nodes }: LiveStorage,
+  revertsWorkloads: boolean,
 ): (readonly [string, ZoneChange])[] {
   const usable = new Map(nodes.filter(isUsableWorker).map((node) => [zoneOf(node), node.metadata.name]));
   const findSet = joinSets(users.map((user) => user.pvcs));
@@ -71,12 +74,14 @@ function placeInNamespace(
     const kept = members.find(({ isNew }) => !isNew);
     const { name, zone = '', currentZone } = kept ?? members[0] ?? {};
     const place: ZoneChange =
-      currentZone === undefined || usable.has(zone)
+      currentZone === undefined || (usable.has(zone) && !usable.has(currentZone))
         ? { zone, reason: `PVC ${name} of the same pod is there` }
         : { zone: currentZone, reason: 'its current volume is there' };
-    return { members, place, isFixed: kept !== undefined, pods: (usersOf.get(key) ?? []).map(({ pod }) => pod) };
+    // The live workload runs in its current zone, but the saved one may not.
+    const isOpen = !kept && (!usable.has(place.zone) || (revertsWorkloads && place.zone !== zone));
+    return { members, place, isOpen, pods: (usersOf.get(key) ?? []).map(({ pod }) => pod) };
   });
-  for (const set of sets.filter(({ place, isFixed }) => !isFixed && !usable.has(place.zone))) {
+  for (const set of sets.filter(({ isOpen }) => isOpen)) {
     // An unknown pod may be pinned to a zone that has only been scaled to zero.
     if (set.pods.length === 0 && !nodes.some((node) => zoneOf(node) === set.place.zone)) continue;
     // Each of the other pods will run in the zone of its volumes.

@@ -48,7 +48,7 @@ interface PlannedClaim extends WantedClaim, RecordedChoice {
   /** Of its new volume, if that is not the zone of the backup. */
   readonly zone?: string;
   /** What a volume from its snapshot needs. */
-  readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName' | 'storageClass'>;
+  readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName' | 'storageClass' | 'replaces'>;
 }
 
 /** Findings that concern the selection as a whole. */
@@ -253,6 +253,7 @@ export class ClaimPlan {
     savedVolumeName,
     settings,
     lineage,
+    current,
     zone,
   }: PlannedClaim): SnapshotVolume | undefined {
     const { snapshots, storageClasses } = this.#sources;
@@ -271,7 +272,12 @@ export class ClaimPlan {
       ...(lineage && { lineage }),
       zone: zone ?? ownValue(this.#input.zones, found.zone) ?? found.zone,
       volume: { ...found.volume, metadata: { ...metadata, name: data.volumeName ?? '', annotations } },
-      claim: { ...found.claim, metadata: { namespace, name: found.claim.metadata.name } },
+      claim: {
+        ...found.claim,
+        metadata: { namespace, name: found.claim.metadata.name },
+        // An existing PVC keeps its request.
+        spec: { ...found.claim.spec, ...(current?.spec.resources && { resources: current.spec.resources }) },
+      },
     };
   }
 
@@ -308,7 +314,8 @@ export class ClaimPlan {
     const [namespace = '', name = ''] = planned.claim.split('/');
     const volume = this.#live.get(volumeName) ?? (this.#planUndelete(planned) ?? this.#planVolume(planned))?.volume;
     const { storageClassName = '', capacity } = volume?.spec ?? {};
-    return { namespace, name, uid, volumeName, storageClassName, capacity: capacity?.storage ?? null };
+    const isNew = planned.data.handle === undefined;
+    return { namespace, name, uid, volumeName, storageClassName, capacity: isNew ? null : (capacity?.storage ?? null) };
   }
 }
 
@@ -427,7 +434,12 @@ async function planVolumeSettings(
     return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
   // A restore into another cluster maps the zones of volumes and workloads together.
-  const changes = placeVolumes(input.zones ? [] : planned.map(([, one]) => one), sources.saved, storage);
+  const changes = placeVolumes(
+    input.zones ? [] : planned.map(([, one]) => one),
+    sources.saved,
+    storage,
+    input.existing !== 'keep',
+  );
   const reservesAll =
     changes.size > 0 ||
     Boolean(sources.rebuiltVolumes?.length) ||
@@ -441,6 +453,9 @@ async function planVolumeSettings(
     const { data, description } = isReserved ? await reserveSnapshot(one, snapshot.snapshotId, storage) : one;
     const defect = `Velero would create its volume with ${defects.join(', ')}`;
     const remedy = obstacle === undefined ? 'so Rekindle creates it' : `and Rekindle cannot create it: ${obstacle}`;
+    const isRollback = one.isInPlace && data.replacesUid !== undefined && (one.isPointInTime || one.wantsBackup);
+    const pv = isRollback ? storage.volumes.get(one.current?.spec.volumeName ?? '') : undefined;
+    const old = pv && (await storage.ebs.get(pv));
     const change = changes.get(one.claim);
     const isPlaced = data.volumeName !== undefined && data.handle === undefined;
     const placement = isPlaced
@@ -450,7 +465,7 @@ async function planVolumeSettings(
       ...one,
       ...(change && isPlaced && { zone: change.zone }),
       description: one.history?.isOther ? one.description : description,
-      settings,
+      settings: { ...settings, ...(typeof old === 'object' && old?.shape && { replaces: old.shape }) },
       data: { ...data, ...(attributes !== undefined && { attributes }) },
       warnings: [
         ...(one.warnings ?? []),

@@ -2,7 +2,12 @@
 
 import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { readLineage, readMemberRemoval } from '../../../contracts/restore-points/lineage-record.ts';
-import { type Candidate, describeRival, selectVolumes } from '../../../contracts/restore-points/select.ts';
+import {
+  type Candidate,
+  describeRival,
+  selectVolumes,
+  toVolumeCandidate,
+} from '../../../contracts/restore-points/select.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { hostLabel } from '../../kubernetes/scheduler/pod-topology.ts';
@@ -11,6 +16,9 @@ import { descendsFrom, type EbsVolumes, isRetained, isSameVolume, type SavedClai
 
 /** On a retained PV whose claimRef this recovery has reset: the recovery's id. The PV is Available until its PVC exists. */
 export const reservedAnnotation = 'rekindle.io/reserved-by';
+
+export const bindAnyway = 'to use it, run volume-rebind with `volumeId` and `force` afterwards';
+const ofOtherPvc = 'it was released by another PVC of the same name';
 
 export interface LiveStorage {
   readonly volumes: ReadonlyMap<string, PersistentVolume>;
@@ -30,6 +38,8 @@ export interface RetainedSearch {
   readonly doubts: readonly string[];
   /** PVs of this PVC that are not used, each with the reason. */
   readonly rejected: readonly string[];
+  /** Those of them that may still hold its data, such as a volume that was encrypted by hand. */
+  readonly unconfirmed?: readonly Candidate[];
 }
 
 export async function findRetainedVolume(
@@ -48,9 +58,17 @@ export async function findRetainedVolume(
   for (const one of toPvCandidates(pvs)) candidates.push({ ...one, obstacle: await findObstacle(one.pv, saved, live) });
   const selection = selectVolumes({ candidates, abandoned }, point ? [point] : []);
   const rejected = selection.rejected.map((one) => `retained PV ${one.point.id} is not used: ${one.reason}`);
+  const unconfirmed = selection.rejected.flatMap(({ point: { id, volume, time }, reason }) =>
+    reason === ofOtherPvc
+      ? {
+          ...toVolumeCandidate(volume ?? id, time),
+          doubt: `another PVC of the same name released its PV ${id}; ${bindAnyway}`,
+        }
+      : [],
+  );
   const volume = selection.chosen?.pv ?? null;
   const rivals = selection.rivals.map(describeRival);
-  if (volume === null) return { volume, doubts: rivals, rejected };
+  if (volume === null) return { volume, doubts: rivals, rejected, unconfirmed };
   const ebs = await live.ebs.get(volume);
   const instances = ebs === null || typeof ebs === 'string' ? [] : ebs.attachments.map(({ instanceId }) => instanceId);
   const foreign = instances.filter((id) => !isNodeOf(live, id));
@@ -59,7 +77,7 @@ export async function findRetainedVolume(
     ...(ebs === 'unknown' || ebs === 'missing' ? [`EC2 did not confirm that ${getHandle(volume)} still exists`] : []),
     ...foreign.map((id) => `${getHandle(volume)} is attached to ${id}, which is not a node of this cluster`),
   ];
-  return { volume, doubts, rejected };
+  return { volume, doubts, rejected, unconfirmed };
 }
 
 export function isNodeOf({ nodes }: LiveStorage, instanceId: string): boolean {
@@ -96,7 +114,7 @@ async function findObstacle(volume: PersistentVolume, saved: SavedClaim, live: L
   const { lineage } = readLineage([volume]);
   const isRecorded = Boolean(lineage?.restoredFrom) || lineage?.volume === handle;
   if (!isRecorded && !(await descendsFrom(volume, saved, live.ebs)))
-    return 'it was released by another PVC of the same name';
+    return (await findLoss(volume, live)) ?? ofOtherPvc;
   const isStale = Date.parse(getReleaseTime(volume)) < Date.parse(live.savedAt ?? '');
   if (isStale && !isSameVolume(volume, saved)) return 'it was released before the backup was taken';
   const loss = await findLoss(volume, live);

@@ -12,7 +12,7 @@ import type { SnapshotChoice } from './choose-snapshots.ts';
 import type { SavedClaim } from './lineage.ts';
 import { isRetained } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
-import { isNodeOf } from './retained.ts';
+import { bindAnyway, isNodeOf } from './retained.ts';
 
 /** EC2 appends thousands of encoded characters to an authorization error. */
 const maxErrorLength = 200;
@@ -118,7 +118,7 @@ export async function findBinnedVolume(
     if (isReleased(deleter) && (await bin.retainsVolumes())) return { isLeaving: true };
     // After a move, the volume that exists is the other cluster's, and the PVC's own may be in the Recycle Bin.
     const listed = history?.isOther ? await bin.listVolumes() : [];
-    const unbound = `its volume ${volumeId} still exists without a PV and may hold newer data; to use it, run volume-rebind with \`volumeId\` and \`force\` afterwards`;
+    const unbound = `its volume ${volumeId} still exists without a PV and may hold newer data; ${bindAnyway}`;
     const lines = [
       ...(listed instanceof RekindleError ? [] : describeSuccessors(listed)),
       ...(users.length === 0 && found.attachments.every(isOnNode) ? [unbound] : []),

@@ -25,12 +25,13 @@ import {
   findEbsObstacle,
   limitCandidates,
   toEbsCandidate,
+  toVolumeCandidate,
 } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Snapshot, Ec2Volume } from '../../aws/ec2/port.ts';
 import { getEbsVolumeId, getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import type { SavedClaim } from './lineage.ts';
-import type { LiveStorage } from './retained.ts';
+import { bindAnyway, isNodeOf, type LiveStorage } from './retained.ts';
 
 /** A PVC may have hundreds of snapshots. Only those of one batch are in memory with their tags. */
 const pvcsPerSearch = 50;
@@ -40,6 +41,8 @@ export const useAnyway = 'to use it, run volume-rebind with `snapshotId` and `fo
 export interface VolumeHistory extends KnownLineage {
   /** The snapshots of the saved volume, and of the other volumes that the PVC had. */
   readonly candidates: readonly Candidate[];
+  /** Volumes with the PVC's tags and without a PV, dated by their creation. */
+  readonly unbound?: readonly Candidate[];
   /** The snapshot and the volume that the last recovery recorded. EC2 may list neither. */
   readonly recordedIds?: readonly string[];
   /** The volumes that have snapshots from after `asOf`. */
@@ -167,6 +170,7 @@ async function readBatch(
         origin,
         origin.savedIds,
       ),
+      unbound: others.filter((one) => isUnbound(one, live)).map(toUnboundCandidate),
       recordedIds: [record?.lineage?.restoredFrom?.id ?? [], record?.lineage?.volume ?? []].flat(),
       laterVolumes: [...new Set(later)],
       ...{ abandoned, unconfirmed, problem },
@@ -242,6 +246,15 @@ function readObjects(
     boundVolume,
     problem: [...parsed, found].find(({ problem }) => problem)?.problem,
   };
+}
+
+function isUnbound({ volumeId, state, attachments }: Ec2Volume, live: LiveStorage): boolean {
+  const isHere = attachments.every(({ instanceId }) => isNodeOf(live, instanceId));
+  return /^(available|in-use)$/.test(state) && isHere && !live.volumesByHandle.has(volumeId);
+}
+
+function toUnboundCandidate({ volumeId, createdAt }: Ec2Volume): Candidate {
+  return { ...toVolumeCandidate(volumeId, createdAt), doubt: `it has the PVC's tags, but no PV; ${bindAnyway}` };
 }
 
 function getTaggedPvc(tags: Tags): string {

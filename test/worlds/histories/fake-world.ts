@@ -219,6 +219,23 @@ export class FakeWorld implements World {
     return id;
   }
 
+  /** As AWS describes it: a snapshot, an encrypted copy, and a new volume with a static PV. Returns that volume's ID. */
+  async encryptByHand(fateOfOld) {
+    const { claim, volume } = await this.#bound();
+    const old = this.ec2.volumes.get(volume.spec.csi.volumeHandle);
+    await this.uninstall(fateOfOld);
+    tick();
+    const { snapshotId } = this.ec2.addSnapshot({ volumeId: 'vol-ffffffff', startedAt: iso(), encrypted: true });
+    const shape = { ...old.shape, encrypted: true, kmsKeyId: 'key' };
+    const { volumeId } = this.ec2.addVolume({ createdAt: iso(), sourceSnapshotId: snapshotId, tags: old.tags, shape });
+    this.#rows.set(volumeId, this.#rows.get(old.volumeId));
+    const spec = { ...volume.spec, claimRef: pvc, csi: { ...volume.spec.csi, volumeHandle: volumeId } };
+    this.#add('prod', kinds.volume, { metadata: { name: 'encrypted' }, spec });
+    this.#add('prod', kinds.claim, { metadata: pvc, spec: { ...claim.spec, volumeName: 'encrypted' } });
+    await this.#bind();
+    return volumeId;
+  }
+
   planRebind() {
     return this.#recover(rebind, { namespace, pvc: pvc.name }, () => [], null);
   }

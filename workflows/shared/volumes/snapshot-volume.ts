@@ -58,7 +58,7 @@ export function planVolumeFromSnapshot(
   const { initializationRateMiBps, ...request } = planNewVolume({
     ...{ cluster, clusterNames: [awsClusterName], awsClusterName, namespace, claimName, zone, snapshot },
     ...{ volumeName: volume.metadata.name, driver: volume.spec.csi?.driver ?? ebsDriver, storageClass, attributes },
-    old: { shape: { type, iops, throughputMiBps: null, sizeGiB: snapshot.sizeGiB }, tags: {} },
+    old: { shape: one.replaces ?? { type, iops, throughputMiBps: null, sizeGiB: snapshot.sizeGiB }, tags: {} },
     requestBytes: quantityBytes(claim.spec.resources?.requests?.storage),
     capacityBytes: quantityBytes(volume.spec.capacity?.storage),
     claim: claim.spec,

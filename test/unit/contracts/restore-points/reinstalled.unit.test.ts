@@ -66,3 +66,16 @@ describe.each(survivals)('after a choice between a %s volume and a later PV', (f
     expect((await world.recover('volume-rebind')).approval).toBe('');
   });
 });
+
+it.each([...survivals, 'deleted'])('names the snapshot from before a reinstall whose volume is %s', async (fate) => {
+  const world = await FakeWorld.create();
+  await runHistory(world, []);
+  await world.uninstall('deleted');
+  await world.install();
+  await world.snapshot('dlm');
+  await world.uninstall(fate);
+  const [, snapshotId] = /force and snapshotId (snap-\w+)/.exec((await world.planRebind()).approval);
+  expect((await world.recover('volume-rebind', { snapshotId, force: true })).status).toBe('recovered');
+  await world.survive('lose-volume');
+  expect(await world.read()).toEqual([0]);
+});

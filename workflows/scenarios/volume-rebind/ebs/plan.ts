@@ -34,7 +34,9 @@ export function planEbs(
   const sizeGiB = snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null;
   const found = preparePlan(admitted, facts, { deletesClaim: lifecycle === 'going', sizeGiB });
   if (found.kind === 'refuse') return found;
-  const originalZone = volume?.zone ?? own?.zone ?? null;
+  // The PV of a deleted PVC binds the pod to its zone, too.
+  const [siblingZone] = (facts.siblings ?? []).flatMap((one) => one.facts.cluster.volume?.zone ?? []);
+  const originalZone = volume?.zone ?? own?.zone ?? siblingZone ?? null;
   const placed =
     chosen.kind === 'volume'
       ? keepVolumeZone(zones, own?.zone ?? '', input.zone ?? null)

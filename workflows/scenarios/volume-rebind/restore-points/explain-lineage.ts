@@ -10,25 +10,17 @@ import {
   timeOf,
 } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
-import {
-  type Candidate,
-  describeRival,
-  listPassedOver,
-  selectVolumes,
-  toVolumeCandidate,
-} from '../../../../contracts/restore-points/select.ts';
+import { type Candidate, listPassedOver } from '../../../../contracts/restore-points/select.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { Amendment } from '../draft.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import { freshSnapshotId } from '../ebs/move-zone.ts';
-import { isLinkedToPvc, listClusterTagNames, listOtherVolumes } from '../ebs/other-volumes.ts';
 import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
-import { toBinnedCandidate } from '../recycle-bin/volume.ts';
-import { findCurrentVolume, knownVolumeId } from '../storage.ts';
+import { findCurrentVolume } from '../storage.ts';
 import type { PointChoice } from './choose.ts';
 import type { PvcLineage } from './list.ts';
 import { listIds } from './list.ts';
+import { adviseOnRival, listRivals } from './rivals.ts';
 import type { Round } from './siblings.ts';
 import { findGaps } from './siblings.ts';
 
@@ -48,7 +40,7 @@ export function explainLineage(
   const isUndeleted = source.kind === 'ebs-volume' && source.undelete === true;
   const lost = (isUndeleted ? siblings : pending).filter(({ state }) => state === 'lost');
   const recorded = listAbandonedAt(choice.abandoned, input.asOf).filter((entry) => !choice.presumed.includes(entry));
-  const rivals = listRivals(request, facts, recorded, plan);
+  const rivals = listRivals(request, facts, { points, abandoned: recorded }, plan);
   const lineage = recordLineage(input, facts, choice, plan, rivals);
   const newer = (
     chosen === null ? [] : listPassedOver({ ...choice, candidates: points }, chosen, choice.policy)
@@ -61,12 +53,15 @@ export function explainLineage(
   );
   // Without a record, a Released PV may be one that was replaced by the volume of these snapshots.
   const isReleased = chosen === null && facts.cluster.claim === null && input.volumeId === undefined;
-  const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed)) : newer;
+  const used = facts.cluster.volume === null ? findUsedVolume(facts, work) : undefined;
+  const isOfLater = (one: RestorePoint): boolean =>
+    one.volume !== null && one.volume !== used?.volumeId && timeOf(one) > Date.parse(used?.createdAt ?? '');
+  const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed) || isOfLater(one)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
   const risks = [
     ...(input.force || input.volumeId !== undefined || chosen?.isNamed ? [] : rivals).map((one) => ({
       key: 'rival-volume',
-      message: `${describeRival(one)}; to bind it instead, ${one.volume?.startsWith('vol-') ? `re-run with volumeId ${one.volume}` : 'delete the later PV while its reclaim policy is Retain, and re-run'}`,
+      message: adviseOnRival(one),
     })),
     ...(chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf)),
     ...(facts.replacedPv === undefined
@@ -86,7 +81,7 @@ export function explainLineage(
       : [
           {
             key: 'other-volume',
-            message: `not used, although newer: ${listIds(presumed)}, taken of another volume while the PVC had ${findCurrentVolume(facts)}; to restore one regardless, pass it as snapshotId${isReleased ? ', with force' : ''}`,
+            message: `not used, although newer: ${listIds(presumed)}, taken of another volume while the PVC had ${used?.volumeId ?? findCurrentVolume(facts)}; to restore one regardless, pass it as snapshotId${isReleased ? ', with force' : ''}`,
           },
         ]),
     ...(skipped.length === 0 ? [] : describeUnconfirmed(choice, points)).map((message) => ({
@@ -134,33 +129,12 @@ export function explainLineage(
   };
 }
 
-/** The other volumes that outlived a deleted PVC. */
-function listRivals(
-  request: RebindRequest,
+function findUsedVolume(
   facts: RebindFacts,
-  abandoned: readonly AbandonedData[],
-  { work: { source }, chosen, now }: Parameters<typeof explainLineage>[3],
-): readonly Candidate[] {
-  const { claim, otherPvs = [] } = facts.cluster;
-  if (claim !== null) return [];
-  const used = source.kind === 'ebs-volume' ? source.volumeId : (chosen?.volume ?? findCurrentVolume(facts));
-  const names = listClusterTagNames(request, facts);
-  // An earlier recovery has kept this volume in preference to the older ones.
-  const isSettled = facts.cluster.volume === null && knownVolumeId(null, facts.saved)?.volumeId === used;
-  // A plan that restores a snapshot already names the volumes that exist, and those that were deleted after it.
-  const unbound = (chosen === null && !isSettled ? listOtherVolumes(facts, null) : []).filter(
-    (one) => classifyOwner(one.clusters, names) !== 'foreign' && !otherPvs.some((pv) => pv.volume === one.volumeId),
-  );
-  const binned = (facts.recycleBin?.volumes ?? []).filter(
-    (one) => isLinkedToPvc(one, facts) && (chosen === null || Date.parse(one.deletedAt) <= timeOf(chosen)),
-  );
-  const candidates = [
-    ...(chosen === null ? otherPvs : []),
-    ...unbound.map((one) => toVolumeCandidate(one.volumeId, one.createdAt)),
-    ...binned.map(toBinnedCandidate),
-  ].filter(({ volume }) => volume !== used);
-  const planned = toVolumeCandidate(used ?? 'unknown', new Date(now).toISOString());
-  return selectVolumes({ candidates, abandoned }, [planned]).rivals.slice(0, 5);
+  { source }: Pick<RebindPlanData, 'source'>,
+): { readonly volumeId: string; readonly createdAt: string | null } | undefined {
+  const known = [...listExistingVolumes(facts), ...(facts.recycleBin?.volumes ?? [])];
+  return known.find(({ volumeId }) => source.kind === 'ebs-volume' && volumeId === source.volumeId);
 }
 
 function recordLineage(
@@ -175,8 +149,8 @@ function recordLineage(
   if (source.kind === 'ebs-volume') {
     const kept = earlier.filter(({ volume }) => volume !== source.volumeId);
     const others = new Set([...(named === undefined ? [] : [current]), ...rivals.map(({ volume }) => volume)]);
-    // An approved plan passes over earlier volumes, whose snapshots remain the PVC's past.
-    const after = named === undefined ? until : epoch;
+    // An approved plan passes over earlier volumes, whose snapshots from before this one remain the PVC's past.
+    const after = (named === undefined && findUsedVolume(facts, { source })?.createdAt) || epoch;
     const added = [...others].flatMap((volume) =>
       volume === null || volume === named ? [] : { volume, after, until },
     );
@@ -188,6 +162,7 @@ function recordLineage(
   const volumes = [
     ...newer.map(({ volume }) => volume ?? current ?? 'unknown'),
     ...(current === null ? [] : [current]),
+    ...rivals.flatMap(({ volume }) => volume ?? []),
     // A later recovery must not undelete a volume that this one has replaced.
     ...(facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId),
   ];

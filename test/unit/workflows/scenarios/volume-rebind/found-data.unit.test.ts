@@ -51,6 +51,7 @@ function sourceOf(change: Change, input: Partial<VolumeRebindInput> = {}): strin
 
 describe('the living volume', () => {
   const older = { createdAt: '2025-10-01T00:00:00Z' };
+  const ec2Snapshots = { ...none, candidates: [{ ...snapshot, startedAt: '2025-01-01T00:00:00Z' }] };
   it.each<[string, Change, string]>([
     [
       'is confirmed where its PersistentVolume has a name that is used again',
@@ -64,13 +65,14 @@ describe('the living volume', () => {
     ],
     [
       'is taken where our cluster is one of two that its tags name',
-      { ...objectless, ...searched(living('vol-1', { clusters: ['south', 'prod'] })) },
+      { ...objectless, ec2Snapshots, ...searched(living('vol-1', { clusters: ['south', 'prod'] })) },
       'vol-1',
     ],
     [
       'is the one that the saved definition names, whatever the order',
       {
         ...objectless,
+        ec2Snapshots,
         ...searched(living('vol-1', older), living('vol-2', older)),
         saved: savedPv('vol-2'),
         savedAt: '2025-12-02T00:00:00Z',

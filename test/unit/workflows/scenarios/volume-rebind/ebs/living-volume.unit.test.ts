@@ -32,7 +32,14 @@ function sourceOf(change: Change, input: Partial<VolumeRebindInput> = {}): strin
 }
 
 const generated = 'pvc-0a1b2c3d-0000-4000-8000-0123456789ab';
-const withoutObjects = { seen: { ...gone, consumers: [consumer] }, ec2Volume: null, volumeIdBasis: null } as const;
+/** Of a volume that the PVC had before those of the cases. */
+const ec2Snapshots = { ...none, candidates: [{ ...snapshot, startedAt: '2025-01-01T00:00:00Z' }] };
+const withoutObjects = {
+  ec2Snapshots,
+  seen: { ...gone, consumers: [consumer] },
+  ec2Volume: null,
+  volumeIdBasis: null,
+} as const;
 const named = { ...claim, phase: 'Lost', volumeName: generated };
 const withoutPv = { seen: { claim: named, volume: null }, ec2Volume: null, volumeIdBasis: null } as const;
 const ours = { ...none, candidates: [{ ...snapshot, clusters: ['prod'] }] };

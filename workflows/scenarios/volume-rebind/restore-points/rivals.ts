@@ -1,0 +1,84 @@
+/** The last volume of a deleted PVC may be the empty one of a reinstall. These are the earlier ones that could be restored instead. Pure. */
+
+import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
+import { timeOf } from '../../../../contracts/restore-points/lineage.ts';
+import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
+import {
+  type Candidate,
+  describeRival,
+  selectVolumes,
+  sortNewestFirst,
+  toVolumeCandidate,
+} from '../../../../contracts/restore-points/select.ts';
+import { listTaggedPvNames } from '../ebs/choose-volume.ts';
+import { isLinkedToPvc, listClusterTagNames, listOtherVolumes } from '../ebs/other-volumes.ts';
+import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
+import { toBinnedCandidate } from '../recycle-bin/volume.ts';
+import { findCurrentVolume, knownVolumeId } from '../storage.ts';
+import type { PvcLineage } from './list.ts';
+
+export function listRivals(
+  request: RebindRequest,
+  facts: RebindFacts,
+  { points, abandoned }: Pick<PvcLineage, 'points' | 'abandoned'>,
+  {
+    work: { source },
+    chosen,
+    now,
+  }: { readonly work: RebindPlanData; readonly chosen: RebindPoint | null; readonly now: number },
+): readonly Candidate[] {
+  const { claim, otherPvs = [] } = facts.cluster;
+  if (claim !== null) return [];
+  const used = source.kind === 'ebs-volume' ? source.volumeId : (chosen?.volume ?? findCurrentVolume(facts));
+  const names = listClusterTagNames(request, facts);
+  // An earlier recovery has kept this volume in preference to the older ones.
+  const isSettled = facts.cluster.volume === null && knownVolumeId(null, facts.saved)?.volumeId === used;
+  // A plan that restores a snapshot already names the volumes that exist, and those that were deleted after it.
+  const unbound = (chosen === null && !isSettled ? listOtherVolumes(facts, null) : []).filter(
+    (one) => classifyOwner(one.clusters, names) !== 'foreign' && !otherPvs.some((pv) => pv.volume === one.volumeId),
+  );
+  const binned = (facts.recycleBin?.volumes ?? []).filter(
+    (one) => isLinkedToPvc(one, facts) && (chosen === null || Date.parse(one.deletedAt) <= timeOf(chosen)),
+  );
+  const volumes = [
+    ...(chosen === null ? otherPvs : []),
+    ...unbound.map((one) => toVolumeCandidate(one.volumeId, one.createdAt)),
+    ...binned.map(toBinnedCandidate),
+  ].filter(({ volume }) => volume !== used);
+  const snapshots = (isSettled || request.input.volumeId ? [] : findSnapshotOfEarlierPv(facts, points, used)).filter(
+    (one) => !volumes.some(({ volume }) => volume === one.volume),
+  );
+  const planned = toVolumeCandidate(used ?? 'unknown', new Date(now).toISOString());
+  return selectVolumes({ candidates: [...volumes, ...snapshots], abandoned }, [planned]).rivals.slice(0, 5);
+}
+
+/** Another generated PV name shows that the `used` volume was provisioned again. As in a restore, a backup of it settles the question. */
+function findSnapshotOfEarlierPv(facts: RebindFacts, points: readonly RebindPoint[], used: string | null): Candidate[] {
+  const snapshots = points.flatMap((one) =>
+    one.kind === 'ebs-snapshot' && !one.obstacle && !one.isUndated ? one : [],
+  );
+  const own = snapshots.filter(({ volume }) => volume === used);
+  const existing = facts.volumes?.candidates.find(({ volumeId }) => volumeId === used);
+  const names = [existing ?? [], own.map(({ snapshot }) => snapshot)].flat().flatMap(listTaggedPvNames);
+  if (existing?.sourceSnapshotId || own.some(({ backup }) => backup !== null) || !names.some(isGeneratedName))
+    return [];
+  const earlier = snapshots.filter((point) => {
+    const theirs = listTaggedPvNames(point.snapshot);
+    return (
+      theirs.length > 0 &&
+      !theirs.some((name) => names.includes(name)) &&
+      own.every((one) => timeOf(one) > timeOf(point))
+    );
+  });
+  return sortNewestFirst(earlier).slice(0, 1);
+}
+
+export function adviseOnRival(rival: Candidate): string {
+  const { id, volume } = rival;
+  const advice = id.startsWith('snap-')
+    ? `re-run with force and snapshotId ${id}`
+    : volume?.startsWith('vol-')
+      ? `re-run with volumeId ${volume}`
+      : 'delete the later PV while its reclaim policy is Retain, and re-run';
+  return `${describeRival(rival)}; to use it instead, ${advice}`;
+}
