@@ -8,7 +8,14 @@ import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/a
 import { getEbsVolumeId, getHandle, getReleaseTime } from '../../kubernetes/volumes/volume-state.ts';
 import type { ClaimData, MismatchedClaim } from '../core/volume-data-contract.ts';
 import type { SnapshotChoice } from './choose-snapshots.ts';
-import { compareWithPoint, descendsFrom, isFilledByRestore, isRetained, type SavedClaim } from './lineage.ts';
+import {
+  compareWithPoint,
+  descendsFrom,
+  isFilledByRestore,
+  isFromOtherPv,
+  isRetained,
+  type SavedClaim,
+} from './lineage.ts';
 import { findLoss, findRetainedVolume, type LiveStorage, type RetainedSearch, reservedAnnotation } from './retained.ts';
 import { type BinSearch, findBinnedVolume, type StorageWithBin } from './undelete.ts';
 
@@ -196,6 +203,8 @@ async function judgeBoundVolume(
     (await descendsFrom(volume, saved, ebs)) || isFilledByRestore(claim, volume, saved, ebs);
   if (found === 'holds')
     return (point !== null && getEbsVolumeId(volume) !== null) || (await isRelated()) ? 'holds' : 'other';
+  if (isNamed && !abandoned.some((one) => one.volume === point?.volume) && (await isFromOtherPv(volume, saved, ebs)))
+    return 'other';
   if (!isInPlace || (found === 'older' && isNamed) || !(await isRelated())) return 'other';
   return found === 'older' ? 'older' : 'holds';
 }

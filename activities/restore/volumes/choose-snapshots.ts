@@ -124,7 +124,12 @@ function chooseForSet(
             ]
           : []),
       ];
+      const lost =
+        !isOther && saved?.obstacle
+          ? [`${saved.id} cannot be restored, because ${saved.obstacle}; choose another backup`]
+          : [];
       const warnings = [
+        ...lost,
         ...lines.warnings,
         ...(prefersNewest ? doubts : givenUp),
         ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
@@ -144,7 +149,7 @@ function chooseForSet(
           knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],
           newerVolumes: [...newerVolumes, ...laterVolumes],
           warnings,
-          doubts: [...lines.doubts, ...doubts],
+          doubts: [...lost, ...lines.doubts, ...doubts],
         },
       ];
     },

@@ -185,3 +185,10 @@ export async function isFilledByRestore(
   // A restore from a backup without data labels its empty PVCs too.
   return volume !== undefined && (await ebs.getSourceSnapshot(volume)) !== null;
 }
+
+/** Whether the volume was restored from an unrelated PV, such as the empty one of a reinstall. */
+export async function isFromOtherPv(volume: PersistentVolume, saved: SavedClaim, ebs: EbsVolumes): Promise<boolean> {
+  if (saved.snapshotId === undefined || (await descendsFrom(volume, saved, ebs))) return false;
+  const [source] = await ebs.listSources(volume);
+  return pvNameTags.some((tag) => isGeneratedName(source?.snapshot?.tags[tag] ?? ''));
+}

@@ -10,6 +10,7 @@ import {
   type Pod,
   type Workload,
 } from '../../kubernetes/api/objects.ts';
+import { explainUnschedulable } from '../../kubernetes/nodes/scheduling.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import { zoneFits } from '../../kubernetes/volumes/zone-fits.ts';
 import { joinSets, listMemberPvcs } from '../../kubernetes/workloads/pvc-sets.ts';
@@ -77,9 +78,12 @@ function placeInNamespace(
       currentZone === undefined || (usable.has(zone) && !usable.has(currentZone))
         ? { zone, reason: `PVC ${name} of the same pod is there` }
         : { zone: currentZone, reason: 'its current volume is there' };
+    const pods = (usersOf.get(key) ?? []).map(({ pod }) => pod);
     // The live workload runs in its current zone, but the saved one may not.
-    const isOpen = !kept && (!usable.has(place.zone) || (revertsWorkloads && place.zone !== zone));
-    return { members, place, isOpen, pods: (usersOf.get(key) ?? []).map(({ pod }) => pod) };
+    const isRunning = place.zone === currentZone && !revertsWorkloads;
+    const fits = ({ spec }: Pod): boolean =>
+      nodes.some((node) => zoneOf(node) === place.zone && explainUnschedulable(node, spec, []) === null);
+    return { members, place, pods, isOpen: !kept && !(usable.has(place.zone) && (isRunning || pods.every(fits))) };
   });
   for (const set of sets.filter(({ isOpen }) => isOpen)) {
     // An unknown pod may be pinned to a zone that has only been scaled to zero.

@@ -62,7 +62,7 @@ export async function findRetainedVolume(
     reason === ofOtherPvc
       ? {
           ...toVolumeCandidate(volume ?? id, time),
-          doubt: `another PVC of the same name released its PV ${id}; ${bindAnyway}`,
+          doubt: `another PVC of the same name released its PV ${id}, which must be deleted first (its reclaim policy is Retain); ${bindAnyway}`,
         }
       : [],
   );

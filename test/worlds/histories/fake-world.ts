@@ -236,8 +236,10 @@ export class FakeWorld implements World {
     return volumeId;
   }
 
-  planRebind() {
-    return this.#recover(rebind, { namespace, pvc: pvc.name }, () => [], null);
+  plan(by: Scenario, options: object = {}) {
+    const [scenario, input] =
+      by === 'volume-rebind' ? [rebind, { namespace, pvc: pvc.name }] : [restore, { namespaces: [namespace] }];
+    return this.#recover(scenario, { ...input, ...options }, () => [], null);
   }
 
   recover(by: Scenario, options: object = {}) {

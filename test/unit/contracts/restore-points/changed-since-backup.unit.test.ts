@@ -84,3 +84,12 @@ it('a restore names the deleted volume of a Bound PVC', async () => {
   world.ec2.volumes.delete(await world.getVolumeId());
   expect((await world.recover('namespace-restore')).approval).toMatch(/was deleted.*volume-rebind/);
 });
+
+it('a restore asks before it uses a named backup whose snapshot has failed', async () => {
+  const id = await world.snapshot('velero');
+  world.ec2.known.set(id, { ...world.ec2.known.get(id), state: 'error' });
+  await world.uninstall('deleted');
+  expect((await world.plan('namespace-restore', { backup: 'nightly-1' })).approval).toContain(
+    `${id} cannot be restored`,
+  );
+});

@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 import { runHistory } from '../../../worlds/histories/oracle.ts';
 
@@ -21,7 +22,7 @@ describe.each(['volume-rebind', 'namespace-restore'] as const)('%s after an empt
       if (tool !== 'no tool') await world.snapshot(tool);
       await world.uninstall(second);
 
-      const { approval, verdict } = await world.planRebind();
+      const { approval, verdict } = await world.plan('volume-rebind');
       const needsAdvice = by === 'volume-rebind' && verdict.work?.source.volumeId !== volumeId;
       if (needsAdvice) expect(approval).toContain(volumeId);
       const recovery = await world.recover(by, needsAdvice ? { volumeId } : {});
@@ -74,8 +75,52 @@ it.each([...survivals, 'deleted'])('names the snapshot from before a reinstall w
   await world.install();
   await world.snapshot('dlm');
   await world.uninstall(fate);
-  const [, snapshotId] = /force and snapshotId (snap-\w+)/.exec((await world.planRebind()).approval);
+  const [, snapshotId] = /force and snapshotId (snap-\w+)/.exec((await world.plan('volume-rebind')).approval);
   expect((await world.recover('volume-rebind', { snapshotId, force: true })).status).toBe('recovered');
   await world.survive('lose-volume');
   expect(await world.read()).toEqual([0]);
+});
+
+it('a named backup replaces the empty volume that a later backup restored', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, []);
+  await world.uninstall('deleted');
+  await world.install();
+  await world.snapshot('velero');
+  await world.survive('lose-namespace');
+  await world.recover('namespace-restore', { backup: 'nightly-0' });
+  expect(await world.read()).toEqual([0]);
+});
+
+it('`force` alone does not hide the volume from before a reinstall', async () => {
+  const { world, volumeId } = await reinstall('binned');
+  expect((await world.recover('volume-rebind', { force: true })).approval).toContain(volumeId);
+});
+
+it('a later PV that a restore names can be bound as advised', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, []);
+  await world.uninstall('deleted');
+  await world.install();
+  await world.write(7);
+  await world.uninstall('retained');
+  const { approval } = await world.recover('namespace-restore');
+  const [, volumeId, name] = /(vol-\w+) may hold.* its PV (\S+), which must be deleted/.exec(approval);
+  await world.clusters.prod.remove(kinds.volume, { name });
+  await world.recover('volume-rebind', { volumeId, force: true });
+  expect(await world.read()).toEqual([7]);
+  const id = await world.snapshot('dlm');
+  expect((await world.survive('lose-namespace')).approval).toContain(id);
+});
+
+it('the leftover volume of a namespace copy needs no approval', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, [{ kind: 'clone' }]);
+  const { prod } = world.clusters;
+  await prod.remove(
+    kinds.volume,
+    (await prod.list(kinds.volume)).find((pv) => /clone/.test(pv.metadata.name)).metadata,
+  );
+  await world.uninstall('retained');
+  expect(await world.recover('volume-rebind')).toMatchObject({ status: 'recovered', approval: '' });
 });

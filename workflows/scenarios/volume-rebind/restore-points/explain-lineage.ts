@@ -59,7 +59,7 @@ export function explainLineage(
   const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed) || isOfLater(one)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
   const risks = [
-    ...(input.force || input.volumeId !== undefined || chosen?.isNamed ? [] : rivals).map((one) => ({
+    ...(input.volumeId !== undefined || chosen?.isNamed ? [] : rivals).map((one) => ({
       key: 'rival-volume',
       message: adviseOnRival(one),
     })),

@@ -1,8 +1,9 @@
 /** The last volume of a deleted PVC may be the empty one of a reinstall. These are the earlier ones that could be restored instead. Pure. */
 
+import type { VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
 import { timeOf } from '../../../../contracts/restore-points/lineage.ts';
-import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
+import { classifyOwner, isRestoredByVelero } from '../../../../contracts/restore-points/ownership.ts';
 import {
   type Candidate,
   describeRival,
@@ -33,9 +34,15 @@ export function listRivals(
   const names = listClusterTagNames(request, facts);
   // An earlier recovery has kept this volume in preference to the older ones.
   const isSettled = facts.cluster.volume === null && knownVolumeId(null, facts.saved)?.volumeId === used;
+  // Velero leaves the original's tags on the volume of a namespace copy.
+  const isCopy = (one: VolumeCandidate): boolean =>
+    isRestoredByVelero(one) && Date.parse(one.createdAt ?? '') > Date.parse(facts.cluster.volume?.createdAt ?? '');
   // A plan that restores a snapshot already names the volumes that exist, and those that were deleted after it.
   const unbound = (chosen === null && !isSettled ? listOtherVolumes(facts, null) : []).filter(
-    (one) => classifyOwner(one.clusters, names) !== 'foreign' && !otherPvs.some((pv) => pv.volume === one.volumeId),
+    (one) =>
+      classifyOwner(one.clusters, names) !== 'foreign' &&
+      !isCopy(one) &&
+      !otherPvs.some((pv) => pv.volume === one.volumeId),
   );
   const binned = (facts.recycleBin?.volumes ?? []).filter(
     (one) => isLinkedToPvc(one, facts) && (chosen === null || Date.parse(one.deletedAt) <= timeOf(chosen)),

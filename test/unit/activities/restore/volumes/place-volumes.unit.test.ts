@@ -67,6 +67,13 @@ it.each([
     { [second]: 'b' },
     ['c', 'c'],
   ],
+  [
+    'skips a zone whose nodes do not match',
+    [pod({ nodeSelector: { [key]: 'c' } }, first)],
+    { [first]: 'b' },
+    {},
+    ['c'],
+  ],
   ['leaves a pinned pod', [pod(pinned, first, 'seed')], { [first]: 'a', seed: 'a' }, {}, []],
   ['leaves a pinned workload without pods', [statefulSet(pinned)], { [first]: 'a' }, {}, []],
   ['leaves a PVC whose pod is unknown', [], { [first]: 'a' }, {}, []],
