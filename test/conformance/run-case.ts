@@ -96,6 +96,11 @@ function strangers(own: ReadonlyMap<string, KubernetesObject>): string[] {
 async function edit(port: KubernetesPort): Promise<void> {
   const settings = { namespace: 'shop', name: 'settings' };
   await port.patch<KubernetesObject>(configMapKind, settings, { data: { constructor: 'changed', added: 'since' } });
-  await port.patch<KubernetesObject>(kinds.deployment, { namespace: 'shop', name: 'web' }, { spec: { replicas: 7 } });
+  // Not the replicas: an HPA sets them, and only Velero reverts those.
+  await port.patch<KubernetesObject>(
+    kinds.deployment,
+    { namespace: 'shop', name: 'web' },
+    { spec: { revisionHistoryLimit: 7 } },
+  );
   await port.remove(kinds.service, { namespace: 'shop', name: 'headless' });
 }

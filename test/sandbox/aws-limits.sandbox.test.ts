@@ -176,6 +176,8 @@ describe('snapshot lookups', () => {
   });
 
   it('a denied lookup is an error, not a missing snapshot', async () => {
+    // Without the off-site policies, the role may read only its own region.
+    await aws.admin.setIam({ layout: 'accounts', attached: [] });
     const elsewhere = await openSite({ region: standbyRegion, role: prodRole });
     await expect(getSnapshot(elsewhere, await addSnapshot())).rejects.toMatchObject(forbidden);
   });

@@ -65,7 +65,7 @@ export interface VolumeFacts {
   readonly tags: Readonly<Record<string, string>>;
   /** Whether all blocks were loaded from the snapshot. Until then, first reads are slow. */
   readonly initialization: VolumeInitialization;
-  /** Absent if the status check found nothing, or does not apply. Only `readVolume` and `waitVolumeAvailable` report it. */
+  /** Absent if the status check found nothing, or does not apply. Only `readVolume` reports it. */
   readonly health?: VolumeHealth;
 }
 

@@ -151,9 +151,11 @@ describe('one volume for one attempt', () => {
     const good = await activities.createVolumeFromSnapshot(creation('failing', 2));
     expect(
       await activities.waitVolumeAvailable({ region: homeRegion, volumeId: good.volumeId, limitSeconds: 30 }),
-    ).toMatchObject({
-      outcome: 'available',
-      volume: { sourceSnapshotId: snapshotId, zone: 'us-east-1c', tags: { 'ebs.csi.aws.com/cluster': 'true' } },
+    ).toEqual({ outcome: 'available' });
+    expect(await regions.region(homeRegion).volume(good.volumeId)).toMatchObject({
+      sourceSnapshotId: snapshotId,
+      zone: 'us-east-1c',
+      tags: { 'ebs.csi.aws.com/cluster': 'true' },
     });
     expect(await made('failing')).toEqual([good.volumeId]);
   });

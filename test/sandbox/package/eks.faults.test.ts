@@ -162,7 +162,7 @@ it('cluster-recovery recovers a node and a volume, across several role sessions'
   const world = await databaseWorld(access, `layers-${process.pid}`);
   await lose(sandbox, world);
   const dead = await killNode('prod-workers-b');
-  await access.front.setTiming({ roleSession: 30_000 });
+  await access.front.setTiming({ roleSession: 8_000 });
   const after = await access.front.journalMark();
   await recover('cluster-recovery', {});
   await expectReplaced(dead);
