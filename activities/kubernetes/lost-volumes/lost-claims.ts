@@ -123,8 +123,8 @@ export interface Ec2Search {
 }
 
 /**
- * PVCs that look healthy but may have been deleted and recreated empty, by a StatefulSet or by GitOps: the volume is new and blank, and an older
- * snapshot or volume is tagged with the PVC's name. volume-rebind makes the final assessment.
+ * PVCs that look healthy but may have been deleted and recreated empty, by a StatefulSet or by GitOps: the volume is new and blank, or will be,
+ * and an older snapshot or volume is tagged with the PVC's name. volume-rebind makes the final assessment.
  */
 export async function findRecreatedClaims(
   objects: ClaimsAndVolumes,
@@ -139,7 +139,9 @@ export async function findRecreatedClaims(
     } = claim;
     const volume = volumes.get(volumeIds.get(spec.volumeName ?? '') ?? '');
     const createdAt = Date.parse(creationTimestamp ?? '');
-    const isBlank = volume?.sourceSnapshotId === null && ['available', 'in-use'].includes(volume.state);
+    const awaitsBlank = !spec.volumeName && !spec.dataSource && !spec.dataSourceRef;
+    const isBlank =
+      awaitsBlank || (volume?.sourceSnapshotId === null && ['available', 'in-use'].includes(volume.state));
     const isCandidate = isBlank && now - createdAt < maxAgeMs && annotations?.[marks.outcomeCheck] !== 'ignore';
     return isCandidate ? [{ namespace, name, createdAt, volume, claim }] : [];
   });
@@ -158,11 +160,14 @@ export async function findRecreatedClaims(
     }),
   );
   const byClaim = groupBy(pages.flat(), ({ tags }) => `${tags[claimTags.namespace]}/${tags[claimTags.name]}`);
+  // A volume from a snapshot may have the tags of another cluster.
+  const provisioned = [...volumes.values()].filter(({ sourceSnapshotId }) => sourceSnapshotId === null);
+  const clusterNames = [...new Set(provisioned.flatMap(({ tags }) => clustersOf(tags)))];
   return recent.flatMap(({ namespace, name, createdAt, volume }) => {
-    const ownClusters = clustersOf(volume.tags);
+    const ownClusters = volume === undefined ? clusterNames : clustersOf(volume.tags);
     const older = byClaim.get(`${namespace}/${name}`)?.find(({ volumeId, at, tags }) => {
       const isForeign = ownClusters.length > 0 && classifyOwner(clustersOf(tags), ownClusters) === 'foreign';
-      return volumeId !== volume.volumeId && Date.parse(at ?? '') < createdAt && !isForeign;
+      return volumeId !== volume?.volumeId && Date.parse(at ?? '') < createdAt && !isForeign;
     });
     return older === undefined
       ? []

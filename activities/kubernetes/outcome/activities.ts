@@ -21,7 +21,7 @@ import {
   lostClaims,
   readEbsVolumes,
 } from '../lost-volumes/lost-claims.ts';
-import type { Outcome, OutcomeActivities, OutcomeCheckInput, OutcomeScope } from './contract.ts';
+import type { Outcome, OutcomeActivities, OutcomeCheckInput } from './contract.ts';
 import { inspectState, type StateInspection, type Symptom, selectInScope } from './inspect-state.ts';
 
 export type { OutcomeActivities } from './contract.ts';
@@ -52,7 +52,7 @@ export function createOutcomeActivities({
       let firstTargets: ReadonlySet<string> | undefined;
       const check = async () => {
         const state = await readLiveState(port, scope, scalableKinds, signal);
-        const losses = await findLostPvcs(state, scope, { port, ec2: regions.region(region), signal, now: pace.now() });
+        const losses = await findLostPvcs(state, input, { port, ec2: regions.region(region), signal, now: pace.now() });
         const names = scope.autoScalingGroups;
         const groups = names === undefined ? [] : await machines.region(region).groups(names, signal);
         const deadInstances = await findDeadInstances(state, machines.region(region), signal);
@@ -116,15 +116,23 @@ async function findDeadInstances(
 }
 
 /** A PVC stays Bound when its EBS volume is deleted or impaired, so only EC2 shows the loss. */
-async function findLostPvcs(state: LiveState, scope: OutcomeScope, search: Ec2Search): Promise<readonly LostClaim[]> {
+async function findLostPvcs(
+  state: LiveState,
+  { scope, wait, startedAt }: OutcomeCheckInput,
+  search: Ec2Search,
+): Promise<readonly LostClaim[]> {
   if (state.forbidden.includes(kinds.volume)) return [];
   const { pvcs } = selectInScope(state, groupWorkloads(state), scope);
   const names = new Set(pvcs.map(({ spec }) => spec.volumeName));
   const objects = { claims: pvcs, volumes: state.pvs.filter(({ metadata }) => names.has(metadata.name)) };
   const ebsVolumes = await readEbsVolumes(objects, search.ec2, search.signal);
-  // A scenario assesses the data of its own PVCs. Nothing else assesses the other PVCs of the workload that volume-rebind restarts.
-  const others =
-    scope.pvc === undefined || scope.membersChecked ? [] : pvcs.filter(({ metadata }) => metadata.name !== scope.pvc);
+  // A scenario assesses the data of its own PVCs. Nothing else assesses the other PVCs of the workload that volume-rebind restarts, or a PVC
+  // that a controller has created since. Kubernetes timestamps have whole seconds.
+  const others = pvcs.filter(
+    ({ metadata: { name, creationTimestamp = '' } }) =>
+      (scope.pvc !== undefined && !scope.membersChecked && name !== scope.pvc) ||
+      (wait === 'unchanged' && Date.parse(creationTimestamp) > startedAt - 1000),
+  );
   const recreated = await findRecreatedClaims({ ...objects, claims: others }, ebsVolumes, search);
   const impaired = await findImpairedClaims(objects, search.ec2, search.signal);
   return [...recreated, ...impaired, ...lostClaims(objects, getStates(ebsVolumes))];

@@ -98,6 +98,38 @@ describe.concurrent('an application that does not work', () => {
     );
   });
 
+  it('has a PVC that came back and is not bound yet recovered, as advised', async ({ expect }) => {
+    const pvc = 'data-db-0';
+    const namespace = await deploy('unbound', [db], [{ type: 'pods-unschedulable', workload: 'db', pvc: null }]);
+    const { handle: lost } = await whenBound(access.api, namespace, pvc);
+    await injectFault(
+      access,
+      namespace,
+      { workloads: [db], storageClass: 'gp3' },
+      { type: 'pvc-deleted', workload: 'db', pvc },
+    );
+    await expect.poll(() => access.cloud.volumes({ 'volume-id': lost }), { timeout: 150_000 }).toEqual([]);
+    const readPvc = () => access.api.find(resources.claims, { namespace, name: pvc });
+    await expect.poll(readPvc, { timeout: 60_000 }).toMatchObject({ status: { phase: 'Pending' } });
+    const refused = await resultOf(await recoverCluster(namespace));
+    expect(refused).toMatchObject({
+      status: 'refused',
+      reason: 'claim-never-bound',
+      message: expect.stringContaining('force and snapshotId'),
+    });
+    const [, snapshotId] = /force and snapshotId (snap-\w+)/.exec(JSON.stringify(refused)) ?? [];
+
+    const spec = { template: { spec: { nodeSelector: null } } };
+    await access.api.patch(resources.statefulSets, { namespace, name: 'db' }, { spec });
+    await access.api.delete(resources.pods, { namespace, name: 'db-0' });
+    await whenBound(access.api, namespace, pvc);
+    const input = { cluster: 'prod', namespace, pvc, approval: 'automatic', force: true, snapshotId };
+    const rebind = await ground.start('volumeRebind', `volume-rebind/prod/${namespace}/${pvc}`, input);
+    expect(await resultOf(rebind)).toMatchObject({ status: 'recovered' });
+    const { handle } = await whenBound(access.api, namespace, pvc);
+    expect(await access.cloud.volumes({ 'volume-id': handle })).toMatchObject([{ SnapshotId: snapshotId }]);
+  });
+
   it('counts for a PVC of the same workload, and not for a PVC of another workload', async ({ expect }) => {
     const lost: Fault = { type: 'volume-deleted', workload: 'db', pvc: 'data-db-1' };
     const namespace = await deploy('scope', [{ ...db, replicas: 2 }, web], [lost]);

@@ -3,12 +3,11 @@ import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { getClaimLifecycle } from './claim-plan.ts';
-import type { VolumeRebindInput } from './contract.ts';
 import { planCsi } from './csi/plan.ts';
 import { findDisruptions } from './disruption.ts';
 import { type Amendment, amendPlan } from './draft.ts';
 import { chooseExistingVolume } from './ebs/choose-source.ts';
-import { suggestOtherVolumes } from './ebs/other-volumes.ts';
+import { explainIfRecreatedEmpty, listClusterTagNames, suggestOtherVolumes } from './ebs/other-volumes.ts';
 import { describeInitialization, planEbs } from './ebs/plan.ts';
 import { toSnapshotSource } from './ebs/snapshot-source.ts';
 import type { SourceChoice } from './ebs/source-choice.ts';
@@ -35,7 +34,7 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
   const { asOf, prefer = 'newest' } = given.input;
   const request = asOf === undefined ? given : { ...given, input: { ...given.input, force: true, prefer } };
   const { input } = request;
-  const refusal = refuseConflict(input) ?? refusePvc(input, facts);
+  const refusal = refuseConflict(input) ?? refusePvc(request, facts);
   if (refusal !== null) return refusal;
 
   const choice = choosePoint(request, facts);
@@ -139,8 +138,8 @@ function planBestSource(
 }
 
 /** Null if the PVC can be recovered at all. */
-function refusePvc(input: VolumeRebindInput, facts: RebindFacts): Refusal | null {
-  const { namespace, pvc, cluster, force = false, volumeId } = input;
+function refusePvc(admitted: RebindRequest, facts: RebindFacts): Refusal | null {
+  const { namespace, pvc, cluster, force = false, volumeId } = admitted.input;
   const { cluster: observed } = facts;
   if (!observed.namespaceFound)
     return refuse('namespace-unknown', `namespace ${namespace} does not exist in cluster ${cluster}`);
@@ -152,7 +151,8 @@ function refusePvc(input: VolumeRebindInput, facts: RebindFacts): Refusal | null
     );
   }
   if (lifecycle === 'never-bound' && !force && volumeId === undefined) {
-    const where = suggestOtherVolumes(facts, null);
+    const where =
+      suggestOtherVolumes(facts, null) || explainIfRecreatedEmpty(facts, listClusterTagNames(admitted, facts));
     return refuse(
       'claim-never-bound',
       `PVC ${namespace}/${pvc} is ${observed.claim?.phase} and was never bound to a volume${where}`,

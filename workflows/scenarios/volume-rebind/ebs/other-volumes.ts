@@ -49,7 +49,9 @@ export function suggestOtherVolumes(facts: RebindFacts, ownId: string | null): s
  * that is older than the PVC reveals this. `ours`: this cluster's names in tags.
  */
 export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly string[]): string {
-  const { cluster, ec2Snapshots, ec2Volume } = facts;
+  const { cluster, ec2Snapshots } = facts;
+  // For an unbound PVC, the facts have the volume of the earlier PVC.
+  const ec2Volume = cluster.claim?.volumeName === null ? null : facts.ec2Volume;
   const created = cluster.claim?.createdAt ?? null;
   // A volume created from a snapshot is not empty.
   if (created === null || typeof ec2Volume?.sourceSnapshotId === 'string') return '';

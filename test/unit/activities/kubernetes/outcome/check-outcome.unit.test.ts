@@ -346,3 +346,52 @@ describe('a critical namespace is lost', () => {
     expect(await find([namespace])).toEqual([]);
   });
 });
+
+describe('a PVC that was recreated after its snapshot', () => {
+  const ofCluster = (name: string) => ({ [`kubernetes.io/cluster/${name}`]: 'owned' });
+  const volumeId = 'vol-0123456789abcdef0';
+  const pv = object('PersistentVolume', 'pv', { spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: volumeId } } });
+
+  function createDependencies(claim: KubernetesObject, snapshotOwner = 'prod') {
+    const tags = {
+      'kubernetes.io/created-for/pvc/namespace': 'shop',
+      'kubernetes.io/created-for/pvc/name': 'data',
+      ...ofCluster(snapshotOwner),
+    };
+    const ec2 = {
+      volume: async () => ({ volumeId, state: 'in-use', sourceSnapshotId: null, tags: ofCluster('prod') }),
+      snapshots: async () => [{ snapshotId: 'snap-1', volumeId: 'vol-1', startedAt: at(-600), tags }],
+      volumesLike: async () => [],
+      impairedVolumes: async () => new Map(),
+    };
+    const { dependencies } = createCluster([...base, deployment(), pod({}, withPvc), pv, claim]);
+    return { ...dependencies, regions: { region: () => ec2 as never }, zones: {} as never };
+  }
+
+  it.each([
+    ['is found before it is bound', {}, 'prod', ['data']],
+    ['is not lost if it has a data source', { dataSource: { kind: 'VolumeSnapshot', name: 'a' } }, 'prod', []],
+    ["is not lost if the snapshot is another cluster's", {}, 'staging', []],
+  ])('%s', async (_title, spec, snapshotOwner, expected) => {
+    const claim = pvc({ spec, status: { phase: 'Pending' } }, { creationTimestamp: at(-5) });
+    const { findLosses } = createLossActivities(createDependencies(claim, snapshotOwner));
+    const { claims } = await findLosses({ cluster: 'prod', region: 'r', namespaces: [] });
+    expect(claims.map(({ name }) => name)).toEqual(expected);
+  });
+
+  it.each([
+    ['fails a run without changes if it is newer than the run', 0, [expect.stringContaining('snap-1')]],
+    ['is left to the plan if it is older than the run', -5, []],
+  ])('%s', async (_title, createdAt, expected) => {
+    const claim = pvc({ spec: { volumeName: 'pv' }, status: { phase: 'Bound' } }, { creationTimestamp: at(createdAt) });
+    const input = {
+      cluster: 'prod',
+      region: 'r',
+      scope: { namespaces: ['shop'] },
+      startedAt: start + 900,
+      wait: 'unchanged',
+    } as const;
+    const { problems } = await createOutcomeActivities(createDependencies(claim)).checkOutcome(input);
+    expect(problems.map(({ cause }) => cause)).toEqual(expected);
+  });
+});
