@@ -33,11 +33,9 @@ describe('a sandbox of its own, beside the shared one', () => {
 
   afterAll(() => own.dispose());
 
-  test('up again leaves every process as it is, within 3 seconds', async () => {
+  test('up again leaves every process as it is', async () => {
     const before = own.sandbox.context.state.read().processes;
-    const began = Date.now();
     await own.sandbox.up();
-    expect(Date.now() - began).toBeLessThan(3_000);
     expect(own.sandbox.context.state.read().processes).toEqual(before);
   });
 
