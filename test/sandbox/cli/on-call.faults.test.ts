@@ -218,15 +218,27 @@ it('Temporal is unreachable', async ({ task, onTestFinished }) => {
   await expectRecovered(task.name);
 });
 
-it('`recover` runs its own Temporal where none is configured', async () => {
+it('`recover` runs its own Temporal where none is configured, and resumes after --timeout', async () => {
   await loseVolume();
   const { REKINDLE_CONFIG } = withInventory(sandbox, 'alone', ({ temporal: _service, ...rest }) => rest).env;
   const alone = { ...env, REKINDLE_CONFIG, TEMPORAL_ADDRESS: undefined, TEMPORAL_NAMESPACE: undefined };
 
-  const { code, plans, output } = await runInTerminal(alone, 'recover pvc shop/data-db-0 -c prod');
+  const first = await runInTerminal(alone, 'recover pvc shop/data-db-0 -c prod --timeout 1s');
+  const second = await runInTerminal(alone, 'recover pvc shop/data-db-0 -c prod');
 
-  expect([code, plans.length], output).toEqual([0, 1]);
+  expect([first.code, second.code], first.output + second.output).toEqual([6, 0]);
+  expect(second.output).toContain(`resuming ${rebindId}`);
+  expect([...first.plans, ...second.plans]).toHaveLength(1);
   expect(await readOrders(database())).toEqual(table);
+});
+
+it('`init` writes the inventory, and exits 1 if a check of the cluster fails', async () => {
+  const fresh = { ...env, REKINDLE_CONFIG: join(sandbox.dir, 'fresh.yaml') };
+
+  const ran = await runRekindle(fresh, 'init', '--context', 'prod', '--bucket', 'missing-bucket');
+
+  expect(ran, ran.stderr).toMatchObject({ code: 1, stdout: expect.stringMatching(/missing-bucket.*was written/s) });
+  expect((await runRekindle(fresh, 'config', 'check')).code).toBe(0);
 });
 
 it('An Availability Zone is down', async ({ task, onTestFinished }) => {

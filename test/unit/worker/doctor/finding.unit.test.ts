@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { setTimeout } from 'node:timers/promises';
+import { describe, expect, it, vi } from 'vitest';
 import { ok, runCheck } from '../../../../worker/doctor/finding.ts';
 
 /** What the process warns of while something runs. */
@@ -29,6 +30,15 @@ describe('a look of the doctor', () => {
       }),
     );
     expect(warnings).toEqual([]);
+  });
+
+  it('advises a network check after a timeout, not the fix for a failed check', async ({ onTestFinished }) => {
+    const limit = new AbortController();
+    const timeout = vi.spyOn(AbortSignal, 'timeout').mockReturnValue(limit.signal);
+    onTestFinished(() => timeout.mockRestore());
+    const found = runCheck('bucket', 'Create the bucket', (signal) => setTimeout(60_000, [], { signal }));
+    limit.abort();
+    expect(await found).toMatchObject([{ state: 'fail', mend: expect.stringContaining('can reach the endpoint') }]);
   });
 
   it('turns what is thrown into a finding that says how to mend it', async () => {
