@@ -31,7 +31,11 @@ const source = 'GET workloads, pods, nodes, PVCs, PVs, Services, EndpointSlices'
  * Checks that the applications in the scenario's scope work, whatever the plan changed, and adds each one that does not to the run's evidence and
  * problems. It runs after a scenario's own checks, and before a run ends with nothing to do.
  */
-export async function verifyOutcome(run: RecoveryRun, state: 'after-change' | 'unchanged'): Promise<void> {
+export async function verifyOutcome(
+  run: RecoveryRun,
+  state: 'after-change' | 'unchanged',
+  restored: readonly string[] | undefined,
+): Promise<void> {
   const { cluster, journal, settings } = run;
   const { outcomeScope: scope, startedAt } = journal.state;
   const { parent, memo } = workflowInfo();
@@ -48,7 +52,14 @@ export async function verifyOutcome(run: RecoveryRun, state: 'after-change' | 'u
   const wait = failed.some(({ claim }) => claim === 'ready' || claim === 'bound') ? 'none' : state;
   let evidence: readonly Evidence[];
   try {
-    const outcome = await checkOutcome({ cluster, region: settings.region, scope, startedAt, wait });
+    const outcome = await checkOutcome({
+      cluster,
+      region: settings.region,
+      scope,
+      startedAt,
+      wait,
+      ...(restored && { restored }),
+    });
     for (const line of outcome.ignored) journal.note(`Not counted as a problem: ${line}`);
     run.remark({ notes: outcome.ignored, ...mergeNextActions(outcome.problems) });
     journal.note(describeOutcome(outcome));

@@ -114,7 +114,7 @@ export async function endWithoutPlan(
     run.remark(mergeNextActions([outcome]));
     return run.ending(code, message, outcome.next);
   }
-  await verifyOutcome(run, 'unchanged');
+  await verifyOutcome(run, 'unchanged', []);
   const { problems } = run.journal.state;
   if (problems.length === 0) return run.ending(code, message);
   run.journal.note(`Nothing was changed, because this scenario found nothing to repair: ${message}`);

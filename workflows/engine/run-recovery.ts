@@ -157,7 +157,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   const { evidence: allEvidence, problems, plan } = run.journal.state;
   problems.push(...problemsOf(evidence));
   const before = allEvidence.length - evidence.length;
-  await verifyOutcome(run, 'after-change');
+  await verifyOutcome(run, 'after-change', scenario.listRestored?.(memory));
   run.journal.state.verifiedAt = Date.now();
   const passed = evidence.filter(({ outcome }) => outcome === 'proved').length;
   run.journal.note(`Verification: ${passed} of ${plural(allEvidence.length - before, 'check')} passed`);

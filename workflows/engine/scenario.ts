@@ -151,6 +151,8 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
    * null where no application is at stake, as in a backup. Pure.
    */
   outcomeScope?(input: Input, facts: Facts, work: Work | null): OutcomeScope | null;
+  /** If the scenario restores only part of that scope: the namespaces and `namespace/pvc` whose data it has verified. Pure. */
+  listRestored?(memory: Memory): readonly string[];
   /**
    * Keys of the restore points that were used (`contracts/restore-point-key.ts`). Called after all checks have passed.
    * Pure.

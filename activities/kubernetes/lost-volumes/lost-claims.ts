@@ -134,9 +134,11 @@ export async function findRecreatedClaims(
   const volumeIds = ebsVolumes(objects);
   const recent = objects.claims.flatMap((claim) => {
     const {
-      metadata: { namespace = '', name, creationTimestamp, annotations },
+      metadata: { namespace = '', name, creationTimestamp, annotations, ownerReferences },
       spec,
     } = claim;
+    // A generic ephemeral volume starts empty with each pod.
+    if (ownerReferences?.some(({ kind }) => kind === 'Pod')) return [];
     const volume = volumes.get(volumeIds.get(spec.volumeName ?? '') ?? '');
     const createdAt = Date.parse(creationTimestamp ?? '');
     const awaitsBlank = !spec.volumeName && !spec.dataSource && !spec.dataSourceRef;

@@ -118,7 +118,7 @@ async function findDeadInstances(
 /** A PVC stays Bound when its EBS volume is deleted or impaired, so only EC2 shows the loss. */
 async function findLostPvcs(
   state: LiveState,
-  { scope, wait, startedAt }: OutcomeCheckInput,
+  { scope, restored, startedAt }: OutcomeCheckInput,
   search: Ec2Search,
 ): Promise<readonly LostClaim[]> {
   if (state.forbidden.includes(kinds.volume)) return [];
@@ -129,9 +129,10 @@ async function findLostPvcs(
   // A scenario assesses the data of its own PVCs. Nothing else assesses the other PVCs of the workload that volume-rebind restarts, or a PVC
   // that a controller has created since. Kubernetes timestamps have whole seconds.
   const others = pvcs.filter(
-    ({ metadata: { name, creationTimestamp = '' } }) =>
+    ({ metadata: { namespace, name, creationTimestamp = '' } }) =>
       (scope.pvc !== undefined && !scope.membersChecked && name !== scope.pvc) ||
-      (wait === 'unchanged' && Date.parse(creationTimestamp) > startedAt - 1000),
+      (Date.parse(creationTimestamp) > startedAt - 1000 &&
+        restored?.every((path) => path !== namespace && path !== `${namespace}/${name}`)),
   );
   const recreated = await findRecreatedClaims({ ...objects, claims: others }, ebsVolumes, search);
   const impaired = await findImpairedClaims(objects, search.ec2, search.signal);

@@ -80,6 +80,8 @@ export const outcomeInputs = {
       /** These need to work only as well as they did. */
       failingBefore: z.exactOptional(failingObjects),
     }),
+    /** The namespaces and `namespace/pvc` whose data the recovery has verified. Absent: all in scope, or `scope.pvc`. */
+    restored: z.exactOptional(z.array(text)),
     /** When the recovery started (epoch milliseconds). */
     startedAt: count,
     /** When an object's timeout starts. `after-change`: now. `unchanged`: when it became unhealthy. `none`: it has already expired. */

@@ -5,14 +5,19 @@ import type { V1Node, V1PersistentVolume } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import { createOutcomeActivities } from '../../../activities/kubernetes/outcome/activities.ts';
 import type { OutcomeScope } from '../../../activities/kubernetes/outcome/contract.ts';
-import { reportQuery } from '../../../contracts/recovery/messages.ts';
+import { pauseUpdate, reportQuery, resumeUpdate } from '../../../contracts/recovery/messages.ts';
 import { openDefinition } from '../../../sandbox/cluster/open-definition.ts';
 import { resource, resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
 import { deployApplication, injectFault, type Manifests, removeApplication } from '../../property/application.ts';
 import type { Fault, WorkloadSpec } from '../../property/generate-case.ts';
-import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import {
+  openRecoveryGround,
+  progressUntil,
+  type RecoveryGround,
+  resultOf,
+} from '../../worlds/recovery-in-namespace.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
@@ -128,6 +133,33 @@ describe.concurrent('an application that does not work', () => {
     expect(await resultOf(rebind)).toMatchObject({ status: 'recovered' });
     const { handle } = await whenBound(access.api, namespace, pvc);
     expect(await access.cloud.volumes({ 'volume-id': handle })).toMatchObject([{ SnapshotId: snapshotId }]);
+  });
+
+  it('is found if its PVC comes back empty while another one is recovered', async ({ expect }) => {
+    const pvc = 'data-db-0';
+    const namespace = await deploy(
+      'meanwhile',
+      [db, web],
+      [{ type: 'volume-deleted', workload: 'web', pvc: 'data-web' }],
+    );
+    const readVolumeId = async () => (await whenBound(access.api, namespace, pvc)).handle;
+    const lost = await readVolumeId();
+    const handle = await recoverCluster(namespace);
+    await progressUntil(handle, 'the child recovery', ({ children = [] }) => children.length > 0);
+    await handle.executeUpdate(pauseUpdate, { args: [{ actor: 'sam' }] });
+    await injectFault(
+      access,
+      namespace,
+      { workloads: [db], storageClass: 'gp3' },
+      { type: 'pvc-deleted', workload: 'db', pvc },
+    );
+    await expect.poll(readVolumeId, { timeout: 150_000 }).not.toBe(lost);
+    await handle.executeUpdate(resumeUpdate, { args: [{ actor: 'sam' }] });
+
+    expect(await resultOf(handle)).toMatchObject({
+      status: 'partial',
+      problems: [{ target: `PersistentVolumeClaim ${namespace}/${pvc}` }],
+    });
   });
 
   it('counts for a PVC of the same workload, and not for a PVC of another workload', async ({ expect }) => {

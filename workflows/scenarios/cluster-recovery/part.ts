@@ -42,5 +42,6 @@ export const scenario: Scenario<ClusterRecoveryInput, ClusterFacts, ClusterPlanD
   steps,
   verify: checks,
   outcomeScope: getOutcomeScope,
+  listRestored: ({ ended }) => Object.values(ended).flatMap(({ claim, namespaces }) => claim ?? namespaces ?? []),
   report: reportOf,
 };

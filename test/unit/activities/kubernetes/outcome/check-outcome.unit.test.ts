@@ -380,16 +380,24 @@ describe('a PVC that was recreated after its snapshot', () => {
   });
 
   it.each([
-    ['fails a run without changes if it is newer than the run', 0, [expect.stringContaining('snap-1')]],
-    ['is left to the plan if it is older than the run', -5, []],
-  ])('%s', async (_title, createdAt, expected) => {
-    const claim = pvc({ spec: { volumeName: 'pv' }, status: { phase: 'Bound' } }, { creationTimestamp: at(createdAt) });
+    ['fails the run if it is newer', {}, ['shop/other', 'web'], [expect.stringContaining('snap-1')]],
+    ['is left to the plan if it is older than the run', { creationTimestamp: at(-5) }, [], []],
+    ['passes if the run restored it', {}, ['shop/data'], []],
+    ['passes if the run restored its namespace', {}, ['shop'], []],
+    ['passes if the run restored the whole scope', {}, undefined, []],
+    ['passes if it is ephemeral', { ownerReferences: [{ kind: 'Pod', name: 'web', uid: 'u' }] }, [], []],
+  ])('%s', async (_title, metadata, restored, expected) => {
+    const claim = pvc(
+      { spec: { volumeName: 'pv' }, status: { phase: 'Bound' } },
+      { creationTimestamp: at(0), ...metadata },
+    );
     const input = {
       cluster: 'prod',
       region: 'r',
       scope: { namespaces: ['shop'] },
       startedAt: start + 900,
-      wait: 'unchanged',
+      wait: 'after-change',
+      restored,
     } as const;
     const { problems } = await createOutcomeActivities(createDependencies(claim)).checkOutcome(input);
     expect(problems.map(({ cause }) => cause)).toEqual(expected);
