@@ -194,7 +194,13 @@ export const zoneInputs = {
   readZoneVolumes: z.strictObject({
     region,
     /** `sourceSnapshotId`: the source according to the PV's lineage, for a volume that EC2 omits. */
-    volumes: z.array(z.strictObject({ volumeId: awsId, sourceSnapshotId: awsId.nullable() })),
+    volumes: z.array(
+      z.strictObject({
+        volumeId: awsId,
+        sourceSnapshotId: awsId.nullable(),
+        abandoned: z.exactOptional(z.array(z.strictObject({ volume: awsId, after: text, until: text }))),
+      }),
+    ),
   }),
   readZoneGroups: z.strictObject({ ...ofZone, region }),
   fenceZone: z.strictObject({ ...ofZone, recoveryId }),

@@ -1,5 +1,6 @@
 import { dataTime } from '../../../contracts/backup-tools.ts';
 import { claimTags, clusterTags } from '../../../contracts/cluster-tags.ts';
+import { isAbandoned } from '../../../contracts/restore-points/lineage.ts';
 import { findEbsObstacle, fromEbsSnapshot, limitCandidates } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
@@ -38,17 +39,24 @@ export async function readZoneVolumes(
   const own = new Map<string | null, readonly Ec2Snapshot[]>();
   const newest = new Map<string | null, Ec2Snapshot | undefined>();
   for (let from = 0; from < ids.length; from += volumesPerSearch) {
-    const filters = { 'volume-id': ids.slice(from, from + volumesPerSearch) };
-    const found = (await region.snapshots({ owner: 'self', filters }, signal))
-      .filter(({ state }) => state !== 'error')
-      .sort(newestFirst);
-    for (const [volumeId, all] of groupBy(found, (one) => one.volumeId)) {
-      const candidates = all.filter(isRestorable).map((snapshot) => ({ ...fromEbsSnapshot(snapshot), snapshot }));
+    const batch = volumes.slice(from, from + volumesPerSearch);
+    const searches = chunks([...new Set(batch.flatMap(listVolumeIds))]).map((chunk) =>
+      region.snapshots({ owner: 'self', filters: { 'volume-id': chunk } }, signal),
+    );
+    const found = groupBy((await Promise.all(searches)).flat(), (one) => one.volumeId);
+    for (const volume of batch) {
+      const all = listVolumeIds(volume)
+        .flatMap((id) => found.get(id) ?? [])
+        .filter((one) => one.state !== 'error' && !isAbandoned(fromEbsSnapshot(one), volume.abandoned ?? []))
+        .sort(newestFirst);
+      const candidates = all
+        .filter(isRestorable)
+        .map((snapshot) => ({ ...fromEbsSnapshot(snapshot), volume: volume.volumeId, snapshot }));
       own.set(
-        volumeId,
+        volume.volumeId,
         limitCandidates({ candidates }).map(({ snapshot }) => snapshot),
       );
-      newest.set(volumeId, all[0]);
+      newest.set(volume.volumeId, all[0]);
     }
   }
   // A restored volume can be restored from its source again.
@@ -70,7 +78,8 @@ export async function readZoneVolumes(
   );
   return volumes.map(({ volumeId }) => {
     const volume = described.get(volumeId);
-    const snapshots = [own.get(volumeId) ?? [], byId.get(sourceOf.get(volumeId) ?? '') ?? []].flat();
+    const all = [own.get(volumeId) ?? [], byId.get(sourceOf.get(volumeId) ?? '') ?? []].flat();
+    const snapshots = [...new Map(all.map((one) => [one.snapshotId, one])).values()].sort(newestFirst);
     const [snapshot = null, ...older] = snapshots.map(toZoneSnapshot);
     const last = newest.get(volumeId);
     const obstacle = last && findEbsObstacle(last);
@@ -79,6 +88,11 @@ export async function readZoneVolumes(
       ...(obstacle && { unusable: { ...toZoneSnapshot(last), obstacle } }),
     };
   });
+}
+
+/** The volume, and those that its PVC had before. */
+function listVolumeIds({ volumeId, abandoned = [] }: ReadZoneVolumesInput['volumes'][number]): string[] {
+  return [...new Set([volumeId, ...abandoned.map(({ volume }) => volume)])];
 }
 
 async function describeVolumes(

@@ -18,8 +18,16 @@ export async function assess({ input, settings: { region } }: Admitted<ZoneEvacu
   if (input.end === true) return { survey, status, volumes: [], groups: [] };
   const wanted = survey.pvcs.flatMap(({ volume }) => {
     if (volume === undefined) return [];
-    const source = readLineage([volume.pv]).lineage?.restoredFrom?.id ?? '';
-    return { volumeId: volume.volumeId, sourceSnapshotId: /^snap-[0-9a-f]+$/.test(source) ? source : null };
+    const { lineage } = readLineage([volume.pv]);
+    const source = lineage?.restoredFrom?.id ?? '';
+    const abandoned = (lineage?.abandoned ?? []).flatMap(({ volume: id, after, until }) =>
+      /^vol-[0-9a-f]+$/.test(id) ? { volume: id, after, until } : [],
+    );
+    return {
+      volumeId: volume.volumeId,
+      sourceSnapshotId: /^snap-[0-9a-f]+$/.test(source) ? source : null,
+      ...(abandoned.length > 0 && { abandoned }),
+    };
   });
   const volumes = wanted.length === 0 ? [] : await readZoneVolumes({ region, volumes: wanted });
   const failingBefore = await findFailingWorkloads({ cluster, namespaces: null, age: 'any' });

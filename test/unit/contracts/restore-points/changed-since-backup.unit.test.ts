@@ -93,3 +93,16 @@ it('a restore asks before it uses a named backup whose snapshot has failed', asy
     `${id} cannot be restored`,
   );
 });
+
+it("an evacuation uses an earlier volume's snapshot once its own source has expired, but no abandoned one", async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, [{ kind: 'write' }]);
+  const snapshotId = await world.snapshot('csi');
+  await world.write(2);
+  await world.snapshot('csi');
+  await world.recover('volume-rebind', { snapshotId, force: true });
+  await world.expire(snapshotId);
+
+  expect((await world.survive('lose-zone')).status).toBe('recovered');
+  expect(await world.read()).toEqual([0]);
+});
