@@ -131,6 +131,18 @@ export function recordRestore(
   return { recordedAt: until, restoredFrom: { id, volume, time, backup }, abandoned, pending: [] };
 }
 
+/** The record after the existing volume `used` is bound instead of `others`. Their snapshots up to `after` remain the PVC's past. */
+export function recordRebind(
+  earlier: readonly AbandonedData[],
+  used: string,
+  others: readonly (string | null)[],
+  times: Omit<AbandonedData, 'volume'>,
+): Lineage {
+  const added = [...new Set(others)].flatMap((volume) => (volume === null ? [] : { volume, ...times }));
+  const abandoned = [...earlier, ...added].filter(({ volume }) => volume !== used).slice(-maxEntries);
+  return { recordedAt: times.until, restoredFrom: null, abandoned, pending: [] };
+}
+
 /** Whether a volume, or that of a snapshot, was restored for the PVC in its tags. Velero leaves the tags of the original on a copy. */
 export function isRestoredByRekindle({ tags }: { readonly tags: Readonly<Record<string, string>> }): boolean {
   return tags[marks.recovery] !== undefined && tags['velero.io/pv'] === undefined;

@@ -35,6 +35,7 @@ export type {
   ClaimDataSurvey,
   ClaimReplacement,
   MismatchedClaim,
+  RecordedPv,
 } from './volume-data-contract.ts';
 
 /**
@@ -713,7 +714,13 @@ export const restoreInputs = {
     failingBefore: z.exactOptional(failingObjects),
     limitSeconds: seconds,
   }),
-  reserveVolumes: z.strictObject({ ...direct, restoreName: objectName, modifiers }),
+  reserveVolumes: z.strictObject({
+    ...direct,
+    restoreName: objectName,
+    modifiers,
+    /** The value of the lineage annotation, by PV name. */
+    lineages: z.exactOptional(z.record(objectName, z.string().max(65_536))),
+  }),
   applyObjects: z.strictObject({
     ...direct,
     /** The value of the label `velero.io/restore-name` on created objects. */

@@ -61,6 +61,12 @@ export interface BinnedClaimVolume extends Pick<BinnedVolume, 'volumeId' | 'zone
   readonly hasPv: boolean;
 }
 
+/** A surviving volume's PV, with the record of the volumes that its PVC gives up. */
+export interface RecordedPv {
+  readonly claim: { readonly namespace: string; readonly name: string };
+  readonly pv: PersistentVolume;
+}
+
 /** The data of all selected PVCs. Every list is bounded; the stored plan has each PVC. */
 export interface ClaimDataSurvey<NewVolume> {
   /** One sentence for each PVC. */
@@ -75,6 +81,7 @@ export interface ClaimDataSurvey<NewVolume> {
   readonly replacements: readonly ClaimReplacement[];
   /** Volumes and PVs that this recovery creates for reserved PVCs, under their names in the cluster. */
   readonly newVolumes: readonly NewVolume[];
+  readonly recordedPvs?: readonly RecordedPv[];
   /** The PVCs whose data is a snapshot from outside the backup, and the time of the oldest; absent if there are none. */
   readonly otherSnapshots?: { readonly count: number; readonly oldestAt: string };
   /** Each of the next three lists is absent if it would be empty. */

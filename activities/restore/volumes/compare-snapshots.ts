@@ -1,4 +1,4 @@
-import { epoch, recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { epoch, recordRebind, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { findEbsObstacle } from '../../../contracts/restore-points/select.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
@@ -123,20 +123,31 @@ export function* readPvcUsers(objects: ClaimSources['saved']): Generator<Pod | W
 }
 
 export interface RecordedChoice extends DataChoice {
-  /** Written on a volume that Rekindle creates for the PVC. */
+  /** Written on the PV that Rekindle creates or reserves for the PVC. */
   readonly lineage?: Lineage;
   /** No engine could create the volume, or record the data that it gives up. */
   readonly needsRecord?: boolean;
 }
 
-/** Adds what the comparison of snapshots found, if the PVC gets its data from a snapshot or the backup. */
+/** Adds what the comparison of snapshots found, and the record of the data that the PVC gives up. */
 export function withHistory(
   { history, current, isInPlace }: WantedClaim,
   choice: DataChoice | null,
   { volumes: pvs }: LiveStorage,
   now: number,
 ): RecordedChoice | null {
-  if (choice === null || history === undefined || !/^(snapshot|copy|empty)$/.test(choice.data.source)) return choice;
+  if (choice === null || history === undefined) return choice;
+  const until = new Date(now).toISOString();
+  const bound = pvs.get(current?.spec.volumeName ?? '');
+  const replaced = bound === undefined ? [] : [getHandle(bound)];
+  if (choice.data.source === 'retained') {
+    const { handle = '', volumeName = '' } = choice.data;
+    const others = [...(choice.unusedVolumes ?? []), ...replaced].filter((one) => one !== handle);
+    if (others.length === 0) return choice;
+    const after = choice.binned?.createdAt ?? pvs.get(volumeName)?.metadata.creationTimestamp ?? epoch;
+    return { ...choice, lineage: recordRebind(history.abandoned, handle, others, { after, until }) };
+  }
+  if (!/^(snapshot|copy|empty)$/.test(choice.data.source)) return choice;
   const { point, reason, warnings, doubts } = history;
   const noted = {
     ...choice,
@@ -145,13 +156,11 @@ export function withHistory(
     doubts: [...(choice.doubts ?? []), ...doubts],
   };
   if (point === null || choice.data.source !== 'snapshot') return noted;
-  const bound = pvs.get(current?.spec.volumeName ?? '');
-  const replaced = bound === undefined ? [] : [getHandle(bound)];
   // A copy or a standby starts a history of its own, and the original keeps its volume.
   const earlier = isInPlace ? history.abandoned : (readLineage([bound]).lineage?.abandoned ?? []);
   const givenUp = isInPlace ? [...history.newerVolumes, ...(choice.unusedVolumes ?? []), ...replaced] : replaced;
   const source = isInPlace && point.volume !== null ? [point.volume] : [];
-  const lineage = recordRestore(earlier, point, [...givenUp, ...source], new Date(now).toISOString());
+  const lineage = recordRestore(earlier, point, [...givenUp, ...source], until);
   return { ...noted, lineage, needsRecord: history.isOther || (isInPlace && earlier.length + givenUp.length > 0) };
 }
 

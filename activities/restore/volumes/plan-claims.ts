@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
+import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
@@ -190,6 +191,15 @@ export class ClaimPlan {
         history?.isOther && /^(snapshot|other)$/.test(data.source) ? (history.point?.time ?? []) : [],
       )
       .sort();
+    const recordedPvs = reserved.flatMap((one) => {
+      const pv = this.#live.get(one.data.volumeName ?? '') ?? this.#planUndelete(one)?.volume;
+      if (one.data.source !== 'retained' || !one.lineage || !pv) return [];
+      const [namespace = '', name = ''] = one.claim.split('/');
+      return {
+        claim: { namespace, name },
+        pv: withLineage({ apiVersion: 'v1', kind: 'PersistentVolume', ...pv }, one.lineage),
+      };
+    });
     const bindings = JSON.stringify(reserved.map(({ claim, data }) => [claim, data]));
     return {
       sources: describeSources(all),
@@ -204,6 +214,7 @@ export class ClaimPlan {
       newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxNew),
       ...(otherTimes.length > 0 && { otherSnapshots: { count: otherTimes.length, oldestAt: otherTimes[0] ?? '' } }),
       ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxUndeleted) }),
+      ...(recordedPvs.length > 0 && { recordedPvs: recordedPvs.slice(0, maxListed) }),
       ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
       ...(leaving.length > 0 && { leaving }),
       ...(this.#input.existing !== 'keep' && reserved.some(({ data }) => data.replacesUid) && { revertsObjects: true }),

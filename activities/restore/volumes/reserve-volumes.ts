@@ -1,7 +1,8 @@
 /** Reserves the planned PVs for their PVCs and creates the missing PVCs, so that neither engine provisions or fills a volume for them. */
 
+import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { fieldsOf } from '../../../lib/objects.ts';
+import { fieldsOf, ownValue } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
@@ -46,6 +47,8 @@ export async function reserveVolumes(deps: RestoreDependencies, input: ReserveVo
     pace.report(`PVC ${ref.namespace}/${ref.name}, ${index + 1} of ${planned.length}`);
     const claim = (await findObject(port, kinds.claim, ref, pace.signal())) as PersistentVolumeClaim | null;
     const { metadata, spec } = await reserveVolume(port, one, claim, recoveryId);
+    const lineage = ownValue(input.lineages ?? {}, metadata.name);
+    if (lineage) await port.patch(kinds.volume, metadata, { metadata: { annotations: { [marks.lineage]: lineage } } });
     if (claim !== null || one.data?.replacesUid !== undefined) continue;
     if ((await findObject(port, kinds.namespace, { name: ref.namespace }, pace.signal())) === null) {
       const home = { resource: 'namespaces', namespace: null, name: ref.namespace };

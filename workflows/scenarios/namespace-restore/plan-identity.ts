@@ -47,6 +47,7 @@ export function identifyVeleroRestore(
       claimData: {
         ...work.claimData,
         newVolumes: work.claimData.newVolumes.map(({ lineage: _lineage, ...one }) => one),
+        ...(work.claimData.recordedPvs && { recordedPvs: work.claimData.recordedPvs.map(({ claim }) => claim) }),
       },
     }),
     ...(survey?.claimData?.doubts.length && { volumeDoubts: survey.claimData.doubts.length }),

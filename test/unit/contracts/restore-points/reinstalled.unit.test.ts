@@ -124,3 +124,23 @@ it('the leftover volume of a namespace copy needs no approval', async () => {
   await world.uninstall('retained');
   expect(await world.recover('volume-rebind')).toMatchObject({ status: 'recovered', approval: '' });
 });
+
+describe.each(['retained', 'binned'])('after a restore got the %s volume back', (first) => {
+  const losses = ['lose-volume', 'lose-pvc', 'lose-namespace', 'delete-pvc'];
+  const cases = ['Released', 'Bound'].flatMap((phase) => losses.map((loss) => [phase, loss]));
+  it.each(cases)('the empty PV that was %s is not used after %s', async (phase, loss) => {
+    const world = await FakeWorld.create();
+    await runHistory(world, [{ kind: 'write' }]);
+    await world.uninstall(first);
+    await world.install();
+    if (phase === 'Released') await world.uninstall('retained');
+    await world.recover('namespace-restore');
+    await world.write(5);
+    await world.snapshot('dlm');
+
+    // A rebind asks before it passes over the only PV that is left.
+    const approval = loss === 'lose-pvc' ? expect.stringContaining('a recovery seems to have replaced it') : '';
+    expect(await world.survive(loss)).toMatchObject({ status: 'recovered', approval });
+    expect(await world.read()).toEqual([0, 1, 5]);
+  });
+});

@@ -1,5 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
+import type { RecordedPv } from '../../../../activities/restore/core/contract.ts';
 import type { Advice } from '../../../../contracts/recovery/advice.ts';
 import type { VolumeReplacement } from '../../../shared/volumes/executor.ts';
 
@@ -11,6 +12,7 @@ export interface ClaimVolumesPlanData {
   readonly newVolumes: readonly VolumeReplacement[];
   /** Volumes from the Recycle Bin, which `retainedCount` includes; absent: none. */
   readonly undeleted?: readonly UndeletedVolume[];
+  readonly recordedPvs?: readonly RecordedPv[];
   readonly replacements: readonly Replacement[];
   /** The workloads that use the replaced PVCs, each once. */
   readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];

@@ -79,6 +79,7 @@ export function planClaimData(
         replacements,
         workloads: [...workloads.values()],
         ...(claimData.revertsObjects && workloads.size > 0 && { startsLast: true }),
+        ...(claimData.recordedPvs && { recordedPvs: claimData.recordedPvs }),
         ...(undeleted.length > 0 && { undeleted }),
       },
     }),

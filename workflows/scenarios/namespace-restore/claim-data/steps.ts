@@ -4,6 +4,8 @@
  */
 
 import type { KubernetesDefinition } from '../../../../activities/kubernetes/api/objects.ts';
+import type { RecordedPv } from '../../../../activities/restore/core/contract.ts';
+import { marks } from '../../../../contracts/marks.ts';
 import { plural } from '../../../../lib/text.ts';
 import { saveToBucket } from '../../../engine/bucket-outage.ts';
 import { failure } from '../../../engine/failure.ts';
@@ -63,7 +65,16 @@ export function listClaimDataSteps(
   ];
 }
 
-function createVolumeStep({ work, memory, context, identity }: Run, wanted: VolumeReplacement, index: number): Step {
+/** The record must outlive the PV and its volume. */
+async function saveLineage({ work, context, identity }: Run, { claim, pv }: RecordedPv): Promise<void> {
+  const input = { ...identity, region: work.region, bucket: work.artefactBucket, claim };
+  await saveToBucket(context.bucketOutage, 'keep the lineage only on the PV and its volume', (isOutageKnown) =>
+    saveDefinitions({ ...input, objects: [pv as KubernetesDefinition] }, isOutageKnown),
+  );
+}
+
+function createVolumeStep(run: Run, wanted: VolumeReplacement, index: number): Step {
+  const { work, memory, context, identity } = run;
   const { volume, object, formerPolicy, lineage } = wanted;
   const { pvName, snapshotId, zone } = volume;
   const { namespace = '', name = '' } = object.template.spec.claimRef ?? {};
@@ -94,13 +105,9 @@ function createVolumeStep({ work, memory, context, identity }: Run, wanted: Volu
       memory.volumeTries ??= {};
       const { volumeId } = await executor.create(wanted, [memory.volumeTries, pvName]);
       if (lineage?.abandoned.length) {
-        // The record must outlive the PV and the new volume.
         const pv = toPv(wanted, volumeId);
         const saved = { ...pv, spec: { ...pv.spec, persistentVolumeReclaimPolicy: formerPolicy } };
-        const input = { ...identity, region: work.region, bucket: work.artefactBucket, claim: { namespace, name } };
-        await saveToBucket(context.bucketOutage, 'keep the lineage only on the PV and its volume', (isOutageKnown) =>
-          saveDefinitions({ ...input, objects: [saved as KubernetesDefinition] }, isOutageKnown),
-        );
+        await saveLineage(run, { claim: { namespace, name }, pv: saved as RecordedPv['pv'] });
       }
       await executor.bind(wanted, volumeId, null);
       return `created PV ${pvName} for EBS volume ${volumeId}`;
@@ -128,7 +135,9 @@ function waitUnusedStep(holds: WorkloadHolds, { replacements }: ClaimVolumesPlan
   };
 }
 
-function reserveStep({ work, memory, context }: Run, { reserved }: ClaimVolumesPlanData): Step {
+function reserveStep(run: Run, { reserved, recordedPvs = [] }: ClaimVolumesPlanData): Step {
+  const { work, memory, context } = run;
+  const lineages = recordedPvs.map(({ pv: { metadata } }) => [metadata.name, metadata.annotations?.[marks.lineage]]);
   return {
     id: 'reserve-volumes',
     title: 'Reserve the PVs for their PVCs, and create the missing PVCs',
@@ -142,13 +151,15 @@ function reserveStep({ work, memory, context }: Run, { reserved }: ClaimVolumesP
       title: 'Keep the PVCs and PVs, because they hold data',
       run: async () => ({ left: 'the PVs in the plan may be reserved or bound; a new restore uses them' }),
     },
-    run: () => {
+    run: async () => {
+      for (const one of recordedPvs) await saveLineage(run, one);
       memory.hasReserved = true;
       const restoreName = directName(context.recoveryId);
       return reserveVolumes({
         ...directInput(work, { priorities: [] }, context),
         restoreName,
         modifiers: work.modifiers,
+        ...(lineages.length > 0 && { lineages: Object.fromEntries(lineages) }),
       });
     },
   };

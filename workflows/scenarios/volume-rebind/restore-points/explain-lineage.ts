@@ -5,7 +5,7 @@ import {
   epoch,
   isAbandoned,
   listAbandonedAt,
-  maxEntries,
+  recordRebind,
   recordRestore,
   timeOf,
 } from '../../../../contracts/restore-points/lineage.ts';
@@ -147,15 +147,9 @@ function recordLineage(
   const until = new Date(now).toISOString();
   const current = findCurrentVolume(facts);
   if (source.kind === 'ebs-volume') {
-    const kept = earlier.filter(({ volume }) => volume !== source.volumeId);
-    const others = new Set([...(named === undefined ? [] : [current]), ...rivals.map(({ volume }) => volume)]);
-    // An approved plan passes over earlier volumes, whose snapshots from before this one remain the PVC's past.
+    const others = [...(named === undefined ? [] : [current]), ...rivals.map(({ volume }) => volume)];
     const after = (named === undefined && findUsedVolume(facts, { source })?.createdAt) || epoch;
-    const added = [...others].flatMap((volume) =>
-      volume === null || volume === named ? [] : { volume, after, until },
-    );
-    const abandoned = [...kept, ...added].slice(-maxEntries);
-    return { recordedAt: until, restoredFrom: null, abandoned, pending: [] };
+    return recordRebind(earlier, source.volumeId, others, { after, until });
   }
   const point = chosen ?? { id: freshSnapshotId, volume: current, time: until, backup: null };
   const newer = points.filter((one) => timeOf(one) > timeOf(point) && !isAbandoned(one, earlier));
