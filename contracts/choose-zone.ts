@@ -10,6 +10,8 @@ export interface ZoneFit {
   readonly fittingAlone: number;
   /** The pod affinity or topology spread that no node in the zone can meet. */
   readonly conflict?: string;
+  /** Why the pods need another node in the zone, such as `insufficient memory`. */
+  readonly shortage?: string;
   readonly reasons: readonly string[];
 }
 
@@ -26,7 +28,7 @@ export type ZoneChoice =
 
 /**
  * Chooses the requested zone even if it has no nodes yet, or else the old zone if the pods can run there, or else the
- * zone with the most suitable nodes. Pure.
+ * zone with room and the most suitable nodes. Pure.
  */
 export function chooseZone(fits: readonly ZoneFit[], original: string | null, requested: string | null): ZoneChoice {
   if (requested !== null) {
@@ -43,20 +45,22 @@ export function chooseZone(fits: readonly ZoneFit[], original: string | null, re
   if (there !== undefined && there.fittingNodes > 0) {
     return { kind: 'chosen', zone: there.zone, reason: 'the zone of the lost volume', moved: false, warning: null };
   }
-  const best = fits
+  const suitable = fits
     .filter(({ fittingNodes, conflict }) => fittingNodes > 0 && conflict === undefined)
-    .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone))[0];
+    .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone));
+  const best = suitable.find(({ shortage }) => shortage === undefined) ?? suitable[0];
   if (best === undefined)
     return { kind: 'refused', message: `no zone has a node that can run the pods; ${describeZones(fits)}` };
-  const count = `${plural(best.fittingNodes, 'node')} there can run the pods`;
-  if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning: null };
+  const count = `${plural(best.fittingNodes, 'node')} there ${best.shortage ? 'would suit' : 'can run'} the pods`;
+  const warning = warnIfNoNodes(fits, best.zone);
+  if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning };
   const why = there === undefined ? 'it has no nodes' : there.reasons.join(', ');
   return {
     kind: 'chosen',
     zone: best.zone,
     reason: `${count}, none in ${original}: ${why}`,
     moved: true,
-    warning: null,
+    warning,
   };
 }
 
@@ -76,13 +80,13 @@ export function keepVolumeZone(
 
 function warnIfNoNodes(fits: readonly ZoneFit[], wanted: string): string | null {
   const fit = fits.find(({ zone }) => zone === wanted);
-  if (fit !== undefined && fit.fittingAlone > 0 && fit.conflict === undefined) return null;
+  if (fit !== undefined && fit.fittingAlone > 0 && !fit.conflict && !fit.shortage) return null;
   const why = fit === undefined ? 'it has no nodes' : listReasons(fit);
   return `no node in ${wanted} can run the pods now (${why}); they stay Pending until one can`;
 }
 
-function listReasons({ reasons, conflict }: ZoneFit): string {
-  return reasons.concat(conflict ?? []).join(', ');
+function listReasons({ reasons, conflict, shortage }: ZoneFit): string {
+  return reasons.concat(conflict ?? shortage ?? []).join(', ');
 }
 
 /** Describes why no zone can run the pods. */

@@ -4,10 +4,7 @@ metadata:
   name: rekindle-volume-rebind
 rules:
   - apiGroups: [""]
-    resources: [namespaces]
-    verbs: [get]
-  - apiGroups: [""]
-    resources: [nodes]
+    resources: [namespaces, nodes]
     verbs: [get, list]
   - apiGroups: [""]
     resources: [events]
@@ -83,7 +80,7 @@ rules:
     resources: [objectstores]
     verbs: [get]
   - apiGroups: [storage.k8s.io]
-    resources: [storageclasses, csidrivers, volumeattachments, volumeattributesclasses]
+    resources: [storageclasses, csidrivers, csinodes, volumeattachments, volumeattributesclasses]
     verbs: [list]
   # Deletes those of a terminated instance. Creates and deletes one to detach a volume that has none.
   - apiGroups: [storage.k8s.io]

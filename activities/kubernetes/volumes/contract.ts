@@ -281,7 +281,7 @@ const restoreClaim = z.strictObject({
 
 export const claimInputs = {
   /** `volumeId` selects one of the PVs that a deleted PVC has left. */
-  readClaimFacts: z.strictObject({ ...ofClaim, volumeId: z.exactOptional(awsId) }),
+  readClaimFacts: z.strictObject({ ...ofClaim, volumeId: z.exactOptional(awsId), targetZone: z.exactOptional(text) }),
   readVolumeUsers: z.strictObject({ ...ofCluster, volumeIds: z.array(awsId), instanceIds: z.array(awsId) }),
   readClaimUse: z.strictObject({ ...ofClaim, recoveryId, workloads: awaited }),
   /** The inputs of the steps and their rollbacks. Null for steps that the plan omits. */

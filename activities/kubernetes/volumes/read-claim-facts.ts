@@ -19,6 +19,7 @@ import type {
 } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesObject, type KubernetesPort } from '../api/port.ts';
+import { Occupancy, readOccupants } from '../scheduler/occupancy.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { Consumer } from '../workloads/contract.ts';
@@ -33,8 +34,9 @@ import {
   storageClassState,
   toPvCandidates,
   volumeState,
+  zoneOfVolume,
 } from './volume-state.ts';
-import { type PlacedPod, zoneFits } from './zone-fits.ts';
+import { type PlacedPod, type Surroundings, zoneFits } from './zone-fits.ts';
 
 const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
 
@@ -44,7 +46,7 @@ const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
  */
 export async function readClaimFacts(
   port: KubernetesPort,
-  { namespace, claim: name, volumeId }: ReadClaimFactsInput,
+  { namespace, claim: name, volumeId, targetZone }: ReadClaimFactsInput,
   signal: AbortSignal,
   operators: readonly OperatorRow[] = builtInOperators,
 ): Promise<ClaimFacts> {
@@ -74,6 +76,12 @@ export async function readClaimFacts(
     (className === undefined ? classes.find(isDefaultClass) : undefined);
   // A saved definition may name a class as well.
   const mayHaveClass = claim === null || volume === null || [claim, volume].some(getAttributesClassName);
+  const placed = placedPods(name, consumers, claims, volumes);
+  const isOther = ({ metadata, spec }: Pod): boolean => metadata.namespace !== namespace || !podUsesClaim(spec, name);
+  const zones = zoneFits(nodes, placed, { neighbours: contents.pods.filter(isOther) });
+  const home = volume && zoneOfVolume(volume);
+  const stays =
+    (targetZone ?? home) === home && zones.some(({ zone, fittingNodes }) => zone === home && fittingNodes > 0);
   return {
     ...(mayHaveClass && { attributesClasses: await listAttributesClasses(port, signal) }),
     namespaceFound: found !== null,
@@ -89,13 +97,26 @@ export async function readClaimFacts(
     attachments: attachments
       .filter(({ spec }) => volume !== null && spec.source.persistentVolumeName === volume.metadata.name)
       .map(attachmentState),
-    zones: zoneFits(
-      nodes,
-      placedPods(name, consumers, claims, volumes),
-      contents.pods.filter(({ spec }) => !podUsesClaim(spec, name)),
-    ),
+    zones:
+      stays || placed.length === 0
+        ? zones
+        : zoneFits(nodes, placed, await readSurroundings(port, volumes, isOther, signal)),
     warnings: warningsOf(events, name, consumers),
   };
+}
+
+async function readSurroundings(
+  port: KubernetesPort,
+  volumes: readonly PersistentVolume[],
+  isOther: (pod: Pod) => boolean,
+  signal: AbortSignal,
+): Promise<Surroundings> {
+  const [occupants, namespaces] = await Promise.all([
+    readOccupants(port, signal),
+    port.list(kinds.namespace, {}, signal).catch(ignoreForbidden),
+  ]);
+  const pods = occupants.pods.filter(isOther);
+  return { neighbours: pods, namespaces, occupancy: new Occupancy({ ...occupants, pods }, volumes) };
 }
 
 function isDefaultClass({ metadata }: StorageClass): boolean {
@@ -184,7 +205,11 @@ function placedPods(
           ? listPvcNames(object as Pod).filter((other) => other !== claim)
           : otherClaimsOf(object as Workload, claim);
       const { metadata, spec } = podTemplateOf(object);
-      return { pod: { metadata: { ...metadata, namespace, name }, spec }, otherVolumePlaces: places(others) };
+      return {
+        pod: { metadata: { ...metadata, namespace, name }, spec },
+        pvcs: [claim, ...others],
+        otherVolumePlaces: places(others),
+      };
     });
 }
 

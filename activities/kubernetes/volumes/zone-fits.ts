@@ -2,40 +2,73 @@
 
 import type { ZoneFit } from '../../../contracts/choose-zone.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { hasPodFinished, type Node, type NodeSelectorTerm, type Pod } from '../api/objects.ts';
+import { nodePoolLabel } from '../api/node-objects.ts';
+import { hasPodFinished, type KubernetesObject, type Node, type NodeSelectorTerm, type Pod } from '../api/objects.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
-import { hostLabel, PodTopology } from '../scheduler/pod-topology.ts';
+import type { Occupancy } from '../scheduler/occupancy.ts';
+import { hostLabel, type NodeFilter, PodTopology } from '../scheduler/pod-topology.ts';
 
 /** A consumer's pod, and the node affinity of its other volumes. */
 export interface PlacedPod {
   readonly pod: Pod;
+  /** Its PVCs, if the spec is that of a template and lacks some. */
+  readonly pvcs?: readonly string[];
   readonly otherVolumePlaces: readonly (readonly NodeSelectorTerm[])[];
 }
 
 const anyPod: PlacedPod = { pod: { metadata: { name: '' }, spec: {} }, otherVolumePlaces: [] };
 
-/** For each zone, sorted by name: how many nodes fit every consumer. `neighbours`: the other pods of the namespace. */
+export interface Surroundings {
+  /** The other pods. */
+  readonly neighbours?: readonly Pod[];
+  readonly namespaces?: readonly KubernetesObject[];
+  /** Without it, no zone has a shortage. */
+  readonly occupancy?: Occupancy | undefined;
+}
+
+/** For each zone, sorted by name: how many nodes fit every consumer. */
 export function zoneFits(
   nodes: readonly Node[],
   pods: readonly PlacedPod[],
-  neighbours: readonly Pod[] = [],
+  { neighbours = [], namespaces, occupancy }: Surroundings = {},
 ): ZoneFit[] {
   const byName = new Map(nodes.map((node) => [node.metadata.name, node]));
-  const topology = new PodTopology(nodes);
+  const topology = new PodTopology(nodes, namespaces);
   for (const pod of neighbours)
     if (!hasPodFinished(pod)) topology.add(pod, byName.get(pod.spec.nodeName ?? '') ?? null);
   for (const { pod } of pods) topology.add(pod, null);
-  const filters = pods.map(({ pod }) => topology.createFilter(pod));
+  const filters = pods.map((one) => ({ ...one, explain: topology.createFilter(one.pod) }));
   return [...groupBy(nodes, zoneOf)]
     .flatMap(([zone, members]) => {
       if (zone === null) return [];
       // A conflict that another node in the zone would resolve does not strand the volume.
       const candidates = [...members.map(withNewHostname), ...members];
-      const unmet = filters.find((explain) => candidates.every(explain));
-      const conflict = unmet && candidates.map(unmet)[0];
-      return { ...zoneFit(zone, members, pods.length > 0 ? pods : [anyPod]), ...(conflict && { conflict }) };
+      const unmet = filters.find(({ explain }) => candidates.every(explain));
+      const conflict = unmet && candidates.map(unmet.explain)[0];
+      const [shortage] = occupancy && !conflict ? filters.flatMap((one) => listShortages(members, one, occupancy)) : [];
+      return {
+        ...zoneFit(zone, members, pods.length > 0 ? pods : [anyPod]),
+        ...(conflict && { conflict }),
+        ...(shortage && { shortage }),
+      };
     })
     .sort((left, right) => left.zone.localeCompare(right.zone));
+}
+
+/** Empty if a suitable node has room, or Karpenter can launch another like it. */
+function listShortages(
+  nodes: readonly Node[],
+  { pod, pvcs, explain }: PlacedPod & { readonly explain: NodeFilter },
+  occupancy: Occupancy,
+): string[] {
+  const demand = occupancy.getDemand(pod, pvcs);
+  const shortages: string[] = [];
+  for (const node of nodes.filter((one) => explainUnschedulable(one, pod.spec, []) === null)) {
+    const shortage = explain(node) ?? occupancy.getCapacity(node).explainShortage(demand);
+    if (shortage === null || node.metadata.labels?.[nodePoolLabel]) return [];
+    shortages.push(shortage);
+  }
+  return shortages;
 }
 
 function withNewHostname(node: Node): Node {

@@ -3,7 +3,7 @@
  * run, and a probe pod would conflict with the pod that it stands for. A pod that it cannot place after all gets its old volumes back.
  */
 
-import { ebsDriver, isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
+import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
@@ -11,7 +11,8 @@ import { instanceIdOf, isUsableWorker, nodePoolLabel, zoneOf } from '../api/node
 import type { CsiNode, KubernetesObject, Node, Pod } from '../api/objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
-import { type Demand, getDemand, NodeCapacity } from '../scheduler/node-capacity.ts';
+import type { NodeCapacity } from '../scheduler/node-capacity.ts';
+import { Occupancy } from '../scheduler/occupancy.ts';
 import { describeSpread, hostLabel, PodTopology } from '../scheduler/pod-topology.ts';
 import type { MovableVolume, NodeGroup, ZonePvc } from './contract.ts';
 import { asSchedulable, listPvcKeys, type ZoneState } from './zone-state.ts';
@@ -51,32 +52,27 @@ const zoneIdLabel = 'topology.k8s.aws/zone-id';
 /** Spreads pods over the healthy zones: replicas of one workload apart, and otherwise by the number of nodes. */
 export class Placement {
   readonly zones: readonly string[];
-  readonly #state: ZoneState;
+  readonly #occupancy: Occupancy;
   readonly #existing: readonly Host[];
   readonly #launchable: readonly Host[];
   readonly #planned: Host[] = [];
   readonly #topology: PodTopology;
-  /** Both by node name. */
-  readonly #podsByNode: ReadonlyMap<string | undefined, readonly Pod[]>;
-  readonly #csiNodes: ReadonlyMap<string, CsiNode>;
   /** By zone, and by `zone owner`. */
   readonly #counts = new Map<string, number>();
 
   constructor(state: ZoneState, objects: PlacementObjects, displaced: readonly DisplacedPods[]) {
     const pods = state.objects.pods.filter((pod) => !hasPodFinished(pod));
-    this.#state = state;
-    this.#podsByNode = groupBy(pods, ({ spec }) => spec.nodeName);
-    this.#csiNodes = new Map(objects.csiNodes?.map((one) => [one.metadata.name, one]));
+    this.#occupancy = new Occupancy({ ...objects, pods }, state.objects.volumes);
     this.#existing = state.objects.nodes.flatMap((node) => {
       const zone = zoneOf(node);
       return isUsableWorker(node) && zone !== '' && zone !== state.zone
-        ? { node, zone, capacity: this.#measure(node) }
+        ? { node, zone, capacity: this.#occupancy.measure(node) }
         : [];
     });
     this.zones = [...new Set(this.#existing.map(({ zone }) => zone))].sort();
     this.#launchable = listLaunchable(state, objects.groups ?? [], this.zones).map((host) => ({
       ...host,
-      capacity: this.#measure(host.like, isNodeBoundPod),
+      capacity: this.#occupancy.measure(host.like, isNodeBoundPod),
     }));
 
     const nodes = new Map(
@@ -97,7 +93,7 @@ export class Placement {
   place({ pods, pvcs, owner }: DisplacedPods): Place | NonNullable<ZonePvc['obstacle']> {
     const filters = pods.map((pod, index) => ({
       pod,
-      demand: this.#getDemand(pod, index === 0 ? pvcs : []),
+      demand: this.#occupancy.getDemand(pod, index === 0 ? pvcs.map((key) => key.split('/')[1] ?? '') : []),
       explainTopology: this.#topology.createFilter(pod),
     }));
     const explain = ({ node, capacity }: Host): string[] =>
@@ -131,26 +127,10 @@ export class Placement {
     return { targetZone: zone, ...(group !== undefined && index !== undefined && { newNode: { group, index } }) };
   }
 
-  #getDemand({ spec }: Pod, pvcs: readonly string[]): Demand {
-    const volumes = pvcs.flatMap((key) => this.#state.getVolume(key) ?? []);
-    return getDemand(
-      spec,
-      volumes.flatMap(({ spec: one }) => one.csi?.driver ?? (one.awsElasticBlockStore ? ebsDriver : [])),
-    );
-  }
-
-  #measure(node: Node | undefined, counts: (pod: Pod) => boolean = () => true): NodeCapacity {
-    if (node === undefined) return new NodeCapacity();
-    const capacity = new NodeCapacity(node, this.#csiNodes.get(node.metadata.name));
-    for (const pod of this.#podsByNode.get(node.metadata.name)?.filter(counts) ?? [])
-      capacity.add(this.#getDemand(pod, listPvcKeys(pod)));
-    return capacity;
-  }
-
   #launch({ node, ...rest }: Host): Host {
     const index = this.#planned.length;
     const labels = { ...node.metadata.labels, [hostLabel]: `planned ${index}` };
-    const capacity = this.#measure(rest.like, isNodeBoundPod);
+    const capacity = this.#occupancy.measure(rest.like, isNodeBoundPod);
     const host = { ...rest, index, capacity, node: { ...node, metadata: { name: '', labels } } };
     this.#planned.push(host);
     return host;

@@ -610,6 +610,8 @@ export const selection = {
   isOtherAccount: z.exactOptional(z.boolean()),
   /** Saved StorageClasses that are mapped only because the target lacks them, so their volumes keep their type. */
   defaultedClasses: z.exactOptional(z.array(text)),
+  /** The same for zones, so their volumes may go to any zone that suits their pods. */
+  defaultedZones: z.exactOptional(z.array(text)),
   /** Every PVC that gets a volume from a snapshot gets a reserved PV, because no engine could create it. */
   reserveAll: z.exactOptional(z.boolean()),
 } as const;

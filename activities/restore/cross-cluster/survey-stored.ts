@@ -125,6 +125,7 @@ export async function surveyStoredBackup(
       holdBack: outward,
       zones: input.neutralising.zones,
       reserveAll,
+      defaultedZones: Object.keys(zones).filter((name) => ownValue(given.neutralising.zones, name) === undefined),
       defaultedClasses: Object.keys(storageClasses).filter(
         (name) => ownValue(given.neutralising.storageClasses, name) === undefined,
       ),

@@ -10,17 +10,19 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { readOccupants } from '../../kubernetes/scheduler/occupancy.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
 import type { BinnedClaimVolume, ClaimReplacement } from '../core/volume-data-contract.ts';
 import { updatePlannedObject } from '../plan/plan-objects.ts';
+import { readModifiers } from '../transform/modifiers.ts';
 import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
 import { chooseData, reserveSnapshot, type WantedClaim } from './choose-data.ts';
 import { compareSnapshots, describeSnapshots, type RecordedChoice, withHistory } from './compare-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, originalNameAnnotation } from './lineage.ts';
-import { placeVolumes } from './place-volumes.ts';
+import { placeVolumes, type ZoneChange } from './place-volumes.ts';
 import { findReservationObstacle, listMissingPermissions } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
 import { describeUnread, type StorageWithBin } from './undelete.ts';
@@ -444,13 +446,7 @@ async function planVolumeSettings(
     };
     return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
-  // A restore into another cluster maps the zones of volumes and workloads together.
-  const changes = placeVolumes(
-    input.zones ? [] : planned.map(([, one]) => one),
-    sources.saved,
-    storage,
-    input.existing !== 'keep',
-  );
+  const changes = await findZoneChanges(deps, input, sources, planned, storage);
   const reservesAll =
     changes.size > 0 ||
     Boolean(sources.rebuiltVolumes?.length) ||
@@ -475,6 +471,7 @@ async function planVolumeSettings(
     completed.set(one, {
       ...one,
       ...(change && isPlaced && { zone: change.zone }),
+      ...(change?.warning && isPlaced && { doubts: [...(one.doubts ?? []), change.warning] }),
       description: one.history?.isOther ? one.description : description,
       settings: { ...settings, ...(typeof old === 'object' && old?.shape && { replaces: old.shape }) },
       data: { ...data, ...(attributes !== undefined && { attributes }) },
@@ -487,6 +484,20 @@ async function planVolumeSettings(
     });
   }
   return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
+}
+
+async function findZoneChanges(
+  { clusters, pace }: RestoreDependencies,
+  input: SurveyInput,
+  { saved }: ClaimSources,
+  entries: readonly PlannedEntry[],
+  storage: LiveStorage,
+): Promise<ReadonlyMap<string, ZoneChange>> {
+  const planned = entries.map(([, one]) => one);
+  const options = { ...input, modifiers: readModifiers(input.modifiers), revertsWorkloads: input.existing !== 'keep' };
+  if (placeVolumes(planned, saved, storage, options).size === 0) return new Map();
+  const occupants = await readOccupants(clusters.cluster(input.cluster), pace.signal());
+  return placeVolumes(planned, saved, storage, { ...options, occupants });
 }
 
 /** Whether an engine must not write the backup's data to the PVC. */

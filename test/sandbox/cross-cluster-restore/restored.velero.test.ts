@@ -1,5 +1,5 @@
 import type { V1CronJob, V1Deployment, V1Ingress, V1PersistentVolume, V1Service } from '@kubernetes/client-node';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { type Resource, resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { zoneLabel } from '../../../sandbox/controllers/nodes/node-objects.ts';
@@ -9,6 +9,7 @@ import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { deployDatabase, type Workload } from '../../../sandbox/seed/workloads.ts';
 import { workflowId, workflowType } from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
+import { changeDatabasePod } from '../../worlds/nodes/zone-workloads.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { plainBackup, type VeleroRun, veleroNamespace, veleroResources } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -69,8 +70,7 @@ async function deployShop(): Promise<void> {
 }
 
 /** Where the volume of the database lies, by its object and by EC2. */
-async function zonesOf({ api, cloud }: ClusterAccess) {
-  const [saved] = database.claims;
+async function zonesOf({ api, cloud }: ClusterAccess, [saved] = database.claims) {
   const { spec } = await api.get<V1PersistentVolume>(resources.volumes, { name: saved.volumeName });
   const [term] = spec?.nodeAffinity?.required?.nodeSelectorTerms ?? [];
   const volume = await cloud.volume(spec?.csi?.volumeHandle ?? '');
@@ -166,4 +166,34 @@ describe('a namespace of prod in dr', () => {
       reason: 'nothing-to-promote',
     });
   });
+});
+
+it("creates the volume where the standby has the pod's node group", async () => {
+  const name = `pooled-${Date.now()}`;
+  const pooled = await deployDatabase(prod, { namespace: name, rows: 50, snapshot: 'none' });
+  onTestFinished(async () => {
+    for (const access of [prod, dr]) await removeNamespace(access, name);
+  });
+  const from = (await zonesOf(prod, pooled.claims)).object;
+  const to = from === 'us-east-1c' ? 'us-east-1b' : 'us-east-1c';
+  const labels = { [name]: 'true' };
+  for (const [{ api }, zone] of [
+    [prod, from],
+    [dr, to],
+  ] as const) {
+    const { items } = await api.list(resources.nodes, { labelSelector: `${zoneLabel}=${zone}` });
+    for (const { metadata } of items) await api.patch(resources.nodes, metadata, { metadata: { labels } });
+  }
+  await changeDatabasePod(prod, name, { nodeSelector: labels });
+  await plainBackup(prod, name, { includedNamespaces: [name] });
+  const input = { backup: name, namespaces: [name] };
+
+  const { result, progress } = await run(input);
+
+  expect(result, JSON.stringify(result)).toMatchObject({ status: 'recovered' });
+  expect(progress.plan?.warnings.join()).toContain(`its volume is created in ${to}`);
+  expect(await readOrders(podDatabase(sandbox.context, { cluster: 'dr', namespace: name, name: 'db-0' }))).toEqual(
+    pooled.table,
+  );
+  expect((await run(input)).result.status).toBe('nothing-to-do');
 });

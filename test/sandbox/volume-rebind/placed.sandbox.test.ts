@@ -113,6 +113,34 @@ describe('the new volume', () => {
     expect(pods.some(({ status }) => status?.phase === 'Running')).toBe(true);
   });
 
+  it('avoids a zone whose nodes have no room, and needs approval to go there', async () => {
+    const { api } = ground.access;
+    const app = await lostApp('full');
+    const old = zoneOf(await api.get(resources.volumes, { name: app.volumeName }));
+    const [full, free] = ['us-east-1a', 'us-east-1b', 'us-east-1c'].filter((zone) => zone !== old);
+    const ports = [{ containerPort: 18_432, hostPort: 18_432 }];
+    const namespace = ground.namespace('occupants');
+    await api.create(resources.namespaces, { metadata: { name: namespace } });
+    for (const { metadata } of (await api.list(resources.nodes, { labelSelector: `${zoneLabel}=${full}` })).items) {
+      const spec = { nodeName: metadata.name, containers: [{ name: 'app', image: 'busybox:1', ports }] };
+      await api.create(resources.pods, { metadata: { namespace, generateName: 'occupant-' }, spec });
+    }
+    const { containers } = (await ground.deployment(app.namespace, app.name)).spec.template.spec;
+    const nodeSelectorTerms = [{ matchExpressions: [{ key: zoneLabel, operator: 'NotIn', values: [old] }] }];
+    const affinity = { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } };
+    const template = { spec: { affinity, containers: [{ ...containers[0], ports }] } };
+    await api.patch(resources.deployments, app, { spec: { template } });
+    const input = { namespace: app.namespace, pvc: app.name };
+
+    const named = await ground.start({ ...input, zone: full });
+    expect(JSON.stringify(await progressAtRest(named, 'the approval', awaitsApproval))).toContain('18432/TCP in use');
+    await named.executeUpdate('cancel', { args: [{ actor: 'tester' }] });
+    await named.result();
+
+    expect((await ground.recover(input)).result.status).toBe('recovered');
+    expect(zoneOf(await api.get(resources.volumes, { name: app.volumeName }))).toBe(free);
+  });
+
   it('is attached by two nodes at once where the lost one was, with the IOPS that EC2 gives for its class', async () => {
     const { api, cloud } = ground.access;
     const namespace = ground.namespace('shared');

@@ -103,9 +103,15 @@ function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimF
 }
 
 async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
-  const { cluster: name, namespace, pvc, volumeId } = admitted.input;
+  const { cluster: name, namespace, pvc, volumeId, zone } = admitted.input;
   const cluster = withMember(
-    await readClaimFacts({ cluster: name, namespace, claim: pvc, ...(volumeId && { volumeId }) }),
+    await readClaimFacts({
+      cluster: name,
+      namespace,
+      claim: pvc,
+      ...(volumeId && { volumeId }),
+      ...(zone && { targetZone: zone }),
+    }),
     admitted,
   );
   const facts = await readSources(admitted, cluster);

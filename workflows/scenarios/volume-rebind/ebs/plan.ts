@@ -68,8 +68,9 @@ export function planEbs(
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
   const isAttached = ({ instanceId }: { readonly instanceId: string }): boolean =>
     own?.attachments.some((one) => one.instanceId === instanceId) ?? false;
-  // Reads of earlier releases lack the time of the PV, and their runs detached nothing.
-  const isOther = snapshot === null && volume?.createdAt !== undefined && own?.volumeId !== facts.ec2Volume?.volumeId;
+  // Reads of earlier releases lack the time of the PV, and their runs neither detached a volume nor asked about its zone.
+  const isCurrent = volume?.createdAt !== undefined;
+  const isOther = snapshot === null && isCurrent && own?.volumeId !== facts.ec2Volume?.volumeId;
   const attachedTo = isOther ? (facts.volumeUsers?.nodes ?? []).filter(isAttached).map((node) => node.name) : [];
   const work: EbsPlanData = {
     ...found.work,
@@ -97,7 +98,7 @@ export function planEbs(
     recoveryPoint: isLossless
       ? { seconds: 0, basis: snapshot === null ? kept : 'the snapshot is taken after the pods have stopped' }
       : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
-    doubts: chosen.doubts,
+    doubts: chosen.doubts.concat((isCurrent && placed.moved && placed.warning) || []),
     conditions: (chosen.kind === 'snapshot' && chosen.conditions) || [],
     driver: { name: driver, installed: csiDrivers.includes(driver) },
     rehearsal: facts.rehearsal,

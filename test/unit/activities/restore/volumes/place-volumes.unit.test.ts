@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { readModifiers } from '../../../../../activities/restore/transform/modifiers.ts';
 import { placeVolumes } from '../../../../../activities/restore/volumes/place-volumes.ts';
 import { FakeWorld } from '../../../../worlds/histories/fake-world.ts';
 import { runHistory } from '../../../../worlds/histories/oracle.ts';
@@ -78,7 +79,57 @@ it.each([
   ['leaves a pinned workload without pods', [statefulSet(pinned)], { [first]: 'a' }, {}, []],
   ['leaves a PVC whose pod is unknown', [], { [first]: 'a' }, {}, []],
 ])('%s if only the zones b and c have nodes', (_title, objects, restored, others, expected) => {
-  const status = { conditions: [{ type: 'Ready', status: 'True' }] };
+  expect(place(objects, restored, others).map(({ zone }) => zone)).toEqual(expected);
+});
+
+const large = { containers: [{ resources: { requests: { memory: '5Gi' } } }] };
+const running = (spec, ...nodeNames) => ({
+  occupants: {
+    pods: nodeNames.map((nodeName) => ({
+      metadata: { namespace: 'web', name: nodeName },
+      spec: { ...spec, nodeName },
+    })),
+  },
+});
+const onlyC = { nodeSelector: { [key]: 'c' } };
+const patchData = JSON.stringify({ spec: { template: { spec: onlyC } } });
+const modifiers = readModifiers([
+  { conditions: { groupResource: 'statefulsets.apps' }, mergePatches: [{ patchData }] },
+]);
+const attached = running({ volumes: [{ persistentVolumeClaim: { claimName: 'other' } }] }, 'b').occupants;
+const csiNodes = [
+  { metadata: { name: 'b' }, spec: { drivers: [{ name: 'ebs.csi.aws.com', allocatable: { count: 1 } }] } },
+];
+const near = {
+  podAffinity: {
+    requiredDuringSchedulingIgnoredDuringExecution: [{ ...apart, labelSelector: { matchLabels: { app: 'cache' } } }],
+  },
+};
+const cache = { metadata: { namespace: 'shop', name: 'cache', labels: { app: 'cache' } }, spec: { nodeName: 'c' } };
+const withCache = [pod({ affinity: near }, first), { resource: 'pods', namespace: 'shop', object: cache }];
+
+it.each([
+  ['skips a zone without free memory', [pod(large, first)], running(large, 'b'), ['c']],
+  ['skips a zone at its attachment limit', [statefulSet({})], { occupants: { ...attached, csiNodes } }, ['c']],
+  ['follows a running pod that it must be near', withCache, { occupants: { pods: [cache] } }, ['c']],
+  ['expects a restored pod that it must be near', withCache, {}, ['b']],
+  ['follows a modified template, not its saved pod', [pod(pinned, first), statefulSet(pinned)], { modifiers }, ['c']],
+  ['obeys `zoneMapping`', [pod(onlyC, first)], { zones: { a: 'b' } }, []],
+  ['corrects a default mapping', [pod(onlyC, first)], { zones: { a: 'b' }, defaultedZones: ['a'] }, ['c']],
+  ['keeps a default mapping that suits the pod', [pod({}, first)], { zones: { a: 'c' }, defaultedZones: ['a'] }, []],
+])('%s', (_title, objects, options, expected) => {
+  expect(place(objects, { [first]: 'a' }, {}, options).map(({ zone }) => zone)).toEqual(expected);
+});
+
+it('counts the pods that it has placed, and warns once no zone has room', () => {
+  expect(place([statefulSet(large)], { [first]: 'b', [second]: 'a', [third]: 'a' }, {})).toMatchObject([
+    { zone: 'c', warning: null },
+    { zone: 'b', warning: expect.stringContaining('insufficient memory') },
+  ]);
+});
+
+function place(objects, restored, others, options = {}) {
+  const status = { conditions: [{ type: 'Ready', status: 'True' }], allocatable: { memory: '8Gi', pods: '110' } };
   const nodes = ['b', 'c'].map((name) => ({ metadata: { name, labels: { [key]: name } }, spec: {}, status }));
   const planned = Object.entries(restored).map(([name, zone]) => ({
     claim: `shop/${name}`,
@@ -86,5 +137,5 @@ it.each([
     data: { source: 'snapshot' },
   }));
   const volumes = new Map(Object.entries(others).map(([name, zone]) => [name, createPv(name, zone)]));
-  expect([...placeVolumes(planned, objects, { nodes, volumes }).values()].map(({ zone }) => zone)).toEqual(expected);
-});
+  return [...placeVolumes(planned, objects, { nodes, volumes }, options).values()];
+}
