@@ -147,8 +147,14 @@ export function createAllActivities(
     karpenter: createKarpenterActivities({ clusters, regions: machines }),
     autoscaling: createAutoscalingActivities(nodeGroups),
     zones,
-    losses: createLossActivities({ clusters, regions: volumes, machines, zones: { ...zonalShifts, ...zones } }),
-    outcome: createOutcomeActivities({ clusters, regions: volumes, machines }),
+    losses: createLossActivities({
+      clusters,
+      regions: volumes,
+      machines,
+      operatorsOf,
+      zones: { ...zonalShifts, ...zones },
+    }),
+    outcome: createOutcomeActivities({ clusters, regions: volumes, machines, operatorsOf }),
     notifications: createNotificationActivities({ notifications: inventory.notifications, outbox }),
     offsite: createOffsiteActivities({
       inventory,

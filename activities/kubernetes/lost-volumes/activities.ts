@@ -1,3 +1,4 @@
+import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import type { AutoScalingRegions } from '../../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import type { ZonalShiftActivities } from '../../aws/zonal-shift/contract.ts';
@@ -27,6 +28,7 @@ export interface LossDependencies {
   readonly machines: AutoScalingRegions;
   readonly zones: Pick<ZonalShiftActivities, 'readZoneStatus'> & Pick<ZoneActivities, 'readZoneGroups'>;
   readonly pace?: ActivityRuntime;
+  operatorsOf?(cluster: string): readonly OperatorRow[];
 }
 
 export function createLossActivities({
@@ -34,6 +36,7 @@ export function createLossActivities({
   regions,
   machines,
   zones,
+  operatorsOf,
   pace = activityRuntime,
 }: LossDependencies): LossActivities {
   return {
@@ -69,7 +72,13 @@ export function createLossActivities({
           ...findDeletedClaims(pending, all),
           ...(volumesOnly
             ? []
-            : await findRecreatedClaims(objects, ebsVolumes, { port, ec2, signal, now: pace.now() })),
+            : await findRecreatedClaims(objects, ebsVolumes, {
+                port,
+                ec2,
+                signal,
+                now: pace.now(),
+                operators: operatorsOf?.(cluster),
+              })),
         ]),
         namespaces: await findLostNamespaces(namespaces, port, signal),
       };

@@ -1,6 +1,6 @@
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import { marks } from '../../../contracts/marks.ts';
-import { cloudNativePg } from '../../../contracts/operators/table.ts';
+import { cloudNativePg, type OperatorRow } from '../../../contracts/operators/table.ts';
 import { classifyOwner } from '../../../contracts/restore-points/ownership.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Ec2Region, Ec2Volume } from '../../aws/ec2/port.ts';
@@ -120,6 +120,7 @@ export interface Ec2Search {
   readonly ec2: Ec2Region;
   readonly signal: AbortSignal;
   readonly now: number;
+  readonly operators: readonly OperatorRow[] | undefined;
 }
 
 /**
@@ -129,7 +130,7 @@ export interface Ec2Search {
 export async function findRecreatedClaims(
   objects: ClaimsAndVolumes,
   volumes: ReadonlyMap<string, Ec2Volume>,
-  { port, ec2, signal, now }: Ec2Search,
+  { port, ec2, signal, now, operators = [] }: Ec2Search,
 ): Promise<readonly LostClaim[]> {
   const volumeIds = ebsVolumes(objects);
   const recent = objects.claims.flatMap((claim) => {
@@ -147,7 +148,6 @@ export async function findRecreatedClaims(
     const isCandidate = isBlank && now - createdAt < maxAgeMs && annotations?.[marks.outcomeCheck] !== 'ignore';
     return isCandidate ? [{ namespace, name, createdAt, volume, claim }] : [];
   });
-  for (const one of recent) one.createdAt = (await readInitTime(port, one.claim, signal)) ?? one.createdAt;
   const pages = await Promise.all(
     chunks([...new Set(recent.map(({ name }) => name))]).map(async (names) => {
       const filters = { [`tag:${claimTags.name}`]: names };
@@ -165,20 +165,19 @@ export async function findRecreatedClaims(
   // A volume from a snapshot may have the tags of another cluster.
   const provisioned = [...volumes.values()].filter(({ sourceSnapshotId }) => sourceSnapshotId === null);
   const clusterNames = [...new Set(provisioned.flatMap(({ tags }) => clustersOf(tags)))];
-  return recent.flatMap(({ namespace, name, createdAt, volume }) => {
+  const recreated: LostClaim[] = [];
+  for (const { namespace, name, createdAt, volume, claim } of recent) {
     const ownClusters = volume === undefined ? clusterNames : clustersOf(volume.tags);
-    const older = byClaim.get(`${namespace}/${name}`)?.find(({ volumeId, at, tags }) => {
+    const earlier = byClaim.get(`${namespace}/${name}`)?.filter(({ volumeId, at, tags }) => {
       const isForeign = ownClusters.length > 0 && classifyOwner(clustersOf(tags), ownClusters) === 'foreign';
       return volumeId !== volume?.volumeId && Date.parse(at ?? '') < createdAt && !isForeign;
     });
-    return older === undefined
-      ? []
-      : [
-          {
-            namespace,
-            name,
-            because: `the PVC may have been recreated empty, because ${older.id} is older and has its name`,
-          },
-        ];
-  });
+    if (!earlier?.length) continue;
+    const dataAt = (await readInitTime(port, operators, claim, signal)) ?? createdAt;
+    const older = earlier.find(({ at }) => Date.parse(at ?? '') < dataAt);
+    if (older === undefined) continue;
+    const because = `the PVC may have been recreated empty, because ${older.id} is older and has its name`;
+    recreated.push({ namespace, name, because });
+  }
+  return recreated;
 }

@@ -1,3 +1,4 @@
+import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { AutoScalingRegion, AutoScalingRegions } from '../../aws/autoscaling/port.ts';
@@ -31,6 +32,7 @@ export interface OutcomeDependencies {
   readonly regions: Ec2Regions;
   readonly machines: AutoScalingRegions;
   readonly pace?: ActivityRuntime;
+  operatorsOf?(cluster: string): readonly OperatorRow[];
 }
 
 const maxListed = 20;
@@ -41,6 +43,7 @@ export function createOutcomeActivities({
   clusters,
   regions,
   machines,
+  operatorsOf,
   pace = activityRuntime,
 }: OutcomeDependencies): OutcomeActivities {
   return {
@@ -52,7 +55,13 @@ export function createOutcomeActivities({
       let firstTargets: ReadonlySet<string> | undefined;
       const check = async () => {
         const state = await readLiveState(port, scope, scalableKinds, signal);
-        const losses = await findLostPvcs(state, input, { port, ec2: regions.region(region), signal, now: pace.now() });
+        const losses = await findLostPvcs(state, input, {
+          port,
+          ec2: regions.region(region),
+          signal,
+          now: pace.now(),
+          operators: operatorsOf?.(cluster),
+        });
         const names = scope.autoScalingGroups;
         const groups = names === undefined ? [] : await machines.region(region).groups(names, signal);
         const deadInstances = await findDeadInstances(state, machines.region(region), signal);

@@ -7,8 +7,8 @@ import { cloudNativePg, type OperatorRow } from '../../../contracts/operators/ta
 import { findMemberName } from '../../../contracts/operators/wal-archive.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
-import { type Kind, kind } from '../api/kinds.ts';
-import type { PersistentVolumeClaim, Pod, Workload } from '../api/objects.ts';
+import { type Kind, kind, kinds } from '../api/kinds.ts';
+import { controllerOf, type PersistentVolumeClaim, type Pod, type Workload } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
 import type { ClaimOperator, Reconciler } from './contract.ts';
 import { podUsesClaim, templateUseOf, workloadUsesClaim } from './workload-reference.ts';
@@ -103,14 +103,37 @@ export function getInitTime(cluster: KubernetesObject): number | null {
   return typeof systemID === 'string' && /^\d+$/.test(systemID) ? Number(BigInt(systemID) >> 32n) * 1000 : null;
 }
 
-/** The PVC of a cloned member is new, but its data is as old as the database. Null for any other PVC. */
+/** The PVC of a cloned member is new, but its data is as old as the database, or else as its peers. Null for any other PVC. */
 export async function readInitTime(
   port: KubernetesPort,
-  { metadata: { namespace, labels } }: PersistentVolumeClaim,
+  rows: readonly OperatorRow[],
+  { metadata: { namespace = '', name: pvc, labels } }: PersistentVolumeClaim,
   signal: AbortSignal,
 ): Promise<number | null> {
   const name = labels?.[cloudNativePg.nameLabel];
-  if (name === undefined) return null;
-  const cluster = await port.read(toOperatorKind(cloudNativePg), { namespace, name }, signal).catch(markForbidden);
-  return cluster === null || cluster === 'forbidden' ? null : getInitTime(cluster);
+  if (name !== undefined) {
+    const cluster = await port.read(toOperatorKind(cloudNativePg), { namespace, name }, signal).catch(markForbidden);
+    return cluster === null || cluster === 'forbidden' ? null : getInitTime(cluster);
+  }
+  const rebuilding = rows.filter((row) => row.rebuildsMembers && !isCloudNativePg(row));
+  if (rebuilding.length === 0) return null;
+  const pods = await port.list<Pod>(kinds.pod, { namespace }, signal);
+  const own = pods.filter(({ spec }) => podUsesClaim(spec, pvc));
+  const match = findOperator(
+    rebuilding,
+    own.map(({ metadata }) => metadata),
+  );
+  if (match === null) return null;
+  // A shared PVC, or that of a backup Job, says nothing about the members' data.
+  const peers = pods.filter(
+    (pod) =>
+      !own.includes(pod) &&
+      controllerOf(pod)?.kind !== 'Job' &&
+      findOperator([match.row], [pod.metadata])?.name === match.name,
+  );
+  const isOf = (users: readonly Pod[], name: string): boolean => users.some(({ spec }) => podUsesClaim(spec, name));
+  const times = (await port.list(kinds.claim, { namespace }, signal))
+    .filter(({ metadata }) => isOf(peers, metadata.name) && !isOf(own, metadata.name))
+    .map(({ metadata }) => Date.parse(metadata.creationTimestamp ?? ''));
+  return times.length === 0 ? null : Math.min(...times);
 }

@@ -352,7 +352,7 @@ describe('a PVC that was recreated after its snapshot', () => {
   const volumeId = 'vol-0123456789abcdef0';
   const pv = object('PersistentVolume', 'pv', { spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: volumeId } } });
 
-  function createDependencies(claim: KubernetesObject, snapshotOwner = 'prod') {
+  function createDependencies(claim: KubernetesObject, snapshotOwner = 'prod', others = [pod({}, withPvc)]) {
     const tags = {
       'kubernetes.io/created-for/pvc/namespace': 'shop',
       'kubernetes.io/created-for/pvc/name': 'data',
@@ -364,7 +364,7 @@ describe('a PVC that was recreated after its snapshot', () => {
       volumesLike: async () => [],
       impairedVolumes: async () => new Map(),
     };
-    const { dependencies } = createCluster([...base, deployment(), pod({}, withPvc), pv, claim]);
+    const { dependencies } = createCluster([...base, deployment(), ...others, pv, claim]);
     return { ...dependencies, regions: { region: () => ec2 as never }, zones: {} as never };
   }
 
@@ -375,6 +375,32 @@ describe('a PVC that was recreated after its snapshot', () => {
   ])('%s', async (_title, spec, snapshotOwner, expected) => {
     const claim = pvc({ spec, status: { phase: 'Pending' } }, { creationTimestamp: at(-5) });
     const { findLosses } = createLossActivities(createDependencies(claim, snapshotOwner));
+    const { claims } = await findLosses({ cluster: 'prod', region: 'r', namespaces: [] });
+    expect(claims.map(({ name }) => name)).toEqual(expected);
+  });
+
+  it.each([
+    ['is a rebuilt member if a peer predates the snapshot', true, 'main', -900, []],
+    ['is lost if its peer is new too', true, 'main', -5, ['data']],
+    ['is lost if only another database is older', true, 'other', -900, ['data']],
+    ['is lost if its operator rebuilds nothing', false, 'main', -900, ['data']],
+  ])('%s', async (_title, rebuildsMembers, database, peerAge, expected) => {
+    const member = (name, db) => {
+      const volumes = [name, 'shared'].map((claimName) => ({ persistentVolumeClaim: { claimName } }));
+      return object('Pod', name, { spec: { volumes } }, { namespace: 'shop', labels: { db } });
+    };
+    const pending = (name, age) =>
+      pvc({ spec: {}, status: { phase: 'Pending' } }, { name, creationTimestamp: at(age) });
+    const others = [
+      member('data', 'main'),
+      member('peer', database),
+      pending('peer', peerAge),
+      pending('shared', -900),
+    ];
+    const { findLosses } = createLossActivities({
+      ...createDependencies(pending('data', -5), 'prod', others),
+      operatorsOf: () => [{ apiVersion: 'example.org/v1', kind: 'Db', nameLabel: 'db', rebuildsMembers }],
+    });
     const { claims } = await findLosses({ cluster: 'prod', region: 'r', namespaces: [] });
     expect(claims.map(({ name }) => name)).toEqual(expected);
   });
