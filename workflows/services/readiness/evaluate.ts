@@ -90,6 +90,8 @@ function withKasten(
   });
   const byVelero = answers.recoverable.outcome === 'yes';
   if (kind === 'namespace') {
+    // A newer backup is passed over only if it lacks data, so it is no fallback.
+    const hasFallback = byVelero && (target.ageSeconds ?? Infinity) >= (ageSeconds ?? Infinity);
     const wanted = {
       scenario: 'cluster-backup',
       targetSeconds,
@@ -99,13 +101,13 @@ function withKasten(
     } as const;
     return by({
       recoverable:
-        seen.exported || byVelero
+        seen.exported || hasFallback
           ? yes
           : partly(
               "K10 has no usable export of it, and its snapshots are lost with the cluster's storage",
               'Add an export action with a valid profile to its K10 policy.',
             ),
-      fresh: byVelero && answers.fresh?.outcome === 'yes' ? yes : checkFreshness(ageSeconds, wanted),
+      fresh: hasFallback && answers.fresh?.outcome === 'yes' ? yes : checkFreshness(ageSeconds, wanted),
     });
   }
   if (byVelero) return target;

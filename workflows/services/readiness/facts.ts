@@ -43,7 +43,7 @@ export interface ClaimSnapshot {
   readonly inRegion: boolean;
 }
 
-/** The K10 restore point of a critical namespace, if Velero has nothing as recent. */
+/** The K10 restore point of a critical namespace, if a restore would prefer it to Velero's backup. */
 export interface KastenPreview {
   readonly namespace: string;
   readonly point: string;

@@ -10,7 +10,7 @@ import type { ScenarioContext } from '../../engine/scenario.ts';
 import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/part.ts';
 import { listArchives } from '../../shared/restore-points/exposed-claims.ts';
 import type { CopyFacts, PointFacts } from '../../shared/restore-points/found-point.ts';
-import { isUsablePoint } from '../../shared/restore-points/kasten-points.ts';
+import { isUsablePoint, prefersVelero } from '../../shared/restore-points/kasten-points.ts';
 import { listVolumeCopies } from '../../shared/restore-points/list-volume-copies.ts';
 import { snapshotPoints } from '../../shared/restore-points/snapshot-points.ts';
 import { findCoveringBackups } from '../../shared/velero/coverage.ts';
@@ -171,11 +171,12 @@ async function previewKastenRestores(
   for (const namespace of critical) {
     const own = points.filter((point) => point.namespace === namespace && !point.imported);
     const [newest] = own;
-    const byVelero = backups.find(
-      ({ namespaces, plan }) => namespaces.includes(namespace) && checkPlan(plan).outcome === 'yes',
-    );
-    const veleroAt = standing.backups.find(({ name }) => name === byVelero?.name)?.startedAt;
-    if (newest === undefined || Date.parse(veleroAt ?? '') >= Date.parse(newest.takenAt ?? '')) continue;
+    const backup = backups.find(({ namespaces }) => namespaces.includes(namespace));
+    const veleroAt = standing.backups.find(({ name }) => name === backup?.name)?.startedAt;
+    const velero = { at: Date.parse(veleroAt ?? epoch), doubt: findFlaw(backup, namespace) };
+    const isPassedOver = (takenAt: string | null): boolean =>
+      prefersVelero(velero, { at: Date.parse(takenAt ?? epoch) });
+    if (newest === undefined || isPassedOver(newest.takenAt)) continue;
     context.report(`restore points of ${namespace}`);
     const input = {
       cluster,
@@ -194,6 +195,7 @@ async function previewKastenRestores(
           chosen = { point: name, takenAt, claims: survey.expected.claims };
       });
     });
+    if (isPassedOver(chosen.takenAt)) continue;
     const intervals = policies.flatMap(({ name, valid, intervalSeconds }) =>
       valid && own.some(({ policy }) => policy === name) ? (intervalSeconds ?? []) : [],
     );
@@ -207,4 +209,12 @@ async function previewKastenRestores(
     });
   }
   return seen;
+}
+
+/** Why a restore of the namespace would prefer even an older K10 restore point, or null. */
+function findFlaw(backup: BackupPreview | undefined, namespace: string): string | null {
+  if (backup === undefined || checkPlan(backup.plan).outcome !== 'yes' || backup.empty.includes(namespace))
+    return 'no backup can restore it';
+  const own = backup.findings.filter(({ claim, from = claim }) => from.split('/')[0] === namespace);
+  return own.find(({ code }) => code === 'no-data')?.detail ?? null;
 }

@@ -1,6 +1,7 @@
 import type { InstalledTool } from '../../../activities/backup-tools/contract.ts';
 import type { KastenPoint } from '../../../activities/kasten/contract.ts';
 import { kastenKey } from '../../../contracts/restore-point-key.ts';
+import { type Candidate, rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { PointFacts } from './found-point.ts';
 import { type FoundPoint, noLocation } from './found-point.ts';
@@ -61,4 +62,15 @@ function noteOn({ content, listed, obstacle, imported }: KastenPoint): string {
   return listed
     ? 'namespace-restore can restore it with K10'
     : 'its RestorePoint was deleted: namespace-restore creates a new one for this content';
+}
+
+type ToolPoint = Pick<Candidate, 'doubt' | 'obstacle'> & { readonly at: number };
+
+/** Between each tool's best restore point of a namespace. `at` is in milliseconds, and 0 if unknown. */
+export function prefersVelero(velero: ToolPoint, kasten: ToolPoint): boolean {
+  const candidates = Object.entries({ velero, 'kasten-k10': kasten }).map(([id, { at, ...flaws }]) => ({
+    ...{ id, volume: null, backup: null, time: new Date(at).toISOString() },
+    ...flaws,
+  }));
+  return rankRestorePoints({ candidates })[0]?.id === 'velero';
 }

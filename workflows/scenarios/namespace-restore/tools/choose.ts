@@ -6,11 +6,10 @@
 import type { KastenSurvey } from '../../../../activities/kasten/contract.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
-import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import { rankRestorePoints } from '../../../../contracts/restore-points/select.ts';
 import { ownValue } from '../../../../lib/objects.ts';
 import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
+import { prefersVelero } from '../../../shared/restore-points/kasten-points.ts';
 import { listNeighbours } from '../../../shared/velero/as-of.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
 import { decide } from '../decide.ts';
@@ -71,17 +70,8 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
   const veleroAt = Date.parse(velero.found.backup?.startedAt ?? '') || 0;
   const kastenAt = getPointTime(kasten);
   const flaw = findVeleroFlaw(byVelero, velero);
-  const toPoint = (id: string, at: number): RestorePoint => ({
-    id,
-    volume: null,
-    backup: null,
-    time: new Date(at).toISOString(),
-  });
-  const candidates = [
-    { ...toPoint('velero', veleroAt), doubt: flaw },
-    { ...toPoint('kasten-k10', kastenAt), obstacle: byKasten.kind === 'refuse' ? byKasten.message : null },
-  ];
-  if (rankRestorePoints({ candidates })[0]?.id === 'velero') {
+  const obstacle = byKasten.kind === 'refuse' ? byKasten.message : null;
+  if (prefersVelero({ at: veleroAt, doubt: flaw }, { at: kastenAt, obstacle })) {
     const notes = [
       ...noteKastenUnreachable(kasten),
       ...noteSkippedPoints(kasten, veleroAt),

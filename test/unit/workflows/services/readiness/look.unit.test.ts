@@ -31,6 +31,18 @@ it('a cluster that could come back is ready: its recoveries are planned, and not
   expect(effects.filter((effect) => !/^(create|remove) DownloadRequest /.test(effect))).toEqual([]);
 });
 
+it.each([
+  [true, 0],
+  [false, 1],
+])('if a newer backup has volume data: %s, K10 plans %i restores', async (hasData, plans) => {
+  const point = { name: 'old', namespace: 'shop', takenAt: '2020-01-01T00:00:00Z', exported: true, claims: ['data'] };
+  await look(['shop'], ({ backup, answers }) => {
+    if (!hasData) backup.volumes = '[]';
+    answers.listKastenPoints = async () => ({ points: [point], omitted: 0, skipped: [] });
+  });
+  expect(world.calls.filter((name) => name === 'surveyKastenRestore')).toHaveLength(plans);
+});
+
 describe('claims on EBS', () => {
   const namespaces = ['shop', 'web'];
 

@@ -48,3 +48,9 @@ it.each<[string, Partial<KastenPreview>, boolean, unknown[]]>([
   const [namespace, claim] = ['production', 'production/data'].map((name) => targets.find((one) => one.name === name));
   expect([namespace?.recoverable, namespace?.fresh, claim?.recoverable]).toEqual(outcomes);
 });
+
+it('judges a namespace by its K10 restore point alone if a newer backup is passed over', () => {
+  const point = { namespace: 'production', point: 'p', takenAt: '2020-01-01T00:00:00Z', exported: false };
+  const { targets } = judged({ kasten: [{ ...point, claims: 1, intervalSeconds: 86_400, plan: planWith() }] });
+  expect(targets.find(({ name }) => name === 'production')).toMatchObject({ recoverable: 'partly', fresh: 'no' });
+});
