@@ -227,7 +227,7 @@ it('`recover` runs its own Temporal where none is configured, and resumes after 
   const second = await runInTerminal(alone, 'recover pvc shop/data-db-0 -c prod');
 
   expect([first.code, second.code], first.output + second.output).toEqual([6, 0]);
-  expect(second.start).toContain(`resuming ${rebindId}`);
+  expect(second.output).toContain(`resuming ${rebindId}`);
   expect([...first.plans, ...second.plans]).toHaveLength(1);
   expect(await readOrders(database())).toEqual(table);
 });

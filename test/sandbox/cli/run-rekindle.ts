@@ -45,7 +45,7 @@ export async function runInTerminal(env: NodeJS.ProcessEnv, args: string) {
     child.stdin.write('yes\n');
   });
   const [code] = await once(child, 'close');
-  return { code, plans, start: output.slice(0, 4_000), output: stripVTControlCharacters(output).slice(-4_000) };
+  return { code, plans, output: stripVTControlCharacters(output) };
 }
 
 export async function startWorkerCommand(env: NodeJS.ProcessEnv) {
