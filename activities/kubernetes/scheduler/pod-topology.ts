@@ -3,6 +3,7 @@
 import { groupBy } from '../../../lib/objects.ts';
 import { selects } from '../api/label-selector.ts';
 import type { KubernetesObject, Node, Pod, PodAffinityTerm, SpreadConstraint } from '../api/objects.ts';
+import { hasPodFinished } from '../api/objects.ts';
 import { explainNodeAffinity, explainTaints } from '../nodes/scheduling.ts';
 
 /** Why the pod cannot be scheduled on the node, or null. */
@@ -36,6 +37,14 @@ export class PodTopology {
   constructor(nodes: Iterable<Node>, namespaces: readonly KubernetesObject[] = []) {
     this.#nodes = new Set(nodes);
     this.#namespaces = new Map(namespaces.map((one) => [one.metadata.name, one]));
+  }
+
+  /** With the pods on their current nodes. */
+  static of(nodes: readonly Node[], pods: readonly Pod[], namespaces?: readonly KubernetesObject[]): PodTopology {
+    const byName = new Map(nodes.map((node) => [node.metadata.name, node]));
+    const topology = new PodTopology(nodes, namespaces);
+    for (const pod of pods) if (!hasPodFinished(pod)) topology.add(pod, byName.get(pod.spec.nodeName ?? '') ?? null);
+    return topology;
   }
 
   add(pod: Pod, node: Node | null): void {

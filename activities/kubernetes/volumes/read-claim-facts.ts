@@ -20,6 +20,7 @@ import type {
 import { listPvcNames } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesObject, type KubernetesPort } from '../api/port.ts';
 import { Occupancy, readOccupants } from '../scheduler/occupancy.ts';
+import { PodTopology } from '../scheduler/pod-topology.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { Consumer } from '../workloads/contract.ts';
@@ -78,10 +79,11 @@ export async function readClaimFacts(
   const mayHaveClass = claim === null || volume === null || [claim, volume].some(getAttributesClassName);
   const placed = placedPods(name, consumers, claims, volumes);
   const isOther = ({ metadata, spec }: Pod): boolean => metadata.namespace !== namespace || !podUsesClaim(spec, name);
-  const zones = zoneFits(nodes, placed, { neighbours: contents.pods.filter(isOther) });
+  const zones = zoneFits(nodes, placed, { topology: PodTopology.of(nodes, contents.pods.filter(isOther)) });
   const home = volume && zoneOfVolume(volume);
-  const stays =
-    (targetZone ?? home) === home && zones.some(({ zone, fittingNodes }) => zone === home && fittingNodes > 0);
+  const fitsAtHome =
+    volume !== null && (home === null || zones.some(({ zone, fittingNodes }) => zone === home && fittingNodes > 0));
+  const stays = placed.length === 0 || (fitsAtHome && (targetZone ?? home) === home);
   return {
     ...(mayHaveClass && { attributesClasses: await listAttributesClasses(port, signal) }),
     namespaceFound: found !== null,
@@ -97,16 +99,14 @@ export async function readClaimFacts(
     attachments: attachments
       .filter(({ spec }) => volume !== null && spec.source.persistentVolumeName === volume.metadata.name)
       .map(attachmentState),
-    zones:
-      stays || placed.length === 0
-        ? zones
-        : zoneFits(nodes, placed, await readSurroundings(port, volumes, isOther, signal)),
+    zones: stays ? zones : zoneFits(nodes, placed, await readSurroundings(port, nodes, volumes, isOther, signal)),
     warnings: warningsOf(events, name, consumers),
   };
 }
 
 async function readSurroundings(
   port: KubernetesPort,
+  nodes: readonly Node[],
   volumes: readonly PersistentVolume[],
   isOther: (pod: Pod) => boolean,
   signal: AbortSignal,
@@ -116,7 +116,10 @@ async function readSurroundings(
     port.list(kinds.namespace, {}, signal).catch(ignoreForbidden),
   ]);
   const pods = occupants.pods.filter(isOther);
-  return { neighbours: pods, namespaces, occupancy: new Occupancy({ ...occupants, pods }, volumes) };
+  return {
+    topology: PodTopology.of(nodes, pods, namespaces),
+    occupancy: new Occupancy({ ...occupants, pods }, volumes),
+  };
 }
 
 function isDefaultClass({ metadata }: StorageClass): boolean {

@@ -1,9 +1,9 @@
-/** Where the pods of one PVC can run. Pure. */
+/** Where the pods of one PVC can run. */
 
 import type { ZoneFit } from '../../../contracts/choose-zone.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { nodePoolLabel } from '../api/node-objects.ts';
-import { hasPodFinished, type KubernetesObject, type Node, type NodeSelectorTerm, type Pod } from '../api/objects.ts';
+import type { Node, NodeSelectorTerm, Pod } from '../api/objects.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
 import type { Occupancy } from '../scheduler/occupancy.ts';
 import { hostLabel, type NodeFilter, PodTopology } from '../scheduler/pod-topology.ts';
@@ -19,23 +19,18 @@ export interface PlacedPod {
 const anyPod: PlacedPod = { pod: { metadata: { name: '' }, spec: {} }, otherVolumePlaces: [] };
 
 export interface Surroundings {
-  /** The other pods. */
-  readonly neighbours?: readonly Pod[];
-  readonly namespaces?: readonly KubernetesObject[];
+  /** The other pods. The consumers are added to it, without a node. */
+  readonly topology: PodTopology;
   /** Without it, no zone has a shortage. */
-  readonly occupancy?: Occupancy | undefined;
+  readonly occupancy?: Occupancy;
 }
 
 /** For each zone, sorted by name: how many nodes fit every consumer. */
 export function zoneFits(
   nodes: readonly Node[],
   pods: readonly PlacedPod[],
-  { neighbours = [], namespaces, occupancy }: Surroundings = {},
+  { topology, occupancy }: Surroundings = { topology: new PodTopology(nodes) },
 ): ZoneFit[] {
-  const byName = new Map(nodes.map((node) => [node.metadata.name, node]));
-  const topology = new PodTopology(nodes, namespaces);
-  for (const pod of neighbours)
-    if (!hasPodFinished(pod)) topology.add(pod, byName.get(pod.spec.nodeName ?? '') ?? null);
   for (const { pod } of pods) topology.add(pod, null);
   const filters = pods.map((one) => ({ ...one, explain: topology.createFilter(one.pod) }));
   return [...groupBy(nodes, zoneOf)]

@@ -1,8 +1,10 @@
-/** Finds the restored volumes whose pods could not run in the zone of the backup, as after an evacuation. Pure. */
+/** Finds the restored volumes whose pods could not run in the zone of the backup, as after an evacuation. */
 
 import { chooseZone } from '../../../contracts/choose-zone.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { createYielder } from '../../../lib/concurrency.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
+import { selects } from '../../kubernetes/api/label-selector.ts';
 import { isUsableWorker, zoneOf } from '../../kubernetes/api/node-objects.ts';
 import {
   hasPodFinished,
@@ -14,8 +16,9 @@ import {
 } from '../../kubernetes/api/objects.ts';
 import { explainUnschedulable } from '../../kubernetes/nodes/scheduling.ts';
 import { Occupancy, type Occupants } from '../../kubernetes/scheduler/occupancy.ts';
+import { PodTopology } from '../../kubernetes/scheduler/pod-topology.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
-import { zoneFits } from '../../kubernetes/volumes/zone-fits.ts';
+import { type PlacedPod, type Surroundings, zoneFits } from '../../kubernetes/volumes/zone-fits.ts';
 import { joinSets, listMemberPvcs } from '../../kubernetes/workloads/pvc-sets.ts';
 import { templateOf } from '../../kubernetes/workloads/workload-reference.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
@@ -35,19 +38,22 @@ export interface ZoneChange {
 
 export interface PlacementOptions {
   readonly revertsWorkloads?: boolean;
-  /** Source zone to target zone. A mapping is final, unless its source is in `defaultedZones`. */
+  /** For another cluster: source zone to target zone. A mapping is final, unless its source is in `defaultedZones`. */
   readonly zones?: Readonly<Record<string, string>>;
   readonly defaultedZones?: readonly string[];
   readonly modifiers?: Modifiers;
-  /** Without them, every node is taken to be empty. */
-  readonly occupants?: Occupants;
+  /** Called only if a zone must be chosen. */
+  readOccupants(): Promise<Occupants>;
 }
 
-interface Namespace {
-  readonly pvcs: readonly ZonalPvc[];
-  readonly users: readonly PvcUser[];
-  /** The cluster's other pods. Those that the restore creates have no node. */
-  readonly others: readonly Pod[];
+/** The PVCs that must share a zone. */
+interface PvcSet {
+  readonly namespace: string;
+  readonly members: readonly ZonalPvc[];
+  readonly pods: readonly PlacedPod[];
+  /** Its pods cannot run in the zone of `place`, and its volumes may go elsewhere. */
+  readonly isOpen: boolean;
+  place: ZoneChange;
 }
 
 interface ZonalPvc {
@@ -67,84 +73,115 @@ interface PvcUser {
 }
 
 /** By `namespace/name` in the cluster. The PVCs of one pod get the same zone, also those that it only reads. */
-export function placeVolumes(
+export async function placeVolumes(
   planned: readonly PlannedPvc[],
   objects: readonly SavedObject[],
   live: LiveStorage,
-  options: PlacementOptions = {},
-): ReadonlyMap<string, ZoneChange> {
-  const { occupants = { pods: [] }, modifiers = noModifiers, revertsWorkloads = false } = options;
-  const occupancy = new Occupancy(occupants, live.volumes.values());
-  const changes = new Map<string, ZoneChange>();
+  options: PlacementOptions,
+): Promise<ReadonlyMap<string, ZoneChange>> {
   const savedIn = groupBy(objects, ({ namespace }) => namespace);
   const bound = [...live.volumes.values()].filter(({ status }) => status?.phase === 'Bound');
   const boundIn = groupBy(bound, ({ spec }) => spec.claimRef?.namespace);
+  const [sets, stateless]: [PvcSet[], Pod[]] = [[], []];
   for (const [source, own] of groupBy(planned, ({ saved }) => saved.claim.metadata.namespace ?? null)) {
     const namespace = own[0]?.claim.split('/')[0] ?? '';
     const pvcs = listZonalPvcs(own, boundIn.get(namespace) ?? [], live, options);
     const names = new Set(pvcs.map(({ name }) => name));
-    const saved = listUsers(savedIn.get(source) ?? [], namespace, names, modifiers);
-    const isHere = ({ metadata }: Pod): boolean => metadata.namespace === namespace;
-    const running = occupants.pods.filter((pod) => !isHere(pod) || !listPvcNames(pod).some((name) => names.has(name)));
-    const coming = running.some(isHere) ? [] : saved.flatMap((one) => (one.pvcs.length === 0 ? one.pod : []));
-    const contents = { pvcs, users: saved.filter((one) => one.pvcs.length > 0), others: [...running, ...coming] };
-    for (const [name, change] of placeInNamespace(contents, live, occupancy, revertsWorkloads))
-      changes.set(`${namespace}/${name}`, change);
+    const users = listUsers(savedIn.get(source) ?? [], namespace, names, options.modifiers ?? noModifiers);
+    // Only their labels matter, and a large backup has many.
+    for (const { pod } of users.filter((one) => one.pvcs.length === 0))
+      stateless.push({ metadata: { namespace, name: '', labels: pod.metadata.labels ?? {} }, spec: {} });
+    sets.push(
+      ...listSets(
+        namespace,
+        pvcs,
+        users.filter((one) => one.pvcs.length > 0),
+        live,
+        options,
+      ),
+    );
   }
-  return changes;
+  if (sets.some(({ isOpen }) => isOpen)) await chooseZones(sets, stateless, live, options);
+  return new Map(
+    sets.flatMap(({ namespace, members, place }) =>
+      members
+        .filter(({ isNew, zone }) => isNew && zone !== place.zone)
+        .map(({ name }) => [`${namespace}/${name}`, place]),
+    ),
+  );
 }
 
-function placeInNamespace(
-  { pvcs, users, others }: Namespace,
+function listSets(
+  namespace: string,
+  pvcs: readonly ZonalPvc[],
+  users: readonly PvcUser[],
   { nodes }: LiveStorage,
-  occupancy: Occupancy,
-  revertsWorkloads: boolean,
-): (readonly [string, ZoneChange])[] {
-  const usable = new Map(nodes.filter(isUsableWorker).map((node) => [zoneOf(node), node.metadata.name]));
+  { revertsWorkloads }: PlacementOptions,
+): PvcSet[] {
+  const usable = new Set(nodes.filter(isUsableWorker).map(zoneOf));
   const findSet = joinSets(users.map((user) => user.pvcs));
   const usersOf = groupBy(users, (user) => findSet(user.pvcs[0] ?? ''));
-  const sets = [...groupBy(pvcs, ({ name }) => findSet(name))].map(([key, members]) => {
+  return [...groupBy(pvcs, ({ name }) => findSet(name))].map(([key, members]) => {
     const kept = members.find(({ isNew }) => !isNew) ?? members.find(({ isMapped }) => isMapped);
     const { name, zone = '', currentZone } = kept ?? members[0] ?? {};
     const place: ZoneChange =
       currentZone === undefined || (usable.has(zone) && !usable.has(currentZone))
         ? { zone, reason: `PVC ${name} of the same pod is there` }
         : { zone: currentZone, reason: 'its current volume is there' };
-    const pods = (usersOf.get(key) ?? []).map(({ pod }) => pod);
+    const pods = (usersOf.get(key) ?? []).map((user) => ({ ...user, otherVolumePlaces: [] }));
     // The live workload runs in its current zone, but the saved one may not.
     const isRunning = place.zone === currentZone && !revertsWorkloads;
-    const fits = (pod: Pod): boolean => listSuitable(nodes, pod, place.zone).length > 0;
-    return { members, place, pods, isOpen: !kept && !(usable.has(place.zone) && (isRunning || pods.every(fits))) };
-  });
-  const reserve = ({ members, pods, place }: (typeof sets)[number]): void => {
-    for (const pod of pods) {
-      const demand = occupancy.getDemand(
-        pod,
-        members.map(({ name }) => name),
-      );
-      const capacities = listSuitable(nodes, pod, place.zone).map((node) => occupancy.getCapacity(node));
-      capacities.find((one) => one.explainShortage(demand) === null)?.add(demand);
-    }
-  };
-  for (const set of sets) if (!set.isOpen && set.members.some((one) => one.isNew && !one.currentZone)) reserve(set);
-  for (const set of sets.filter(({ isOpen }) => isOpen)) {
+    const fits =
+      usable.has(place.zone) && (isRunning || pods.every(({ pod }) => listSuitable(nodes, pod, place.zone).length > 0));
     // An unknown pod may be pinned to a zone that has only been scaled to zero.
-    if (set.pods.length === 0 && !nodes.some((node) => zoneOf(node) === set.place.zone)) continue;
-    // Each of the other pods will run in the zone of its volumes.
-    const neighbours = sets
-      .filter((other) => other !== set)
-      .flatMap(({ pods, place }) =>
-        pods.map((pod) => ({ ...pod, spec: { ...pod.spec, nodeName: usable.get(place.zone) ?? '' } })),
-      );
-    const placed = set.pods.map((pod) => ({ pod, pvcs: set.members.map(({ name }) => name), otherVolumePlaces: [] }));
-    const fits = zoneFits(nodes, placed, { neighbours: [...others, ...neighbours], occupancy });
-    const choice = chooseZone(fits, set.place.zone, null);
-    if (choice.kind === 'chosen' && choice.moved) set.place = choice;
-    reserve(set);
-  }
-  return sets.flatMap(({ members, place }) =>
-    members.filter(({ isNew, zone }) => isNew && zone !== place.zone).map(({ name }) => [name, place] as const),
+    const isUnknown = pods.length === 0 && !nodes.some((node) => zoneOf(node) === place.zone);
+    return { namespace, members, place, pods, isOpen: !kept && !fits && !isUnknown };
+  });
+}
+
+/** Updates the `place` of the open sets. A saved pod stands for the running pod of its PVCs. */
+async function chooseZones(
+  sets: readonly PvcSet[],
+  stateless: readonly Pod[],
+  { nodes, volumes }: LiveStorage,
+  options: PlacementOptions,
+): Promise<void> {
+  const occupants = await options.readOccupants();
+  const keys = new Set(
+    sets.flatMap((set) => set.pods.flatMap(({ pvcs = [] }) => pvcs.map((name) => `${set.namespace}/${name}`))),
   );
+  const pods = occupants.pods.filter(
+    (pod) => !hasPodFinished(pod) && !listPvcNames(pod).some((name) => keys.has(`${pod.metadata.namespace}/${name}`)),
+  );
+  const podsIn = groupBy(pods, ({ metadata }) => metadata.namespace);
+  const coming = stateless.filter(
+    ({ metadata: { namespace, labels = {} } }) =>
+      !podsIn.get(namespace)?.some(({ metadata }) => selects({ matchLabels: labels }, metadata.labels ?? {})),
+  );
+  const surroundings = {
+    topology: PodTopology.of(nodes, [...pods, ...coming, ...sets.flatMap((set) => set.pods.map(({ pod }) => pod))]),
+    occupancy: new Occupancy({ ...occupants, pods }, volumes.values()),
+  };
+  const pause = createYielder();
+  for (const set of sets.toSorted((one, other) => Number(one.isOpen) - Number(other.isOpen))) {
+    await pause();
+    const choice = set.isOpen ? chooseZone(zoneFits(nodes, set.pods, surroundings), set.place.zone, null) : null;
+    // A small standby must grow anyway, and its autoscaler can follow the volume.
+    if (choice?.kind === 'chosen' && choice.moved && !(options.zones && choice.warning)) set.place = choice;
+    for (const pod of set.pods) assignNode(pod, listSuitable(nodes, pod.pod, set.place.zone), surroundings);
+  }
+}
+
+/** A pod for which no node has room still counts for its zone. */
+function assignNode(
+  { pod, pvcs }: PlacedPod,
+  nodes: readonly Node[],
+  { topology, occupancy }: Required<Surroundings>,
+): void {
+  const [demand, explain] = [occupancy.getDemand(pod, pvcs), topology.createFilter(pod)];
+  const node = nodes.find((one) => (explain(one) ?? occupancy.getCapacity(one).explainShortage(demand)) === null);
+  if (node !== undefined) occupancy.getCapacity(node).add(demand);
+  topology.add(pod, node ?? nodes[0] ?? null);
 }
 
 function listSuitable(nodes: readonly Node[], { spec }: Pod, zone: string): Node[] {

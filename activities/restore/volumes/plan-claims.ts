@@ -22,7 +22,7 @@ import { chooseData, reserveSnapshot, type WantedClaim } from './choose-data.ts'
 import { compareSnapshots, describeSnapshots, type RecordedChoice, withHistory } from './compare-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, originalNameAnnotation } from './lineage.ts';
-import { placeVolumes, type ZoneChange } from './place-volumes.ts';
+import { placeVolumes } from './place-volumes.ts';
 import { findReservationObstacle, listMissingPermissions } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
 import { describeUnread, type StorageWithBin } from './undelete.ts';
@@ -216,7 +216,7 @@ export class ClaimPlan {
       newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxNew),
       ...(otherTimes.length > 0 && { otherSnapshots: { count: otherTimes.length, oldestAt: otherTimes[0] ?? '' } }),
       ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxUndeleted) }),
-      ...(recordedPvs.length > 0 && { recordedPvs: recordedPvs.slice(0, maxListed) }),
+      ...(recordedPvs.length > 0 && { recordedPvs: recordedPvs.slice(0, maxUndeleted) }),
       ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
       ...(leaving.length > 0 && { leaving }),
       ...(this.#input.existing !== 'keep' && reserved.some(({ data }) => data.replacesUid) && { revertsObjects: true }),
@@ -446,7 +446,17 @@ async function planVolumeSettings(
     };
     return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
   });
-  const changes = await findZoneChanges(deps, input, sources, planned, storage);
+  const changes = await placeVolumes(
+    planned.map(([, one]) => one),
+    sources.saved,
+    storage,
+    {
+      ...input,
+      modifiers: readModifiers(input.modifiers),
+      revertsWorkloads: input.existing !== 'keep',
+      readOccupants: () => readOccupants(port, deps.pace.signal()),
+    },
+  );
   const reservesAll =
     changes.size > 0 ||
     Boolean(sources.rebuiltVolumes?.length) ||
@@ -484,20 +494,6 @@ async function planVolumeSettings(
     });
   }
   return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
-}
-
-async function findZoneChanges(
-  { clusters, pace }: RestoreDependencies,
-  input: SurveyInput,
-  { saved }: ClaimSources,
-  entries: readonly PlannedEntry[],
-  storage: LiveStorage,
-): Promise<ReadonlyMap<string, ZoneChange>> {
-  const planned = entries.map(([, one]) => one);
-  const options = { ...input, modifiers: readModifiers(input.modifiers), revertsWorkloads: input.existing !== 'keep' };
-  if (placeVolumes(planned, saved, storage, options).size === 0) return new Map();
-  const occupants = await readOccupants(clusters.cluster(input.cluster), pace.signal());
-  return placeVolumes(planned, saved, storage, { ...options, occupants });
 }
 
 /** Whether an engine must not write the backup's data to the PVC. */

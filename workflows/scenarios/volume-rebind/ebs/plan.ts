@@ -72,6 +72,8 @@ export function planEbs(
   const isCurrent = volume?.createdAt !== undefined;
   const isOther = snapshot === null && isCurrent && own?.volumeId !== facts.ec2Volume?.volumeId;
   const attachedTo = isOther ? (facts.volumeUsers?.nodes ?? []).filter(isAttached).map((node) => node.name) : [];
+  const isFull = zone !== originalZone && zones.some((one) => one.zone === zone && one.shortage);
+  const mayStrand = snapshot !== null && (isFull || (isCurrent && placed.moved));
   const work: EbsPlanData = {
     ...found.work,
     claimUid: keeps ? (claim?.uid ?? null) : null,
@@ -98,7 +100,7 @@ export function planEbs(
     recoveryPoint: isLossless
       ? { seconds: 0, basis: snapshot === null ? kept : 'the snapshot is taken after the pods have stopped' }
       : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
-    doubts: chosen.doubts.concat((isCurrent && placed.moved && placed.warning) || []),
+    doubts: chosen.doubts.concat((mayStrand && placed.warning) || []),
     conditions: (chosen.kind === 'snapshot' && chosen.conditions) || [],
     driver: { name: driver, installed: csiDrivers.includes(driver) },
     rehearsal: facts.rehearsal,

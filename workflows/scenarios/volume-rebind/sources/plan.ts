@@ -47,11 +47,9 @@ export function prepareCopy(request: RebindRequest, facts: RebindFacts): Prepare
   // A scratch PVC would bind any available PV instead, and overwrite its data.
   if (!storageClassName || selectsVolume(selector))
     return refuse('driver-unsupported', 'it selects its PV by name or label: use namespace-restore');
-  const suitable = observed.zones.filter(
-    ({ zone, fittingNodes, conflict }) => fittingNodes > 0 && (!conflict || zone === observed.volume?.zone),
-  );
-  const withRoom = suitable.filter(({ shortage }) => shortage === undefined);
-  const zones = (withRoom.length > 0 ? withRoom : suitable).map(({ zone }) => zone);
+  const zones = observed.zones
+    .filter(({ zone, fittingNodes, conflict }) => fittingNodes > 0 && (!conflict || zone === observed.volume?.zone))
+    .map(({ zone }) => zone);
   if (zones.length === 0 && observed.zones.length > 0) return refuse('no-schedulable-zone', 'no node can run its pods');
 
   return { ...found, isLost, zones, volume: { storage, accessModes, storageClassName } };

@@ -78,8 +78,8 @@ it.each([
   ['leaves a pinned pod', [pod(pinned, first, 'seed')], { [first]: 'a', seed: 'a' }, {}, []],
   ['leaves a pinned workload without pods', [statefulSet(pinned)], { [first]: 'a' }, {}, []],
   ['leaves a PVC whose pod is unknown', [], { [first]: 'a' }, {}, []],
-])('%s if only the zones b and c have nodes', (_title, objects, restored, others, expected) => {
-  expect(place(objects, restored, others).map(({ zone }) => zone)).toEqual(expected);
+])('%s if only the zones b and c have nodes', async (_title, objects, restored, others, expected) => {
+  expect((await place(objects, restored, others)).map(({ zone }) => zone)).toEqual(expected);
 });
 
 const large = { containers: [{ resources: { requests: { memory: '5Gi' } } }] };
@@ -112,30 +112,51 @@ it.each([
   ['skips a zone without free memory', [pod(large, first)], running(large, 'b'), ['c']],
   ['skips a zone at its attachment limit', [statefulSet({})], { occupants: { ...attached, csiNodes } }, ['c']],
   ['follows a running pod that it must be near', withCache, { occupants: { pods: [cache] } }, ['c']],
-  ['expects a restored pod that it must be near', withCache, {}, ['b']],
+  ['expects a restored pod that it must be near', withCache, { occupants: { pods: [{ metadata, spec: {} }] } }, ['b']],
+  ['follows such a pod that is not in the backup', [withCache[0]], { occupants: { pods: [cache] } }, ['c']],
+  ['leaves the zone to a standby that must grow', [pod(large, first)], { ...running(large, 'b', 'c'), zones: {} }, []],
   ['follows a modified template, not its saved pod', [pod(pinned, first), statefulSet(pinned)], { modifiers }, ['c']],
   ['obeys `zoneMapping`', [pod(onlyC, first)], { zones: { a: 'b' } }, []],
   ['corrects a default mapping', [pod(onlyC, first)], { zones: { a: 'b' }, defaultedZones: ['a'] }, ['c']],
   ['keeps a default mapping that suits the pod', [pod({}, first)], { zones: { a: 'c' }, defaultedZones: ['a'] }, []],
-])('%s', (_title, objects, options, expected) => {
-  expect(place(objects, { [first]: 'a' }, {}, options).map(({ zone }) => zone)).toEqual(expected);
+])('%s', async (_title, objects, options, expected) => {
+  expect((await place(objects, { [first]: 'a' }, {}, options)).map(({ zone }) => zone)).toEqual(expected);
 });
 
-it('counts the pods that it has placed, and warns once no zone has room', () => {
-  expect(place([statefulSet(large)], { [first]: 'b', [second]: 'a', [third]: 'a' }, {})).toMatchObject([
+it('counts the pods that it has placed, and warns once no zone has room', async () => {
+  expect(await place([statefulSet(large)], { [first]: 'b', [second]: 'a', [third]: 'a' }, {})).toMatchObject([
     { zone: 'c', warning: null },
     { zone: 'b', warning: expect.stringContaining('insufficient memory') },
   ]);
 });
 
-function place(objects, restored, others, options = {}) {
+it('gives each replica a node of its own if they must not share one', async () => {
+  const terms = [{ ...apart, topologyKey: 'kubernetes.io/hostname' }];
+  const workload = statefulSet({
+    affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } },
+  });
+  const placed = await place(
+    [workload],
+    { [first]: 'a', [second]: 'a', [third]: 'a' },
+    {},
+    { names: ['b1', 'b2', 'c'] },
+  );
+  expect(placed.map(({ zone }) => zone)).toEqual(['b', 'b', 'c']);
+});
+
+async function place(objects, restored, others, { names = ['b', 'c'], occupants = { pods: [] }, ...options } = {}) {
   const status = { conditions: [{ type: 'Ready', status: 'True' }], allocatable: { memory: '8Gi', pods: '110' } };
-  const nodes = ['b', 'c'].map((name) => ({ metadata: { name, labels: { [key]: name } }, spec: {}, status }));
+  const nodes = names.map((name) => ({
+    metadata: { name, labels: { [key]: name[0], 'kubernetes.io/hostname': name } },
+    spec: {},
+    status,
+  }));
   const planned = Object.entries(restored).map(([name, zone]) => ({
     claim: `shop/${name}`,
     saved: { claim: { metadata: { namespace: 'shop', name } }, volume: createPv(name, zone) },
     data: { source: 'snapshot' },
   }));
   const volumes = new Map(Object.entries(others).map(([name, zone]) => [name, createPv(name, zone)]));
-  return [...placeVolumes(planned, objects, { nodes, volumes }, options).values()];
+  const readOccupants = async () => occupants;
+  return [...(await placeVolumes(planned, objects, { nodes, volumes }, { ...options, readOccupants })).values()];
 }
