@@ -58,6 +58,8 @@ export interface KnownLineage {
 
 export interface LineageRecords {
   readonly onObjects: readonly (readonly AbandonedData[])[];
+  /** On Available PVs, which an interrupted restore may have reserved and never bound. */
+  readonly onReserved?: readonly (readonly AbandonedData[])[];
   readonly inTags?: readonly (readonly AbandonedData[])[];
   readonly saved?: SavedRecord | undefined;
   /** The volume that the PVC is bound to, if it exists. */
@@ -69,12 +71,13 @@ export interface LineageRecords {
 /** A recovery writes tags and saved definitions before it replaces the PV, so a terminated one leaves both behind. */
 export function resolveLineage({
   onObjects,
+  onReserved = [],
   inTags = [],
   saved = {},
   boundVolume,
   backedUp,
 }: LineageRecords): KnownLineage {
-  const abandoned = findNewestRecord([...onObjects, ...inTags, saved.lineage?.abandoned ?? []]);
+  const abandoned = findNewestRecord([...onObjects, ...onReserved, ...inTags, saved.lineage?.abandoned ?? []]);
   const last = abandoned.filter(({ until }) => Date.parse(until) === getLastChange(abandoned));
   const isSaved = getLastChange(saved.lineage?.abandoned ?? []) === getLastChange(abandoned);
   const isStillUsed = ({ volume, until }: AbandonedData): boolean =>

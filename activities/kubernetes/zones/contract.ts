@@ -94,6 +94,8 @@ export type ZoneSnapshot = Pick<SnapshotFacts, 'snapshotId' | 'sizeGiB' | 'encry
   readonly startedAt: string;
   /** The Velero backup that took it. */
   readonly backup?: string;
+  /** Its volume, if the PVC had that before the current one. */
+  readonly earlierVolumeId?: string;
 };
 
 export interface ZoneVolume {

@@ -76,11 +76,14 @@ export async function readZoneVolumes(
       .filter(isRestorable)
       .map((snapshot) => [snapshot.snapshotId, snapshot]),
   );
-  return volumes.map(({ volumeId }) => {
+  return volumes.map(({ volumeId, abandoned }) => {
     const volume = described.get(volumeId);
     const all = [own.get(volumeId) ?? [], byId.get(sourceOf.get(volumeId) ?? '') ?? []].flat();
     const snapshots = [...new Map(all.map((one) => [one.snapshotId, one])).values()].sort(newestFirst);
-    const [snapshot = null, ...older] = snapshots.map(toZoneSnapshot);
+    const [snapshot = null, ...older] = snapshots.map((one): ZoneSnapshot => {
+      const earlierVolumeId = abandoned?.find((entry) => entry.volume === one.volumeId)?.volume;
+      return { ...toZoneSnapshot(one), ...(earlierVolumeId && { earlierVolumeId }) };
+    });
     const last = newest.get(volumeId);
     const obstacle = last && findEbsObstacle(last);
     return {

@@ -88,6 +88,7 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
   const isChosen = isInPlace && !wantsBackup && choice.data.source !== 'other';
   const later = isChosen ? listLaterData(wanted, choice, search, live) : [];
   const unused = later.map(({ id, doubt }) => `${id} may hold newer data, but is not used: ${doubt}`);
+  const unusedVolumes = later.flatMap(({ volume }) => volume ?? []).concat((isChosen && search.passedOver) || []);
   const warnings = [
     ...unused,
     ...(inBin.volume ? [] : search.rejected),
@@ -98,7 +99,7 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
     ...choice,
     warnings,
     doubts: [...(isChosen ? search.doubts : []), ...(wanted.isNamed ? [] : unused), ...(inBin.doubts ?? [])],
-    ...(later.length > 0 && { unusedVolumes: later.flatMap(({ volume }) => volume ?? []) }),
+    ...(unusedVolumes.length > 0 && { unusedVolumes }),
     ...(wantsBackup && search.volume !== null && { unusedVolumes: [getHandle(search.volume)] }),
     ...(inBin.isLeaving && { isLeaving: true }),
     ...(inBin.obstacle !== undefined && { obstacle: inBin.obstacle }),

@@ -48,6 +48,8 @@ export interface SnapshotChoice extends Pick<PvcInBackup, 'set'> {
   /** The PVC's snapshots, and `recordedIds`. */
   readonly knownIds: readonly string[];
   readonly warnings: readonly string[];
+  /** Those of the doubts that also concern a surviving volume. */
+  readonly recordDoubts: readonly string[];
   readonly doubts: readonly string[];
 }
 
@@ -108,15 +110,14 @@ function chooseForSet(
         : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
       const isGivenUp = point !== null && isAbandoned(point, history.abandoned);
       const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
+      const recordDoubts = describeUnconfirmed(
+        { abandoned, unconfirmed: listAbandonedAt(unconfirmed ?? [], asOf) },
+        history.candidates,
+      );
       const doubts = [
         ...(prefersNewest ? givenUp : []),
         ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
-        ...(prefersNewest
-          ? describeUnconfirmed(
-              { abandoned, unconfirmed: listAbandonedAt(unconfirmed ?? [], asOf) },
-              history.candidates,
-            )
-          : []),
+        ...(prefersNewest ? recordDoubts : []),
         ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
         ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
           ? [
@@ -149,6 +150,7 @@ function chooseForSet(
           knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],
           newerVolumes: [...newerVolumes, ...laterVolumes],
           warnings,
+          recordDoubts,
           doubts: [...lost, ...lines.doubts, ...doubts],
         },
       ];

@@ -143,9 +143,10 @@ export function withHistory(
   if (choice.data.source === 'retained') {
     const { handle = '', volumeName = '' } = choice.data;
     const others = [...(choice.unusedVolumes ?? []), ...replaced].filter((one) => one !== handle);
-    if (others.length === 0) return choice;
+    const kept = { ...choice, doubts: [...(choice.doubts ?? []), ...history.recordDoubts] };
+    if (others.length === 0) return kept;
     const after = choice.binned?.createdAt ?? pvs.get(volumeName)?.metadata.creationTimestamp ?? epoch;
-    return { ...choice, lineage: recordRebind(history.abandoned, handle, others, { after, until }) };
+    return { ...kept, lineage: recordRebind(history.abandoned, handle, others, { after, until }) };
   }
   if (!/^(snapshot|copy|empty)$/.test(choice.data.source)) return choice;
   const { point, reason, warnings, doubts } = history;

@@ -36,6 +36,8 @@ export interface RetainedSearch {
   readonly volume: PersistentVolume | null;
   /** Why an operator must confirm the choice. */
   readonly doubts: readonly string[];
+  /** The volumes that such a confirmation passes over. */
+  readonly passedOver?: readonly string[];
   /** PVs of this PVC that are not used, each with the reason. */
   readonly rejected: readonly string[];
   /** Those of them that may still hold its data, such as a volume that was encrypted by hand. */
@@ -77,7 +79,7 @@ export async function findRetainedVolume(
     ...(ebs === 'unknown' || ebs === 'missing' ? [`EC2 did not confirm that ${getHandle(volume)} still exists`] : []),
     ...foreign.map((id) => `${getHandle(volume)} is attached to ${id}, which is not a node of this cluster`),
   ];
-  return { volume, doubts, rejected, unconfirmed };
+  return { volume, doubts, rejected, unconfirmed, passedOver: selection.rivals.flatMap((one) => one.volume ?? []) };
 }
 
 export function isNodeOf({ nodes }: LiveStorage, instanceId: string): boolean {

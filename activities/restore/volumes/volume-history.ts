@@ -9,6 +9,7 @@ import {
   isAbandoned,
   isRestoredByRekindle,
   type KnownLineage,
+  type LineageRecords,
   listAncestors,
   resolveLineage,
 } from '../../../contracts/restore-points/lineage.ts';
@@ -138,7 +139,7 @@ async function readBatch(
     const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
     const backedUp = { volume: saved.volume ? getHandle(saved.volume) : null, time: live.savedAt ?? epoch };
     const { abandoned: recorded, unconfirmed } = resolveLineage({
-      onObjects: records,
+      ...records,
       inTags: tagged,
       saved: record,
       boundVolume,
@@ -209,7 +210,7 @@ function readObjects(
   readonly volumeIds: readonly string[];
   /** The volumes that the PVC certainly had. A record also names those whose snapshots were only passed over. */
   readonly usedIds: readonly (string | null | undefined)[];
-  readonly records: readonly (readonly AbandonedData[])[];
+  readonly records: Pick<LineageRecords, 'onObjects' | 'onReserved'>;
   readonly removals: readonly AbandonedData[];
   readonly record: SavedRecord;
   readonly boundVolume: string | undefined;
@@ -229,6 +230,10 @@ function readObjects(
   // A later backup of a volume shows that it was not replaced after all. So does its PV, if that recovery left no report.
   const used = [isBeforeBackup && volume && getHandle(volume), !found.isConfirmed && boundVolume];
   const record = found.lineage?.abandoned.some((one) => used.includes(one.volume)) ? {} : found;
+  const listRecords = (isReserved: boolean): (readonly AbandonedData[])[] =>
+    lineages
+      .filter((_one, index) => (pvs[index]?.status?.phase === 'Available') === isReserved)
+      .map((one) => one?.abandoned ?? []);
   const ids = [
     ...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId),
     ...lineages.flatMap(listAncestors),
@@ -240,7 +245,7 @@ function readObjects(
       ...[volume ?? [], pvs].flat().map(getHandle),
       ...[...lineages, record.lineage].map((one) => one?.restoredFrom?.volume),
     ],
-    records: lineages.map((lineage) => lineage?.abandoned ?? []),
+    records: { onObjects: listRecords(false), onReserved: listRecords(true) },
     removals: pvs.flatMap((pv) => readMemberRemoval(pv, pv.spec.claimRef?.uid)),
     record,
     boundVolume,

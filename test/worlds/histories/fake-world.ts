@@ -266,6 +266,17 @@ export class FakeWorld implements World {
     );
   }
 
+  /** Ends when the PVs are reserved, and the PVC still has its volume. */
+  async interruptRestore(options: object) {
+    const listSteps = (work, context) =>
+      listClaimDataSteps(work, restore.scenario.memory(work), context).filter(({ id }) =>
+        /^(create|reserve)-vol/.test(id),
+      );
+    const recovery = await this.#recover(restore, { namespaces: [namespace], ...options }, listSteps, null);
+    await this.#bind();
+    return recovery;
+  }
+
   async isRetained() {
     return (await this.#bound()).volume.spec.persistentVolumeReclaimPolicy === 'Retain';
   }

@@ -251,7 +251,7 @@ function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Re
   const tagged = parseLineageTags(move.tags).filter(({ volume }) => volume !== move.volumeId);
   const { lineage } = readLineage([move.pv]);
   const earlier = findNewestRecord([lineage?.abandoned ?? [], tagged]);
-  const point = toRestorePoint(move.volumeId, snapshot);
+  const point = toRestorePoint(snapshot.earlierVolumeId ?? move.volumeId, snapshot);
   return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }
 

@@ -58,6 +58,10 @@ export function explainLineage(
     one.volume !== null && one.volume !== used?.volumeId && timeOf(one) > Date.parse(used?.createdAt ?? '');
   const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed) || isOfLater(one)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
+  // A policy also snapshots the unused volume of an interrupted recovery, so the data at stake need not be the newest.
+  const atStake = input.volumeId !== undefined || chosen?.isNamed ? [] : [...points, ...(facts.cluster.otherPvs ?? [])];
+  const unconfirmed = listAbandonedAt(choice.unconfirmed ?? [], input.asOf);
+  const needsRecord = skipped.length > 0 || atStake.some((one) => isAbandoned(one, unconfirmed));
   const risks = [
     ...(input.volumeId !== undefined || chosen?.isNamed ? [] : rivals).map((one) => ({
       key: 'rival-volume',
@@ -84,7 +88,7 @@ export function explainLineage(
             message: `not used, although newer: ${listIds(presumed)}, taken of another volume while the PVC had ${used?.volumeId ?? findCurrentVolume(facts)}; to restore one regardless, pass it as snapshotId${isReleased ? ', with force' : ''}`,
           },
         ]),
-    ...(skipped.length === 0 ? [] : describeUnconfirmed(choice, points)).map((message) => ({
+    ...(needsRecord ? describeUnconfirmed(choice, points) : []).map((message) => ({
       key: 'unconfirmed',
       message,
     })),

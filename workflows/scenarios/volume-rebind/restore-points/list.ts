@@ -58,8 +58,10 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
   );
   const snapshots = points.flatMap((one) => (one.kind === 'ebs-snapshot' ? one.snapshot : []));
   const tagged = [facts.ec2Volume ?? [], volumes, snapshots].flat();
+  const onPv = [live.lineage?.abandoned ?? []];
   const { abandoned: known, unconfirmed } = resolveLineage({
-    ...{ saved, onObjects: [live.lineage?.abandoned ?? []], inTags: tagged.map(({ tags }) => parseLineageTags(tags)) },
+    ...(facts.cluster.volume?.phase === 'Available' ? { onObjects: [], onReserved: onPv } : { onObjects: onPv }),
+    ...{ saved, inTags: tagged.map(({ tags }) => parseLineageTags(tags)) },
     boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
   });
   const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
