@@ -106,14 +106,14 @@ async function readBatch(
     const {
       volumeIds: own = [],
       usedIds = [],
-      records = [],
+      records = { onObjects: [] },
       removals = [],
       record,
       problem,
       boundVolume,
     } = known[index] ?? {};
     if (!onEbs.includes(saved))
-      return { candidates: [], ...resolveLineage({ onObjects: records, saved: record }), problem };
+      return { candidates: [], ...resolveLineage({ ...records, saved: record }), problem };
     const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
     const ofOwn = own.flatMap((id) => ofVolume.get(id) ?? []);
     // An earlier volume of the PVC may be in another cluster, whose other volumes have a history of their own.
