@@ -1,8 +1,15 @@
 /** Which data belongs to a PVC's current line of history, and which a recovery gave up. Pure. */
 import { formatList, formatTime } from '../../lib/text.ts';
+import { unrelatedVolume } from '../backup-tools.ts';
 import { marks } from '../marks.ts';
 import { isAtOrBefore } from './as-of.ts';
-import type { AbandonedData, Lineage, RestorePoint, SavedRecord } from './lineage-record.ts';
+import {
+  type AbandonedData,
+  type Lineage,
+  parseLineageTags,
+  type RestorePoint,
+  type SavedRecord,
+} from './lineage-record.ts';
 
 /** Used for an unknown time, so that it sorts as oldest. */
 export const epoch = new Date(0).toISOString();
@@ -56,11 +63,20 @@ export interface KnownLineage {
   readonly unconfirmed?: readonly AbandonedData[] | undefined;
 }
 
+/** An EBS volume of the PVC, or a snapshot. */
+interface Tagged {
+  readonly volumeId: string | null;
+  readonly state: string;
+  readonly tags: Readonly<Record<string, string>>;
+}
+
 export interface LineageRecords {
   readonly onObjects: readonly (readonly AbandonedData[])[];
   /** On Available PVs, which an interrupted restore may have reserved and never bound. */
   readonly onReserved?: readonly (readonly AbandonedData[])[];
-  readonly inTags?: readonly (readonly AbandonedData[])[];
+  readonly tagged?: readonly Tagged[];
+  /** The PVC is in another cluster, so no report can confirm its tags. */
+  readonly isRemote?: boolean;
   readonly saved?: SavedRecord | undefined;
   /** The volume that the PVC is bound to, if it exists. */
   readonly boundVolume?: string | null | undefined;
@@ -69,22 +85,38 @@ export interface LineageRecords {
 }
 
 /** A recovery writes tags and saved definitions before it replaces the PV, so a terminated one leaves both behind. */
-export function resolveLineage({
-  onObjects,
-  onReserved = [],
-  inTags = [],
-  saved = {},
-  boundVolume,
-  backedUp,
-}: LineageRecords): KnownLineage {
+export function resolveLineage(records: LineageRecords): KnownLineage {
+  const { onObjects, onReserved = [], tagged = [], saved = {}, isRemote, boundVolume, backedUp } = records;
+  const inTags = tagged.map(({ tags }) => parseLineageTags(tags));
   const abandoned = findNewestRecord([...onObjects, ...onReserved, ...inTags, saved.lineage?.abandoned ?? []]);
-  const last = abandoned.filter(({ until }) => Date.parse(until) === getLastChange(abandoned));
-  const isSaved = getLastChange(saved.lineage?.abandoned ?? []) === getLastChange(abandoned);
+  const changedAt = getLastChange(abandoned);
+  const last = abandoned.filter(({ until }) => Date.parse(until) === changedAt);
+  const isSaved = getLastChange(saved.lineage?.abandoned ?? []) === changedAt;
+  const taggedAt = inTags.map(getLastChange);
+  const successors = tagged.filter((_one, index) => taggedAt[index] === changedAt);
+  const isIdle = successors.some(({ state }) => state === 'available');
   const isStillUsed = ({ volume, until }: AbandonedData): boolean =>
-    volume === boundVolume || (volume === backedUp?.volume && timeOf(backedUp) > Date.parse(until));
-  const isCompleted =
-    (isSaved ? saved.isConfirmed : undefined) ?? (inTags.includes(abandoned) && !last.some(isStillUsed));
-  return onObjects.includes(abandoned) || isCompleted ? { abandoned } : { abandoned, unconfirmed: last };
+    (volume === backedUp?.volume && timeOf(backedUp) > Date.parse(until)) ||
+    (isIdle && tagged.some(({ volumeId, state }) => volumeId === volume && state === 'in-use'));
+  const isCompleted = (isSaved ? saved.isConfirmed : undefined) ?? (isRemote && !last.some(isStillUsed));
+  if (!onObjects.includes(abandoned) && !isCompleted) return { abandoned, unconfirmed: last };
+
+  // The record of a new volume lists all that the PVC has used. Any other was created by a recovery that was interrupted.
+  const isOfNewVolume = isSaved ? Boolean(saved.lineage?.restoredFrom) : successors.length > 0;
+  if (!isOfNewVolume) return { abandoned };
+  const used = [
+    boundVolume,
+    backedUp?.volume,
+    saved.lineage?.volume,
+    unrelatedVolume,
+    ...abandoned.map(({ volume }) => volume),
+  ];
+  const leftovers = tagged
+    .filter((one, index) => isRestoredByRekindle(one) && (taggedAt[index] || changedAt) < changedAt)
+    .flatMap(({ volumeId }) => (volumeId === null || used.includes(volumeId) ? [] : volumeId));
+  const until = new Date(changedAt).toISOString();
+  const added = [...new Set(leftovers)].map((volume) => ({ volume, after: epoch, until }));
+  return { abandoned: abandoned.length + added.length < maxEntries ? [...abandoned, ...added] : abandoned };
 }
 
 /** Names the data that is current if that recovery was not completed. Empty unless the record needs approval. */
@@ -124,7 +156,8 @@ export function recordRestore(
   );
   // The rest of that data has been abandoned since the earlier recovery. One entry must date this record, though.
   const isDated = open.some((volume) => !revived.has(volume));
-  const added = open.map((volume) => ({
+  // A re-run of an interrupted recovery gives up nothing new.
+  const added = (open.length > 0 ? open : source).map((volume) => ({
     volume,
     after: chosen.time,
     until: (isDated && revived.get(volume)) || until,

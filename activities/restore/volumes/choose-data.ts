@@ -86,7 +86,8 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
   if (choice === null) return null;
   const skipped = wantsBackup && search.volume !== null ? search.volume.metadata.name : null;
   const isChosen = isInPlace && !wantsBackup && choice.data.source !== 'other';
-  const later = isChosen ? listLaterData(wanted, choice, search, live) : [];
+  const later =
+    isChosen || (!wantsBackup && choice.data.source === 'snapshot') ? listLaterData(wanted, choice, search, live) : [];
   const unused = later.map(({ id, doubt }) => `${id} may hold newer data, but is not used: ${doubt}`);
   const unusedVolumes = later.flatMap(({ volume }) => volume ?? []).concat((isChosen && search.passedOver) || []);
   const warnings = [
@@ -112,7 +113,7 @@ export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Pro
 
 /** The volumes that the PVC may have had after the one whose data it gets. */
 function listLaterData(
-  { history }: WantedClaim,
+  { history, isInPlace }: WantedClaim,
   { data, binned }: DataChoice,
   { volume: pv, unconfirmed = [] }: RetainedSearch,
   { savedAt }: LiveStorage,
@@ -121,7 +122,7 @@ function listLaterData(
   const isIntact = data.source === 'retained';
   // Newer snapshots are named already, but a policy may still take the newest ones of a volume that is no longer used.
   const isIdle = isIntact || unbound.some(({ volume }) => volume === point?.volume);
-  const candidates = [...unconfirmed, ...unbound, ...(isIdle ? doubtful : [])];
+  const candidates = [...unconfirmed, ...(isInPlace ? unbound : []), ...(isIdle ? doubtful : [])];
   const since = (isIntact && (binned?.deletedAt ?? (pv && getReleaseTime(pv)))) || savedAt || '';
   const known = [isIntact ? data.handle : point?.volume, ...abandoned.map(({ volume }) => volume)];
   return listUnconfirmed({ candidates }, since, known).slice(0, 3);

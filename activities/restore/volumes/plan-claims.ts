@@ -195,7 +195,7 @@ export class ClaimPlan {
       .sort();
     const recordedPvs = reserved.flatMap((one) => {
       const pv = this.#live.get(one.data.volumeName ?? '') ?? this.#planUndelete(one)?.volume;
-      if (one.data.source !== 'retained' || !one.lineage || !pv) return [];
+      if (one.data.handle === undefined || !one.lineage?.abandoned.length || !pv) return [];
       const [namespace = '', name = ''] = one.claim.split('/');
       return {
         claim: { namespace, name },

@@ -57,7 +57,8 @@ export async function findRetainedVolume(
   const unclaimed = named !== undefined && named.spec.claimRef === undefined ? [named] : [];
   const candidates: (Candidate & { readonly pv: PersistentVolume })[] = [];
   const pvs = [...(live.volumesByClaim.get(claim) ?? []), ...unclaimed].filter((one) => hasOutlivedClaim(one, saved));
-  for (const one of toPvCandidates(pvs)) candidates.push({ ...one, obstacle: await findObstacle(one.pv, saved, live) });
+  for (const one of toPvCandidates(pvs))
+    candidates.push({ ...one, obstacle: await findObstacle(one.pv, saved, live, abandoned) });
   const selection = selectVolumes({ candidates, abandoned }, point ? [point] : []);
   const rejected = selection.rejected.map((one) => `retained PV ${one.point.id} is not used: ${one.reason}`);
   const unconfirmed = selection.rejected.flatMap(({ point: { id, volume, time }, reason }) =>
@@ -110,10 +111,17 @@ function hasOutlivedClaim(volume: PersistentVolume, saved: SavedClaim): boolean 
   return status?.phase === 'Available' && wasUsed;
 }
 
-async function findObstacle(volume: PersistentVolume, saved: SavedClaim, live: LiveStorage): Promise<string | null> {
+async function findObstacle(
+  volume: PersistentVolume,
+  saved: SavedClaim,
+  live: LiveStorage,
+  abandoned: readonly AbandonedData[],
+): Promise<string | null> {
   if (readMemberRemoval(volume, volume.spec.claimRef?.uid).length > 0) return 'its database member was replaced';
   const handle = getHandle(volume);
   const { lineage } = readLineage([volume]);
+  const isOutdated = abandoned.some(({ until }) => Date.parse(until) > Date.parse(lineage?.recordedAt ?? ''));
+  if (volume.status?.phase === 'Available' && isOutdated) return 'a later recovery gave the PVC another volume';
   const isRecorded = Boolean(lineage?.restoredFrom) || lineage?.volume === handle;
   if (!isRecorded && !(await descendsFrom(volume, saved, live.ebs)))
     return (await findLoss(volume, live)) ?? ofOtherPvc;

@@ -15,7 +15,6 @@ import {
 } from '../../../contracts/restore-points/lineage.ts';
 import {
   type AbandonedData,
-  parseLineageTags,
   readLineage,
   readMemberRemoval,
   type SavedRecord,
@@ -112,8 +111,7 @@ async function readBatch(
       problem,
       boundVolume,
     } = known[index] ?? {};
-    if (!onEbs.includes(saved))
-      return { candidates: [], ...resolveLineage({ ...records, saved: record }), problem };
+    if (!onEbs.includes(saved)) return { candidates: [], ...resolveLineage({ ...records, saved: record }), problem };
     const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
     const ofOwn = own.flatMap((id) => ofVolume.get(id) ?? []);
     // An earlier volume of the PVC may be in another cluster, whose other volumes have a history of their own.
@@ -136,11 +134,11 @@ async function readBatch(
         id === unrelatedVolume ? [] : (ofVolume.get(id) ?? []),
       ),
     ]);
-    const tagged = [...others, ...all].map(({ tags }) => parseLineageTags(tags));
     const backedUp = { volume: saved.volume ? getHandle(saved.volume) : null, time: live.savedAt ?? epoch };
     const { abandoned: recorded, unconfirmed } = resolveLineage({
       ...records,
-      inTags: tagged,
+      tagged: [...others, ...all],
+      isRemote: !origin.isTarget,
       saved: record,
       boundVolume,
       backedUp,
@@ -158,7 +156,9 @@ async function readBatch(
     const found = [...all]
       .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
       .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
-    const current = findUnrecordedVolume(restored, found, live.volumesByHandle);
+    // The fresh snapshot of a replaced volume has the recovery's tag too.
+    const unreplaced = restored.filter(({ volumeId }) => !recorded.some(({ volume }) => volume === volumeId));
+    const current = findUnrecordedVolume(unreplaced, found, live.volumesByHandle);
     const { certain: inferred = [], presumed = [] } = current ? inferLineage(current, found, recorded) : {};
     const abandoned = [...recorded, ...inferred, ...removals];
     const doubt = `it was taken of another volume while the PVC had ${current?.id}; ${useAnyway}`;

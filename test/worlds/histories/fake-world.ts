@@ -68,6 +68,7 @@ export class FakeWorld implements World {
   /** Volume IDs by PV name. */
   readonly #clones = new Map<string, string>();
   readonly #bin = new Map();
+  #endsBefore = null;
   #omitsLineage = false;
   readonly #activities;
 
@@ -266,15 +267,14 @@ export class FakeWorld implements World {
     );
   }
 
-  /** Ends when the PVs are reserved, and the PVC still has its volume. */
-  async interruptRestore(options: object) {
-    const listSteps = (work, context) =>
-      listClaimDataSteps(work, restore.scenario.memory(work), context).filter(({ id }) =>
-        /^(create|reserve)-vol/.test(id),
-      );
-    const recovery = await this.#recover(restore, { namespaces: [namespace], ...options }, listSteps, null);
+  /** Terminates the recovery before the step. The application keeps its volume. */
+  async interrupt(stepId: string, recover: () => Promise<unknown>) {
+    const volumeId = await this.#volumeId();
+    this.#endsBefore = stepId;
+    await recover();
+    this.#endsBefore = null;
     await this.#bind();
-    return recovery;
+    if (volumeId !== (await this.#volumeId())) throw new Error(`the recovery did not stop before ${stepId}`);
   }
 
   async isRetained() {
@@ -555,7 +555,11 @@ export class FakeWorld implements World {
       if (unmet.length > 0) return { status: JSON.stringify(unmet), approval, dataAt: null, verdict };
       const dataAt = recoveryPoint.seconds === null ? null : Date.now() - recoveryPoint.seconds * 1000;
       if (this.#omitsLineage) for (const volume of verdict.work.claimData.newVolumes) delete volume.lineage;
-      for (const step of listSteps(verdict.work, context, facts)) await step.run();
+      for (const step of listSteps(verdict.work, context, facts)) {
+        if (this.#endsBefore && step.id?.startsWith(this.#endsBefore))
+          return { status: 'terminated', approval, dataAt, verdict };
+        await step.run();
+      }
       const json = JSON.stringify({ result: { status: ending }, steps: [], left: [] });
       const { region, artefactBucket: bucket } = settings;
       if (ending !== null)

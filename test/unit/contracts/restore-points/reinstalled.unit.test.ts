@@ -144,26 +144,3 @@ describe.each(['retained', 'binned'])('after a restore got the %s volume back', 
     expect(await world.read()).toEqual([0, 1, 5]);
   });
 });
-
-describe.each(['a retained volume', 'a snapshot'])('after an interrupted restore of %s', (source) => {
-  it.each(['lose-volume', 'lose-pvc', 'lose-namespace', 'lose-zone', 'reinstall'])(
-    '%s loses no later write unasked',
-    async (loss) => {
-      const world = await FakeWorld.create();
-      await runHistory(world, [{ kind: 'write' }]);
-      const asOf = new Date(world.now()).toISOString();
-      if (source !== 'a snapshot') await world.uninstall('retained').then(() => world.install());
-      const { verdict } = await world.interruptRestore(
-        source === 'a snapshot' ? { asOf } : { replaceVolumes: ['shop/data-db-0'] },
-      );
-      expect(verdict.work.claimData.replacements).toHaveLength(1);
-      await world.write(5);
-      const snapshotId = await world.snapshot('dlm');
-
-      const { status, approval } = await world.survive(loss);
-
-      expect(status).toBe('recovered');
-      if (!(await world.read()).includes(5)) expect(approval).toContain(snapshotId);
-    },
-  );
-});

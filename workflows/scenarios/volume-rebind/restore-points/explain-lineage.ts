@@ -58,12 +58,11 @@ export function explainLineage(
     one.volume !== null && one.volume !== used?.volumeId && timeOf(one) > Date.parse(used?.createdAt ?? '');
   const others = isReleased ? points.filter((one) => isAbandoned(one, choice.presumed) || isOfLater(one)) : newer;
   const presumed = chosen?.isNamed ? [] : others.filter((one) => !isAbandoned(one, recorded));
-  // A policy also snapshots the unused volume of an interrupted recovery, so the data at stake need not be the newest.
-  const atStake = input.volumeId !== undefined || chosen?.isNamed ? [] : [...points, ...(facts.cluster.otherPvs ?? [])];
-  const unconfirmed = listAbandonedAt(choice.unconfirmed ?? [], input.asOf);
-  const needsRecord = skipped.length > 0 || atStake.some((one) => isAbandoned(one, unconfirmed));
+  const isNamed = input.volumeId !== undefined || chosen?.isNamed;
+  const needsRecord =
+    skipped.length > 0 || (!isNamed && hasData(listAbandonedAt(choice.unconfirmed ?? [], input.asOf), points, facts));
   const risks = [
-    ...(input.volumeId !== undefined || chosen?.isNamed ? [] : rivals).map((one) => ({
+    ...(isNamed ? [] : rivals).map((one) => ({
       key: 'rival-volume',
       message: adviseOnRival(one),
     })),
@@ -131,6 +130,15 @@ export function explainLineage(
       ),
     ],
   };
+}
+
+/** It need not be the newest: a policy also snapshots the unused volume of an interrupted recovery. */
+function hasData(entries: readonly AbandonedData[], points: readonly RestorePoint[], facts: RebindFacts): boolean {
+  const intact = [
+    ...(facts.cluster.otherPvs ?? []).map(({ volume }) => volume),
+    ...(facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId),
+  ];
+  return entries.some(({ volume }) => intact.includes(volume)) || points.some((one) => isAbandoned(one, entries));
 }
 
 function findUsedVolume(

@@ -9,11 +9,7 @@ import {
   timeOf,
 } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
-import {
-  parseLineageTags,
-  readLineage,
-  readMemberRemoval,
-} from '../../../../contracts/restore-points/lineage-record.ts';
+import { readLineage, readMemberRemoval } from '../../../../contracts/restore-points/lineage-record.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { fromEbsSnapshot } from '../../../../contracts/restore-points/select.ts';
 import { formatList } from '../../../../lib/text.ts';
@@ -61,7 +57,7 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
   const onPv = [live.lineage?.abandoned ?? []];
   const { abandoned: known, unconfirmed } = resolveLineage({
     ...(facts.cluster.volume?.phase === 'Available' ? { onObjects: [], onReserved: onPv } : { onObjects: onPv }),
-    ...{ saved, inTags: tagged.map(({ tags }) => parseLineageTags(tags)) },
+    ...{ saved, tagged },
     boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
   });
   const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
@@ -127,7 +123,11 @@ export function findReplacedPv(request: RebindRequest, facts: RebindFacts): Rebi
   if (claim !== null || !pv?.createdAt || id === request.input.volumeId) return null;
   // An operator who applies the saved PV again reverts that recovery.
   const isLater = ({ until }: AbandonedData): boolean => Date.parse(until) > Date.parse(pv.createdAt ?? '');
-  return findLineage(request, facts).abandoned.some((entry) => entry.volume === id && isLater(entry)) ? pv : null;
+  const { abandoned, unconfirmed = [] } = findLineage(request, facts);
+  // It was released after the PV that should have replaced it, so that recovery was not completed.
+  const isOutlasted = facts.cluster.otherPvs?.some(({ volume }) => volume === facts.savedRecord?.lineage?.volume);
+  const entries = abandoned.filter((entry) => !isOutlasted || !unconfirmed.includes(entry));
+  return entries.some((entry) => entry.volume === id && isLater(entry)) ? pv : null;
 }
 
 /** The facts without the abandoned volumes, except a named one, and without their snapshots. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Node, NodeSelectorTerm, PodSpec } from '../../../../../activities/kubernetes/api/objects.ts';
 import { explainUnschedulable } from '../../../../../activities/kubernetes/nodes/scheduling.ts';
+import { PodTopology } from '../../../../../activities/kubernetes/scheduler/pod-topology.ts';
 import { zoneFits } from '../../../../../activities/kubernetes/volumes/zone-fits.ts';
 import { chooseZone } from '../../../../../contracts/choose-zone.ts';
 
@@ -140,11 +141,9 @@ describe('the zones', () => {
     const metadata = { namespace: 'shop', name: 'db', labels: { app: 'db' } };
     const terms = [{ topologyKey, labelSelector: { matchLabels: metadata.labels } }];
     const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
-    const fits = zoneFits(
-      nodes,
-      [{ pod: { metadata, spec }, otherVolumePlaces: [] }],
-      [{ metadata, spec: { nodeName: 'b' } }],
-    );
+    const fits = zoneFits(nodes, [{ pod: { metadata, spec }, otherVolumePlaces: [] }], {
+      topology: PodTopology.of(nodes, [{ metadata, spec: { nodeName: 'b' } }]),
+    });
     expect(chooseZone(fits, 'a', null)).toMatchObject({ zone: expected });
     expect(chooseZone(fits, 'a', 'b').warning).toEqual(
       expected === 'b' ? null : expect.stringContaining('anti-affinity'),

@@ -1,0 +1,87 @@
+/** An interrupted recovery leaves a volume or PV with a record that never came true, and DLM snapshots that volume too. */
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
+
+beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-01-01T00:00:00.250Z') }));
+afterAll(() => void vi.useRealTimers());
+
+const losses = {
+  'lose-volume': (world) => world.survive('lose-volume'),
+  'lose-pvc': (world) => world.survive('lose-pvc'),
+  'lose-namespace': (world) => world.survive('lose-namespace'),
+  'a deletion with a retained PV': (world) => world.uninstall('retained').then(() => world.recover('volume-rebind')),
+  'a failover': async (world) => {
+    const volumeId = await world.getVolumeId();
+    world.ec2.volumes.set(volumeId, { ...world.ec2.volumes.get(volumeId), state: 'in-use' });
+    return { ...(await world.survive('restore-standby')), cluster: 'standby' };
+  },
+};
+
+describe.each([
+  ['a rollback by rebind', 'swap-volume', (world, asOf) => world.rollBack('volume-rebind', asOf)],
+  ['a rollback by restore', 'replace-pvc-1', (world, asOf) => world.rollBack('namespace-restore', asOf)],
+  ['an evacuation', 'save-definitions', (world) => world.survive('evacuate')],
+  ['a change of zone', 'swap-volume', (world) => world.survive('change-zone')],
+  ['the repair of a reinstall', 'replace-pvc-1', (world) => world.recover('namespace-restore')],
+])('after %s was terminated before %s', (title, stepId, recover) => {
+  async function prepare() {
+    const world = await FakeWorld.create();
+    await world.write(0);
+    await world.snapshot('velero');
+    const asOf = world.now();
+    await world.write(1);
+    await world.snapshot('csi');
+    if (title.includes('reinstall')) await world.uninstall('retained').then(() => world.install());
+    await world.interrupt(stepId, () => recover(world, asOf));
+    await world.write(2);
+    return { world, rerun: () => recover(world, asOf) };
+  }
+
+  async function lose(world, loss) {
+    await world.write(3);
+    const [rows, snapshotId] = [await world.read(), await world.snapshot('dlm')];
+    const { status, approval, cluster } = await losses[loss](world);
+    expect(status).toBe('recovered');
+    return { rows, snapshotId, approval, found: await world.read(cluster) };
+  }
+
+  const cases = Object.keys(losses).flatMap((loss) =>
+    [null, 'evacuate', 'change-zone'].map((before) => [loss, before]),
+  );
+  it.each(cases)('%s keeps or names the later writes (in between: %s)', async (loss, before) => {
+    const { world } = await prepare();
+    if (before) await world.survive(before);
+    const { rows, snapshotId, approval, found } = await lose(world, loss);
+    if (!approval.includes(snapshotId)) expect(found).toEqual(rows);
+  });
+
+  it.each(Object.keys(losses))('%s keeps the writes since a re-run, and does not doubt it', async (loss) => {
+    const { world, rerun } = await prepare();
+    await rerun();
+    const { rows, approval, found } = await lose(world, loss);
+    expect([found, approval]).toEqual([rows, expect.not.stringContaining('it was completed')]);
+  });
+
+  it('uses or names the volume in the Recycle Bin', async () => {
+    const { world } = await prepare();
+    const volumeId = await world.getVolumeId();
+    const { approval } = await world.survive('lose-volume', true);
+    if (!approval.includes(volumeId)) expect(await world.read()).toContain(2);
+  });
+});
+
+it.each(['lose-volume', 'lose-pvc', 'lose-namespace'])(
+  'a restored volume that was bound again is no leftover after %s',
+  async (loss) => {
+    const world = await FakeWorld.create();
+    await world.snapshot('velero');
+    await world.survive('evacuate');
+    const volumeId = await world.getVolumeId();
+    await world.survive('evacuate');
+    await world.recover('volume-rebind', { volumeId, force: true });
+    await world.write(1);
+    await world.snapshot('dlm');
+    await world.survive(loss);
+    expect(await world.read()).toEqual([1]);
+  },
+);
