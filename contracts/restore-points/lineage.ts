@@ -67,6 +67,8 @@ export interface KnownLineage {
 interface Tagged {
   readonly volumeId: string | null;
   readonly state: string;
+  readonly createdAt?: string | null;
+  readonly startedAt?: string | null;
   readonly tags: Readonly<Record<string, string>>;
 }
 
@@ -113,6 +115,8 @@ export function resolveLineage(records: LineageRecords): KnownLineage {
   ];
   const leftovers = tagged
     .filter((one, index) => isRestoredByRekindle(one) && (taggedAt[index] || changedAt) < changedAt)
+    // A later volume has only copied these tags.
+    .filter(({ createdAt, startedAt }) => Date.parse(createdAt ?? startedAt ?? '') < changedAt)
     .flatMap(({ volumeId }) => (volumeId === null || used.includes(volumeId) ? [] : volumeId));
   const until = new Date(changedAt).toISOString();
   const added = [...new Set(leftovers)].map((volume) => ({ volume, after: epoch, until }));

@@ -1,5 +1,7 @@
 /** An interrupted recovery leaves a volume or PV with a record that never came true, and DLM snapshots that volume too. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { resolveLineage } from '../../../../contracts/restore-points/lineage.ts';
+import { toLineageTags } from '../../../../contracts/restore-points/lineage-record.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 
 beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-01-01T00:00:00.250Z') }));
@@ -85,3 +87,17 @@ it.each(['lose-volume', 'lose-pvc', 'lose-namespace'])(
     expect(await world.read()).toEqual([1]);
   },
 );
+
+it.each([
+  ['abandons an unlisted volume from before the last recovery', 2, ['vol-1', 'vol-2']],
+  ['keeps a later one, whose tags were copied from a snapshot', 4, ['vol-1']],
+])('%s', (_title, createdOn, expected) => {
+  const day = (date) => `2026-01-0${date}T00:00:00.000Z`;
+  const record = (date) => [{ volume: 'vol-1', after: day(1), until: day(date) }];
+  const tags = (date) => ({ ...toLineageTags(record(date)), 'rekindle.io/recovery': 'r' });
+  const tagged = [
+    { volumeId: 'vol-2', createdAt: day(createdOn), tags: tags(2) },
+    { volumeId: 'vol-3', createdAt: day(3), tags: tags(3) },
+  ];
+  expect(resolveLineage({ onObjects: [record(3)], tagged }).abandoned.map(({ volume }) => volume)).toEqual(expected);
+});
