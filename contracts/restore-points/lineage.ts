@@ -155,7 +155,9 @@ export function recordRestore(
   const kept = earlier.filter((entry) => !covers(entry, chosen));
   const revived = new Map(earlier.flatMap((entry) => (covers(entry, chosen) ? [[entry.volume, entry.until]] : [])));
   const source = volumes.length === 0 || chosen.volume === null ? [] : [chosen.volume];
-  const open = [...new Set([...revived.keys(), ...volumes, ...source])].filter(
+  // The later data of the PVC's earlier volumes is given up too, whether or not the plan has seen a snapshot of it.
+  const ancestors = source.length === 0 || chosen.time === epoch ? [] : kept.map(({ volume }) => volume);
+  const open = [...new Set([...revived.keys(), ...ancestors, ...volumes, ...source])].filter(
     (volume) => !kept.some((entry) => entry.volume === volume && Date.parse(entry.after) <= timeOf(chosen)),
   );
   // The rest of that data has been abandoned since the earlier recovery. One entry must date this record, though.

@@ -243,9 +243,10 @@ async function withEarlierSnapshots(
   const { region } = admitted.settings;
   const { lineage = facts.savedRecord?.lineage } = readLiveLineage(facts);
   // A restored volume that has no snapshot yet can be restored from its source again.
-  const hasOwn = ec2Snapshots.candidates.some(
-    ({ volumeId, state }) => volumeId === ec2Volume?.volumeId && state === 'completed',
-  );
+  const isReplaced = lineage?.abandoned.some(({ volume }) => volume === ec2Volume?.volumeId);
+  const hasOwn =
+    !isReplaced &&
+    ec2Snapshots.candidates.some(({ volumeId, state }) => volumeId === ec2Volume?.volumeId && state === 'completed');
   if (admitted.input.asOf === undefined && (hasOwn || lineage?.volume === undefined)) return facts;
   const { abandoned } = findLineage(admitted, facts);
   const earlier = [...new Set(listAncestors({ restoredFrom: lineage?.restoredFrom ?? null, abandoned }))].filter(

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
+import { isAbandoned, recordRestore } from '../../../../contracts/restore-points/lineage.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 import { runHistory } from '../../../worlds/histories/oracle.ts';
 
@@ -105,4 +106,21 @@ it("an evacuation uses an earlier volume's snapshot once its own source has expi
 
   expect((await world.survive('lose-zone')).status).toBe('recovered');
   expect(await world.read()).toEqual([0]);
+});
+
+it('finds the untagged source of a deleted PVC through its record', async () => {
+  const events = [
+    { kind: 'rollback', by: 'volume-rebind', back: 0 },
+    { kind: 'write' },
+    { kind: 'snapshot', tool: 'untagged' },
+    ...['lose-zone', 'lose-pvc', 'lose-zone'].map((kind) => ({ kind })),
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
+it('gives up the later data of an earlier volume, of which the plan saw no snapshot', () => {
+  const point = (volume, day) => ({ id: 'snap', volume, backup: null, time: `2026-01-0${day}T00:00:00.000Z` });
+  const first = recordRestore([], point('vol-2', 2), ['vol-2'], point('', 3).time);
+  const { abandoned } = recordRestore(first.abandoned, point('vol-1', 1), ['vol-3'], point('', 4).time);
+  expect(isAbandoned(point('vol-2', 2), abandoned)).toBe(true);
 });
