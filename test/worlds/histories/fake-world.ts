@@ -277,6 +277,10 @@ export class FakeWorld implements World {
     if (volumeId !== (await this.#volumeId())) throw new Error(`the recovery did not stop before ${stepId}`);
   }
 
+  listSnapshots(volumeId: string) {
+    return [...this.ec2.known.values()].flatMap((one) => (one.volumeId === volumeId ? one.snapshotId : []));
+  }
+
   async isRetained() {
     return (await this.#bound()).volume.spec.persistentVolumeReclaimPolicy === 'Retain';
   }

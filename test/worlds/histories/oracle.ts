@@ -64,6 +64,7 @@ export interface World {
   snapshotWal?(): Promise<unknown>;
   clone?(): Promise<void>;
   deleteClones?(): Promise<void>;
+  listSnapshots?(volumeId: string): readonly string[];
   isRetained?(): Promise<boolean>;
   getVolumeId(): Promise<string>;
   move(to?: 'standby'): Promise<Recovery>;
@@ -114,6 +115,8 @@ const isPrefix = (rows: readonly number[], of: readonly number[]) => rows.every(
 export async function runHistory(world: World, events: readonly Event[]): Promise<readonly number[]> {
   const writtenAt: number[] = [];
   const copies: Copy[] = [];
+  /** The snapshots that recoveries took to move an intact volume. */
+  const fresh: Copy[] = [];
   let rows: readonly number[] = [];
   let isRejected = false;
   let volumeId = '';
@@ -127,11 +130,11 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     expect(wanted.slice(0, found.length), 'discarded writes returned').toEqual(found);
     const isNewer = (copy: Copy) => copy.rows.length > found.length && isPrefix(copy.rows, wanted);
     const newer = sources.filter((copy) => isNewer(copy) && !optional.has(copy));
-    // It may name an untagged snapshot instead, if that is at least as new.
-    const untagged = copies.filter(
-      (copy) => isNewer(copy) && newer.every((one) => one.rows.length <= copy.rows.length) && copy.tool === 'untagged',
+    // It may name an untagged or a fresh snapshot instead, if that is at least as new.
+    const others = [...copies.filter(({ tool }) => tool === 'untagged'), ...fresh].filter(
+      (copy) => isNewer(copy) && newer.every((one) => one.rows.length <= copy.rows.length),
     );
-    const isNamed = newer.length === 0 || [...newer, ...untagged].some(({ id }) => recovery.approval.includes(id));
+    const isNamed = newer.length === 0 || [...newer, ...others].some(({ id }) => recovery.approval.includes(id));
     // An operator would not confirm that a terminated rollback was completed, so the history ends here.
     isRejected = events.some(({ kind }) => kind === 'terminate-rollback') && /it was completed/.test(recovery.approval);
     const isAsked = isNamed || (isRejected && recovery.approval.includes(volumeId));
@@ -194,7 +197,9 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
         /^(evacuate|change-zone)$/.test(one.kind) ||
         isBinned ||
         (/^delete-/.test(one.kind) && (await world.isRetained()));
+      const before = world.listSnapshots?.(volumeId);
       rows = await check(await world.survive(one.kind, isBinned), rows, isIntact ? [live] : tagged);
+      for (const id of world.listSnapshots?.(volumeId) ?? []) if (!before.includes(id)) fresh.push({ ...live, id });
     }
   }
   return rows;
