@@ -115,6 +115,10 @@ export function createAllActivities(
       const cluster = ownValue(inventory.clusters, name);
       return cluster?.kind === 'eks' ? cluster.eks?.name : undefined;
     },
+    artefactsOf: (name: string) => {
+      const cluster = ownValue(inventory.clusters, name);
+      return cluster && { region: cluster.region, bucket: cluster.buckets.artefacts };
+    },
     allowedCustomResources: (cluster: string) => ownValue(inventory.clusters, cluster)?.allowedCustomResources ?? [],
   };
   const nodeGroups = {

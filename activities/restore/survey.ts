@@ -91,6 +91,7 @@ export interface CrossClusterPlan {
   /** PVCs and PVs for which the backup promises no data. */
   readonly withoutData: ReadonlySet<SavedObject>;
   readonly isDrill?: boolean;
+  readonly fromCluster?: string | undefined;
 }
 
 /** The objects that the input selects, and its filters with full names. */
@@ -122,7 +123,8 @@ export async function planSaved(
   const live = crossing?.live ?? (await LiveKinds.of(cluster, signal));
   const { labelSelector, includedResources, chosen } = resolveSelection(request, saved, live);
   // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
-  const isOwnBackup = location !== null && !location.startsWith('rekindle-from-');
+  const syncedFrom = /^rekindle-from-(.*)/.exec(location ?? '')?.[1];
+  const isOwnBackup = location !== null && syncedFrom === undefined;
   const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${request.backup}`);
   const rows = deps.operatorsOf?.(request.cluster) ?? builtInOperators;
   const allowed = deps.allowedCustomResources?.(request.cluster) ?? [];
@@ -178,6 +180,7 @@ export async function planSaved(
     completedAt: backupSummary(backup).completedAt,
     claimSelector: includedResources?.includes('persistentvolumeclaims') === false ? null : (labelSelector ?? {}),
     isOwnBackup,
+    fromCluster: crossing?.fromCluster ?? syncedFrom,
   });
   const volumes = claims.listMethods();
   const planSelection = async (hookPods: ReadonlySet<SavedObject>) => {

@@ -66,7 +66,6 @@ export interface KnownLineage {
 /** An EBS volume of the PVC, or a snapshot. */
 interface Tagged {
   readonly volumeId: string | null;
-  readonly state: string;
   readonly createdAt?: string | null;
   readonly startedAt?: string | null;
   readonly tags: Readonly<Record<string, string>>;
@@ -77,50 +76,45 @@ export interface LineageRecords {
   /** On Available PVs, which an interrupted restore may have reserved and never bound. */
   readonly onReserved?: readonly (readonly AbandonedData[])[];
   readonly tagged?: readonly Tagged[];
-  /** The PVC is in another cluster, so no report can confirm its tags. */
-  readonly isRemote?: boolean;
   readonly saved?: SavedRecord | undefined;
-  /** The volume that the PVC is bound to, if it exists. */
-  readonly boundVolume?: string | null | undefined;
-  /** The volume that the PVC had when a backup was taken. */
-  readonly backedUp?: Pick<RestorePoint, 'volume' | 'time'>;
+  /** Volumes that the PVC has, or had when a backup was taken. */
+  readonly used?: readonly (string | null | undefined)[];
 }
 
 /** A recovery writes tags and saved definitions before it replaces the PV, so a terminated one leaves both behind. */
 export function resolveLineage(records: LineageRecords): KnownLineage {
-  const { onObjects, onReserved = [], tagged = [], saved = {}, isRemote, boundVolume, backedUp } = records;
+  const { onObjects, onReserved = [], tagged = [], saved = {}, used = [] } = records;
   const inTags = tagged.map(({ tags }) => parseLineageTags(tags));
-  const abandoned = findNewestRecord([...onObjects, ...onReserved, ...inTags, saved.lineage?.abandoned ?? []]);
+  const inBucket = saved.lineage?.abandoned ?? [];
+  const abandoned = findNewestRecord([...onObjects, ...onReserved, ...inTags, inBucket]);
   const changedAt = getLastChange(abandoned);
-  const last = abandoned.filter(({ until }) => Date.parse(until) === changedAt);
-  const isSaved = getLastChange(saved.lineage?.abandoned ?? []) === changedAt;
-  const taggedAt = inTags.map(getLastChange);
-  const successors = tagged.filter((_one, index) => taggedAt[index] === changedAt);
-  const isIdle = successors.some(({ state }) => state === 'available');
-  const isStillUsed = ({ volume, until }: AbandonedData): boolean =>
-    (volume === backedUp?.volume && timeOf(backedUp) > Date.parse(until)) ||
-    (isIdle && tagged.some(({ volumeId, state }) => volumeId === volume && state === 'in-use'));
-  const isCompleted = (isSaved ? saved.isConfirmed : undefined) ?? (isRemote && !last.some(isStillUsed));
-  if (!onObjects.includes(abandoned) && !isCompleted) return { abandoned, unconfirmed: last };
+  const isSaved = getLastChange(inBucket) === changedAt;
+  if (!onObjects.includes(abandoned) && !(isSaved && saved.isConfirmed))
+    return { abandoned, unconfirmed: abandoned.filter(({ until }) => Date.parse(until) === changedAt) };
 
-  // The record of a new volume lists all that the PVC has used. Any other was created by a recovery that was interrupted.
-  const isOfNewVolume = isSaved ? Boolean(saved.lineage?.restoredFrom) : successors.length > 0;
+  const taggedAt = inTags.map(getLastChange);
+  const isOfNewVolume = isSaved ? Boolean(saved.lineage?.restoredFrom) : taggedAt.includes(changedAt);
   if (!isOfNewVolume) return { abandoned };
-  const used = [
-    boundVolume,
-    backedUp?.volume,
-    saved.lineage?.volume,
-    unrelatedVolume,
-    ...abandoned.map(({ volume }) => volume),
-  ];
-  const leftovers = tagged
-    .filter((one, index) => isRestoredByRekindle(one) && (taggedAt[index] || changedAt) < changedAt)
+  const outdated = tagged.filter((_one, index) => (taggedAt[index] || changedAt) < changedAt);
+  return { abandoned: abandonUnused(abandoned, outdated, [...used, saved.lineage?.volume]) };
+}
+
+/** The record of a new volume lists all that the PVC has used. Any other with an earlier record is that of an interrupted recovery. */
+function abandonUnused(
+  record: readonly AbandonedData[],
+  outdated: readonly Tagged[],
+  used: readonly unknown[],
+): readonly AbandonedData[] {
+  const changedAt = getLastChange(record);
+  const known = new Set([...used, unrelatedVolume, ...record.map(({ volume }) => volume)]);
+  const unused = outdated
+    .filter(isRestoredByRekindle)
     // A later volume has only copied these tags.
     .filter(({ createdAt, startedAt }) => Date.parse(createdAt ?? startedAt ?? '') < changedAt)
-    .flatMap(({ volumeId }) => (volumeId === null || used.includes(volumeId) ? [] : volumeId));
+    .flatMap(({ volumeId }) => (volumeId === null || known.has(volumeId) ? [] : volumeId));
   const until = new Date(changedAt).toISOString();
-  const added = [...new Set(leftovers)].map((volume) => ({ volume, after: epoch, until }));
-  return { abandoned: abandoned.length + added.length < maxEntries ? [...abandoned, ...added] : abandoned };
+  const added = [...new Set(unused)].map((volume) => ({ volume, after: epoch, until }));
+  return record.length + added.length < maxEntries ? [...record, ...added] : record;
 }
 
 /** Names the data that is current if that recovery was not completed. Empty unless the record needs approval. */

@@ -136,7 +136,13 @@ export async function surveyStoredBackup(
     null,
     // A drill's modifiers are not the operator's, so an unused one needs no warning.
     { modifiers: isRehearsal ? [] : input.modifiers, storageClasses: input.neutralising.storageClasses },
-    { live, leftOut: shared.leftOut, withoutData: shared.fileSystems, isDrill: isRehearsal },
+    {
+      live,
+      leftOut: shared.leftOut,
+      withoutData: shared.fileSystems,
+      isDrill: isRehearsal,
+      fromCluster: input.fromCluster,
+    },
   );
   // A drill's modifiers remove the roles that a failover would need.
   const needed = isRehearsal && input.modifiers.length > 0 ? await scan(own) : references;

@@ -1,5 +1,5 @@
 import { epoch, recordRebind, recordRestore } from '../../../contracts/restore-points/lineage.ts';
-import { type Lineage, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { type Lineage, readLineage, type SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import { findEbsObstacle } from '../../../contracts/restore-points/select.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
@@ -11,6 +11,7 @@ import type { SurveyInput } from '../core/contract.ts';
 import type { DataChoice, WantedClaim } from './choose-data.ts';
 import { chooseSnapshots, type PvcInBackup } from './choose-snapshots.ts';
 import { findEbsSnapshotId } from './data-time.ts';
+import type { SavedClaim } from './lineage.ts';
 import { findReservationObstacle } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
 import type { StorageWithBin } from './undelete.ts';
@@ -21,33 +22,21 @@ import type { ClaimSources } from './wanted-claims.ts';
 export async function compareSnapshots(
   deps: RestoreDependencies,
   input: SurveyInput,
-  { saved: objects, infos, savedAt, isOwnBackup }: ClaimSources,
+  { saved: objects, infos, savedAt, isOwnBackup, fromCluster }: ClaimSources,
   wanted: readonly WantedClaim[],
   live: StorageWithBin,
 ): Promise<readonly WantedClaim[]> {
   const { cluster, asOf, backup } = input;
   const savedClaims = wanted.map((one) => one.saved);
   const targetNames = [deps.awsClusterName?.(cluster) ?? [], cluster].flat();
-  const saves = new SavedHistory(deps.regions, deps.sealing(), { ...input.lists, cluster }, deps.pace.signal());
-  const reads = (isOwnBackup ? savedClaims : []).map(async (saved) => {
-    const { namespace = '', name } = saved.claim.metadata;
-    return [saved, await saves.findRecord({ namespace, name })] as const;
-  });
+  // The snapshots of another account or region are out of reach.
+  const reachable = input.isOtherAccount || input.isOffsite ? [] : savedClaims;
   // A restore must work without the artefact bucket.
-  const records = await catchFailure(Promise.all(reads));
+  const records = await catchFailure(readSavedRecords(deps, input, isOwnBackup ? cluster : fromCluster, reachable));
   const savedRecords = new Map(records instanceof RekindleError ? [] : records);
   const savedIds = new Set([...infos.values()].flatMap((info) => findEbsSnapshotId(info) ?? []));
-  // The snapshots of another account or region are out of reach.
-  const histories =
-    input.isOtherAccount || input.isOffsite
-      ? []
-      : await readVolumeHistories(savedClaims, live, {
-          targetNames,
-          isTarget: isOwnBackup,
-          asOf,
-          savedIds,
-          savedRecords,
-        });
+  const origin = { targetNames, isTarget: isOwnBackup, asOf, savedIds, savedRecords };
+  const histories = await readVolumeHistories(reachable, live, origin);
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
   const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
@@ -94,6 +83,24 @@ export async function compareSnapshots(
     if (!history.isOther) return { ...one, history };
     return { ...one, history, saved: { ...one.saved, method: 'native-snapshot', snapshotId: history.point?.id } };
   });
+}
+
+/** The records in the bucket of the cluster that took the backup. Another region may be down, so it is not queried. */
+async function readSavedRecords(
+  deps: RestoreDependencies,
+  input: SurveyInput,
+  cluster: string | undefined,
+  claims: readonly SavedClaim[],
+): Promise<(readonly [SavedClaim, SavedRecord])[]> {
+  if (cluster === undefined) return [];
+  const store = cluster === input.cluster ? input.lists : deps.artefactsOf?.(cluster);
+  if (store?.region !== input.lists.region) return [];
+  const saves = new SavedHistory(deps.regions, deps.sealing(), { ...store, cluster }, deps.pace.signal());
+  const reads = claims.map(async (saved) => {
+    const { namespace = '', name } = saved.claim.metadata;
+    return [saved, await saves.findRecord({ namespace, name })] as const;
+  });
+  return Promise.all(reads);
 }
 
 /** Why these snapshots of the backup cannot be restored. One that is pending, shared or in the Recycle Bin can. */

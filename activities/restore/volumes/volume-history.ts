@@ -4,7 +4,6 @@ import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import type { CurrentVolume } from '../../../contracts/restore-points/lineage.ts';
 import {
-  epoch,
   inferLineage,
   isAbandoned,
   isRestoredByRekindle,
@@ -134,14 +133,11 @@ async function readBatch(
         id === unrelatedVolume ? [] : (ofVolume.get(id) ?? []),
       ),
     ]);
-    const backedUp = { volume: saved.volume ? getHandle(saved.volume) : null, time: live.savedAt ?? epoch };
     const { abandoned: recorded, unconfirmed } = resolveLineage({
       ...records,
       tagged: [...others, ...all],
-      isRemote: !origin.isTarget,
       saved: record,
-      boundVolume,
-      backedUp,
+      used: [boundVolume, saved.volume && getHandle(saved.volume)],
     });
     // After a move, the record names a volume that has another cluster's tags.
     for (const snapshot of recorded.flatMap(({ volume }) => ofVolume.get(volume) ?? [])) all.add(snapshot);

@@ -68,7 +68,7 @@ export class FakeWorld implements World {
   /** Volume IDs by PV name. */
   readonly #clones = new Map<string, string>();
   readonly #bin = new Map();
-  #endsBefore = null;
+  #isTerminating = false;
   #omitsLineage = false;
   readonly #activities;
 
@@ -267,14 +267,14 @@ export class FakeWorld implements World {
     );
   }
 
-  /** Terminates the recovery before the step. The application keeps its volume. */
-  async interrupt(stepId: string, recover: () => Promise<unknown>) {
+  /** Terminates the recovery once it has created its volumes. The application keeps its own. */
+  async terminate(recover: () => Promise<unknown>) {
     const volumeId = await this.#volumeId();
-    this.#endsBefore = stepId;
+    this.#isTerminating = true;
     await recover();
-    this.#endsBefore = null;
+    this.#isTerminating = false;
     await this.#bind();
-    if (volumeId !== (await this.#volumeId())) throw new Error(`the recovery did not stop before ${stepId}`);
+    if (volumeId !== (await this.#volumeId())) throw new Error('the recovery was terminated too late');
   }
 
   listSnapshots(volumeId: string) {
@@ -501,6 +501,7 @@ export class FakeWorld implements World {
         ec2: ec2.regions,
         recycleBins: bins,
         awsClusterName: (name) => name,
+        artefactsOf: () => ({ region: settings.region, bucket: settings.artefactBucket }),
       }),
       readVeleroSettings: async () => ({ veleroNamespace: 'velero', priorities: [], criticalNamespaces: [] }),
       readVeleroHealth: async () => ({
@@ -509,6 +510,7 @@ export class FakeWorld implements World {
       }),
       listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
       findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
+      endedHolders: async ({ holders }) => holders,
       findFastRestores: async () => [],
       dryRunChanges: async () => ({ asked: 1, refused: [], unanswered: [] }),
       waitWorkloadQuiet: async () => ({}),
@@ -559,8 +561,9 @@ export class FakeWorld implements World {
       if (unmet.length > 0) return { status: JSON.stringify(unmet), approval, dataAt: null, verdict };
       const dataAt = recoveryPoint.seconds === null ? null : Date.now() - recoveryPoint.seconds * 1000;
       if (this.#omitsLineage) for (const volume of verdict.work.claimData.newVolumes) delete volume.lineage;
+      const swapStep = assess === assessZone ? /^save-definitions/ : /^(swap-volume|replace-pvc)/;
       for (const step of listSteps(verdict.work, context, facts)) {
-        if (this.#endsBefore && step.id?.startsWith(this.#endsBefore))
+        if (this.#isTerminating && swapStep.test(step.id ?? ''))
           return { status: 'terminated', approval, dataAt, verdict };
         await step.run();
       }

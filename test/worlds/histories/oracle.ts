@@ -22,6 +22,8 @@ export type Event =
   | { readonly kind: 'change-zone' }
   /** A rollback ends after it has saved the definitions. A terminated one leaves no report. */
   | { readonly kind: 'cancel-rollback' | 'terminate-rollback' }
+  /** Terminated after it has created its volume, which stays behind. */
+  | { readonly kind: 'terminate'; readonly during: Scenario | 'evacuate' | 'change-zone' }
   /** Retention deletes the `back`-th newest snapshot, with its backup. The first backup stays. */
   | { readonly kind: 'expire'; readonly back: number }
   /** A snapshot of only one PVC of the pod, which is therefore no restore point. */
@@ -55,11 +57,20 @@ export interface World {
   survive(
     event: Exclude<
       Event['kind'],
-      'write' | `snapshot${string}` | 'expire' | 'clone' | 'delete-clones' | 'rollback' | 'move' | `${string}-rollback`
+      | 'write'
+      | `snapshot${string}`
+      | 'expire'
+      | 'clone'
+      | 'delete-clones'
+      | 'rollback'
+      | 'move'
+      | 'terminate'
+      | `${string}-rollback`
     >,
     isBinned?: boolean,
   ): Promise<Recovery>;
   interruptRollback?(asOf: number, isTerminated: boolean): Promise<void>;
+  terminate?(recover: () => Promise<unknown>): Promise<void>;
   expire?(snapshotId: string): Promise<void>;
   snapshotWal?(): Promise<unknown>;
   clone?(): Promise<void>;
@@ -100,7 +111,9 @@ const onlyOnFakes = fc.constantFrom(
   'clone',
   'delete-clones',
 );
+const terminated = fc.constantFrom('volume-rebind', 'namespace-restore', 'evacuate', 'change-zone');
 const anyEvent = fc.oneof(
+  { weight: 1, arbitrary: terminated.map((during) => ({ kind: 'terminate' as const, during })) },
   { weight: 12, arbitrary: event },
   { weight: 1, arbitrary: fc.nat(3).map((back) => ({ kind: 'expire' as const, back })) },
   { weight: 3, arbitrary: onlyOnFakes.map((kind) => ({ kind })) },
@@ -136,7 +149,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     );
     const isNamed = newer.length === 0 || [...newer, ...others].some(({ id }) => recovery.approval.includes(id));
     // An operator would not confirm that a terminated rollback was completed, so the history ends here.
-    isRejected = events.some(({ kind }) => kind === 'terminate-rollback') && /it was completed/.test(recovery.approval);
+    isRejected = events.some(({ kind }) => kind.startsWith('terminate')) && /it was completed/.test(recovery.approval);
     const isAsked = isNamed || (isRejected && recovery.approval.includes(volumeId));
     expect(isAsked, `has [${found}], and passed over ${JSON.stringify(newer)}`).toBe(true);
     const firstLost = wanted[found.length];
@@ -179,6 +192,13 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
     } else if (one.kind === 'cancel-rollback' || one.kind === 'terminate-rollback') {
       await world.interruptRollback(copies[0].doneAt, one.kind === 'terminate-rollback');
+    } else if (one.kind === 'terminate') {
+      const { during } = one;
+      const isMove = during === 'evacuate' || during === 'change-zone';
+      const before = world.listSnapshots(volumeId);
+      await world.terminate(() => (isMove ? world.survive(during) : world.rollBack(during, copies[0].doneAt)));
+      for (const id of world.listSnapshots(volumeId))
+        if (!before.includes(id)) fresh.push({ id, tool: 'dlm', rows, doneAt: 0 });
     } else if (one.kind === 'move') {
       await move('standby', 'velero');
       expect(await world.read('standby')).toEqual(rows);

@@ -12,20 +12,16 @@ const losses = {
   'lose-pvc': (world) => world.survive('lose-pvc'),
   'lose-namespace': (world) => world.survive('lose-namespace'),
   'a deletion with a retained PV': (world) => world.uninstall('retained').then(() => world.recover('volume-rebind')),
-  'a failover': async (world) => {
-    const volumeId = await world.getVolumeId();
-    world.ec2.volumes.set(volumeId, { ...world.ec2.volumes.get(volumeId), state: 'in-use' });
-    return { ...(await world.survive('restore-standby')), cluster: 'standby' };
-  },
+  'a failover': async (world) => ({ ...(await world.survive('restore-standby')), cluster: 'standby' }),
 };
 
 describe.each([
-  ['a rollback by rebind', 'swap-volume', (world, asOf) => world.rollBack('volume-rebind', asOf)],
-  ['a rollback by restore', 'replace-pvc-1', (world, asOf) => world.rollBack('namespace-restore', asOf)],
-  ['an evacuation', 'save-definitions', (world) => world.survive('evacuate')],
-  ['a change of zone', 'swap-volume', (world) => world.survive('change-zone')],
-  ['the repair of a reinstall', 'replace-pvc-1', (world) => world.recover('namespace-restore')],
-])('after %s was terminated before %s', (title, stepId, recover) => {
+  ['a rollback by rebind', (world, asOf) => world.rollBack('volume-rebind', asOf)],
+  ['a rollback by restore', (world, asOf) => world.rollBack('namespace-restore', asOf)],
+  ['an evacuation', (world) => world.survive('evacuate')],
+  ['a change of zone', (world) => world.survive('change-zone')],
+  ['the repair of a reinstall', (world) => world.recover('namespace-restore')],
+])('after %s was terminated', (title, recover) => {
   async function prepare() {
     const world = await FakeWorld.create();
     await world.write(0);
@@ -34,7 +30,7 @@ describe.each([
     await world.write(1);
     await world.snapshot('csi');
     if (title.includes('reinstall')) await world.uninstall('retained').then(() => world.install());
-    await world.interrupt(stepId, () => recover(world, asOf));
+    await world.terminate(() => recover(world, asOf));
     await world.write(2);
     return { world, rerun: () => recover(world, asOf) };
   }
@@ -64,12 +60,15 @@ describe.each([
     expect([found, approval]).toEqual([rows, expect.not.stringContaining('it was completed')]);
   });
 
-  it('uses or names the volume in the Recycle Bin', async () => {
-    const { world } = await prepare();
-    const volumeId = await world.getVolumeId();
-    const { approval } = await world.survive('lose-volume', true);
-    if (!approval.includes(volumeId)) expect(await world.read()).toContain(2);
-  });
+  it.each(['lose-volume', 'lose-pvc', 'lose-namespace'])(
+    '%s uses or names the volume in the Recycle Bin',
+    async (loss) => {
+      const { world } = await prepare();
+      const volumeId = await world.getVolumeId();
+      const { approval } = await world.survive(loss, true);
+      if (!approval.includes(volumeId)) expect(await world.read()).toContain(2);
+    },
+  );
 });
 
 it.each(['lose-volume', 'lose-pvc', 'lose-namespace'])(

@@ -25,12 +25,14 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
   const { ec2Volume, ec2Snapshots, volumeUsers } = facts;
   const isAlive = classifyLoss(ec2Volume, null).kind === 'alive';
   const existing = [...listExistingVolumes(facts), ...(isAlive && ec2Volume ? [ec2Volume] : [])];
+  const { abandoned, unconfirmed = [] } = findLineage(admitted, facts);
   const deletedIds = toVolumeIds([
     volumeId,
     ec2Volume?.volumeId,
     ...listEbsPoints(admitted, facts).map(({ snapshot, isForeign }) =>
       isForeign || snapshot.matches.join() === 'named' ? null : snapshot.volumeId,
     ),
+    ...unconfirmed.map(({ volume }) => volume),
     ...facts.clusterSnapshots.snapshots.map(({ content }) => content.volumeHandle),
   ]).filter((id) => !existing.some((one) => one.volumeId === id));
   const needsSnapshot = volumeId === undefined && (!isAlive || force || asOf !== undefined);
@@ -45,7 +47,7 @@ export async function withRecycleBin(admitted: Admitted<VolumeRebindInput>, fact
     unread.push(`${what} (check the IAM permission ec2:List${kind}InRecycleBin)`);
     return none;
   };
-  const earlier = asOf === undefined ? [] : findLineage(admitted, facts).abandoned.map(({ volume }) => volume);
+  const earlier = asOf === undefined ? [] : abandoned.map(({ volume }) => volume);
   const search = {
     volumeIds: toVolumeIds([ec2Volume?.volumeId, ...earlier]),
     snapshotIds: (ec2Snapshots?.missing ?? []).filter((id) => /^snap-[0-9a-f]+$/.test(id)),

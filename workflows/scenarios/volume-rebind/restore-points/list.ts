@@ -58,7 +58,7 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
   const { abandoned: known, unconfirmed } = resolveLineage({
     ...(facts.cluster.volume?.phase === 'Available' ? { onObjects: [], onReserved: onPv } : { onObjects: onPv }),
     ...{ saved, tagged },
-    boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
+    used: [facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts)],
   });
   const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
   const recorded = [
