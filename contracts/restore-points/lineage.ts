@@ -61,60 +61,101 @@ export interface KnownLineage {
   readonly abandoned: readonly AbandonedData[];
   /** The entries of a recovery that may not have been completed. */
   readonly unconfirmed?: readonly AbandonedData[] | undefined;
+  /** The volumes that a recovery has restored, although the PVC kept its old one. */
+  readonly unused?: readonly AbandonedData[];
 }
 
 /** An EBS volume of the PVC, or a snapshot. */
 interface Tagged {
   readonly volumeId: string | null;
+  readonly state: string;
   readonly createdAt?: string | null;
   readonly startedAt?: string | null;
   readonly tags: Readonly<Record<string, string>>;
 }
 
 export interface LineageRecords {
-  readonly onObjects: readonly (readonly AbandonedData[])[];
+  readonly onObjects: readonly Lineage[];
   /** On Available PVs, which an interrupted restore may have reserved and never bound. */
-  readonly onReserved?: readonly (readonly AbandonedData[])[];
+  readonly onReserved?: readonly Lineage[];
   readonly tagged?: readonly Tagged[];
   readonly saved?: SavedRecord | undefined;
-  /** Volumes that the PVC has, or had when a backup was taken. */
-  readonly used?: readonly (string | null | undefined)[];
+  /** The volume that the PVC is bound to. */
+  readonly boundVolume?: string | null | undefined;
+  /** The volume that the PVC had when a backup was taken. */
+  readonly backedUp?: Pick<RestorePoint, 'volume' | 'time'>;
 }
 
 /** A recovery writes tags and saved definitions before it replaces the PV, so a terminated one leaves both behind. */
 export function resolveLineage(records: LineageRecords): KnownLineage {
-  const { onObjects, onReserved = [], tagged = [], saved = {}, used = [] } = records;
-  const inTags = tagged.map(({ tags }) => parseLineageTags(tags));
-  const inBucket = saved.lineage?.abandoned ?? [];
-  const abandoned = findNewestRecord([...onObjects, ...onReserved, ...inTags, inBucket]);
-  const changedAt = getLastChange(abandoned);
-  const isSaved = getLastChange(inBucket) === changedAt;
-  if (!onObjects.includes(abandoned) && !(isSaved && saved.isConfirmed))
-    return { abandoned, unconfirmed: abandoned.filter(({ until }) => Date.parse(until) === changedAt) };
+  const { onObjects, onReserved = [], tagged = [], saved = {}, boundVolume, backedUp } = records;
+  const confirmed = [onObjects, (saved.isConfirmed && saved.lineage) || []].flat();
+  const confirmedAt = getLastChange(confirmed.flatMap((one) => one.abandoned));
+  const listUnconfirmed = (record: readonly AbandonedData[]): AbandonedData[] => {
+    const time = getLastChange(record);
+    return time > confirmedAt ? record.filter(({ until }) => Date.parse(until) === time) : [];
+  };
+  const lastUses = findLastUses(records, confirmed);
+  const isVoid = (record: readonly AbandonedData[]): boolean =>
+    listUnconfirmed(record).some(({ volume, until }) => (lastUses.get(volume) ?? 0) > Date.parse(until));
+  const inTags = tagged.map((one) => ({ ...one, abandoned: parseLineageTags(one.tags) }));
+  const all = [confirmed, onReserved, inTags, saved.lineage ?? []].flat().map((one) => one.abandoned);
+  const valid = all.filter((one) => !isVoid(one));
+  const abandoned = findNewestRecord(valid);
+  const used = new Set([boundVolume, backedUp?.volume, ...[...confirmed, ...abandoned].map(({ volume }) => volume)]);
+  const others = inTags.filter(
+    (one) => one.abandoned.length > 0 && isRestoredByRekindle(one) && !used.has(one.volumeId),
+  );
+  const unused = abandonWhole(others.filter((one) => isVoid(one.abandoned)));
+  // Of two interrupted recoveries, the second need not have known the first.
+  const rivals = valid.flatMap(listUnconfirmed).filter((one) => !abandoned.some(({ until }) => until === one.until));
+  const unconfirmed = [...listUnconfirmed(abandoned), ...rivals];
+  if (unconfirmed.length > 0) return { abandoned, unused, unconfirmed };
 
-  const taggedAt = inTags.map(getLastChange);
-  const isOfNewVolume = isSaved ? Boolean(saved.lineage?.restoredFrom) : taggedAt.includes(changedAt);
-  if (!isOfNewVolume) return { abandoned };
-  const outdated = tagged.filter((_one, index) => (taggedAt[index] || changedAt) < changedAt);
-  return { abandoned: abandonUnused(abandoned, outdated, [...used, saved.lineage?.volume]) };
+  // The record of a new volume lists all that the PVC has used. Any other was created by a recovery that was interrupted.
+  const isLast = (one: Pick<Lineage, 'abandoned'>): boolean => getLastChange(one.abandoned) === confirmedAt;
+  const last = confirmed.findLast((one) => isLast(one) && (one.restoredFrom || one === saved.lineage));
+  const isOfNewVolume = last ? last.restoredFrom !== null : inTags.some(isLast);
+  // A later volume has only copied these tags.
+  const earlier = others.filter(
+    (one) => !isLast(one) && Date.parse(one.createdAt ?? one.startedAt ?? '') < confirmedAt,
+  );
+  const completed = [...abandoned, ...abandonWhole(isOfNewVolume ? earlier : [])];
+  return { abandoned: completed.length < maxEntries ? completed : abandoned, unused };
 }
 
-/** The record of a new volume lists all that the PVC has used. Any other with an earlier record is that of an interrupted recovery. */
-function abandonUnused(
-  record: readonly AbandonedData[],
-  outdated: readonly Tagged[],
-  used: readonly unknown[],
-): readonly AbandonedData[] {
-  const changedAt = getLastChange(record);
-  const known = new Set([...used, unrelatedVolume, ...record.map(({ volume }) => volume)]);
-  const unused = outdated
-    .filter(isRestoredByRekindle)
-    // A later volume has only copied these tags.
-    .filter(({ createdAt, startedAt }) => Date.parse(createdAt ?? startedAt ?? '') < changedAt)
-    .flatMap(({ volumeId }) => (volumeId === null || known.has(volumeId) ? [] : volumeId));
-  const until = new Date(changedAt).toISOString();
-  const added = [...new Set(unused)].map((volume) => ({ volume, after: epoch, until }));
-  return record.length + added.length < maxEntries ? [...record, ...added] : record;
+/** These volumes never held the PVC's data, so each entry is as old as its volume. */
+function abandonWhole(restored: readonly (Tagged & Pick<Lineage, 'abandoned'>)[]): AbandonedData[] {
+  const times = new Map(restored.map(({ volumeId, abandoned }) => [volumeId, getLastChange(abandoned)]));
+  return [...times].flatMap(([volume, time]) =>
+    volume === null || volume === unrelatedVolume ? [] : { volume, after: epoch, until: new Date(time).toISOString() },
+  );
+}
+
+/**
+ * The last time at which the PVC certainly had each volume. A PV counts only for as long as its volume existed, because an etcd
+ * restore brings back the PV of a lost one.
+ */
+function findLastUses(
+  { tagged = [], boundVolume, backedUp }: LineageRecords,
+  confirmed: readonly Lineage[],
+): ReadonlyMap<unknown, number> {
+  const uses = new Map<unknown, number>(backedUp ? [[backedUp.volume, timeOf(backedUp)]] : []);
+  const add = (volume: unknown, time: number): unknown => uses.set(volume, Math.max(time, uses.get(volume) ?? 0));
+  for (const { volume, abandoned, recordedAt } of confirmed)
+    if (!abandoned.some((one) => one.volume === volume)) add(volume, Date.parse(recordedAt));
+  for (const { state, startedAt } of tagged.filter(({ volumeId }) => volumeId === boundVolume))
+    add(boundVolume, /^(available|in-use)$/.test(state) ? Infinity : Date.parse(startedAt ?? epoch));
+  return uses;
+}
+
+/** The time up to which a point has every write. If the last recovery was not completed, its volume has only those of its source. */
+export function getCertainTime(
+  point: Pick<RestorePoint, 'volume' | 'time'>,
+  unconfirmed: readonly AbandonedData[],
+): string {
+  if (point.volume === null || unconfirmed.some(({ volume }) => volume === point.volume)) return point.time;
+  return unconfirmed.reduce((time, { after }) => (Date.parse(after) < Date.parse(time) ? after : time), point.time);
 }
 
 /** Names the data that is current if that recovery was not completed. Empty unless the record needs approval. */
@@ -131,7 +172,7 @@ export function describeUnconfirmed(
   // A volume that was replaced before is the least likely to hold the current data.
   const wasReplaced = (volume: string): number => Number(earlier.some((entry) => entry.volume === volume));
   const volumes = unconfirmed.map(({ volume }) => volume).sort((one, other) => wasReplaced(one) - wasReplaced(other));
-  const names = formatList([...ids.slice(0, 3), ...volumes], 10);
+  const names = formatList([...ids.slice(0, 3), ...new Set(volumes)], 10);
   return [`only saved definitions or tags record the recovery that abandoned ${names}, so check that it was completed`];
 }
 

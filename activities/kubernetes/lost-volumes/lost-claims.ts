@@ -9,7 +9,7 @@ import type { PersistentVolumeClaim, Pod } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { ClaimsAndVolumes } from '../volumes/volume-state.ts';
-import { getEbsVolumeId } from '../volumes/volume-state.ts';
+import { getEbsVolumeId, isEphemeral } from '../volumes/volume-state.ts';
 import { readInitTime } from '../workloads/operators.ts';
 import type { LostClaim } from './contract.ts';
 
@@ -135,11 +135,10 @@ export async function findRecreatedClaims(
   const volumeIds = ebsVolumes(objects);
   const recent = objects.claims.flatMap((claim) => {
     const {
-      metadata: { namespace = '', name, creationTimestamp, annotations, ownerReferences },
+      metadata: { namespace = '', name, creationTimestamp, annotations },
       spec,
     } = claim;
-    // A generic ephemeral volume starts empty with each pod.
-    if (ownerReferences?.some(({ kind }) => kind === 'Pod')) return [];
+    if (isEphemeral(claim)) return [];
     const volume = volumes.get(volumeIds.get(spec.volumeName ?? '') ?? '');
     const createdAt = Date.parse(creationTimestamp ?? '');
     const awaitsBlank = !spec.volumeName && !spec.dataSource && !spec.dataSourceRef;

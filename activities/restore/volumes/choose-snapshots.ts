@@ -2,6 +2,7 @@
 import {
   describeUnconfirmed,
   epoch,
+  getCertainTime,
   isAbandoned,
   listAbandonedAt,
   timeOf,
@@ -35,6 +36,8 @@ export interface PvcInBackup extends VolumeHistory {
 export interface SnapshotChoice extends Pick<PvcInBackup, 'set'> {
   /** The data that the PVC gets unless it has or gets back a volume; null if there is none. */
   readonly point: RestorePoint | null;
+  /** Up to when `point` has every write. */
+  readonly certainTime: string | null;
   /** `point` is not the backup's data. */
   readonly isOther: boolean;
   /** Why that is so. */
@@ -42,6 +45,7 @@ export interface SnapshotChoice extends Pick<PvcInBackup, 'set'> {
   readonly abandoned: readonly AbandonedData[];
   /** The volumes with snapshots that are newer than `point`. */
   readonly newerVolumes: readonly string[];
+  readonly snapshottedVolumes: ReadonlySet<string | null>;
   /** Volumes, and snapshots of volumes, that only tags link to the PVC. */
   readonly unbound: readonly Candidate[];
   readonly doubtful: readonly Candidate[];
@@ -110,10 +114,8 @@ function chooseForSet(
         : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
       const isGivenUp = point !== null && isAbandoned(point, history.abandoned);
       const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
-      const recordDoubts = describeUnconfirmed(
-        { abandoned, unconfirmed: listAbandonedAt(unconfirmed ?? [], asOf) },
-        history.candidates,
-      );
+      const open = listAbandonedAt(unconfirmed ?? [], asOf);
+      const recordDoubts = describeUnconfirmed({ abandoned, unconfirmed: open }, history.candidates);
       const doubts = [
         ...(prefersNewest ? givenUp : []),
         ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
@@ -142,6 +144,7 @@ function chooseForSet(
         {
           set: key,
           point,
+          certainTime: point && getCertainTime(point, open),
           isOther,
           reason: point && isOther ? explainOther(point, saved) : null,
           abandoned,
@@ -149,6 +152,7 @@ function chooseForSet(
           doubtful: listUnconfirmed(history, epoch, []),
           knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],
           newerVolumes: [...newerVolumes, ...laterVolumes],
+          snapshottedVolumes: new Set([...history.candidates.map(({ volume }) => volume), ...laterVolumes]),
           warnings,
           recordDoubts,
           doubts: [...lost, ...lines.doubts, ...doubts],

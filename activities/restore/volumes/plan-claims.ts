@@ -11,6 +11,7 @@ import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { readOccupants } from '../../kubernetes/scheduler/occupancy.ts';
+import { isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
@@ -34,7 +35,7 @@ import {
   listPluginShortfalls,
   readVolumeClasses,
 } from './volume-settings.ts';
-import { type ClaimSources, isEphemeral, listWantedClaims, readStorage } from './wanted-claims.ts';
+import { type ClaimSources, listWantedClaims, readStorage } from './wanted-claims.ts';
 
 const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
@@ -190,16 +191,18 @@ export class ClaimPlan {
     ];
     const otherTimes = all
       .flatMap(({ history, data }) =>
-        history?.isOther && /^(snapshot|other)$/.test(data.source) ? (history.point?.time ?? []) : [],
+        history?.isOther && /^(snapshot|other)$/.test(data.source) ? (history.certainTime ?? []) : [],
       )
       .sort();
     const recordedPvs = reserved.flatMap((one) => {
       const pv = this.#live.get(one.data.volumeName ?? '') ?? this.#planUndelete(one)?.volume;
       if (one.data.handle === undefined || !one.lineage?.abandoned.length || !pv) return [];
       const [namespace = '', name = ''] = one.claim.split('/');
+      // It may be the unused volume of an interrupted restore.
+      const abandoned = one.lineage.abandoned.filter(({ volume }) => volume !== one.data.handle);
       return {
         claim: { namespace, name },
-        pv: withLineage({ apiVersion: 'v1', kind: 'PersistentVolume', ...pv }, one.lineage),
+        pv: withLineage({ apiVersion: 'v1', kind: 'PersistentVolume', ...pv }, { ...one.lineage, abandoned }),
       };
     });
     const bindings = JSON.stringify(reserved.map(({ claim, data }) => [claim, data]));

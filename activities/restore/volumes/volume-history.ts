@@ -4,6 +4,7 @@ import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import type { CurrentVolume } from '../../../contracts/restore-points/lineage.ts';
 import {
+  epoch,
   inferLineage,
   isAbandoned,
   isRestoredByRekindle,
@@ -14,6 +15,7 @@ import {
 } from '../../../contracts/restore-points/lineage.ts';
 import {
   type AbandonedData,
+  type Lineage,
   readLineage,
   readMemberRemoval,
   type SavedRecord,
@@ -133,12 +135,18 @@ async function readBatch(
         id === unrelatedVolume ? [] : (ofVolume.get(id) ?? []),
       ),
     ]);
-    const { abandoned: recorded, unconfirmed } = resolveLineage({
+    const {
+      abandoned: resolved,
+      unconfirmed,
+      unused = [],
+    } = resolveLineage({
       ...records,
       tagged: [...others, ...all],
       saved: record,
-      used: [boundVolume, saved.volume && getHandle(saved.volume)],
+      boundVolume,
+      backedUp: { volume: saved.volume ? getHandle(saved.volume) : null, time: live.savedAt ?? epoch },
     });
+    const recorded = [...resolved, ...unused];
     // After a move, the record names a volume that has another cluster's tags.
     for (const snapshot of recorded.flatMap(({ volume }) => ofVolume.get(volume) ?? [])) all.add(snapshot);
     const restored = [...others, ...all].filter(isRestoredByRekindle);
@@ -226,10 +234,10 @@ function readObjects(
   // A later backup of a volume shows that it was not replaced after all. So does its PV, if that recovery left no report.
   const used = [isBeforeBackup && volume && getHandle(volume), !found.isConfirmed && boundVolume];
   const record = found.lineage?.abandoned.some((one) => used.includes(one.volume)) ? {} : found;
-  const listRecords = (isReserved: boolean): (readonly AbandonedData[])[] =>
+  const listRecords = (isReserved: boolean): Lineage[] =>
     lineages
       .filter((_one, index) => (pvs[index]?.status?.phase === 'Available') === isReserved)
-      .map((one) => one?.abandoned ?? []);
+      .flatMap((one) => one ?? []);
   const ids = [
     ...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId),
     ...lineages.flatMap(listAncestors),

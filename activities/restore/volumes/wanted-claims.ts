@@ -2,7 +2,7 @@ import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
+import { getHandle, isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod, NativeSnapshot, VolumeInfo } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
@@ -95,8 +95,4 @@ export async function readStorage(
     region,
     savedAt,
   };
-}
-
-export function isEphemeral({ metadata }: PersistentVolumeClaim): boolean {
-  return metadata.ownerReferences?.some(({ kind }) => kind === 'Pod') ?? false;
 }

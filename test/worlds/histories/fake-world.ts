@@ -379,9 +379,10 @@ export class FakeWorld implements World {
       if (claim !== undefined) {
         const claimRef = { namespace, name: claim.metadata.name, uid: claim.metadata.uid };
         cluster.edit(kinds.volume, metadata, { spec: { claimRef }, status: { phase: 'Bound' } });
-      } else if (status?.phase !== 'Released' || !spec.claimRef?.uid) {
+      } else {
         const phase = spec.claimRef?.uid ? 'Released' : 'Available';
-        cluster.edit(kinds.volume, metadata, { status: { phase, lastPhaseTransitionTime: kubernetesTime() } });
+        if (phase !== status?.phase)
+          cluster.edit(kinds.volume, metadata, { status: { phase, lastPhaseTransitionTime: kubernetesTime() } });
       }
     }
   }

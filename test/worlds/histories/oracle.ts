@@ -138,6 +138,10 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
 
   /** `wanted`: the application's rows at the time to recover. `sources`: the copies that the scenario can know of. */
   async function check(recovery: Recovery, wanted: readonly number[], sources: readonly Copy[], cluster?: 'standby') {
+    // The operator must say which of the volumes that terminated recoveries left behind is the right one, if any.
+    isRejected =
+      events.filter(({ kind }) => kind === 'terminate').length > 1 && /volume-ambiguous/.test(recovery.status);
+    if (isRejected) return wanted;
     expect(recovery.status).toMatch(/^(recovered|nothing-to-do)$/);
     const found = await world.read(cluster);
     expect(wanted.slice(0, found.length), 'discarded writes returned').toEqual(found);
@@ -227,6 +231,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
 
 const write: Event = { kind: 'write' };
 const snapshot = (tool: Tool): Event => ({ kind: 'snapshot', tool });
+const terminate = (during): Event => ({ kind: 'terminate', during });
 const rollback = (by: Scenario, back: number): Event => ({ kind: 'rollback', by, back });
 
 /** What happened before a loss, and the rows that must survive it. Row 0 is in the first backup. */
@@ -291,6 +296,43 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
   ],
   ['a rebind changed its zone', [write, { kind: 'change-zone' }], [0, 1]],
   ['a rollback was cancelled', [write, snapshot('dlm'), { kind: 'cancel-rollback' }], [0, 1]],
+  [
+    'the zone was lost while DLM snapshotted the volume of a terminated rollback',
+    [terminate('namespace-restore'), write, snapshot('dlm'), { kind: 'lose-zone' }],
+    [0, 1],
+  ],
+  [
+    'a rollback returned to the time after a terminated evacuation',
+    [terminate('evacuate'), write, snapshot('dlm'), rollback('namespace-restore', 0), rollback('volume-rebind', 0)],
+    [0, 1],
+  ],
+  [
+    'a rollback bound the PV that a terminated one had reserved',
+    [
+      terminate('namespace-restore'),
+      { kind: 'lose-zone' },
+      rollback('namespace-restore', 0),
+      write,
+      snapshot('velero'),
+    ],
+    [0, 1],
+  ],
+  [
+    'a rollback returned to the time between a terminated one and its re-run',
+    [
+      terminate('namespace-restore'),
+      write,
+      snapshot('dlm'),
+      rollback('namespace-restore', 0),
+      rollback('volume-rebind', 0),
+    ],
+    [0, 1],
+  ],
+  [
+    'the volume came back from the Recycle Bin after a terminated evacuation',
+    [terminate('evacuate'), write, snapshot('velero'), { kind: 'lose-volume', isBinned: true }],
+    [0, 1],
+  ],
   ['a reinstall left its empty volume in a Released PV', [{ kind: 'reinstall' }, write, snapshot('dlm')], [0, 1]],
   [
     'a dozen rollbacks followed the one that discarded a write',

@@ -50,7 +50,7 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
   const since = Math.min(Date.parse(takenAt ?? ''), Date.parse(otherSnapshots?.oldestAt ?? takenAt ?? ''));
   const others =
     otherSnapshots &&
-    ` to objects; ${plural(otherSnapshots.count, 'PVC')} with a snapshot from outside the backup, the oldest from ${formatTime(otherSnapshots.oldestAt)}`;
+    ` to objects; ${plural(otherSnapshots.count, 'PVC')} with a snapshot from outside the backup, the oldest with data from ${formatTime(otherSnapshots.oldestAt)}`;
   return {
     summary: `Restore backup ${backup.name} into ${work.cluster}: create ${plural(counts.create, 'object')}, overwrite ${counts.update}, delete and recreate ${counts.recreate}${summarizeClaimData(work.claimData)}`,
     recoveryPoint: {

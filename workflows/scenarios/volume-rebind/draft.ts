@@ -93,6 +93,20 @@ function stopWarning({ workload, reconcilers, replicas, pod, deletesJob }: HeldW
     : `${target} is scaled to 0 and back to ${replicas}${also}`;
 }
 
+export function checkRpo({ seconds }: RecoveryPoint, targetSeconds: number | null): Precondition {
+  return {
+    name: 'data loss is within the RPO target',
+    blocking: false,
+    fix: 'Choose a newer snapshot with `snapshotId` if there is one, and take snapshots more often.',
+    // Data of unknown age may be too old.
+    met: targetSeconds === null || (seconds !== null && seconds <= targetSeconds),
+    detail:
+      targetSeconds === null
+        ? 'the inventory sets no RPO target'
+        : `${seconds === null ? 'unknown' : duration(seconds)} (target: ${duration(targetSeconds)})`,
+  };
+}
+
 function listPreconditions(parts: DraftParts): Precondition[] {
   const { recoveryPoint, targetSeconds, conditions = [], driver, rehearsal, dryRun, consumers, deleted } = parts;
   const held = consumers.flatMap(({ kind, name, heldBy, member }) => {
@@ -100,17 +114,7 @@ function listPreconditions(parts: DraftParts): Precondition[] {
     return holders.length > 0 ? [`${kind} ${name}: ${holders.join(', ')}`] : [];
   });
   return [
-    {
-      name: 'data loss is within the RPO target',
-      blocking: false,
-      fix: 'Choose a newer snapshot with `snapshotId` if there is one, and take snapshots more often.',
-      // Where the age of the data is unknown, nothing says that it is young enough.
-      met: targetSeconds === null || (recoveryPoint.seconds !== null && recoveryPoint.seconds <= targetSeconds),
-      detail:
-        targetSeconds === null
-          ? 'the inventory sets no RPO target'
-          : `${recoveryPoint.seconds === null ? 'unknown' : duration(recoveryPoint.seconds)} (target: ${duration(targetSeconds)})`,
-    },
+    checkRpo(recoveryPoint, targetSeconds),
     ...conditions,
     ...(driver === null
       ? []
@@ -226,7 +230,9 @@ function getAdvice(code: Code): string {
 export interface Amendment {
   /** Reasons that require approval. */
   readonly doubts?: readonly string[];
+  /** Each replaces the plan's precondition of the same name. */
   readonly conditions?: readonly Precondition[];
+  readonly recoveryPoint?: RecoveryPoint;
   readonly warnings?: readonly string[];
   readonly work?: Pick<RebindPlanData, 'lineage' | 'dataRisks' | 'lostSiblings' | 'onlyMember'>;
 }
@@ -236,11 +242,16 @@ export function amendPlan(verdict: Proceeding, ...amendments: readonly Amendment
   const approvalBecause = [draft.approvalBecause ?? [], amendments.flatMap(({ doubts = [] }) => doubts)]
     .flat()
     .join('; ');
-  const preconditions = [...draft.preconditions, ...amendments.flatMap(({ conditions = [] }) => conditions)];
+  const added = amendments.flatMap(({ conditions = [] }) => conditions);
+  const preconditions = [
+    ...draft.preconditions.filter(({ name }) => !added.some((one) => one.name === name)),
+    ...added,
+  ];
+  const recoveryPoint = amendments.findLast((one) => one.recoveryPoint)?.recoveryPoint ?? draft.recoveryPoint;
   const warnings = [...draft.warnings, ...amendments.flatMap((one) => one.warnings ?? [])];
   return {
     ...verdict,
     work: Object.assign({ ...verdict.work }, ...amendments.map(({ work }) => work)),
-    draft: { ...draft, preconditions, warnings, ...(approvalBecause !== '' && { approvalBecause }) },
+    draft: { ...draft, recoveryPoint, preconditions, warnings, ...(approvalBecause !== '' && { approvalBecause }) },
   };
 }

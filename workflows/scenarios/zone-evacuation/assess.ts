@@ -1,3 +1,4 @@
+import { volumeId } from '../../../contracts/names.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { findFailingWorkloads } from '../../engine/outcome.ts';
@@ -21,7 +22,7 @@ export async function assess({ input, settings: { region } }: Admitted<ZoneEvacu
     const { lineage } = readLineage([volume.pv]);
     const source = lineage?.restoredFrom?.id ?? '';
     const abandoned = (lineage?.abandoned ?? []).flatMap(({ volume: id, after, until }) =>
-      /^vol-[0-9a-f]+$/.test(id) ? { volume: id, after, until } : [],
+      volumeId.accepts(id) ? { volume: id, after, until } : [],
     );
     return {
       volumeId: volume.volumeId,

@@ -136,7 +136,7 @@ it('names the retained volume that a terminated rollback may have replaced', asy
   expect((await world.survive('delete-namespace')).approval).toMatch(new RegExp(`${id}.*was completed`));
 });
 
-it.each(['lose-volume', 'delete-pvc', 'delete-namespace'])(
+it.each(['delete-pvc', 'delete-namespace'])(
   'asks after %s if a terminated rollback has left its volume behind',
   async (kind) => {
     const world = await FakeWorld.create();
@@ -217,6 +217,28 @@ it('binds a retained volume that came from the Recycle Bin', async () => {
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
 });
 
+it('counts a backup that a terminated rollback seems to have abandoned as lost', async () => {
+  const events = [
+    ...[{ kind: 'write' }, { kind: 'snapshot', tool: 'velero' }, { kind: 'terminate', during: 'volume-rebind' }],
+    ...[{ kind: 'snapshot', tool: 'dlm' }, { kind: 'lose-namespace' }],
+  ];
+  expect(await runHistory(await FakeWorld.create(), events)).toEqual([0]);
+});
+
+it('names the deleted volume of a terminated restore that a later one has bound', async () => {
+  const loss = { kind: 'lose-namespace', isBinned: true };
+  const events = [{ kind: 'terminate', during: 'namespace-restore' }, { kind: 'lose-volume' }, loss, { kind: 'write' }];
+  expect(await runHistory(await FakeWorld.create(), [...events, loss])).toEqual([0]);
+});
+
+it('counts the loss since the older of two terminated recoveries', async () => {
+  const events = [
+    { kind: 'write' },
+    ...['namespace-restore', 'evacuate'].map((during) => ({ kind: 'terminate', during })),
+  ];
+  expect(await runHistory(await FakeWorld.create(), [...events, { kind: 'delete-pvc' }])).toEqual([0]);
+});
+
 it('returns to data from after a terminated rollback', async () => {
   const events = [
     ...[{ kind: 'write' }, { kind: 'terminate-rollback' }, { kind: 'snapshot', tool: 'dlm' }],
@@ -225,14 +247,14 @@ it('returns to data from after a terminated rollback', async () => {
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
 });
 
-it.each(['lose-namespace', 'restore-standby'])(
-  'names a later backup in %s if a terminated rollback has left its volume behind',
+it.each(['lose-volume', 'lose-namespace', 'restore-standby'])(
+  'uses a later backup in %s, although a terminated rollback has left its volume behind',
   async (kind) => {
     const world = await FakeWorld.create();
-    await runHistory(world, []);
-    await world.interruptRollback(world.now(), true, ['save-definitions', 'create-volume']);
-    const id = await world.snapshot('velero');
-    expect((await world.survive(kind)).approval).toMatch(new RegExp(`${id}.*was completed`));
+    await runHistory(world, [{ kind: 'terminate', during: 'volume-rebind' }, { kind: 'write' }]);
+    await world.snapshot('velero');
+    expect((await world.survive(kind)).approval).toMatch(kind === 'lose-volume' ? /^vol-\w+ is not used/ : /^$/);
+    expect(await world.read(kind === 'restore-standby' ? 'standby' : 'prod')).toEqual([0, 1]);
   },
 );
 

@@ -1,5 +1,6 @@
 /** An interrupted recovery leaves a volume or PV with a record that never came true, and DLM snapshots that volume too. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import { resolveLineage } from '../../../../contracts/restore-points/lineage.ts';
 import { toLineageTags } from '../../../../contracts/restore-points/lineage-record.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
@@ -98,5 +99,40 @@ it.each([
     { volumeId: 'vol-2', createdAt: day(createdOn), tags: tags(2) },
     { volumeId: 'vol-3', createdAt: day(3), tags: tags(3) },
   ];
-  expect(resolveLineage({ onObjects: [record(3)], tagged }).abandoned.map(({ volume }) => volume)).toEqual(expected);
+  expect(
+    resolveLineage({ onObjects: [{ abandoned: record(3) }], tagged }).abandoned.map(({ volume }) => volume),
+  ).toEqual(expected);
 });
+
+it('counts the writes that are lost if the unconfirmed volume of a deleted PVC was never used', async () => {
+  const world = await FakeWorld.create();
+  const before = world.now();
+  await world.snapshot('velero');
+  const asOf = world.now();
+  await world.terminate(() => world.rollBack('volume-rebind', asOf));
+  const { dataAt, verdict } = await world.survive('lose-pvc');
+  expect(dataAt > before && dataAt < asOf).toBe(true);
+  expect(verdict.draft.recoveryPoint.basis).toContain('no report confirms');
+  expect(verdict.draft.preconditions.filter(({ name }) => name.includes('RPO'))).toHaveLength(1);
+});
+
+it.each([
+  ['a rollback', 'dlm', (world) => world.rollBack('volume-rebind', world.now())],
+  ['a rollback', 'csi', (world) => world.rollBack('volume-rebind', world.now())],
+  ['a loss', 'dlm', (world) => world.survive('lose-volume')],
+])(
+  'keeps or names the writes since %s (%s) if an etcd restore brings the old PV back',
+  async (_title, tool, recover) => {
+    const world = await FakeWorld.create();
+    await world.snapshot('velero');
+    const old = (await world.clusters.prod.list(kinds.volume)).find(({ spec }) => spec.csi);
+    await recover(world);
+    await world.write(1);
+    const ids = [await world.snapshot(tool), await world.getVolumeId()];
+    world.clusters.prod.add(kinds.volume, old);
+    const { approval } = await world.survive('lose-volume');
+    if (ids.some((id) => approval.includes(id)))
+      await world.recover('volume-rebind', { force: true, volumeId: ids[1] });
+    expect(await world.read()).toEqual([1]);
+  },
+);

@@ -3,6 +3,7 @@
 import {
   describeUnconfirmed,
   epoch,
+  getCertainTime,
   isAbandoned,
   listAbandonedAt,
   recordRebind,
@@ -11,8 +12,9 @@ import {
 } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { type Candidate, listPassedOver } from '../../../../contracts/restore-points/select.ts';
+import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import type { Amendment } from '../draft.ts';
+import { type Amendment, checkRpo } from '../draft.ts';
 import { listExistingVolumes } from '../ebs/choose-volume.ts';
 import { freshSnapshotId } from '../ebs/move-zone.ts';
 import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
@@ -75,6 +77,10 @@ export function explainLineage(
             message: `Released PV ${facts.replacedPv.name} is not used, because a recovery seems to have replaced it; to bind it regardless, pass its volume as volumeId`,
           },
         ]),
+    ...(isNamed ? [] : (choice.unused ?? [])).map(({ volume, until }) => ({
+      key: 'unused-volume',
+      message: `${volume} is not used: a recovery restored it at ${formatTime(until)}, but the PV names ${findCurrentVolume(facts)}; if it has newer writes, re-run with force and volumeId ${volume}`,
+    })),
     ...problems.map((problem) => ({
       key: 'unreadable',
       message: `${problem}, so data that a rollback abandoned may be restored`,
@@ -102,6 +108,7 @@ export function explainLineage(
     snapshot: round?.others.get(claim)?.id ?? null,
   }));
   return {
+    ...boundLoss(request, listAbandonedAt(choice.unconfirmed ?? [], input.asOf), plan),
     doubts,
     work: {
       lineage: {
@@ -130,6 +137,23 @@ export function explainLineage(
       ),
     ],
   };
+}
+
+function boundLoss(
+  { settings }: RebindRequest,
+  unconfirmed: readonly AbandonedData[],
+  { work: { source, dataFrom }, chosen, now }: Parameters<typeof explainLineage>[3],
+): Amendment {
+  const used = source.kind === 'ebs-volume' ? source.volumeId : (chosen?.volume ?? null);
+  const time = dataFrom === 'now' ? new Date(now).toISOString() : dataFrom;
+  const since = getCertainTime({ volume: used, time }, unconfirmed);
+  if (since === time) return {};
+  const lost = since === epoch ? 'the writes to its predecessor' : `all writes since ${formatTime(since)}`;
+  const recoveryPoint = {
+    seconds: since === epoch ? null : Math.round((now - Date.parse(since)) / 1000),
+    basis: `no report confirms that the PVC has used ${used}; if it has not, ${lost} are lost`,
+  };
+  return { recoveryPoint, conditions: [checkRpo(recoveryPoint, settings.targets.recoveryPointSeconds)] };
 }
 
 /** It need not be the newest: a policy also snapshots the unused volume of an interrupted recovery. */

@@ -54,15 +54,20 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
   );
   const snapshots = points.flatMap((one) => (one.kind === 'ebs-snapshot' ? one.snapshot : []));
   const tagged = [facts.ec2Volume ?? [], volumes, snapshots].flat();
-  const onPv = [live.lineage?.abandoned ?? []];
-  const { abandoned: known, unconfirmed } = resolveLineage({
+  const onPv = live.lineage ? [live.lineage] : [];
+  const {
+    abandoned: known,
+    unconfirmed,
+    unused = [],
+  } = resolveLineage({
     ...(facts.cluster.volume?.phase === 'Available' ? { onObjects: [], onReserved: onPv } : { onObjects: onPv }),
     ...{ saved, tagged },
-    used: [facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts)],
+    boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
   });
   const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
   const recorded = [
     ...known,
+    ...unused,
     ...listOutdatedSave(facts, known),
     ...(pv === null ? [] : readMemberRemoval(pv.definition, pv.claimUid)),
   ];
@@ -71,7 +76,7 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
   const { certain = [], presumed = succeeded } = current ? inferLineage(current, points, recorded) : {};
   return {
     ...{ candidates, points, presumed, abandoned: [...recorded, ...certain, ...presumed] },
-    unconfirmed,
+    ...{ unconfirmed, unused },
     problems: [live.problem, saved.problem].filter((problem) => problem !== undefined),
   };
 }
