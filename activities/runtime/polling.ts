@@ -3,8 +3,8 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { duration } from '../../lib/text.ts';
 import { type ActivityRuntime, getWaitDeadline } from './activity-runtime.ts';
 
-/** The result of one poll: the final value, or what is still missing. */
-export type PollResult<T> = { readonly done: T } | { readonly missing: string };
+/** The result of one poll: the final value, or what is still missing. After `hasChanged`, the next poll follows at once. */
+export type PollResult<T> = { readonly done: T } | { readonly missing: string; readonly hasChanged?: boolean };
 
 export interface PollIntervals {
   readonly firstMs: number;
@@ -45,7 +45,7 @@ export async function poll<T>(
     if (pace.now() >= deadline)
       throw new RekindleError(code, `${seen.missing} (waited ${duration((pace.now() - began) / 1000)})`);
     pace.report(seen.missing);
-    const ownMs = Math.max(pause, rest);
+    const ownMs = seen.hasChanged ? eagerIntervals.firstMs : Math.max(pause, rest);
     const isCrowded = perLook > 0 && sleepingPolls >= crowd.size;
     const toTickMs = isCrowded ? crowd.tickMs - ((pace.now() + ownMs) % crowd.tickMs) : 0;
     sleepingPolls += 1;

@@ -48,15 +48,8 @@ export function bulkWrites({ cluster, send, settled }: BulkSources): BulkWrites 
     }
   }
 
-  /** Like the port, retries a 403 or 404 from a server that may have just started. */
-  async function call(request: BulkRequest, target: string): Promise<KubernetesObject> {
-    try {
-      return await once(request, target);
-    } catch (error) {
-      if (!settled.doubts(error)) throw error;
-      await settled.settle(error.message);
-      return once(request, target);
-    }
+  function call(request: BulkRequest, target: string): Promise<KubernetesObject> {
+    return settled.request(() => once(request, target), null);
   }
 
   return {

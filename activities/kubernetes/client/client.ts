@@ -287,14 +287,8 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
   const rest = (milliseconds: number, signal?: AbortSignal) => wait(milliseconds, undefined, signal ? { signal } : {});
   const settled = new ServerStartupGuard({ isReady, sleep: rest });
 
-  async function call(method: string, path: string, target: string, extra: CallExtra = {}): Promise<unknown> {
-    try {
-      return await once(method, path, target, extra);
-    } catch (error) {
-      if (!settled.doubts(error)) throw error;
-      await settled.settle(error.message, extra.signal);
-      return once(method, path, target, extra);
-    }
+  function call(method: string, path: string, target: string, extra: CallExtra = {}): Promise<unknown> {
+    return settled.request(() => once(method, path, target, extra), method === 'GET' ? path : null, extra.signal);
   }
 
   async function isReady(signal?: AbortSignal): Promise<boolean> {

@@ -5,6 +5,9 @@ import { serverNotReadyError } from './translate.ts';
 /** Delay between /readyz and the retry. The first response may predate readiness. */
 const pauseMs = 1_000;
 
+/** Bounds the memory, because a path may name an object. */
+const maxRefusals = 1_000;
+
 export interface ServerProbe {
   isReady(signal?: AbortSignal): Promise<boolean>;
   sleep(milliseconds: number, signal?: AbortSignal): Promise<void>;
@@ -16,9 +19,12 @@ export interface ServerProbe {
  * snapshots". Invariants:
  * 1. A server is settled after it was ready and a pause has passed. The doubted request is then retried.
  * 2. A new connection may reach a restarted server, so it resets that state.
+ * 3. A read that a settled server has refused is retried without the pause, unless the server has been unavailable since.
  */
 export class ServerStartupGuard {
   readonly #watch: ServerProbe;
+  /** Error codes by path. */
+  readonly #refusals = new Map<string | null, string>();
   #settled = false;
   #early: Promise<void> | null = null;
 
@@ -31,17 +37,38 @@ export class ServerStartupGuard {
     if (overNewConnection) this.#settled = false;
   }
 
-  /** Whether a server that has just started could have caused the error. */
-  doubts(error: unknown): error is RekindleError {
-    if (this.#settled || !(error instanceof RekindleError)) return false;
-    return error.code === 'forbidden' || isUnknownPath(error);
+  /** Retries a request that a starting server may have refused. `readPath` is null for a change. */
+  async request<T>(send: () => Promise<T>, readPath: string | null, signal?: AbortSignal): Promise<T> {
+    for (let isRetry = false; ; isRetry = true) {
+      try {
+        const answer = await send();
+        this.#refusals.delete(readPath);
+        return answer;
+      } catch (error) {
+        if (!(error instanceof RekindleError)) throw error;
+        if (error.code === 'unavailable' || this.#refusals.size >= maxRefusals) this.#refusals.clear();
+        if (error.code !== 'forbidden' && !isUnknownPath(error)) throw error;
+        if (isRetry || this.#settled) {
+          if (readPath !== null) this.#refusals.set(readPath, error.code);
+          throw error;
+        }
+        if (this.#refusals.get(readPath) === error.code && (await this.#isReady(signal))) this.settleEarly();
+        else await this.settle(error.message, signal);
+      }
+    }
+  }
+
+  async #isReady(signal?: AbortSignal): Promise<boolean> {
+    const isReady = await this.#watch.isReady(signal);
+    if (!isReady) this.#refusals.clear();
+    return isReady;
   }
 
   /** Returns once responses can be trusted. Throws `unavailable` while the server is not ready. */
   async settle(doubted: string, signal?: AbortSignal): Promise<void> {
     if (this.#early !== null) await untilAborted(this.#early, signal);
     if (this.#settled) return;
-    if (!(await this.#watch.isReady(signal))) throw serverNotReadyError(doubted);
+    if (!(await this.#isReady(signal))) throw serverNotReadyError(doubted);
     await this.#watch.sleep(pauseMs, signal);
     this.#settled = true;
   }

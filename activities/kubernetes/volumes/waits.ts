@@ -41,6 +41,7 @@ export async function waitWorkloadQuiet(
   const { namespace, claim, volumeName, completedPodsCount, limitSeconds, workloads = [], heldPod } = input;
   const withNotes = (status: string) => `${status}${cleaner?.notes ?? ''}`;
   return poll(pace, limitSeconds, 'workload-not-quiet', async () => {
+    const notes = cleaner?.notes;
     // Check controllers before pods: once they have observed the stop, they create no more.
     for (const workload of workloads) {
       const missing = await explainNotStopped(port, workload, pace.signal());
@@ -63,13 +64,16 @@ export async function waitWorkloadQuiet(
     );
     if (pods.length > 0) {
       for (const pod of pods) await cleaner?.releasePod(pod);
-      return { missing: withNotes(`the PVC is still used by ${plural(pods.length, 'pod')}: ${names(pods)}`) };
+      return {
+        missing: withNotes(`the PVC is still used by ${plural(pods.length, 'pod')}: ${names(pods)}`),
+        hasChanged: cleaner?.notes !== notes,
+      };
     }
     const attachments = volumeName === null ? [] : await listAttachments(port, volumeName, pace.signal());
     if (attachments.length > 0) {
       const nodes = attachments.map(({ spec }) => spec.nodeName).join(', ');
       await releaseAttachments(port, attachments, pace.signal(), cleaner);
-      return { missing: withNotes(`the volume is still attached to ${nodes}`) };
+      return { missing: withNotes(`the volume is still attached to ${nodes}`), hasChanged: cleaner?.notes !== notes };
     }
     return { done: withNotes('no pod uses the PVC, and its volume is detached') };
   });

@@ -104,23 +104,32 @@ describe('a kind that the API server does not know', () => {
     expect(asked).toEqual([path, '/readyz', path]);
   });
 
-  it('is believed not to be there at once as long as the connections live', async () => {
-    const no = new RekindleError('not-found', 'no such kind', { details: { reason: null } });
-    let slept = 0;
-    const settled = new ServerStartupGuard({
-      isReady: async () => true,
-      sleep: async () => {
-        slept += 1;
-      },
+  const absent = new RekindleError('not-found', 'no such kind', { details: { reason: null } });
+  const paused = ['send', 'ready', 'pause', 'send'];
+  it.each([
+    ['not again on the same connections', false, path, null, ['send']],
+    ['without a pause on a new connection', true, path, null, ['send', 'ready', 'ready', 'send']],
+    ['after a pause for another kind', true, '/apis/other', null, paused],
+    ['after a pause if it has existed since', true, path, async () => ({}), paused],
+    [
+      'after a pause if the server was down',
+      true,
+      path,
+      () => Promise.reject(new RekindleError('unavailable', 'down')),
+      paused,
+    ],
+  ])('is confirmed %s', async (_title, isNewConnection, nextPath, between, expected) => {
+    const calls = [];
+    const guard = new ServerStartupGuard({
+      isReady: async () => calls.push('ready') > 0,
+      sleep: () => new Promise((resolve) => setImmediate(() => resolve(calls.push('pause')))),
     });
-    settled.answered(true);
-    expect(settled.doubts(no)).toBe(true);
-    await settled.settle(no.message);
-    settled.answered(false);
-    expect(settled.doubts(no)).toBe(false);
-    settled.answered(true);
-    expect(settled.doubts(no)).toBe(true);
-    expect(slept).toBe(1);
+    const send = () => calls.push('send') && Promise.reject(absent);
+    await guard.request(send, path).catch(() => {});
+    expect(calls.splice(0)).toEqual(paused);
+    if (between) await guard.request(between, path).catch(() => {});
+    guard.answered(isNewConnection);
+    expect(await guard.request(send, nextPath).catch((error) => [error, [...calls]])).toEqual([absent, expected]);
   });
 
   it('is another thing than an object that is not there, which is believed at once', async () => {
