@@ -35,7 +35,8 @@ export function decideWithOperator(request: RebindRequest, facts: OperatorFacts,
   const conflict = refuseConflict(input);
   if (conflict !== null) return conflict;
   const isOther = database.postgresql === undefined;
-  if (isOther && (goesBack || lost.length === 0 || survivors.length === 0)) return decideBatch(request, facts, now);
+  const isDeleted = lost.length === 0 && facts.cluster.claim === null;
+  if (isOther && (goesBack || isDeleted || survivors.length === 0)) return decideBatch(request, facts, now);
   if (!goesBack && lost.length === 0) return explainIntact(request, facts, database, now);
   if (!goesBack && survivors.length > 0 && findNamedSource(input) !== undefined) return refuseNamed(request, database);
 
@@ -83,7 +84,13 @@ export function decideWithOperator(request: RebindRequest, facts: OperatorFacts,
 function explainIntact(request: RebindRequest, facts: OperatorFacts, database: ManagedDatabase, now: number): Decided {
   const { claim } = facts.cluster;
   if (claim !== null) {
-    const createdAt = database.postgresql?.initializedAt ?? claim.createdAt;
+    // A shared PVC says nothing about the members' data.
+    const { own } = sortMembers(request.input, database);
+    const ofPeers = database.members
+      .flatMap(({ pvcs }) => pvcs)
+      .filter((one) => own?.pvcs.every(({ name }) => name !== one.name));
+    const [oldest] = [claim, ...ofPeers].flatMap((one) => one.createdAt ?? []).sort();
+    const createdAt = (database.postgresql ? database.postgresql.initializedAt : oldest) ?? claim.createdAt;
     return decideBatch(request, { ...facts, cluster: { ...facts.cluster, claim: { ...claim, createdAt } } }, now);
   }
   const members = formatList(database.members.map(({ name }) => name));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { decideWithOperator } from '../../../../../workflows/scenarios/volume-rebind/operator/decide.ts';
-import { cluster, none, now, proceeding, snapshot, usual, verdict } from './rebind-facts.ts';
+import { alive, claim, cluster, none, now, proceeding, snapshot, usual, verdict } from './rebind-facts.ts';
 
 const operator = {
   apiVersion: 'postgresql.cnpg.io/v1',
@@ -134,4 +134,20 @@ describe('under an operator that is not automated', () => {
   it("a refusal starts its advice with the vendor's procedure", () => {
     expect(verdict({ seen, ec2Snapshots: none }).next).toMatch(/^The procedure\. Otherwise: /);
   });
+});
+
+it.each([
+  ['intact if a peer is older than its snapshot', '2025-12-01T00:00:00Z', 'volume-not-lost'],
+  ['suspect if all members are new', '2026-01-01T00:30:00Z', 'claim-perhaps-emptied'],
+])('the rebuilt member of another operator is %s', (_title, peerCreatedAt, code) => {
+  const createdAt = '2026-01-01T00:30:00Z';
+  const shared = { name: 'backups', createdAt: '2025-01-01T00:00:00Z', loss: null };
+  const member = (name, time) => ({ name, lostZone: null, pvcs: [shared, { name, createdAt: time, loss: null }] });
+  const facts = {
+    ...{ ...usual, ec2Volume: alive, cluster: { ...cluster, claim: { ...claim, createdAt } } },
+    ec2Snapshots: { ...none, candidates: [{ ...snapshot, volumeId: 'vol-00' }] },
+    database: { members: [member('db-1', createdAt), member('db-2', peerCreatedAt)] },
+  };
+  const request = { input: { cluster: 'prod', namespace: 'production', pvc: 'db-1' }, settings: { targets: {} } };
+  expect(decideWithOperator(request, facts, now)).toMatchObject({ code });
 });
