@@ -2,8 +2,8 @@ import { drillLabel } from '../../contracts/marks.ts';
 import { getRecoveryId, workflowAnnotation } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import { readSource } from '../runtime/optional-source.ts';
 import type { DrillClusterFacts, InspectDrillClusterInput, Leftover, WorkerNode } from './contract.ts';
-import { readSource } from './optional-source.ts';
 
 const maxNames = 20;
 const maxWorkers = 500;

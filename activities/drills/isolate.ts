@@ -4,8 +4,8 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { kind, kinds } from '../kubernetes/api/kinds.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import { readSource } from '../runtime/optional-source.ts';
 import type { IsolateInput } from './contract.ts';
-import { readSource } from './optional-source.ts';
 
 const policyName = 'rekindle-drill';
 export const probePod = 'rekindle-drill-probe';

@@ -7,9 +7,9 @@ import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts
 import { isLoginFailure } from '../kubernetes/client/credentials.ts';
 import { isPodReady } from '../kubernetes/health/pods.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
+import { readSource } from '../runtime/optional-source.ts';
 import type { ProbeAnswer, ProbeInput } from './contract.ts';
 import { apiAddresses, probePod } from './isolate.ts';
-import { readSource } from './optional-source.ts';
 
 const script = readFileSync(new URL('./scripts/reach.sh', import.meta.url), 'utf8');
 

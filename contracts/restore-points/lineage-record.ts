@@ -77,6 +77,8 @@ export interface ParsedLineage {
 export interface SavedRecord extends ParsedLineage {
   /** Its recovery's report shows that it was completed. */
   readonly isConfirmed?: boolean;
+  /** When it was completed. */
+  readonly endedAt?: string | undefined;
 }
 
 export function parseLineage(text: string | undefined, owner: string): ParsedLineage {

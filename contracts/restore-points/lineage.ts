@@ -149,6 +149,11 @@ function findLastUses(
   return uses;
 }
 
+/** The PVC may have used it after all: before an etcd restore, or after a backup that ran during that recovery. */
+export function describeUnusedVolume({ volume, until }: AbandonedData): string {
+  return `${volume} is not used: a recovery restored it at ${formatTime(until)}, but the PVC still had its old volume afterwards; if it has newer writes, run volume-rebind with force and volumeId ${volume}`;
+}
+
 /** The time up to which a point has every write. If the last recovery was not completed, its volume has only those of its source. */
 export function getCertainTime(
   point: Pick<RestorePoint, 'volume' | 'time'>,

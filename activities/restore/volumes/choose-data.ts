@@ -349,7 +349,7 @@ export async function reserveSnapshot(wanted: WantedClaim, snapshotId: string, l
   const description = `gets a new volume from snapshot ${snapshotId}`;
   for (const spare of volumesByClaim.get(wanted.claim) ?? []) {
     const isUnused = spare.status?.phase === 'Available' && !(reservedAnnotation in (spare.metadata.annotations ?? {}));
-    // Its snapshots would pass for the PVC's past.
+    // A later rollback could choose the snapshots that were taken while it was unused.
     if (wanted.history?.snapshottedVolumes.has(getHandle(spare))) continue;
     if (!isUnused || (await ebs.getSourceSnapshot(spare)) !== snapshotId) continue;
     const data = { source: 'snapshot', snapshotId, volumeName: spare.metadata.name, handle: getHandle(spare) } as const;

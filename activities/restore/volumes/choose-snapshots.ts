@@ -1,6 +1,7 @@
 /** Compares the backup's data with the other snapshots of each PVC. Pure. */
 import {
   describeUnconfirmed,
+  describeUnusedVolume,
   epoch,
   getCertainTime,
   isAbandoned,
@@ -99,6 +100,7 @@ function chooseForSet(
         laterVolumes = [],
         isUnread,
         unconfirmed,
+        unused = [],
         problem,
         isBucketUnread,
       },
@@ -115,7 +117,10 @@ function chooseForSet(
       const isGivenUp = point !== null && isAbandoned(point, history.abandoned);
       const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
       const open = listAbandonedAt(unconfirmed ?? [], asOf);
-      const recordDoubts = describeUnconfirmed({ abandoned, unconfirmed: open }, history.candidates);
+      const recordDoubts = [
+        ...describeUnconfirmed({ abandoned, unconfirmed: open }, history.candidates),
+        ...listAbandonedAt(unused, asOf).map(describeUnusedVolume),
+      ];
       const doubts = [
         ...(prefersNewest ? givenUp : []),
         ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
@@ -136,7 +141,9 @@ function chooseForSet(
         ...lines.warnings,
         ...(prefersNewest ? doubts : givenUp),
         ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
-        ...(isBucketUnread && prefersNewest ? ['the artefact bucket could not be checked for earlier rollbacks'] : []),
+        ...(isBucketUnread && prefersNewest
+          ? ["the artefact bucket of the backup's cluster could not be checked for earlier rollbacks"]
+          : []),
       ];
       const newerVolumes = newer.flatMap(({ volume }) => volume ?? []);
       return [

@@ -5,6 +5,7 @@ import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
 import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import { findWrittenSets } from '../../kubernetes/workloads/pvc-sets.ts';
+import { readSource } from '../../runtime/optional-source.ts';
 import { SavedHistory } from '../../storage/reports/saved-history.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SurveyInput } from '../core/contract.ts';
@@ -31,9 +32,8 @@ export async function compareSnapshots(
   const targetNames = [deps.awsClusterName?.(cluster) ?? [], cluster].flat();
   // The snapshots of another account or region are out of reach.
   const reachable = input.isOtherAccount || input.isOffsite ? [] : savedClaims;
-  // A restore must work without the artefact bucket.
-  const records = await catchFailure(readSavedRecords(deps, input, isOwnBackup ? cluster : fromCluster, reachable));
-  const savedRecords = new Map(records instanceof RekindleError ? [] : records);
+  const records = await readSavedRecords(deps, input, isOwnBackup ? cluster : fromCluster, reachable);
+  const savedRecords = new Map(records);
   const savedIds = new Set([...infos.values()].flatMap((info) => findEbsSnapshotId(info) ?? []));
   const origin = { targetNames, isTarget: isOwnBackup, asOf, savedIds, savedRecords };
   const histories = await readVolumeHistories(reachable, live, origin);
@@ -59,7 +59,7 @@ export async function compareSnapshots(
     const path = `${claim.metadata.namespace}/${claim.metadata.name}`;
     return {
       ...history,
-      isBucketUnread: records instanceof RekindleError,
+      isBucketUnread: records === undefined,
       path,
       set: findSet(path),
       saved:
@@ -85,22 +85,34 @@ export async function compareSnapshots(
   });
 }
 
-/** The records in the bucket of the cluster that took the backup. Another region may be down, so it is not queried. */
+/** The source's bucket must not hold up a failover. Without it, a record in tags needs approval. */
+const sourceLimitMs = 30_000;
+
+/** From the bucket of the cluster that took the backup. Undefined if that cannot be read, which must not prevent a restore. */
 async function readSavedRecords(
   deps: RestoreDependencies,
   input: SurveyInput,
   cluster: string | undefined,
   claims: readonly SavedClaim[],
-): Promise<(readonly [SavedClaim, SavedRecord])[]> {
-  if (cluster === undefined) return [];
-  const store = cluster === input.cluster ? input.lists : deps.artefactsOf?.(cluster);
+): Promise<(readonly [SavedClaim, SavedRecord])[] | undefined> {
+  const isOwn = cluster === input.cluster;
+  if (cluster === undefined || (!isOwn && input.volumeSource === 'backup')) return [];
+  const store = isOwn ? input.lists : deps.artefactsOf?.(cluster);
   if (store?.region !== input.lists.region) return [];
-  const saves = new SavedHistory(deps.regions, deps.sealing(), { ...store, cluster }, deps.pace.signal());
-  const reads = claims.map(async (saved) => {
-    const { namespace = '', name } = saved.claim.metadata;
-    return [saved, await saves.findRecord({ namespace, name })] as const;
-  });
-  return Promise.all(reads);
+  const read = (signal: AbortSignal): Promise<(readonly [SavedClaim, SavedRecord])[]> => {
+    const saves = new SavedHistory(deps.regions, deps.sealing(), { ...store, cluster }, signal);
+    const reads = claims.map(async (saved) => {
+      const { namespace = '', name } = saved.claim.metadata;
+      const record = await saves.findRecord({ namespace, name });
+      // A standby's worker may lack the source's keys.
+      return [saved, isOwn || record.problem === undefined ? record : {}] as const;
+    });
+    return Promise.all(reads);
+  };
+  const found = await catchFailure(
+    readSource(isOwn ? {} : { isSourceOptional: true }, deps.pace.signal(), read, sourceLimitMs),
+  );
+  return found instanceof RekindleError ? undefined : found;
 }
 
 /** Why these snapshots of the backup cannot be restored. One that is pending, shared or in the Recycle Bin can. */

@@ -178,7 +178,7 @@ async function readBatch(
       unbound: others.filter((one) => isUnbound(one, live)).map(toUnboundCandidate),
       recordedIds: [record?.lineage?.restoredFrom?.id ?? [], record?.lineage?.volume ?? []].flat(),
       laterVolumes: [...new Set(later)],
-      ...{ abandoned, unconfirmed, problem },
+      ...{ abandoned, unconfirmed, unused, problem },
       ...((volumes === undefined || snapshots === undefined) && { isUnread: true }),
     };
   });
@@ -229,7 +229,7 @@ function readObjects(
     (pv, index) => lineages[index]?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
   );
   const found = savedRecords.get(saved) ?? {};
-  const isBeforeBackup = Date.parse(found.lineage?.recordedAt ?? '') < Date.parse(savedAt ?? '');
+  const isBeforeBackup = Date.parse(found.endedAt ?? found.lineage?.recordedAt ?? '') < Date.parse(savedAt ?? '');
   const [boundVolume] = pvs.filter(({ status }) => status?.phase === 'Bound').map(getHandle);
   // A later backup of a volume shows that it was not replaced after all. So does its PV, if that recovery left no report.
   const used = [isBeforeBackup && volume && getHandle(volume), !found.isConfirmed && boundVolume];

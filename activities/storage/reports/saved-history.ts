@@ -35,6 +35,7 @@ interface Save extends SavedDefinitions {
   readonly pvs: ReturnType<typeof splitByPvcName>;
   /** `unknown`: it is running, was terminated, or could not roll everything back. */
   readonly outcome: 'completed' | 'rolled-back' | 'unknown';
+  readonly endedAt?: string;
 }
 
 /** Reads each listing and each save once. Its methods throw RekindleError if the bucket cannot be listed. */
@@ -79,7 +80,8 @@ export class SavedHistory {
         save.uri,
         (one) => isOwn || isOfPvc(one),
       );
-      if (record.lineage ?? record.problem) return { ...record, isConfirmed: save.outcome === 'completed', ...unread };
+      if (record.lineage ?? record.problem)
+        return { ...record, isConfirmed: save.outcome === 'completed', endedAt: save.endedAt, ...unread };
     }
     return unread;
   }
@@ -135,22 +137,22 @@ export class SavedHistory {
     const report = await catchFailure(this.#s3.get(this.#bucket, key, this.#signal));
     return {
       ...found,
-      outcome: report instanceof RekindleError || report === null ? 'unknown' : this.#judge(key, report),
+      ...(report instanceof RekindleError || report === null ? { outcome: 'unknown' } : this.#judge(key, report)),
     };
   }
 
-  #judge(key: string, { body, metadata }: StoredObject): Save['outcome'] {
+  #judge(key: string, { body, metadata }: StoredObject): Pick<Save, 'outcome' | 'endedAt'> {
     const isSigned = this.#keys === null || authenticityOfMetadata(this.#keys, key, metadata) === 'authentic';
-    if (!isSigned || metadata.sha256 !== sha256Of(body)) return 'unknown';
-    const { result, steps, left, undone } = fieldsOf(parseJsonObject(body));
+    if (!isSigned || metadata.sha256 !== sha256Of(body)) return { outcome: 'unknown' };
+    const { result, steps, left, undone, endedAt } = fieldsOf(parseJsonObject(body));
     const { status } = fieldsOf(result);
     const states = objectsOf(steps).map(({ state }) => state);
     if (status === 'recovered' || (status === 'partial' && states.every((state) => state === 'done')))
-      return 'completed';
+      return { outcome: 'completed', ...(typeof endedAt === 'string' && { endedAt }) };
     // After a point of no return, the report lists every skipped rollback in `left`.
     const isReverted = Array.isArray(left) && left.length === 0;
     const hasUnwound = status === 'cancelled' || (result === null && Array.isArray(undone) && undone.length > 0);
-    return hasUnwound && isReverted ? 'rolled-back' : 'unknown';
+    return { outcome: hasUnwound && isReverted ? 'rolled-back' : 'unknown' };
   }
 }
 

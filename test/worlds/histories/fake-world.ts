@@ -68,6 +68,9 @@ export class FakeWorld implements World {
   /** Volume IDs by PV name. */
   readonly #clones = new Map<string, string>();
   readonly #bin = new Map();
+  /** Runs in each recovery, before the PVC changes its volume. */
+  beforeSwap = null;
+  hasSourceBucket = true;
   #isTerminating = false;
   #omitsLineage = false;
   readonly #activities;
@@ -502,7 +505,8 @@ export class FakeWorld implements World {
         ec2: ec2.regions,
         recycleBins: bins,
         awsClusterName: (name) => name,
-        artefactsOf: () => ({ region: settings.region, bucket: settings.artefactBucket }),
+        artefactsOf: () =>
+          this.hasSourceBucket ? { region: settings.region, bucket: settings.artefactBucket } : undefined,
       }),
       readVeleroSettings: async () => ({ veleroNamespace: 'velero', priorities: [], criticalNamespaces: [] }),
       readVeleroHealth: async () => ({
@@ -566,9 +570,10 @@ export class FakeWorld implements World {
       for (const step of listSteps(verdict.work, context, facts)) {
         if (this.#isTerminating && swapStep.test(step.id ?? ''))
           return { status: 'terminated', approval, dataAt, verdict };
+        if (swapStep.test(step.id ?? '')) await this.beforeSwap?.();
         await step.run();
       }
-      const json = JSON.stringify({ result: { status: ending }, steps: [], left: [] });
+      const json = JSON.stringify({ result: { status: ending }, steps: [], left: [], endedAt: iso() });
       const { region, artefactBucket: bucket } = settings;
       if (ending !== null)
         await this.#activities.saveReport({

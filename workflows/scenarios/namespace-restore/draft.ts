@@ -50,11 +50,11 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
   const since = Math.min(Date.parse(takenAt ?? ''), Date.parse(otherSnapshots?.oldestAt ?? takenAt ?? ''));
   const others =
     otherSnapshots &&
-    ` to objects; ${plural(otherSnapshots.count, 'PVC')} with a snapshot from outside the backup, the oldest with data from ${formatTime(otherSnapshots.oldestAt)}`;
+    ` to objects; ${plural(otherSnapshots.count, 'PVC')} with a snapshot from outside the backup, the oldest with data from ${since === 0 ? 'an unknown time' : formatTime(otherSnapshots.oldestAt)}`;
   return {
     summary: `Restore backup ${backup.name} into ${work.cluster}: create ${plural(counts.create, 'object')}, overwrite ${counts.update}, delete and recreate ${counts.recreate}${summarizeClaimData(work.claimData)}`,
     recoveryPoint: {
-      seconds: takenAt === null ? null : Math.max(0, Math.round((now - since) / 1000)),
+      seconds: takenAt === null || since === 0 ? null : Math.max(0, Math.round((now - since) / 1000)),
       basis:
         takenAt === null
           ? 'the backup has no start time'
@@ -123,6 +123,7 @@ function predictPartial({ emptyClaims, backupErrors }: RestorePlanData, survey: 
 export function getDataTime({ backup: { startedAt }, claimData, claimsWithData }: RestoreSurvey): string | null {
   const { count = 0, oldestAt = null } = claimData?.otherSnapshots ?? {};
   if (oldestAt === null) return startedAt;
+  if (Date.parse(oldestAt) === 0) return null;
   return count >= claimsWithData || Date.parse(oldestAt) < Date.parse(startedAt ?? '') ? oldestAt : startedAt;
 }
 

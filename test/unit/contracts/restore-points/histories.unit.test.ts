@@ -253,7 +253,7 @@ it.each(['lose-volume', 'lose-namespace', 'restore-standby'])(
     const world = await FakeWorld.create();
     await runHistory(world, [{ kind: 'terminate', during: 'volume-rebind' }, { kind: 'write' }]);
     await world.snapshot('velero');
-    expect((await world.survive(kind)).approval).toMatch(kind === 'lose-volume' ? /^vol-\w+ is not used/ : /^$/);
+    expect((await world.survive(kind)).approval).toMatch(/vol-\w+ is not used: a recovery/);
     expect(await world.read(kind === 'restore-standby' ? 'standby' : 'prod')).toEqual([0, 1]);
   },
 );

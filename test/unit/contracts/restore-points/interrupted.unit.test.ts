@@ -136,3 +136,30 @@ it.each([
     expect(await world.read()).toEqual([1]);
   },
 );
+
+describe.each(['volume-rebind', 'namespace-restore'])('after a backup ran during a rollback by %s', (by) => {
+  async function prepare() {
+    const world = await FakeWorld.create();
+    await world.snapshot('velero');
+    const asOf = world.now();
+    await world.write(0);
+    world.beforeSwap = () => world.snapshot('velero');
+    await world.rollBack(by, asOf);
+    world.beforeSwap = null;
+    await world.write(1);
+    await world.snapshot('dlm');
+    return world;
+  }
+
+  it.each(['lose-volume', 'lose-namespace', 'a failover'])('%s keeps the rollback without a question', async (loss) => {
+    const world = await prepare();
+    const { approval, cluster } = await losses[loss](world);
+    expect([await world.read(cluster), approval]).toEqual([[1], '']);
+  });
+
+  it("a failover without the source's bucket names the new volume", async () => {
+    const world = await prepare();
+    world.hasSourceBucket = false;
+    expect((await world.survive('restore-standby')).approval).toContain(await world.getVolumeId());
+  });
+});

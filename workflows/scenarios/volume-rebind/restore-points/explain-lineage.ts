@@ -2,6 +2,7 @@
 
 import {
   describeUnconfirmed,
+  describeUnusedVolume,
   epoch,
   getCertainTime,
   isAbandoned,
@@ -77,9 +78,9 @@ export function explainLineage(
             message: `Released PV ${facts.replacedPv.name} is not used, because a recovery seems to have replaced it; to bind it regardless, pass its volume as volumeId`,
           },
         ]),
-    ...(isNamed ? [] : (choice.unused ?? [])).map(({ volume, until }) => ({
+    ...(isNamed ? [] : (choice.unused ?? [])).map((one) => ({
       key: 'unused-volume',
-      message: `${volume} is not used: a recovery restored it at ${formatTime(until)}, but the PV names ${findCurrentVolume(facts)}; if it has newer writes, re-run with force and volumeId ${volume}`,
+      message: describeUnusedVolume(one),
     })),
     ...problems.map((problem) => ({
       key: 'unreadable',
@@ -108,7 +109,7 @@ export function explainLineage(
     snapshot: round?.others.get(claim)?.id ?? null,
   }));
   return {
-    ...boundLoss(request, listAbandonedAt(choice.unconfirmed ?? [], input.asOf), plan),
+    ...assumeWorstLoss(request, listAbandonedAt(choice.unconfirmed ?? [], input.asOf), plan),
     doubts,
     work: {
       lineage: {
@@ -139,7 +140,7 @@ export function explainLineage(
   };
 }
 
-function boundLoss(
+function assumeWorstLoss(
   { settings }: RebindRequest,
   unconfirmed: readonly AbandonedData[],
   { work: { source, dataFrom }, chosen, now }: Parameters<typeof explainLineage>[3],
@@ -148,7 +149,7 @@ function boundLoss(
   const time = dataFrom === 'now' ? new Date(now).toISOString() : dataFrom;
   const since = getCertainTime({ volume: used, time }, unconfirmed);
   if (since === time) return {};
-  const lost = since === epoch ? 'the writes to its predecessor' : `all writes since ${formatTime(since)}`;
+  const lost = since === epoch ? 'the writes to the previous volume' : `all writes since ${formatTime(since)}`;
   const recoveryPoint = {
     seconds: since === epoch ? null : Math.round((now - Date.parse(since)) / 1000),
     basis: `no report confirms that the PVC has used ${used}; if it has not, ${lost} are lost`,
