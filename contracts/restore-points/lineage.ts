@@ -82,6 +82,8 @@ export interface LineageRecords {
   readonly saved?: SavedRecord | undefined;
   /** The volume that the PVC is bound to. */
   readonly boundVolume?: string | null | undefined;
+  /** The PVC's volumes in the Recycle Bin. */
+  readonly binned?: readonly { readonly volumeId: string; readonly deletedAt: string }[] | undefined;
   /** The volume that the PVC had when a backup was taken. */
   readonly backedUp?: Pick<RestorePoint, 'volume' | 'time'>;
 }
@@ -137,7 +139,7 @@ function abandonWhole(restored: readonly (Tagged & Pick<Lineage, 'abandoned'>)[]
  * restore brings back the PV of a lost one.
  */
 function findLastUses(
-  { tagged = [], boundVolume, backedUp }: LineageRecords,
+  { tagged = [], binned = [], boundVolume, backedUp }: LineageRecords,
   confirmed: readonly Lineage[],
 ): ReadonlyMap<unknown, number> {
   const uses = new Map<unknown, number>(backedUp ? [[backedUp.volume, timeOf(backedUp)]] : []);
@@ -146,6 +148,7 @@ function findLastUses(
     if (!abandoned.some((one) => one.volume === volume)) add(volume, Date.parse(recordedAt));
   for (const { state, startedAt } of tagged.filter(({ volumeId }) => volumeId === boundVolume))
     add(boundVolume, /^(available|in-use)$/.test(state) ? Infinity : Date.parse(startedAt ?? epoch));
+  for (const { volumeId, deletedAt } of binned) if (volumeId === boundVolume) add(volumeId, Date.parse(deletedAt));
   return uses;
 }
 

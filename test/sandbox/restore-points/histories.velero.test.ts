@@ -20,7 +20,7 @@ const sandbox = sharedSandbox();
 const ground = restoreGround(sandbox, 'histories', (plain) =>
   withInventory(plain, 'histories', (inventory) => {
     // A move needs a backup policy for its namespace.
-    const names = Array.from({ length: generated.length + 10 }, (_, index) => ground.named(`history-${index}`));
+    const names = Array.from({ length: generated.length + 12 }, (_, index) => ground.named(`history-${index}`));
     const policies = { backups: Object.fromEntries(names.map((name) => [name, { namespaces: [name] }])) };
     return mergePatches(inventory, { clusters: { prod: { policies }, dr: { policies } } });
   }),
@@ -62,6 +62,24 @@ describe.concurrent('a database', { timeout: 1_500_000 }, () => {
     ['changes its zone with an intact volume', [write, { kind: 'evacuate' }], [0, 1]],
   ])('keeps the right rows if it %s', async (_title, events, rows) => {
     expect(await runHistory(await createSandboxWorld(sandbox, ground, nextNamespace()), events)).toEqual(rows);
+  });
+
+  it("fails over without a question if the source's report confirms its rollback", async () => {
+    const world = await createSandboxWorld(sandbox, ground, nextNamespace());
+    await runHistory(world, [write, rollback, write, dlm]);
+    expect((await world.survive('restore-standby')).approval).not.toMatch(/was completed|is not used/);
+    expect(await world.read('standby')).toEqual([0, 2]);
+  });
+
+  it('keeps or names the writes after a terminated rollback', async () => {
+    const world = await createSandboxWorld(sandbox, ground, nextNamespace());
+    await runHistory(world, []);
+    await world.terminate(() => world.rollBack('volume-rebind', world.now()));
+    await world.write(1);
+    const id = await world.snapshot('dlm');
+    expect((await world.survive('restore-standby')).approval).toMatch(new RegExp(`${id}.*was completed`));
+    expect(await world.survive('lose-volume')).toMatchObject({ status: 'recovered' });
+    expect(await world.read()).toEqual([0, 1]);
   });
 
   it("is restored from a backup that failed for another namespace's PVC", async () => {

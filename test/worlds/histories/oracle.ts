@@ -330,7 +330,7 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
   ],
   [
     'the volume came back from the Recycle Bin after a terminated evacuation',
-    [terminate('evacuate'), write, snapshot('velero'), { kind: 'lose-volume', isBinned: true }],
+    [terminate('evacuate'), write, { kind: 'lose-volume', isBinned: true }, snapshot('velero')],
     [0, 1],
   ],
   ['a reinstall left its empty volume in a Released PV', [{ kind: 'reinstall' }, write, snapshot('dlm')], [0, 1]],

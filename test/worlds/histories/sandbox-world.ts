@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import pLimit from 'p-limit';
 import { expect } from 'vitest';
-import { reportQuery } from '../../../contracts/recovery/messages.ts';
+import { pauseUpdate, reportQuery } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
@@ -37,6 +37,7 @@ export async function createSandboxWorld(
   const sql = (text: string, cluster = 'prod') =>
     query(podDatabase(sandbox.context, { cluster, namespace, name: 'db-0' }), text);
   let backups = 0;
+  let isTerminating = false;
 
   async function install() {
     await deployDatabase(access, { namespace, snapshot: 'none', rows: 1 });
@@ -80,6 +81,14 @@ export async function createSandboxWorld(
     const startedAt = Date.now();
     const handle = await ground.recoveries.start(scenario.workflowType, scenario.workflowId(input), input);
     await approveWhenAsked(handle, 400_000);
+    if (isTerminating) {
+      const isCreating = ({ id, state }) => id === 'create-volume' && state !== 'pending';
+      await progressUntil(handle, 'the new volume', ({ steps }) => steps.some(isCreating));
+      await handle.executeUpdate(pauseUpdate, { args: [{ actor: 'tester' }] });
+      await progressUntil(handle, 'the pause', ({ standstill }) => standstill === 'paused');
+      await handle.terminate();
+      return { status: 'terminated', approval: '', dataAt: null };
+    }
     const result = await resultOf(handle, 400_000);
     const advised = result.status === 'refused' ? /--input '(\{.*\})'/.exec(result.next)?.[1] : undefined;
     if (advised !== undefined && !('replaceVolumes' in given))
@@ -118,6 +127,13 @@ export async function createSandboxWorld(
       await progressUntil(handle, 'the failed step', ({ standstill }) => standstill === 'needs-operator');
       await handle.cancel();
       expect(await resultOf(handle)).toMatchObject({ status: 'cancelled', left: [] });
+    },
+    /** Only for a rebind. It is paused first, so that it ends before it stops the pod. */
+    async terminate(run) {
+      const { id } = await access.front.delay({ action: 'CreateVolume' }, 10_000);
+      isTerminating = true;
+      await run().finally(() => access.front.removeFault(id));
+      isTerminating = false;
     },
     async clone() {
       const copy = `${namespace}-copy`;

@@ -1,6 +1,8 @@
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { summarizeSnapshots } from '../../../../activities/aws/ec2/snapshot-search.ts';
+import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
+import { readLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 import { cases, histories, runHistory } from '../../../worlds/histories/oracle.ts';
 
@@ -171,6 +173,13 @@ it('keeps a rollback that repeats a terminated one', async () => {
 it('finds the untagged snapshot of a deleted PVC through a tagged one', async () => {
   const events = [{ kind: 'write' }, { kind: 'snapshot', tool: 'untagged' }, { kind: 'lose-pvc' }];
   expect(await runHistory(await FakeWorld.create(), events)).toEqual([0, 1]);
+});
+
+it('records the earlier volume whose snapshot an evacuation has used', async () => {
+  const world = await FakeWorld.create();
+  const volume = await world.getVolumeId();
+  await runHistory(world, [{ kind: 'lose-volume' }, { kind: 'lose-zone' }]);
+  expect(readLineage(await world.clusters.prod.list(kinds.volume)).lineage.restoredFrom).toMatchObject({ volume });
 });
 
 it('names a pending snapshot that an evacuation cannot use', async () => {

@@ -144,3 +144,22 @@ describe.each(['retained', 'binned'])('after a restore got the %s volume back', 
     expect(await world.read()).toEqual([0, 1, 5]);
   });
 });
+
+it('a restore records the retained PV that it passed over', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, []);
+  const first = await world.uninstall('retained');
+  const { prod } = world.clusters;
+  const pv = (await prod.list(kinds.volume)).find(({ spec }) => spec.csi);
+  // Velero restores the backup beside the retained volume.
+  await prod.remove(kinds.volume, pv.metadata);
+  await world.recover('namespace-restore', { engine: 'velero', volumeSource: 'backup' });
+  prod.add(kinds.volume, { ...pv, metadata: { ...pv.metadata, name: 'earlier' } });
+  await world.write(1);
+  await world.uninstall('retained');
+  expect((await world.recover('namespace-restore')).approval).toContain('PV earlier');
+  await world.uninstall('retained');
+  const { approval, verdict } = await world.recover('volume-rebind');
+  expect([approval, await world.read()]).toEqual(['', [0, 1]]);
+  expect(verdict.work.lineage.abandoned).toMatchObject([{ volume: first }]);
+});

@@ -61,7 +61,7 @@ export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLine
     unused = [],
   } = resolveLineage({
     ...(facts.cluster.volume?.phase === 'Available' ? { onObjects: [], onReserved: onPv } : { onObjects: onPv }),
-    ...{ saved, tagged },
+    ...{ saved, tagged, binned: facts.recycleBin?.volumes },
     boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
   });
   const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
