@@ -143,6 +143,10 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       events.filter(({ kind }) => kind === 'terminate').length > 1 && /volume-ambiguous/.test(recovery.status);
     if (isRejected) return wanted;
     expect(recovery.status).toMatch(/^(recovered|nothing-to-do)$/);
+    if (!events.some(({ kind }) => kind.startsWith('terminate')))
+      expect(recovery.approval, 'it doubts a completed recovery').not.toMatch(
+        /it was completed|still had its old volume/,
+      );
     const found = await world.read(cluster);
     expect(wanted.slice(0, found.length), 'discarded writes returned').toEqual(found);
     const isNewer = (copy: Copy) => copy.rows.length > found.length && isPrefix(copy.rows, wanted);
