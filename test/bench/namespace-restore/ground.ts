@@ -68,7 +68,9 @@ export async function openRestoreBench(
   const patience = { timeoutMs: 300_000 + objects * 60, intervalMs: 250 };
   const demandData = isMixed ? await prepareMixed(ground, port, namespace) : await webNamespace(port, namespace);
   const filled = isMixed ? [configMapKind, widgetKind] : [configMapKind];
-  const createRate = await fill(sandbox.kubeconfigPath, namespace, Math.min(objects, mostByVelero), filled);
+  // The API server's rate needs a sample, also with `--by-velero 0`.
+  const sample = Math.min(objects, Math.max(mostByVelero, 10_000));
+  const createRate = await fill(sandbox.kubeconfigPath, namespace, sample, filled);
   if (objects > mostByVelero) {
     const maps = Array.from({ length: objects }, (_, index) => ({
       kind: configMapKind,
