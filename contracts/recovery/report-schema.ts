@@ -202,6 +202,7 @@ export const reportSchema = z.object({
       ),
     )
     .describe('The child recoveries that this run started.'),
+  effectsOf: z.exactOptional(z.string()).describe('After a takeover: the recovery id on the changed resources.'),
   restoredFrom: z.exactOptional(texts).describe('Keys of the restore points that were restored and verified.'),
   drill: z.exactOptional(drill).describe('Only for recovery-drill.'),
 }) satisfies z.ZodType<Report>;

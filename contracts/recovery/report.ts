@@ -87,6 +87,8 @@ export interface Report extends ReportHead {
   readonly children?: readonly ChildRun[];
   /** Keys of the restore points that were restored and verified. */
   readonly restoredFrom?: readonly string[];
+  /** After a takeover: the recovery id on the changed resources. */
+  readonly effectsOf?: string;
   /** Only for a drill. */
   readonly drill?: DrillReport;
 }

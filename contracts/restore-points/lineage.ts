@@ -93,13 +93,13 @@ export function resolveLineage(records: LineageRecords): KnownLineage {
   const { onObjects, onReserved = [], tagged = [], saved = {}, boundVolume, backedUp } = records;
   const confirmed = [onObjects, (saved.isConfirmed && saved.lineage) || []].flat();
   const confirmedAt = getLastChange(confirmed.flatMap((one) => one.abandoned));
-  const listUnconfirmed = (record: readonly AbandonedData[]): AbandonedData[] => {
+  const listOpenEntries = (record: readonly AbandonedData[]): AbandonedData[] => {
     const time = getLastChange(record);
     return time > confirmedAt ? record.filter(({ until }) => Date.parse(until) === time) : [];
   };
   const lastUses = findLastUses(records, confirmed);
   const isVoid = (record: readonly AbandonedData[]): boolean =>
-    listUnconfirmed(record).some(({ volume, until }) => (lastUses.get(volume) ?? 0) > Date.parse(until));
+    listOpenEntries(record).some(({ volume, until }) => (lastUses.get(volume) ?? 0) > Date.parse(until));
   const inTags = tagged.map((one) => ({ ...one, abandoned: parseLineageTags(one.tags) }));
   const all = [confirmed, onReserved, inTags, saved.lineage ?? []].flat().map((one) => one.abandoned);
   const valid = all.filter((one) => !isVoid(one));
@@ -110,8 +110,11 @@ export function resolveLineage(records: LineageRecords): KnownLineage {
   );
   const unused = abandonWhole(others.filter((one) => isVoid(one.abandoned)));
   // Of two interrupted recoveries, the second need not have known the first.
-  const rivals = valid.flatMap(listUnconfirmed).filter((one) => !abandoned.some(({ until }) => until === one.until));
-  const unconfirmed = [...listUnconfirmed(abandoned), ...rivals];
+  const rivals = valid.flatMap(listOpenEntries).filter((one) => !abandoned.some(({ until }) => until === one.until));
+  const unconfirmed = [
+    ...listOpenEntries(abandoned),
+    ...new Map(rivals.map((one) => [JSON.stringify(one), one])).values(),
+  ];
   if (unconfirmed.length > 0) return { abandoned, unused, unconfirmed };
 
   // The record of a new volume lists all that the PVC has used. Any other was created by a recovery that was interrupted.

@@ -49,6 +49,7 @@ export function buildReport(
     ...addition,
     ...(journal.children !== undefined && { children: journal.children }),
     ...(journal.restoredFrom !== undefined && { restoredFrom: journal.restoredFrom }),
+    ...(journal.effectsOf !== undefined && { effectsOf: journal.effectsOf }),
     ...(drill !== null && { drill }),
   };
 }

@@ -6,6 +6,7 @@ import { unescape as unescapeQuery } from 'node:querystring';
 import pLimit from 'p-limit';
 import type { KeyRing } from '../../../config/keys/key-ring.ts';
 import { parseJsonObject } from '../../../config/keys/report-hmac.ts';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { reportFolder } from '../../../contracts/recovery/stored-report.ts';
 import { readSavedLineage, type SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
@@ -133,12 +134,25 @@ export class SavedHistory {
     };
     if (this.#keys !== null && found.authenticity !== 'authentic') return { ...found, outcome: 'unknown' };
     const workflowId = unescapeQuery(stored.metadata['workflow-id'] ?? '');
-    const { json: key } = reportKeys(reportFolder({ workflowId, recoveryId: found.recoveryId }));
-    const report = await catchFailure(this.#s3.get(this.#bucket, key, this.#signal));
-    return {
-      ...found,
-      ...(report instanceof RekindleError || report === null ? { outcome: 'unknown' } : this.#judge(key, report)),
-    };
+    const ending = await catchFailure(this.#readEnding({ workflowId, recoveryId: found.recoveryId }, info.storedAt));
+    return { ...found, ...(ending instanceof RekindleError ? { outcome: 'unknown' } : ending) };
+  }
+
+  /** From the recovery's report, or from that of the run that took it over after Temporal's store was lost. */
+  async #readEnding(identity: RecoveryIdentity, savedAt: string): Promise<Pick<Save, 'outcome' | 'endedAt'>> {
+    const { json: ownKey } = reportKeys(reportFolder(identity));
+    const own = await this.#s3.get(this.#bucket, ownKey, this.#signal);
+    if (own !== null) return this.#judge(ownKey, own);
+    const later = (await this.#s3.list(this.#bucket, reportFolder({ ...identity, recoveryId: '' }), this.#signal))
+      .filter(({ key, storedAt }) => key.endsWith('.json') && storedAt >= savedAt)
+      .sort(newestFirst)
+      .slice(-maxSaves);
+    for (const { key } of later) {
+      const report = await this.#s3.get(this.#bucket, key, this.#signal);
+      if (report !== null && fieldsOf(parseJsonObject(report.body)).effectsOf === identity.recoveryId)
+        return this.#judge(key, report);
+    }
+    return { outcome: 'unknown' };
   }
 
   #judge(key: string, { body, metadata }: StoredObject): Pick<Save, 'outcome' | 'endedAt'> {

@@ -151,7 +151,7 @@ it('a restore records the retained PV that it passed over', async () => {
   const first = await world.uninstall('retained');
   const { prod } = world.clusters;
   const pv = (await prod.list(kinds.volume)).find(({ spec }) => spec.csi);
-  // Velero restores the backup beside the retained volume.
+  // Velero restores the backup although the retained volume exists.
   await prod.remove(kinds.volume, pv.metadata);
   await world.recover('namespace-restore', { engine: 'velero', volumeSource: 'backup' });
   prod.add(kinds.volume, { ...pv, metadata: { ...pv.metadata, name: 'earlier' } });

@@ -20,6 +20,10 @@ it.each([
   ['failed and rolled back', ended(null, { undone: ['the volume'] }), true, undefined],
   ['was cancelled too late', ended('cancelled', { left: ['the volume'] }), true, false],
   ['has an unsigned report', ended('cancelled'), false, false],
+  ['was taken over', ended('recovered', { effectsOf: 'r1' }), true, true],
+  ['was taken over and cancelled', ended('cancelled', { effectsOf: 'r1' }), true, undefined],
+  ['has a successor with an unsigned report', ended('recovered', { effectsOf: 'r1' }), false, false],
+  ['was followed by the takeover of another', ended('recovered', { effectsOf: 'r0' }), true, false],
   ['has a report of another shape', [], true, false],
 ])('judges the record of a recovery that %s', async (_title, report, isSigned, isConfirmed) => {
   const { deps, pace } = new SavedBackup();
@@ -27,7 +31,12 @@ it.each([
   const lineage = recordRestore([], { id: 'snap-1', volume: 'vol-1', time, backup: null }, ['vol-1'], time);
   const objects = [withLineage({ apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'pv' } }, lineage)];
   await open(deps.sealing).saveDefinitions({ ...place, workflowId: 'volume-rebind/prod', recoveryId: 'r1', objects });
-  const saved = { ...place, prefix: 'reports/volume-rebind/prod/r1', json: JSON.stringify(report), markdown: '' };
+  const saved = {
+    ...place,
+    prefix: `reports/volume-rebind/prod/${report.effectsOf ? 'r2' : 'r1'}`,
+    json: JSON.stringify(report),
+    markdown: '',
+  };
   await open(isSigned ? deps.sealing : undefined).saveReport(saved);
 
   const { record } = await open(deps.sealing).readDefinitions({ ...place, withRecord: true });
