@@ -12,6 +12,7 @@ function usage(faults: readonly Fault[]): string {
                                 cluster, both with Velero; databases: a MariaDB, a Redis and a web application;
                                 eks (at the first start): the clusters are EKS-shaped;
                                 accounts (at the first start): dr is in a second AWS account;
+                                regions (at the first start): dr is also in a second region;
                                 karpenter: the Karpenter controller and a NodePool
                                 operators: the Prometheus operator, Flux and Argo CD
   fleet [--nodes 30]            that many more nodes in three zones, with what runs on a large cluster; up to 500

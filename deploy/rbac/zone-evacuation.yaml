@@ -38,6 +38,10 @@ rules:
   - apiGroups: [apps]
     resources: [deployments, statefulsets, replicasets, daemonsets]
     verbs: [list]
+  # The PVCs of a CronJob get the same zone.
+  - apiGroups: [batch]
+    resources: [cronjobs]
+    verbs: [list]
   # Data checks use exec and port-forward. A WebSocket connection starts with a GET.
   - apiGroups: [""]
     resources: [pods/exec, pods/portforward]

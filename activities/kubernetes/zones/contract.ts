@@ -209,7 +209,15 @@ export const zoneInputs = {
   /** `recoveryId: null` removes the fences of every evacuation of the zone. */
   unfenceZone: z.strictObject({ ...ofZone, recoveryId: recoveryId.nullable() }),
   /** `pvcs`: those that are to be moved, as `namespace/name`. */
-  stopZonePods: z.strictObject({ ...ofZone, pvcs: texts, limitSeconds: seconds }),
+  stopZonePods: z.strictObject({
+    ...ofZone,
+    pvcs: texts,
+    limitSeconds: seconds,
+    /** Fences the nodes that have joined the zone. */
+    recoveryId: z.exactOptional(recoveryId),
+    /** Ignores the pods that use none of these PVCs. */
+    onlyPvcs: z.exactOptional(z.literal(true)),
+  }),
   snapshotZoneVolumes: z.strictObject({
     region,
     ...identity,
@@ -255,6 +263,13 @@ export type SnapshotZoneVolumesInput = InputOf<'snapshotZoneVolumes'>;
 export type MoveZoneVolumesInput = InputOf<'moveZoneVolumes'>;
 export type WaitZoneEvacuatedInput = InputOf<'waitZoneEvacuated'>;
 
+export interface StoppedPvcs {
+  /** They certainly have no writer any more. */
+  readonly stopped: readonly string[];
+  /** A reachable pod is within its termination grace period, and may still write to them. */
+  readonly stopping: readonly string[];
+}
+
 export interface ZoneActivities {
   surveyZone(input: InputOf<'surveyZone'>): Promise<ZoneSurvey>;
   readZoneVolumes(input: ReadZoneVolumesInput): Promise<readonly ZoneVolume[]>;
@@ -267,8 +282,8 @@ export interface ZoneActivities {
   releaseZoneVolumes(input: HeldPvcsInput): Promise<number>;
   /** Returns the sets that have their old volumes again. */
   returnZoneVolumes(input: HeldPvcsInput): Promise<readonly DriftedSet[]>;
-  /** Returns the PVCs that certainly have no writer any more. */
-  stopZonePods(input: StopZonePodsInput): Promise<readonly string[]>;
+  /** Earlier releases returned only `stopped`. */
+  stopZonePods(input: StopZonePodsInput): Promise<StoppedPvcs | readonly string[]>;
   snapshotZoneVolumes(input: SnapshotZoneVolumesInput): Promise<FreshSnapshots>;
   /** Returns the sets that it left alone. */
   moveZoneVolumes(input: MoveZoneVolumesInput): Promise<readonly DriftedSet[]>;

@@ -29,6 +29,7 @@ import type {
   EvacuationStatus,
   MoveZoneVolumesInput,
   PvcStatus,
+  StoppedPvcs,
   StopZonePodsInput,
   WaitZoneEvacuatedInput,
 } from './contract.ts';
@@ -47,19 +48,21 @@ const pauses = { firstMs: 500, longestMs: 3_000, perLook: 4 } as const;
  */
 export async function stopZonePods(
   port: KubernetesPort,
-  { zone, pvcs, limitSeconds }: StopZonePodsInput,
+  { cluster, zone, pvcs, limitSeconds, recoveryId, onlyPvcs }: StopZonePodsInput,
   pace: ActivityRuntime,
-): Promise<readonly string[]> {
+): Promise<StoppedPvcs> {
   const moving = new Set(pvcs);
   const deadline = getWaitDeadline(pace, pace.began(), limitSeconds);
   let targets: ReadonlySet<string | undefined> | undefined;
   const check = async () => {
+    if (recoveryId !== undefined) await fenceZone(port, { cluster, zone, recoveryId }, pace.signal());
     const state = await ZoneState.read(port, zone, pace.signal());
     const listZonal = (pod: Pod) => listPvcKeys(pod).filter((key) => state.isZonal(key));
     // Fixed once: a pod that tolerates every taint may be recreated in the zone again and again.
     targets ??= new Set(
       state.zonePods
         .filter((pod) => controllerOf(pod) !== undefined && listZonal(pod).every((key) => moving.has(key)))
+        .filter((pod) => !onlyPvcs || listZonal(pod).length > 0)
         .map(({ metadata }) => metadata.uid),
     );
     const pods = state.zonePods.filter(({ metadata }) => targets?.has(metadata.uid));
@@ -68,7 +71,9 @@ export async function stopZonePods(
       if (isForced || pod.metadata.deletionTimestamp === undefined) await deletePod(port, pod, isForced);
     });
     const stopping = pods.filter((pod) => state.isReachable(pod));
-    if (stopping.length === 0 || pace.now() >= deadline) return { done: state };
+    // A retry after the deadline must still see the grace period of the pods that it has just deleted.
+    const isOver = pace.now() >= deadline && stopping.every(({ metadata }) => metadata.deletionTimestamp);
+    if (stopping.length === 0 || isOver) return { done: state };
     return { missing: `${plural(stopping.length, 'pod')} still stopping: ${describePods(stopping)}` };
   };
   const state = await poll(pace, limitSeconds + pollMarginSeconds, 'not-yet', check, pace.now(), pauses);
@@ -81,12 +86,16 @@ export async function stopZonePods(
   const doubtful = new Set(
     attachments.flatMap(({ spec }) => (isSilent(spec.nodeName) ? spec.source.persistentVolumeName : [])),
   );
-  return pvcs.filter(
+  const stopped = pvcs.filter(
     (key) =>
       !doubtful.has(state.getVolume(key)?.metadata.name) &&
       !isSilent(state.getVolume(key)?.metadata.annotations?.[marks.lastNode]) &&
       state.listUsers(key).every((pod) => hasPodFinished(pod) || (pod.spec.nodeName ?? '') === ''),
   );
+  return {
+    stopped,
+    stopping: pvcs.filter((key) => state.listUsers(key).some((pod) => state.isStopping(pod, pace.now()))),
+  };
 }
 
 /** The checks above end at their own deadline with a result. `poll` gives up only if the API server stays unreachable. */
@@ -207,7 +216,7 @@ export function checkEvacuation(
     unfencedNodes: [...state.zoneNodes.values()]
       .filter((node) => !isEvacuated(node))
       .map(({ metadata }) => metadata.name),
-    remainingPods: listNames(state.zonePods),
+    remainingPods: listNames(state.zonePods.filter((pod) => !state.isStopping(pod, now))),
     pendingPods: listNames(
       state.objects.pods.filter(
         (pod) => pod.status?.phase === 'Pending' && !state.isInZone(pod) && displaced.has(controllerOf(pod)?.uid ?? ''),

@@ -14,6 +14,7 @@ import { explainUnschedulable } from '../nodes/scheduling.ts';
 import type { NodeCapacity } from '../scheduler/node-capacity.ts';
 import { Occupancy } from '../scheduler/occupancy.ts';
 import { describeSpread, hostLabel, PodTopology } from '../scheduler/pod-topology.ts';
+import { zoneOfVolume } from '../volumes/volume-state.ts';
 import type { MovableVolume, NodeGroup, ZonePvc } from './contract.ts';
 import { asSchedulable, listPvcKeys, type ZoneState } from './zone-state.ts';
 
@@ -24,6 +25,8 @@ export interface DisplacedPods {
   readonly pvcs: readonly string[];
   /** The same for the replicas of one workload. */
   readonly owner: string;
+  /** PVCs that another workload, such as a backup CronJob, needs in the same zone. They never keep these pods from moving. */
+  readonly neighbours: readonly string[];
 }
 
 export interface PlacementObjects {
@@ -59,6 +62,8 @@ export class Placement {
   readonly #topology: PodTopology;
   /** By zone, and by `zone owner`. */
   readonly #counts = new Map<string, number>();
+  /** The current or planned zone of each PVC. */
+  readonly #pvcZones = new Map<string, string | null>();
 
   constructor(state: ZoneState, objects: PlacementObjects, displaced: readonly DisplacedPods[]) {
     const pods = state.objects.pods.filter((pod) => !hasPodFinished(pod));
@@ -78,6 +83,10 @@ export class Placement {
     const nodes = new Map(
       [...state.nodes].map(([name, node]) => [name, state.zoneNodes.has(name) ? fence(node) : node]),
     );
+    for (const key of displaced.flatMap(({ neighbours }) => neighbours)) {
+      const volume = state.getVolume(key);
+      if (volume !== undefined) this.#pvcZones.set(key, zoneOfVolume(volume));
+    }
     const moving = new Set(displaced.flatMap(({ pvcs }) => pvcs));
     this.#topology = new PodTopology(nodes.values(), objects.namespaces);
     for (const pod of displaced.flatMap((one) => one.pods)) this.#topology.add(pod, null);
@@ -90,7 +99,7 @@ export class Placement {
     }
   }
 
-  place({ pods, pvcs, owner }: DisplacedPods): Place | NonNullable<ZonePvc['obstacle']> {
+  place({ pods, pvcs, owner, neighbours }: DisplacedPods): Place | NonNullable<ZonePvc['obstacle']> {
     const filters = pods.map((pod, index) => ({
       pod,
       demand: this.#occupancy.getDemand(pod, index === 0 ? pvcs.map((key) => key.split('/')[1] ?? '') : []),
@@ -103,7 +112,9 @@ export class Placement {
       );
     // A planned node of unknown size is never full, so it must not draw all pods to its zone.
     const fits = (host: Host): boolean => explain(host).length === 0;
-    const hosts = [this.#existing, this.#planned.filter(({ like }) => like), [...this.#planned, ...this.#launchable]]
+    const tiers = [this.#existing, this.#planned.filter(({ like }) => like), [...this.#planned, ...this.#launchable]];
+    const preferred = new Set(neighbours.map((key) => this.#pvcZones.get(key)));
+    const hosts = [...tiers.map((all) => all.filter(({ zone }) => preferred.has(zone))), ...tiers]
       .find((all) => all.some(fits))
       ?.filter(fits);
     const rank = ([zone, all]: readonly [string, readonly Host[]]): readonly [number, number] => [
@@ -124,6 +135,7 @@ export class Placement {
     }
     this.#count(`${zone} ${owner}`);
     this.#count(zone);
+    for (const key of pvcs) this.#pvcZones.set(key, zone);
     return { targetZone: zone, ...(group !== undefined && index !== undefined && { newNode: { group, index } }) };
   }
 

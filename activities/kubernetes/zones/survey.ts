@@ -28,7 +28,7 @@ import { hasPodAffinity } from '../scheduler/pod-topology.ts';
 import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../volumes/volume-state.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
 import { joinSets } from '../workloads/pvc-sets.ts';
-import { templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
+import { otherClaimsOf, templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { NodeGroup, ZonePvc, ZoneSurvey } from './contract.ts';
 import { isVolumeHeld, withoutVolumeHold } from './hold-volumes.ts';
 import type { DisplacedPods, Place, PlacementObjects } from './placement.ts';
@@ -43,7 +43,7 @@ const maxListed = 20;
 type Obstacle = NonNullable<ZonePvc['obstacle']>;
 
 export interface SurveyedObjects extends PlacementObjects {
-  /** StatefulSets and Deployments. */
+  /** StatefulSets, Deployments and CronJobs, in that order. */
   readonly workloads: readonly Workload[];
   readonly storageClasses: readonly StorageClass[];
   readonly attributesClasses: AttributesClasses;
@@ -57,6 +57,8 @@ interface Usage {
   /** Without finished pods. */
   readonly pods: readonly Pod[];
   readonly workload: Workload | undefined;
+  /** The PVCs that any workload mounts together with it. */
+  readonly neighbours: readonly string[];
 }
 
 export async function surveyZone(
@@ -65,18 +67,18 @@ export async function surveyZone(
   groups: readonly NodeGroup[],
   signal: AbortSignal,
 ): Promise<ZoneSurvey> {
-  const [state, statefulSets, deployments, storageClasses, attributesClasses, csiNodes, namespaces] = await Promise.all(
-    [
+  const [state, statefulSets, deployments, cronJobs, storageClasses, attributesClasses, csiNodes, namespaces] =
+    await Promise.all([
       ZoneState.read(port, zone, signal),
       port.list<Workload>(kinds.statefulSet, {}, signal),
       port.list<Workload>(kinds.deployment, {}, signal),
+      port.list<Workload>(kinds.cronJob, {}, signal).catch(ignoreForbidden),
       port.list<StorageClass>(kinds.storageClass, {}, signal),
       listAttributesClasses(port, signal),
       port.list<CsiNode>(kinds.csiNode, {}, signal).catch(ignoreForbidden),
       port.list(kinds.namespace, {}, signal).catch(ignoreForbidden),
-    ],
-  );
-  const workloads = [...statefulSets.map((one) => ({ ...one, kind: 'StatefulSet' })), ...deployments];
+    ]);
+  const workloads = [...statefulSets.map((one) => ({ ...one, kind: 'StatefulSet' })), ...deployments, ...cronJobs];
   return summarizeZone(state, { workloads, storageClasses, attributesClasses, groups, csiNodes, namespaces });
 }
 
@@ -94,9 +96,11 @@ export function summarizeZone(state: ZoneState, objects: SurveyedObjects): ZoneS
     objects,
     sets.filter(({ obstacle }) => obstacle === undefined),
   );
-  // Self-replicating members usually stay, so they must not take the room of others. A pod with an affinity follows its neighbours.
-  const getTurn = ({ members, pods }: (typeof sets)[number]): number =>
-    members.some(({ selfReplicating }) => selfReplicating !== null) ? 2 : Number(pods.some(hasPodAffinity));
+  // Self-replicating members usually stay, so they must not take the room of others. A pod with an affinity follows its neighbours, and a CronJob follows the applications.
+  const getTurn = ({ members, pods }: (typeof sets)[number]): number => {
+    if (members.every(({ usage }) => usage.workload?.spec.jobTemplate)) return 3;
+    return members.some(({ selfReplicating }) => selfReplicating !== null) ? 2 : Number(pods.some(hasPodAffinity));
+  };
   const getPriority = ({ pods }: DisplacedPods): number => pods[0]?.spec.priority ?? 0;
   const pvcs: ZonePvc[] = [];
   let movable = 0;
@@ -161,7 +165,12 @@ function describePods(set: readonly Usage[]): DisplacedPods {
   const [{ key = '', workload } = {}] = set;
   const byUser = new Map(set.flatMap(listNextPods).map((pod) => [pod.metadata.name, pod]));
   const owner = (first && controllerOf(first)?.uid) ?? workload?.metadata.uid ?? key;
-  return { pods: [...byUser.values()], pvcs: set.map((usage) => usage.key), owner };
+  return {
+    pods: [...byUser.values()],
+    pvcs: set.map((usage) => usage.key),
+    owner,
+    neighbours: set.flatMap((usage) => usage.neighbours),
+  };
 }
 
 /** The template decides where a replacement may run. The current pod shows what admission adds, such as its priority and sidecars. */
@@ -205,10 +214,13 @@ function listUsages(state: ZoneState, workloads: readonly Workload[]): readonly 
       const key = keyOf(claim.metadata);
       const volume = state.getVolume(key);
       if (volume === undefined || !state.isZonal(key) || controllerOf(claim)?.kind === 'Pod') return [];
-      const workload = byNamespace
-        .get(claim.metadata.namespace)
-        ?.find((one) => workloadUsesClaim(one, claim.metadata.name));
-      return [{ key, claim, volume, workload, pods: state.listUsers(key).filter((pod) => !hasPodFinished(pod)) }];
+      const { namespace, name } = claim.metadata;
+      const users = byNamespace.get(namespace)?.filter((one) => workloadUsesClaim(one, name)) ?? [];
+      const neighbours = users.flatMap((one) => otherClaimsOf(one, name)).map((other) => `${namespace}/${other}`);
+      const pods = state.listUsers(key).filter((pod) => !hasPodFinished(pod));
+      // A CronJob does not describe the pod of an operator.
+      const workload = users.find(({ spec }) => !spec.jobTemplate || pods.length === 0);
+      return [{ key, claim, volume, workload, neighbours, pods }];
     })
     .sort((left, right) => (left.key < right.key ? -1 : 1));
 }
@@ -253,7 +265,9 @@ function findObstacle(state: ZoneState, { key, claim, volume, pods }: Usage): Ob
 function isInUse({ claim, pods, workload }: Usage): boolean {
   const index = workload ? (templateUseOf(workload, claim.metadata.name)?.ordinal ?? 0) : 0;
   const isWanted =
-    workload !== undefined && index < (workload.spec.ordinals?.start ?? 0) + (workload.spec.replicas ?? 1);
+    workload !== undefined &&
+    !workload.spec.jobTemplate &&
+    index < (workload.spec.ordinals?.start ?? 0) + (workload.spec.replicas ?? 1);
   return isWanted || pods.some((one) => controllerOf(one)?.kind !== 'Job');
 }
 

@@ -13,6 +13,9 @@ import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
 import { listClaimsAndVolumes, zoneOfVolume } from '../volumes/volume-state.ts';
 
+/** For the kubelet to kill a pod's containers and report that. */
+const killMarginMs = 30_000;
+
 /** `namespace/name` */
 export function keyOf({ namespace, name }: { readonly namespace?: string; readonly name: string }): string {
   return `${namespace}/${name}`;
@@ -75,6 +78,15 @@ export class ZoneState {
   isReachable({ spec }: Pod): boolean {
     const node = this.zoneNodes.get(spec.nodeName ?? '');
     return node !== undefined && isReady(node);
+  }
+
+  /** Whether its kubelet is still giving the deleted pod time to exit. The deletion timestamp is the end of the grace period. */
+  isStopping(pod: Pod, now: number): boolean {
+    return (
+      this.isReachable(pod) &&
+      !hasPodFinished(pod) &&
+      now < Date.parse(pod.metadata.deletionTimestamp ?? '') + killMarginMs
+    );
   }
 
   getClaim(key: string): PersistentVolumeClaim | undefined {

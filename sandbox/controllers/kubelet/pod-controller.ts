@@ -6,6 +6,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { V1Pod } from '@kubernetes/client-node';
 import { marks } from '../../../contracts/marks.ts';
 import {
@@ -172,6 +173,8 @@ export class PodController {
   async #terminate(pod: V1Pod, memory: PodMemory): Promise<void> {
     const { view, databases } = this.#options;
     const { name = '', namespace, uid = '', deletionGracePeriodSeconds = 30 } = pod.metadata ?? {};
+    const preStopSeconds = pod.spec?.containers[0]?.lifecycle?.preStop?.sleep?.seconds;
+    if (preStopSeconds !== undefined) await sleep(Math.min(preStopSeconds, deletionGracePeriodSeconds) * 1_000);
     if (memory.directory !== undefined) await databases.stop(memory.directory, uid, deletionGracePeriodSeconds * 1_000);
     await view.api.delete(resources.pods, { name, namespace }, { uid, gracePeriodSeconds: 0 });
     if (isKept(pod)) {

@@ -1,9 +1,7 @@
 /** Evacuations that must neither strand a pod nor lose a write, with PostgreSQL and the real scheduler and Karpenter. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { cancelUpdate, decideUpdate } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
-import { query } from '../../../sandbox/controllers/postgres/wire.ts';
 import { fault as zoneDown } from '../../../sandbox/faults/nodes/zone-down.ts';
 import { createNodePool, karpenterResources } from '../../../sandbox/karpenter/karpenter-objects.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
@@ -24,6 +22,7 @@ import {
   deployInZone,
   listZoneNodes,
   waitForZoneNodes,
+  writeDuring,
 } from '../../worlds/nodes/zone-workloads.ts';
 import {
   openRecoveryGround,
@@ -102,34 +101,19 @@ it('keeps every acknowledged row while snapshots are slow and Karpenter can laun
     tolerations: [{ key: worldKey, value: namespace }],
   });
   const old = await volumeOf(namespace);
-  await query(database(namespace), 'CREATE TABLE beats (id integer PRIMARY KEY)');
   await access.front.slowSnapshots(40_000);
 
-  const acknowledged: string[] = [];
-  let isOver = false;
-  const writer = (async () => {
-    for (let id = 0; !isOver; id += 1) {
-      try {
-        await query(database(namespace), `INSERT INTO beats VALUES (${id})`);
-        acknowledged.push(String(id));
-      } catch {
-        // The database is down.
-      }
-      await sleep(100);
-    }
-  })();
-  const result = await run({ snapshotTimeoutSeconds: 15 }).finally(() => {
-    isOver = true;
-  });
-  await writer;
+  const { result, acknowledged, lost } = await writeDuring(
+    () => database(namespace),
+    () => run({ snapshotTimeoutSeconds: 15 }),
+  );
   await access.front.finishSnapshots();
 
   expect(result).toEqual({ status: 'recovered', summary: expect.any(String) });
   expect(await volumeOf(namespace)).not.toBe(old);
   // The pod ran through the first snapshot.
   expect(acknowledged.length).toBeGreaterThan(100);
-  const stored = new Set((await query(database(namespace), 'SELECT id FROM beats')).flat());
-  expect(acknowledged.filter((id) => !stored.has(id))).toEqual([]);
+  expect(lost).toEqual([]);
   expect(await run({ end: true })).toMatchObject({ status: 'recovered' });
 });
 

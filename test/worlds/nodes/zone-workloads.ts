@@ -2,11 +2,13 @@
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { V1Node, V1StatefulSet } from '@kubernetes/client-node';
 import { startupSecondsAnnotation } from '../../../sandbox/cluster/kwok-stages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
 import { zoneLabel } from '../../../sandbox/controllers/nodes/node-objects.ts';
+import { query } from '../../../sandbox/controllers/postgres/wire.ts';
 import { volumeRoots } from '../../../sandbox/controllers/volume-roots.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
@@ -164,4 +166,28 @@ export async function listEvacuationProblems(
     if (readMark(context, volumeId) === undefined) problems.push(`the old volume of ${claim} was deleted`);
   }
   return problems;
+}
+
+/** Inserts rows throughout `act`. `lost`: the acknowledged rows that the database lacks afterwards. */
+export async function writeDuring(database, act) {
+  await query(database(), 'CREATE TABLE beats (id integer PRIMARY KEY)');
+  const acknowledged: string[] = [];
+  let isOver = false;
+  const writer = (async () => {
+    for (let id = 0; !isOver; id += 1) {
+      try {
+        await query(database(), `INSERT INTO beats VALUES (${id})`);
+        acknowledged.push(String(id));
+      } catch {
+        // The database is down.
+      }
+      await sleep(100);
+    }
+  })();
+  const result = await act().finally(() => {
+    isOver = true;
+  });
+  await writer;
+  const stored = new Set((await query(database(), 'SELECT id FROM beats')).flat());
+  return { result, acknowledged, lost: acknowledged.filter((id) => !stored.has(id)) };
 }

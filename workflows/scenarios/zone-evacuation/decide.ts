@@ -60,7 +60,7 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
   const patience = guardsPvcs && outage === null ? defaults.plannedSnapshotSeconds : defaults.snapshotTimeoutSeconds;
   const snapshotTimeoutSeconds = input.snapshotTimeoutSeconds ?? patience;
   const { moves, left, doubts } = planMoves(input, facts, snapshotTimeoutSeconds > 0);
-  const capacity = planCapacity(facts, zone, moves);
+  const capacity = planCapacity(facts, zone, moves, guardsPvcs && outage === null && zonalShift.kind !== 'enabled');
   const work: EvacuationPlanData = {
     ...{ kind: 'evacuate', cluster, zone, region: settings.region, clusterName: settings.awsClusterName ?? cluster },
     plannedAt: new Date(now).toISOString(),
@@ -177,7 +177,12 @@ function planSet(
  * Adds the nodes that the moved PVCs need, and then one for each further member in the zone: to its own group if that
  * spans other zones, and otherwise to the groups of the healthy zones in turn. Members that an earlier run has fenced were replaced by that run.
  */
-function planCapacity({ survey, groups, groupsUnread }: ZoneFacts, zone: string, moves: readonly PlannedMove[]) {
+function planCapacity(
+  { survey, groups, groupsUnread }: ZoneFacts,
+  zone: string,
+  moves: readonly PlannedMove[],
+  launchesInZone: boolean,
+) {
   const fenced = new Set(survey.nodes.filter(({ isFenced }) => isFenced).map(({ instanceId }) => instanceId));
   const explainUnusable = ({ obstacle, heldBy }: (typeof groups)[number]) =>
     obstacle ?? (heldBy === null ? null : `recovery ${heldBy} has paused it`);
@@ -210,11 +215,31 @@ function planCapacity({ survey, groups, groupsUnread }: ZoneFacts, zone: string,
     const reason = explainUnusable(group);
     if (reason !== null) warnings.push(`no nodes are added to ${group.name}: ${reason}`);
   }
-  for (const { name, desired, max } of usable) {
+  for (const group of usable) {
+    const { name, desired, max } = group;
+    const count = counts.get(name) ?? 0;
+    const unused = launchesInZone && count > 0 ? countLaunchesInZone(group, zone, count) : 0;
+    if (unused > 0) {
+      counts.set(name, count + unused);
+      warnings.push(
+        `Auto Scaling may launch ${plural(unused, 'new node')} of ${name} in ${zone}, where they stay unused; to avoid that, first remove the zone's subnet from the group, or enable zonal shift`,
+      );
+    }
     const wanted = desired + (counts.get(name) ?? 0);
     if (wanted > max) warnings.push(`the maximum size of ${name} is raised from ${max} to ${wanted}`);
   }
   return { additions: [...counts].map(([name, count]) => ({ name, count })), warnings };
+}
+
+/** Auto Scaling launches in the zone with the fewest members, so it fills the evacuated zone up to the level of the others. */
+function countLaunchesInZone(
+  { zones, memberIds, zoneMemberIds }: ZoneFacts['groups'][number],
+  zone: string,
+  elsewhere: number,
+): number {
+  if (!zones.includes(zone)) return 0;
+  const level = Math.ceil((memberIds.length - zoneMemberIds.length + elsewhere) / (zones.length - 1));
+  return Math.max(0, level - zoneMemberIds.length);
 }
 
 /** Groups of one kind usually differ only in a zone suffix, so those whose names share the most leading words win. */

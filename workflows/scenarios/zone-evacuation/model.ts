@@ -88,6 +88,8 @@ export interface MoveState {
   isUnready?: boolean;
   /** It certainly had no writer when its fresh snapshot began. */
   isStopped?: boolean;
+  /** Its pod is within its termination grace period, so its fresh snapshot must wait. */
+  isStopping?: boolean;
   /** Taken while its pod still ran. */
   early?: ZoneSnapshot;
   fresh?: ZoneSnapshot;

@@ -9,6 +9,8 @@ import { changing, reading, shortReadOptions, undoing, waiting } from '../../eng
 export const limits = {
   /** Longer than the default grace period of a pod, and than the 50 s until an unreachable node is NotReady. */
   stop: 120,
+  /** Each further wait for pods with a longer grace period. */
+  stopAgain: 30,
   /** One batch of PVs, with a restart of the API server. */
   move: 300,
   /** Capacity is often scarce during a zone outage, and the existing nodes may be enough. */

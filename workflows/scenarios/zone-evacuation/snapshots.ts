@@ -1,10 +1,34 @@
-/** The snapshots that follow the stop of the pods, and which sets can move on. */
+/** The stop of the pods, the snapshots that follow it, and which sets can move on. */
 
-import type { SnapshotZoneVolumesInput } from '../../../activities/kubernetes/zones/contract.ts';
+import type { SnapshotZoneVolumesInput, StopZonePodsInput } from '../../../activities/kubernetes/zones/contract.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createSnapshotFailure, takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
 import { type EvacuationPlanData, formatNames, keyOf, type PlannedMove, stateOf, type ZoneStepState } from './model.ts';
+import { limits, stopZonePods } from './proxies.ts';
+
+/** Records which of `work.moves` have no writer, and returns their number. */
+export async function stopPods(
+  { cluster, zone, moves, guardsPvcs }: EvacuationPlanData,
+  memory: ZoneStepState,
+  options: Omit<StopZonePodsInput, 'cluster' | 'zone' | 'pvcs'>,
+): Promise<number> {
+  const result = await stopZonePods({ cluster, zone, pvcs: moves.map(keyOf), ...options });
+  const stopped = new Set('stopped' in result ? result.stopped : result);
+  const stopping = new Set(guardsPvcs && 'stopping' in result ? result.stopping : []);
+  for (const move of moves) {
+    const state = stateOf(memory, move);
+    // A pod may start again on a PVC that is not held.
+    state.isStopped = stopped.has(keyOf(move)) && (state.isHeld ?? !guardsPvcs);
+    state.isStopping = stopping.has(keyOf(move));
+  }
+  return stopped.size;
+}
+
+function listWholeSets({ moves }: EvacuationPlanData, some: readonly PlannedMove[]): PlannedMove[] {
+  const sets = new Set(some.map(({ set }) => set));
+  return moves.filter(({ set }) => sets.has(set));
+}
 
 export function toSnapshotInput(
   work: EvacuationPlanData,
@@ -45,18 +69,55 @@ export function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepSta
   };
 }
 
-/** Waits until at least one set of `work.moves` can move, or no snapshot makes progress. Returns the PVCs of the other sets. */
+interface Wave {
+  /** The PVCs of the sets that cannot move yet. */
+  readonly waiting: readonly PlannedMove[];
+  readonly detail: string;
+}
+
+/** Waits until at least one set of `work.moves` can move, or none makes progress. A set is snapshotted only after its pods have exited. */
 export async function waitForSnapshots(
   work: EvacuationPlanData,
   memory: ZoneStepState,
   context: ScenarioContext,
   gatherSeconds: number,
-): Promise<{ readonly waiting: readonly PlannedMove[]; readonly detail: string }> {
-  const maxWaits = work.looksHealthy ? Infinity : maxWaitsInOutage;
-  const withSets = (some: readonly PlannedMove[]): PlannedMove[] => {
-    const sets = new Set(some.map(({ set }) => set));
-    return work.moves.filter(({ set }) => sets.has(set));
+): Promise<Wave> {
+  const listStopping = (): PlannedMove[] =>
+    listWholeSets(
+      work,
+      work.moves.filter((move) => stateOf(memory, move).isStopping),
+    );
+  const followStopped = async (): Promise<Wave> => {
+    const stopping = new Set(listStopping());
+    const moves = work.moves.filter((move) => !stopping.has(move));
+    const wave = moves.length === 0 ? null : await followSnapshots({ ...work, moves }, memory, context, gatherSeconds);
+    const cause =
+      stopping.size === 0
+        ? []
+        : `the pods of PVC ${formatNames([...stopping].map(keyOf))} are within their termination grace period`;
+    return { waiting: [...(wave?.waiting ?? []), ...stopping], detail: [wave?.detail ?? [], cause].flat().join('; ') };
   };
+  const waitForAnyExit = async (limitSeconds: number): Promise<boolean> => {
+    const moves = listStopping();
+    if (moves.length > 0) await stopPods({ ...work, moves }, memory, { onlyPvcs: true, limitSeconds });
+    return listStopping().length < moves.length;
+  };
+  await waitForAnyExit(0);
+  let wave = await followStopped();
+  for (let waited = 0; waited < work.snapshotTimeoutSeconds; waited += limits.stopAgain) {
+    if (listStopping().length === 0 || wave.waiting.length < work.moves.length) break;
+    if (await waitForAnyExit(limits.stopAgain)) wave = await followStopped();
+  }
+  return wave;
+}
+
+async function followSnapshots(
+  work: EvacuationPlanData,
+  memory: ZoneStepState,
+  context: ScenarioContext,
+  gatherSeconds: number,
+): Promise<Wave> {
+  const maxWaits = work.looksHealthy ? Infinity : maxWaitsInOutage;
   for (let { moves } = work, cause = ''; ; ) {
     const input = { ...toSnapshotInput({ ...work, moves }, context), ...(work.movesInWaves && { gatherSeconds }) };
     const result = await takeSnapshots(input, context, maxWaits);
@@ -77,9 +138,12 @@ export async function waitForSnapshots(
       const isUnknown = late !== undefined && result.pending === undefined;
       return isReachable || hasProgressed || isUnknown || (mayStart && move.volumeId in pending);
     });
-    const waiting = work.guardsPvcs ? withSets(readable) : [];
+    const waiting = work.guardsPvcs ? listWholeSets(work, readable) : [];
     // A set whose snapshot failed must not end the wait for the others.
-    const running = withSets(open.filter(({ volumeId }) => volumeId in pending));
+    const running = listWholeSets(
+      work,
+      open.filter(({ volumeId }) => volumeId in pending),
+    );
     if (work.movesInWaves && waiting.length === work.moves.length && ![0, moves.length].includes(running.length)) {
       moves = running;
       continue;

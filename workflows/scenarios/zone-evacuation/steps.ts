@@ -1,6 +1,7 @@
 import { isCancellation } from '@temporalio/workflow';
 import { formatTime, plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { findMigration } from '../../engine/migration/migration.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import { createReturnStep, listGuardSteps } from './guard-steps.ts';
@@ -22,11 +23,11 @@ import {
   releaseGroups,
   releaseZoneVolumes,
   startZonalShift,
-  stopZonePods,
   unfenceZone,
   waitReplacements,
   waitZoneEvacuated,
 } from './proxies.ts';
+import { stopPods } from './snapshots.ts';
 import { createVolumeSteps, listMoved } from './volume-steps.ts';
 
 /**
@@ -41,7 +42,7 @@ export function steps(work: ZonePlanData, memory: ZoneStepState, context: Scenar
     createFenceStep(work, context),
     ...(addsNodes ? [createCapacityStep(work, memory, context)] : []),
     ...listGuardSteps(work, memory, context),
-    createStopStep(work, memory),
+    createStopStep(work, memory, context),
     ...createVolumeSteps(work, memory, context),
     createWaitStep(work, memory, context),
     ...(work.guardsPvcs ? [createReturnStep(work, memory, context)] : []),
@@ -179,7 +180,8 @@ async function waitForNodes(
   }
 }
 
-function createStopStep({ cluster, zone, moves, guardsPvcs }: EvacuationPlanData, memory: ZoneStepState): Step {
+function createStopStep(work: EvacuationPlanData, memory: ZoneStepState, { recoveryId }: ScenarioContext): Step {
+  const { zone, moves } = work;
   return {
     id: 'stop-pods',
     title: 'Delete the pods, bypassing PodDisruptionBudgets',
@@ -189,14 +191,9 @@ function createStopStep({ cluster, zone, moves, guardsPvcs }: EvacuationPlanData
     skippable: false,
     undo: null,
     run: async () => {
-      const stopped = new Set(await stopZonePods({ cluster, zone, pvcs: moves.map(keyOf), limitSeconds: limits.stop }));
-      for (const move of moves) {
-        const state = stateOf(memory, move);
-        // A pod may start again on a PVC that is not held.
-        state.isStopped = stopped.has(keyOf(move)) && (state.isHeld ?? !guardsPvcs);
-      }
+      const stopped = await stopPods(work, memory, { recoveryId, limitSeconds: limits.stop });
       if (moves.length === 0) return 'the pods are deleted';
-      return `${stopped.size} of ${plural(moves.length, 'PVC')} confirmed to have no writer`;
+      return `${stopped} of ${plural(moves.length, 'PVC')} confirmed to have no writer`;
     },
   };
 }
@@ -215,7 +212,14 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
       memory.keepsCapacity = true;
       const nodes = memory.groups.length === 0 ? [] : [await waitForNodes(work, memory, context)];
       const pvcs = listMoved(work, memory);
-      const status = await waitZoneEvacuated({ cluster, zone, pvcs, owners, limitSeconds });
+      const input = { cluster, zone, pvcs, owners, limitSeconds };
+      let status = await waitZoneEvacuated(input);
+      const isSettled = status.pvcs.length + status.pendingPods.length === 0;
+      // An autoscaler has launched nodes in the zone for the displaced pods. Earlier releases left them.
+      if (isSettled && status.unfencedNodes.length > 0 && findMigration() === null) {
+        await stopPods({ ...work, moves: [] }, memory, { recoveryId: context.recoveryId, limitSeconds: limits.stop });
+        status = await waitZoneEvacuated(input);
+      }
       const unready = new Set(status.pvcs.map(({ pvc }) => pvc));
       for (const move of work.moves) if (unready.has(keyOf(move))) stateOf(memory, move).isUnready = true;
       return [

@@ -100,3 +100,28 @@ it.each([
   await run('undo move-late-pvcs');
   expect(deleted).toEqual(unused);
 });
+
+it('takes no snapshot of a pod that is still stopping, and asks if it does not exit', async () => {
+  const { run, used, activities } = evacuate();
+  const snapshotted = [];
+  activities.snapshotZoneVolumes = ({ volumes }) => {
+    snapshotted.push(...volumes.map(({ volumeId }) => volumeId));
+    return { completed: fresh(snapshotted.length - 1), error: null };
+  };
+  activities.stopZonePods = () => ({ stopped: ['shop/data-a-0'], stopping: ['shop/data-b-0'] });
+  await expect(run('stop-pods', ...firstWave, 'move-late-pvcs')).rejects.toThrow(/data-b-0.*grace period/);
+  expect([snapshotted, used]).toEqual([['vol-0'], ['fresh-0']]);
+
+  activities.stopZonePods = ({ pvcs }) => ({ stopped: pvcs, stopping: [] });
+  await run('move-late-pvcs');
+  expect(used).toEqual(['fresh-0', 'fresh-1']);
+});
+
+it('empties a node that has joined the zone, but only once', async () => {
+  const { run, activities } = evacuate();
+  const stops = [];
+  activities.waitZoneEvacuated = () => ({ pvcs: [], pendingPods: [], unfencedNodes: ['new'] });
+  activities.stopZonePods = (input) => stops.push(input) && { stopped: [], stopping: [] };
+  await run('wait-workloads');
+  expect(stops).toMatchObject([{ pvcs: [], recoveryId: readOnlyContext.recoveryId }]);
+});

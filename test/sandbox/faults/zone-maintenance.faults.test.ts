@@ -1,0 +1,149 @@
+/** Planned evacuations of a working zone, with Auto Scaling groups and no zonal shift. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { DescribeAutoScalingGroupsCommand, UpdateAutoScalingGroupCommand } from '@aws-sdk/client-auto-scaling';
+import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
+import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { zoneOfVolume } from '../../../activities/kubernetes/volumes/volume-state.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { zoneLabel } from '../../../sandbox/controllers/nodes/node-objects.ts';
+import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
+import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
+import { deployLightWorkloads } from '../../../sandbox/seed/light-workloads.ts';
+import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
+import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
+import { podsOf, readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
+import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
+import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
+import * as evacuation from '../../../workflows/scenarios/zone-evacuation/contract.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
+import { changeDatabasePod, deployInZone, writeDuring } from '../../worlds/nodes/zone-workloads.ts';
+import { openRecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { listVolumesOf } from '../../worlds/restores/claim-volumes.ts';
+import { openPort } from '../../worlds/restores/restore-world.ts';
+import { ownSandbox } from '../own-sandbox.ts';
+
+const { sandbox, dispose } = ownSandbox();
+const zone = 'us-east-1a';
+const timeout = 900_000;
+const recovered = { status: 'recovered', summary: expect.any(String) };
+let access: Awaited<ReturnType<typeof openCluster>>;
+let ground: Awaited<ReturnType<typeof openRecoveryGround>>;
+
+beforeAll(async () => {
+  await sandbox.up();
+  access = await openCluster(sandbox.context);
+  ground = await openRecoveryGround(sandbox, 'zone-maintenance');
+}, 1_800_000);
+
+afterEach(() => run(evacuation, { zone, end: true }), timeout);
+
+afterAll(async () => {
+  await ground?.close();
+  await dispose();
+});
+
+const database = (namespace) => podDatabase(sandbox.context, { cluster: 'prod', namespace, name: 'db-0' });
+const listZones = async (namespace) => [
+  ...new Set((await listVolumesOf(openPort(sandbox), namespace)).map(zoneOfVolume)),
+];
+
+async function run({ workflowType, workflowId }, options) {
+  const input = { cluster: 'prod', approval: 'automatic', ...options };
+  const handle = await ground.start(workflowType, workflowId(input), input);
+  await approveWhenAsked(handle, timeout);
+  const { notes: _notes, ...result } = await resultOf(handle, timeout);
+  return result;
+}
+
+it('keeps the last writes of a pod that stops slowly, and moves the others first', { timeout }, async () => {
+  await deployInZone(access, zone, () =>
+    Promise.all(['draining', 'prompt'].map((namespace) => deployDatabase(access, { namespace }))),
+  );
+  const { spec } = await access.api.get(resources.statefulSets, { namespace: 'draining', name: 'db' });
+  const containers = [{ ...spec.template.spec.containers[0], lifecycle: { preStop: { sleep: { seconds: 170 } } } }];
+  await changeDatabasePod(access, 'draining', { terminationGracePeriodSeconds: 600, containers });
+
+  const { result, acknowledged, lost } = await writeDuring(
+    () => database('draining'),
+    () => run(evacuation, { zone, addCapacity: false }),
+  );
+
+  expect([result, lost]).toEqual([recovered, []]);
+  expect(acknowledged.length).toBeGreaterThan(100);
+  const [[first], [last]] = await Promise.all(
+    ['prompt', 'draining'].map((one) => listVolumesOf(openPort(sandbox), one)),
+  );
+  expect(Date.parse(first.metadata.creationTimestamp)).toBeLessThan(Date.parse(last.metadata.creationTimestamp));
+});
+
+it("moves the PVC of an idle CronJob to the zone of its application's PVC", { timeout }, async () => {
+  const namespace = 'dumps';
+  const apps = await deployInZone(access, zone, () => deployLightWorkloads(access, namespace, 2));
+  await access.api.delete(resources.deployments, { namespace, name: apps[0].name });
+  await expect.poll(() => podsOf(access.api, namespace, apps[0].name), { timeout }).toEqual([]);
+  const volumes = apps.map(({ name }) => ({ name, persistentVolumeClaim: { claimName: name } }));
+  const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'dump', image: 'busybox:1' }], volumes } };
+  await openPort(sandbox).create(kinds.cronJob, {
+    metadata: { namespace, name: 'dump' },
+    spec: { schedule: '0 0 29 2 *', jobTemplate: { spec: { template } } },
+  });
+
+  expect(await run(evacuation, { zone, addCapacity: false })).toEqual(recovered);
+  expect(await listZones(namespace)).toEqual([expect.stringMatching(/1[bc]$/)]);
+});
+
+it("rolls both PVCs of a pod back into another zone while the pod's zone is fenced", { timeout }, async () => {
+  const namespace = 'left';
+  const { table, claims } = await deployInZone(access, zone, () =>
+    deployDatabase(access, { namespace, twoClaims: true }),
+  );
+  await sleep(1_000);
+  const asOf = new Date().toISOString();
+  await writeOrders(database(namespace), 50);
+  await run(evacuation, { zone, addCapacity: false, skipPvcs: [`${namespace}/data-db-0`] });
+  expect([claims.length, await listZones(namespace)]).toEqual([2, [zone]]);
+
+  expect(await run(rebind, { namespace, pvc: 'data-db-0', asOf })).toEqual(recovered);
+  expect(await listZones(namespace)).toEqual([expect.stringMatching(/1[bc]$/)]);
+  expect(await readOrders(database(namespace))).toEqual(table);
+});
+
+it('gets enough nodes in the other zones from a group that also launches in the evacuated one', {
+  timeout,
+}, async () => {
+  const [namespace, name] = ['default', 'web'];
+  const names = [...'abc'].map((letter) => `prod-workers-${letter}`);
+  await withAutoScaling(sandbox, async (client) => {
+    const { AutoScalingGroups } = await client.send(
+      new DescribeAutoScalingGroupsCommand({ AutoScalingGroupNames: names }),
+    );
+    const VPCZoneIdentifier = AutoScalingGroups.map((group) => group.VPCZoneIdentifier).join();
+    await client.send(
+      new UpdateAutoScalingGroupCommand({
+        AutoScalingGroupName: names[0],
+        VPCZoneIdentifier,
+        DesiredCapacity: 6,
+        MaxSize: 6,
+      }),
+    );
+  });
+  const countNodes = async (operator) =>
+    (
+      await access.api.list(resources.nodes, {
+        labelSelector: `${zoneLabel}${operator}${zone},!node-role.kubernetes.io/control-plane`,
+      })
+    ).items.length;
+  await expect.poll(() => countNodes('!='), { timeout: 120_000 }).toBe(8);
+  const labels = { app: name };
+  const template = { metadata: { labels }, spec: { containers: [{ name, image: 'busybox:1' }] } };
+  await deployInZone(access, zone, async () => {
+    await access.api.create(resources.deployments, {
+      metadata: { namespace, name },
+      spec: { replicas: 20, selector: { matchLabels: labels }, template },
+    });
+    await readyPods(access.api, namespace, name, 20);
+  });
+
+  expect(await run(evacuation, { zone })).toEqual(recovered);
+  expect([await countNodes('='), await countNodes('!=')]).toEqual([3, 10]);
+});
