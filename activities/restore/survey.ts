@@ -36,6 +36,7 @@ import {
   summarizeHeldBack,
   writesArchive,
 } from './plan/held-back.ts';
+import { findLaterRelease } from './plan/later-release.ts';
 import { changingActions, findEmptyNamespaces, readNamespaceStates } from './plan/namespaces.ts';
 import { databaseResource, planOperators } from './plan/operators.ts';
 import { getsData, OwnerIndex } from './plan/owner-index.ts';
@@ -256,6 +257,9 @@ export async function planSaved(
     maxFailingObjects,
   );
   const configReaders = await findConfigReaders(cluster, objects, signal);
+  const namespaces = new Set(claimData?.replacements.map(({ namespace }) => namespace));
+  const laterRelease =
+    claimData?.revertsObjects && (await findLaterRelease(cluster, input, { namespaces, objects }, signal));
   const missingPods =
     changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations, failingBefore) : undefined;
   const savedOf = indexSavedObjects(saved, input.namespaceMapping);
@@ -328,7 +332,7 @@ export async function planSaved(
     ...(operators.databases.length > 0 && { databases: operators.databases }),
     ...(operators.replayedPvcs.length > 0 && { replayedPvcs: operators.replayedPvcs }),
     claimsWithData: withData + objects.filter((one) => one.action !== 'create' && getsData(one)).length,
-    ...(claimData !== undefined && { claimData }),
+    ...(claimData !== undefined && { claimData: { ...claimData, ...(laterRelease && { laterRelease }) } }),
     ...(unusedOptions.length > 0 && { unusedOptions }),
     ...(obstacles.length > 0 && { fileObstacles: obstacles.slice(0, maxErrors) }),
     ...(input.listFiles && { files: kopiaCopies(files, backupSummary(backup).storageLocation) }),

@@ -72,7 +72,7 @@ function mapSubjectNamespace(subject: Tree, mapping: Readonly<Record<string, str
 }
 
 /** Up to `most` paths at which two values differ, such as `spec.containers[0].image`. Never includes values. */
-export function differences(left: unknown, right: unknown, most = 10): string[] {
+export function differences(left: unknown, right: unknown, most = maxDifferences): string[] {
   const found: string[] = [];
   // The API omits empty values.
   const isEmpty = createEmptyCheck((value) => value === undefined || value === null);
@@ -110,6 +110,7 @@ const maxUnorderedLength = 1_000;
 const maxSteps = 200_000;
 /** Field names can be arbitrarily long. */
 const maxPathLength = 500;
+export const maxDifferences = 10;
 
 /**
  * Up to ten paths at which `found` lacks something in `wanted`. Never includes values. Additions and list order are

@@ -281,7 +281,13 @@ const restoreClaim = z.strictObject({
 
 export const claimInputs = {
   /** `volumeId` selects one of the PVs that a deleted PVC has left. */
-  readClaimFacts: z.strictObject({ ...ofClaim, volumeId: z.exactOptional(awsId), targetZone: z.exactOptional(text) }),
+  readClaimFacts: z.strictObject({
+    ...ofClaim,
+    volumeId: z.exactOptional(awsId),
+    targetZone: z.exactOptional(text),
+    /** The PVCs that are replaced together, whose current volumes do not bind the pod to a zone. */
+    batch: z.exactOptional(z.array(objectName)),
+  }),
   readVolumeUsers: z.strictObject({ ...ofCluster, volumeIds: z.array(awsId), instanceIds: z.array(awsId) }),
   readClaimUse: z.strictObject({ ...ofClaim, recoveryId, workloads: awaited }),
   /** The inputs of the steps and their rollbacks. Null for steps that the plan omits. */
@@ -298,6 +304,7 @@ export const claimInputs = {
   }),
   holdWorkload,
   releaseWorkload: holdWorkload.extend({
+    isRestored: z.exactOptional(z.literal(true)),
     unlessReverted: z.exactOptional(z.literal(true)),
     deletesJob: z.exactOptional(z.literal(true)),
   }),
@@ -324,8 +331,10 @@ export const claimInputs = {
     ...ofClaim,
     /** Null if the PV is deleted, so nothing can be attached through it. */
     volumeName: objectName.nullable(),
-    /** Completed pods use nothing, but block the deletion of a PVC. */
+    /** The PVC will be deleted, so the held pod must have finished even if it has no node. */
     completedPodsCount: z.boolean(),
+    /** The uids of workloads that reach the data over the network. Waits for their pods instead of those that mount the PVC. */
+    owners: z.exactOptional(z.array(text)),
     limitSeconds: seconds,
     /** The stopped workloads. Absent in runs of older releases. */
     workloads: z.exactOptional(z.array(z.object({ ...workload, reconcilers: z.exactOptional(reconcilers) }))),

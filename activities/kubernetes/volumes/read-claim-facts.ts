@@ -47,7 +47,7 @@ const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
  */
 export async function readClaimFacts(
   port: KubernetesPort,
-  { namespace, claim: name, volumeId, targetZone }: ReadClaimFactsInput,
+  { namespace, claim: name, volumeId, targetZone, batch = [] }: ReadClaimFactsInput,
   signal: AbortSignal,
   operators: readonly OperatorRow[] = builtInOperators,
 ): Promise<ClaimFacts> {
@@ -77,7 +77,8 @@ export async function readClaimFacts(
     (className === undefined ? classes.find(isDefaultClass) : undefined);
   // A saved definition may name a class as well.
   const mayHaveClass = claim === null || volume === null || [claim, volume].some(getAttributesClassName);
-  const placed = placedPods(name, consumers, claims, volumes);
+  const kept = claims.filter(({ metadata }) => !batch.includes(metadata.name));
+  const placed = placedPods(name, consumers, kept, volumes);
   const isOther = ({ metadata, spec }: Pod): boolean => metadata.namespace !== namespace || !podUsesClaim(spec, name);
   const zones = zoneFits(nodes, placed, { topology: PodTopology.of(nodes, contents.pods.filter(isOther)) });
   const home = volume && zoneOfVolume(volume);

@@ -86,7 +86,7 @@ export async function restoreClaim(
   });
 }
 
-/** Kubernetes protects a PVC for as long as a pod object references it. Lifts that if the only such pod is the one that this recovery stopped. */
+/** Kubernetes protects a PVC for as long as a pod object references it. Lifts that if all such pods have finished, so that they and their logs can stay. */
 async function liftProtection(
   port: KubernetesPort,
   { metadata }: PersistentVolumeClaim,
@@ -94,10 +94,13 @@ async function liftProtection(
   pace: ActivityRuntime,
 ): Promise<void> {
   const { name, namespace = '', uid = '', resourceVersion = '', finalizers = [] } = metadata;
-  if (heldPod === undefined || !finalizers.includes(claimProtection)) return;
+  if (!finalizers.includes(claimProtection)) return;
   const pods = await port.list<Pod>(kinds.pod, { namespace }, pace.signal());
-  const isStopped = (pod: Pod) => pod.metadata.name === heldPod && isPodHeld(pod, recoveryId) && hasPodFinished(pod);
-  if (!pods.filter((pod) => podUsesClaim(pod.spec, name)).every(isStopped)) return;
+  const users = pods.filter((pod) => podUsesClaim(pod.spec, name));
+  // A StatefulSet recreates its finished pod, unless this recovery holds it.
+  const isStopped = (pod: Pod): boolean =>
+    hasPodFinished(pod) && (pod.metadata.name !== heldPod || isPodHeld(pod, recoveryId));
+  if ((heldPod === undefined && users.length === 0) || !users.every(isStopped)) return;
   const patch = { metadata: { finalizers: listBlockingPvcFinalizers(finalizers) } };
   await port.patch(kinds.claim, metadata, patch, { uid, resourceVersion }).catch((error: unknown) => {
     if (!(error instanceof RekindleError) || (error.code !== 'conflict' && error.code !== 'not-found')) throw error;

@@ -11,7 +11,7 @@ import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
-import { explainNotStopped } from '../workloads/check-stopped.ts';
+import { explainNotStopped, readOwnedPodFilter } from '../workloads/check-stopped.ts';
 import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
 import { findMember, listMemberNames } from '../workloads/members.ts';
@@ -59,13 +59,16 @@ export async function waitWorkloadQuiet(
       if (!hasPodFinished(member) && (mayRun || completedPodsCount))
         return { missing: withNotes(`${target} has not terminated yet (node: ${nodeName ?? 'none'})`) };
     }
+    const isClient = input.owners && (await readOwnedPodFilter(port, namespace, input.owners, pace.signal()));
     const pods = all.filter(
-      (pod) => pod !== member && podUsesClaim(pod.spec, claim) && (completedPodsCount || !hasPodFinished(pod)),
+      isClient ?? ((pod) => pod !== member && podUsesClaim(pod.spec, claim) && !hasPodFinished(pod)),
     );
     if (pods.length > 0) {
       for (const pod of pods) await cleaner?.releasePod(pod);
       return {
-        missing: withNotes(`the PVC is still used by ${plural(pods.length, 'pod')}: ${names(pods)}`),
+        missing: withNotes(
+          `${isClient ? 'waiting for the exit of' : 'the PVC is still used by'} ${plural(pods.length, 'pod')}: ${names(pods)}`,
+        ),
         hasChanged: cleaner?.notes !== notes,
       };
     }

@@ -10,7 +10,7 @@ import { kinds } from '../api/kinds.ts';
 import type { KubernetesObject, PersistentVolumeClaim, Pod, Workload } from '../api/objects.ts';
 import { controllerOf, hasPodFinished, listPvcNames } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { explainNotStopped } from '../workloads/check-stopped.ts';
+import { explainNotStopped, readOwnedPodFilter } from '../workloads/check-stopped.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf } from '../workloads/consumers.ts';
 import type { Reconciler, Writers } from '../workloads/contract.ts';
@@ -35,7 +35,7 @@ export async function surveyWriters(
   const [claims, obstacles, warnings] = [[] as string[], [] as string[], new Set<string>()];
   for (const namespace of namespaces) {
     const contents = await readNamespaceContents(port, namespace, signal);
-    const own = contents.workloads.filter(isStopped);
+    const own = contents.workloads.filter(isStoppable);
     const chains = [
       findNamespaceChain(new Set([namespace]), [], contents),
       ...own.map((workload) => findWorkloadChain(workload, contents)),
@@ -61,7 +61,7 @@ export async function surveyWriters(
       claims.push(`${namespace}/${metadata.name}`);
       // The move waits for a Job to finish.
       for (const { kind, name, means, object } of consumersOf(metadata.name, contents)) {
-        if (kind === 'Job' || means.kind === 'none' || isStopped(object)) continue;
+        if (kind === 'Job' || means.kind === 'none' || isStoppable(object)) continue;
         const why = means.kind === 'impossible' ? means.why : `a move does not stop a ${kind}`;
         obstacles.push(`${kind} ${namespace}/${name} uses PVC ${metadata.name}: ${why}`);
       }
@@ -70,7 +70,7 @@ export async function surveyWriters(
   return { workloads, reconcilers: [...reconcilers.values()], claims, obstacles, warnings: [...warnings] };
 }
 
-function isStopped(workload: KubernetesObject): boolean {
+export function isStoppable(workload: KubernetesObject): boolean {
   const isAllowed = workload.metadata.annotations?.[holdAllowedAnnotation] === 'true';
   return stoppedKinds.includes(workload.kind ?? '') && (controllerOf(workload) === undefined || isAllowed);
 }
@@ -81,7 +81,7 @@ function keepsRunning({ workloads }: NamespaceContents): (object: Workload | Pod
   return (object) =>
     !uids.has(controllerOf(object)?.uid ?? '') &&
     object.kind !== 'Job' &&
-    !isStopped(object) &&
+    !isStoppable(object) &&
     !hasPodFinished(object as Pod);
 }
 
@@ -112,13 +112,14 @@ async function findWritingPod(
   signal: AbortSignal,
 ): Promise<string | null> {
   for (const namespace of namespaces) {
-    const owners = new Set<string | undefined>(workloads.map(({ uid }) => uid));
-    for (const kind of [kinds.replicaSet, kinds.job]) {
-      for (const child of await port.list(kind, { namespace }, signal))
-        if (owners.has(controllerOf(child)?.uid)) owners.add(child.metadata.uid);
-    }
+    const isOwned = await readOwnedPodFilter(
+      port,
+      namespace,
+      workloads.map(({ uid }) => uid),
+      signal,
+    );
     const pod = (await port.list<Pod>(kinds.pod, { namespace }, signal)).find(
-      (one) => !hasPodFinished(one) && (owners.has(controllerOf(one)?.uid) || listPvcNames(one).length > 0),
+      (one) => isOwned(one) || (!hasPodFinished(one) && listPvcNames(one).length > 0),
     );
     if (pod !== undefined) return `pod ${namespace}/${pod.metadata.name} is still running`;
   }

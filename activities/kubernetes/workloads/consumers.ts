@@ -1,5 +1,4 @@
 import { findOperator, getResourceName, isCloudNativePg } from '../../../contracts/operators/match.ts';
-import { isUnsupportedFormat } from '../../../errors/formats.ts';
 import { holdAllowedAnnotation } from '../api/annotations.ts';
 import { cleanDefinition } from '../api/definitions.ts';
 import type { Pod, Workload } from '../api/objects.ts';
@@ -7,7 +6,7 @@ import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { OwnerReference } from '../api/port.ts';
 import { isPodReady } from '../health/pods.ts';
 import type { Consumer, PodUse, StopMethod } from './contract.ts';
-import { type HoldRecord, holdRecordOf } from './hold-methods.ts';
+import { readHold } from './hold-methods.ts';
 import { type DisruptionBudget, findBlockingBudgets, findMember } from './members.ts';
 import type { FoundOperator } from './operators.ts';
 import { findWorkloadChain, idleAutoscalersOf, type Watchers } from './reconcilers.ts';
@@ -70,11 +69,11 @@ function consumer(
   const owner = controllerOf(object);
   const foreign = owner !== undefined && !byUid.has(owner.uid) ? owner : null;
   const workload = object as Workload;
-  const record = recordOf(object);
+  const record = readHold(object);
   const replicas = record?.before.replicas ?? workload.spec.replicas;
   const template = object.kind === 'StatefulSet' ? claimFromTemplate(workload, claim) : null;
   const member = findMember(workload, claim, contents.pods);
-  const podHolders = pods.flatMap((pod) => recordOf(pod)?.holders ?? []).map(({ workflowId }) => workflowId);
+  const podHolders = pods.flatMap((pod) => readHold(pod)?.holders ?? []).map(({ workflowId }) => workflowId);
   const blockingBudgets = findBlockingBudgets(pods, contents.budgets ?? []);
   const { operator = null } = contents;
   const isManaged = operator !== null && findOperator([operator.row], [object.metadata])?.name === operator.name;
@@ -101,16 +100,6 @@ function consumer(
     ...(managedApplications.length > 0 && { managedApplications }),
     ...(externalManagers.length > 0 && { externalManagers }),
   };
-}
-
-function recordOf(object: Workload | Pod): HoldRecord | null {
-  try {
-    return holdRecordOf(object);
-  } catch (error) {
-    if (isUnsupportedFormat(error)) throw error;
-    // A damaged record fails the hold, but must not fail the read.
-    return null;
-  }
 }
 
 function selectStopMethod(
@@ -142,7 +131,7 @@ function selectStopMethod(
     case 'CronJob':
       return { kind: 'suspend' };
     case 'Job':
-      if (!isActive(object as Workload) && recordOf(object) === null) return { kind: 'none' };
+      if (!isActive(object as Workload) && readHold(object) === null) return { kind: 'none' };
       // Suspending a Job deletes its pods. One that is still waiting, such as for this volume, has no work to lose.
       return pods.every((pod) => hasPodFinished(pod) || pod.status?.phase === 'Pending')
         ? { kind: 'suspend', ...(controllerOf(object)?.kind === 'CronJob' && { isScheduled: true }) }
@@ -159,7 +148,7 @@ function impossible(why: string): StopMethod {
 }
 
 /** An unfinished Job, or another workload with replicas. */
-function isActive({ kind, spec, status }: Workload): boolean {
+export function isActive({ kind, spec, status }: Workload): boolean {
   if (kind !== 'Job') return (spec.replicas ?? 1) > 0;
   const over = status?.conditions?.some(
     ({ type, status: value }) => (type === 'Complete' || type === 'Failed') && value === 'True',

@@ -130,6 +130,8 @@ export interface HoldWorkloadInput extends RecoveryIdentity {
 export interface ReleaseWorkloadInput extends HoldWorkloadInput {
   /** Release nothing if the stop or a pause was reverted, and return the cause. */
   readonly unlessReverted?: true;
+  /** If this recovery has updated the workload from a backup, it keeps the saved replicas. */
+  readonly isRestored?: true;
   /** Deletes a suspended Job instead of resuming it. */
   readonly deletesJob?: true;
 }

@@ -3,6 +3,7 @@ import { marks } from '../../../contracts/marks.ts';
 import { buildFieldPatch, readField } from '../../../contracts/operators/match.ts';
 import type { OperatorAccess } from '../../../contracts/operators/schema.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { isUnsupportedFormat } from '../../../errors/formats.ts';
 import { fieldsOf, ownValue, stringsOf } from '../../../lib/objects.ts';
 import { holdAnnotation, parseJsonAnnotation } from '../api/annotations.ts';
 import { type Kind, kind, kinds } from '../api/kinds.ts';
@@ -293,4 +294,14 @@ export function withoutHolder(record: HoldRecord, recoveryId: string): HoldRecor
 
 export function isHeldBy(record: HoldRecord | null, recoveryId: string): boolean {
   return record?.holders.some((holder) => holder.recoveryId === recoveryId) ?? false;
+}
+
+/** Null also for a damaged record, which fails a hold but must not fail a read. */
+export function readHold(object: KubernetesObject): HoldRecord | null {
+  try {
+    return holdRecordOf(object);
+  } catch (error) {
+    if (isUnsupportedFormat(error)) throw error;
+    return null;
+  }
 }

@@ -8,6 +8,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { describeObject } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { eagerIntervals, type PollResult, poll } from '../../runtime/polling.ts';
+import { changedAnnotation } from '../api/annotations.ts';
 import { kinds, type ObjectRef } from '../api/kinds.ts';
 import { isReady } from '../api/node-objects.ts';
 import type { Node, Pod, Workload } from '../api/objects.ts';
@@ -142,7 +143,10 @@ export async function releaseWorkload(
   if (reverted !== null) return { reverted, restored: false, stillHeldBy: [], otherHolders: [], summary: reverted };
   const held = pod === undefined ? workload : { kind: 'Pod', namespace: workload.namespace, name: pod.name };
   if (input.deletesJob && workload.kind === 'Job') await port.remove(kinds.job, workload, { uid: workload.uid });
-  const released = await releaseObject(port, held, recoveryId, pace);
+  // The backup may have it scaled to 0 or suspended.
+  const restored = input.isRestored && (await port.read(holdMethodOf(held).kind, held, pace.signal()));
+  const keepsState = restored?.metadata.annotations?.[changedAnnotation] === recoveryId;
+  const released = await releaseObject(port, held, recoveryId, pace, keepsState);
   const resumed = await resumeReconcilers(port, input, pace);
   const parts = [`${describeObject(held)} ${released.state}`, ...resumed.states];
   const otherHolders = listDistinct([...released.stillHeldBy, ...resumed.otherHolders]);

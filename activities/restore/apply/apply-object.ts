@@ -22,6 +22,7 @@ import { findObject } from '../../kubernetes/api/find-object.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, MergePatch } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
+import { isHeldBy, readHold } from '../../kubernetes/workloads/hold-methods.ts';
 import type { AppliedObject, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { isSharedWithOriginal, mergePatchOf } from '../plan/against-live.ts';
@@ -176,7 +177,8 @@ async function updateObject(
 ): Promise<ApplyResult> {
   let live = found;
   for (let attempt = 1; ; attempt += 1) {
-    const patch = patchFor(resource, live, wanted);
+    // Without the annotation, the release of its hold would start a workload that the backup has stopped.
+    const patch = patchFor(resource, live, wanted) ?? (isHeldBy(readHold(live), recoveryId) ? { metadata: {} } : null);
     if (patch === null) return { outcome: 'there' };
     const { uid = '', resourceVersion = '' } = live.metadata;
     const marked = withAnnotation(patch, changedAnnotation, recoveryId);

@@ -2,6 +2,7 @@ import type { AttributesCheck, VolumeAttributes } from '../../../contracts/ebs-v
 import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
 import type { PersistentVolume } from '../../kubernetes/api/objects.ts';
+import type { HoldWorkloadInput } from '../../kubernetes/workloads/contract.ts';
 
 /**
  * The data that a PVC has after the restore.
@@ -90,6 +91,7 @@ export interface ClaimDataSurvey<NewVolume> {
   readonly binnedSnapshots?: readonly string[];
   /** Existing objects may be overwritten, which must happen before any pod starts on a replaced volume. */
   readonly revertsObjects?: true;
+  readonly laterRelease?: LaterRelease;
   /** PVCs whose volume is being deleted and may then be in the Recycle Bin. */
   readonly leaving?: readonly string[];
   /** Why the restore cannot start. */
@@ -97,6 +99,14 @@ export interface ClaimDataSurvey<NewVolume> {
   /** Why an operator must approve. */
   readonly doubts: readonly string[];
   readonly warnings: readonly string[];
+}
+
+/** The workloads that have changed since the backup, in the namespaces of replaced PVCs. */
+export interface LaterRelease {
+  /** Those that can stay stopped until they are reverted. */
+  readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
+  /** One line for each of the others. */
+  readonly doubts: readonly string[];
 }
 
 /** The live volumes compared with the plan. Lists name at most 20. */

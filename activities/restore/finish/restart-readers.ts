@@ -23,7 +23,7 @@ import type { ConfigReader, PlannedObject } from '../core/contract.ts';
 import { type FinishActivities, finishLimits, type RestartPodInput, type StalePods } from './contract.ts';
 
 /** The Secrets and ConfigMaps in its environment and volumes, as `Secret name`. Pure. */
-export function listConfigReferences({ spec }: Pod): ReadonlySet<string> {
+export function listConfigReferences({ spec }: Pick<Pod, 'spec'>): ReadonlySet<string> {
   const { containers, initContainers, volumes } = fieldsOf(spec);
   const all = [...objectsOf(containers), ...objectsOf(initContainers)];
   const sources = [
@@ -45,18 +45,21 @@ export function listConfigReferences({ spec }: Pod): ReadonlySet<string> {
   );
 }
 
+export function isRevertedConfig({ resource, action, differs = [] }: PlannedObject): boolean {
+  return (
+    (resource === 'secrets' || resource === 'configmaps') &&
+    (action === 'update' || action === 'recreate') &&
+    (differs.length === 0 || differs.some((path) => !path.startsWith('metadata')))
+  );
+}
+
 /** The live workloads that read a Secret or ConfigMap whose data the plan reverts. A pod without a controller stands for itself. */
 export async function findConfigReaders(
   port: KubernetesPort,
   planned: readonly PlannedObject[],
   signal: AbortSignal,
 ): Promise<readonly ConfigReader[]> {
-  const reverted = planned.filter(
-    ({ resource, action, differs = [] }) =>
-      (resource === 'secrets' || resource === 'configmaps') &&
-      (action === 'update' || action === 'recreate') &&
-      (differs.length === 0 || differs.some((path) => !path.startsWith('metadata'))),
-  );
+  const reverted = planned.filter(isRevertedConfig);
   const readers: ConfigReader[] = [];
   for (const [namespace, objects] of groupBy(reverted, (one) => one.namespace ?? '')) {
     const [pods, replicaSets, budgets] = await Promise.all([

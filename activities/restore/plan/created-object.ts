@@ -8,6 +8,7 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { fieldsOf, isObject } from '../../../lib/objects.ts';
 import { byPresence, comparable, lostPaths } from '../../kubernetes/api/compare-objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import { readHold } from '../../kubernetes/workloads/hold-methods.ts';
 import type { NodePortFindings, PlannedObject } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
@@ -172,8 +173,8 @@ export async function checkNodePorts(
   return { services: returning.length, taken: takenNodePorts(returning, there).slice(0, maxTakenPorts) };
 }
 
-/** `wanted` with the replicas of `live`. An autoscaler is inactive at zero replicas, so those are not kept. */
+/** `wanted` with the replicas of `live`, or those before its hold. An autoscaler is inactive at zero replicas, so those are not kept. */
 export function withLiveReplicas(wanted: KubernetesObject, live: KubernetesObject): KubernetesObject {
-  const { replicas } = fieldsOf(live.spec);
+  const replicas = fieldsOf(live.spec).replicas || readHold(live)?.before.replicas;
   return replicas ? { ...wanted, spec: { ...fieldsOf(wanted.spec), replicas } } : wanted;
 }

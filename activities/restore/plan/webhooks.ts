@@ -48,6 +48,10 @@ interface WebhookConfiguration extends KubernetesObject {
   readonly webhooks?: readonly Webhook[];
 }
 
+interface Service extends KubernetesObject {
+  readonly spec: { readonly selector?: Readonly<Record<string, string>> };
+}
+
 interface EndpointSlice extends KubernetesObject {
   readonly endpoints?: readonly { readonly conditions?: { readonly ready?: boolean } }[] | null;
 }
@@ -117,6 +121,26 @@ export async function findUnreachableWebhooks(
     }
   }
   return found;
+}
+
+/** The pod selectors of the namespace's Services without which a webhook rejects requests. */
+export async function listBackendSelectors(
+  cluster: KubernetesPort,
+  namespace: string,
+  signal: AbortSignal,
+): Promise<LabelSelector[]> {
+  const lists = await Promise.all(
+    Object.values(configurations).map((kind) => cluster.list<WebhookConfiguration>(kind, {}, signal)),
+  );
+  const names = lists
+    .flat()
+    .flatMap(({ webhooks = [] }) => webhooks)
+    .flatMap(({ failurePolicy, clientConfig: { service: backend } }) =>
+      failurePolicy !== 'Ignore' && backend?.namespace === namespace ? backend.name : [],
+    );
+  return (await cluster.list<Service>(service, { namespace }, signal)).flatMap(({ metadata, spec: { selector } }) =>
+    selector && names.includes(metadata.name) ? { matchLabels: selector } : [],
+  );
 }
 
 function intercepts(

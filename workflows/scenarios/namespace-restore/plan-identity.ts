@@ -51,6 +51,7 @@ export function identifyVeleroRestore(
       },
     }),
     ...(survey?.claimData?.doubts.length && { volumeDoubts: survey.claimData.doubts.length }),
+    ...(survey?.claimData?.laterRelease?.doubts.length && { unstopped: survey.claimData.laterRelease.doubts.length }),
     ...(survey?.gitOps && { unpausedGitOps: [survey.gitOps.unpaused.length, survey.gitOps.externalManagers] }),
     list: identifyObjects(work, survey),
     webhooks: work.webhooks.map(({ why: _why, ...webhook }) => webhook),

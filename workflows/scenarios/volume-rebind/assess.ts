@@ -22,7 +22,7 @@ import { decide } from './decide.ts';
 import { findClones, findRelatedVolumes } from './ebs/related-volumes.ts';
 import { dryRunInput } from './effects.ts';
 import type { RebindFacts, RebindRequest } from './model.ts';
-import { canJoinBatch, listBatch, toBatchRequest } from './pod-batch.ts';
+import { findBatchZone, listBatch, toBatchRequest } from './pod-batch.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
 import { findLineage, findReplacedPv } from './restore-points/list.ts';
 import { toSiblingRequest } from './restore-points/siblings.ts';
@@ -37,11 +37,14 @@ export async function assess(admitted: RebindRequest, context: ScenarioContext):
   const [own, ...companions] = await Promise.all(
     batch.map(async (claim) => ({ claim, facts: await assessPvc(toBatchRequest(admitted, claim), context, batch) })),
   );
-  const canJoin = ({ claim, facts }: (typeof companions)[number]): boolean =>
+  if (own === undefined) return alone;
+  const zones = [own, ...companions].map(({ claim, facts }) =>
     // The PVC of another pod would be left inconsistent with its own siblings.
-    (facts.cluster.siblings ?? []).every((one) => batch.includes(one)) &&
-    canJoinBatch(decide(toBatchRequest(admitted, claim), facts, Date.now()));
-  return own !== undefined && [own, ...companions].every(canJoin) ? { ...own.facts, companions } : alone;
+    (facts.cluster.siblings ?? []).every((one) => batch.includes(one))
+      ? findBatchZone(decide(toBatchRequest(admitted, claim), facts, Date.now()))
+      : null,
+  );
+  return zones.every((zone) => zone !== null && zone === zones[0]) ? { ...own.facts, companions } : alone;
 }
 
 /**
@@ -54,7 +57,10 @@ async function assessPvc(
   batch?: readonly string[],
 ): Promise<RebindFacts> {
   const getCopies = prefetch(() => findCopies(admitted.input));
-  const found = await withSiblings(admitted, await withOtherSources(admitted, await readFacts(admitted), getCopies));
+  const found = await withSiblings(
+    admitted,
+    await withOtherSources(admitted, await readFacts(admitted, batch), getCopies),
+  );
   const facts = batch === undefined ? found : { ...found, batch };
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed') return facts;
@@ -102,7 +108,7 @@ function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimF
   return { ...rest, consumers, siblings: member.pvcs.filter((name) => name !== input.pvc) };
 }
 
-async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
+async function readFacts(admitted: RebindRequest, batch?: readonly string[]): Promise<RebindFacts> {
   const { cluster: name, namespace, pvc, volumeId, zone } = admitted.input;
   const cluster = withMember(
     await readClaimFacts({
@@ -111,6 +117,7 @@ async function readFacts(admitted: RebindRequest): Promise<RebindFacts> {
       claim: pvc,
       ...(volumeId && { volumeId }),
       ...(zone && { targetZone: zone }),
+      ...(batch && { batch }),
     }),
     admitted,
   );

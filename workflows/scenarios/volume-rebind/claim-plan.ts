@@ -33,10 +33,10 @@ export interface PreparedPlan extends FoundDefinition {
 export function preparePlan(
   { input: { cluster, namespace, pvc }, settings }: RebindRequest,
   facts: RebindFacts,
-  { deletesClaim, sizeGiB }: { readonly deletesClaim: boolean; readonly sizeGiB: number | null },
+  sizeGiB: number | null,
 ): PreparedPlan | Refusal {
   const { claim, consumers } = facts.cluster;
-  const stop = quiesce(consumers, claim?.accessModes ?? [], deletesClaim);
+  const stop = quiesce(consumers, claim?.accessModes ?? []);
   if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
   const found = findClaimDefinition(namespace, pvc, facts.cluster, facts.saved, sizeGiB);
   if (found === null)

@@ -229,6 +229,8 @@ export interface EbsPlanData extends CommonPlanData {
   readonly volumeObject: VolumeObjectPlan;
   /** The nodes that a volume which replaces the PVC's current one is still attached to. */
   readonly attachedTo?: readonly string[];
+  /** Changes the plan hash if the target zone loses its room for the pods before the approval. */
+  readonly mayStayPending?: true;
   readonly source: Extract<DataSource, { kind: 'ebs-snapshot' | 'ebs-volume' }>;
 }
 

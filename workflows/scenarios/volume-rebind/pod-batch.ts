@@ -22,11 +22,17 @@ export function toBatchRequest(request: RebindRequest, pvc: string): RebindReque
   return { ...request, input: { ...request.input, pvc } };
 }
 
-/** Whether its volume can be created before the pod stops, and nothing about it is decided later. */
-export function canJoinBatch(verdict: Verdict<RebindPlanData>): verdict is Verdict<EbsPlanData> & { kind: 'proceed' } {
-  if (verdict.kind !== 'proceed') return false;
+/** The zone of its new volume. Null unless that can be created before the pod stops, and nothing about it is decided later. */
+export function findBatchZone(verdict: Verdict<RebindPlanData>): string | null {
+  if (verdict.kind !== 'proceed') return null;
   const { source } = verdict.work;
-  return source.kind === 'ebs-snapshot' && source.fresh === undefined && source.undelete === undefined;
+  return source.kind === 'ebs-snapshot' && source.fresh === undefined && source.undelete === undefined
+    ? source.volume.zone
+    : null;
+}
+
+function canJoinBatch(verdict: Verdict<RebindPlanData>): verdict is Verdict<EbsPlanData> & { kind: 'proceed' } {
+  return findBatchZone(verdict) !== null;
 }
 
 /** The plan of the requested PVC, joined with those of the others in its batch. */

@@ -5,27 +5,16 @@ export type Quiesce =
   | { readonly kind: 'possible'; readonly workloads: readonly HeldWorkloadPlan[] }
   | { readonly kind: 'impossible'; readonly message: string };
 
-/**
- * The workloads to stop, or the reason that one cannot be stopped. A completed pod blocks only the deletion of a PVC,
- * so it matters only if `claimMustGo`. Pure.
- */
-export function quiesce(consumers: readonly Consumer[], accessModes: readonly string[], claimMustGo: boolean): Quiesce {
+/** The workloads to stop, or the reason that one cannot be stopped. Pure. */
+export function quiesce(consumers: readonly Consumer[], accessModes: readonly string[]): Quiesce {
   const workloads: HeldWorkloadPlan[] = [];
   for (const consumer of consumers) {
-    const { kind, namespace, name, uid, means, reconcilers, replicas, pods, member, blockingBudgets = [] } = consumer;
+    const { kind, namespace, name, uid, means, reconcilers, replicas, member, blockingBudgets = [] } = consumer;
     const target = `${kind} ${namespace}/${name}`;
     if (means.kind === 'impossible') {
       return { kind: 'impossible', message: `${target} uses the PVC and cannot be stopped: ${means.why}` };
     }
-    if (means.kind === 'none') {
-      if (claimMustGo && pods.length > 0) {
-        return {
-          kind: 'impossible',
-          message: `${target} has completed, but its pod blocks the deletion of the PVC; delete the pod`,
-        };
-      }
-      continue;
-    }
+    if (means.kind === 'none') continue;
     const overridesBudget = blockingBudgets.length > 0;
     if (means.kind === 'restart') {
       const workload = { kind, namespace, name, uid };

@@ -32,10 +32,10 @@ export function omitShared<T extends { readonly reconcilers: readonly Reconciler
   return { ...held, reconcilers: held.reconcilers.filter((one) => !shared.has(keyOf(one))) };
 }
 
-type Held = Pick<ReleaseWorkloadInput, 'workload' | 'reconcilers' | 'pod' | 'deletesJob'>;
+type Held = Pick<ReleaseWorkloadInput, 'workload' | 'reconcilers' | 'pod' | 'deletesJob' | 'isRestored'>;
 
 /** A PVC that no pod may use. `volumeName`: the PV that must be detached. */
-export type UnusedPvc = Pick<WaitQuietInput, 'namespace' | 'claim' | 'volumeName' | 'completedPodsCount'>;
+export type UnusedPvc = Pick<WaitQuietInput, 'namespace' | 'claim' | 'volumeName' | 'completedPodsCount' | 'owners'>;
 
 export function toHoldInput({ workload, reconcilers, pod }: Held): Pick<Held, 'workload' | 'reconcilers' | 'pod'> {
   return { workload, reconcilers, ...(pod !== undefined && { pod }) };
@@ -119,16 +119,14 @@ export class WorkloadHolds {
     return { ...step, run };
   }
 
-  /**
-   * A workload stays stopped until the other recoveries that stopped it have finished. `isRestored`: its object was restored with its
-   * replicas, so it no longer shows whether its stop was reverted.
-   */
-  async start(isRestored = false): Promise<string> {
+  /** A workload stays stopped until the other recoveries that stopped it have finished. */
+  async start(): Promise<string> {
     const lines: string[] = [];
     for (const held of this.#workloads.toReversed()) {
       const input = { ...this.#toReleaseInput(held), ...(held.deletesJob && { deletesJob: held.deletesJob }) };
       // A revert is returned before anything is released, so that a retry of the release cannot lose it.
-      let released = await releaseWorkload(isRestored ? input : { ...input, unlessReverted: true });
+      // An object that was restored with its replicas no longer shows one.
+      let released = await releaseWorkload(held.isRestored ? input : { ...input, unlessReverted: true });
       if (released.reverted !== undefined) {
         const isKnown = this.#state.reverted?.includes(released.reverted);
         recordRevert(this.#state, released.reverted);
@@ -176,7 +174,11 @@ export class WorkloadHolds {
 
   #toReleaseInput(held: Held): ReleaseWorkloadInput {
     const earlier = this.#workloads.slice(0, this.#workloads.indexOf(held));
-    return { ...this.#identity, ...toHoldInput(omitShared(held, [{ reconcilers: this.#stillPaused }, ...earlier])) };
+    return {
+      ...this.#identity,
+      ...toHoldInput(omitShared(held, [{ reconcilers: this.#stillPaused }, ...earlier])),
+      ...(held.isRestored && { isRestored: true }),
+    };
   }
 }
 

@@ -14,10 +14,12 @@ export interface ClaimVolumesPlanData {
   readonly undeleted?: readonly UndeletedVolume[];
   readonly recordedPvs?: readonly RecordedPv[];
   readonly replacements: readonly Replacement[];
-  /** The workloads that use the replaced PVCs, each once. */
+  /** The workloads that use the replaced PVCs or run a later release, each once. */
   readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
   /** They stay stopped until the objects are restored. */
   readonly startsLast?: true;
+  /** The first so many run a later release, and mount none of these PVCs. */
+  readonly clientCount?: number;
 }
 
 export interface UndeletedVolume {

@@ -52,6 +52,7 @@ export function planClaimData(
     obstacles.push(`PVC ${namespace}/${name}: EC2 has no completed snapshot ${one.snapshotId}. Choose another backup`);
     return [];
   });
+  const { workloads: later = [], doubts: laterDoubts = [] } = claimData.laterRelease ?? {};
   const workloads = new Map<string, ClaimVolumesPlanData['workloads'][number]>();
   const replacements = claimData.replacements.flatMap((one, index) => {
     const facts = replacedClaims[index];
@@ -64,6 +65,7 @@ export function planClaimData(
       if (means.kind !== 'none') workloads.set(uid, { workload: { kind, namespace, name, uid }, reconcilers });
     return replacement;
   });
+  const clients = later.filter(({ workload }) => !workloads.has(workload.uid));
   const replaced = replacements.map(({ namespace, name }) => `${namespace}/${name}`);
   const undeleted = (claimData.binnedVolumes ?? []).map(planUndeletedVolume);
   const names = [
@@ -77,8 +79,9 @@ export function planClaimData(
         retainedCount,
         newVolumes,
         replacements,
-        workloads: [...workloads.values()],
-        ...(claimData.revertsObjects && workloads.size > 0 && { startsLast: true }),
+        workloads: [...clients, ...workloads.values()],
+        ...(claimData.revertsObjects && clients.length + workloads.size > 0 && { startsLast: true }),
+        ...(clients.length > 0 && { clientCount: clients.length }),
         ...(claimData.recordedPvs && { recordedPvs: claimData.recordedPvs }),
         ...(undeleted.length > 0 && { undeleted }),
       },
@@ -86,12 +89,15 @@ export function planClaimData(
     obstacles,
     approvalReasons: [
       ...(replaced.length === 0 ? [] : [describeReplacedData(replaced)]),
+      ...laterDoubts.slice(0, 3),
+      ...(laterDoubts.length > 3 ? ['further workloads keep running too: see the warnings'] : []),
       ...claimData.doubts.slice(0, 5),
       ...(claimData.doubts.length > 5 ? ['further PVCs need approval too: see the warnings'] : []),
     ],
     warnings: [
       ...claimData.sources,
       ...claimData.warnings,
+      ...laterDoubts,
       ...claimData.doubts.slice(5).filter((doubt) => !claimData.warnings.includes(doubt)),
       ...(names === '' ? [] : [`New PVs get the reclaim policy Retain: ${names}`]),
     ],
@@ -147,7 +153,7 @@ function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined
   const { namespace, name, uid, volumeName, storageClassName, capacity } = wanted;
   if (facts?.claim?.uid !== uid) return 'it was deleted or recreated during planning';
   const { claim, volume, consumers } = facts;
-  const stop = quiesce(consumers, claim.accessModes, true);
+  const stop = quiesce(consumers, claim.accessModes);
   if (stop.kind === 'impossible') return [stop.message, facts.operator?.procedure ?? []].flat().join('. ');
   if (consumers.some(({ means }) => means.kind === 'restart'))
     return 'an operator manages its pod directly. Leave the PVC out with `selector`, and replace its data with volume-rebind';

@@ -46,16 +46,20 @@ export function listClaimDataSteps(
 ): readonly Step[] {
   const { claimData, cluster } = work;
   if (claimData === undefined) return objectSteps;
-  const { newVolumes, replacements, workloads } = claimData;
+  const { newVolumes, replacements, startsLast: isRestored, clientCount = 0 } = claimData;
+  const workloads = claimData.workloads.map((held) => ({ ...held, ...(isRestored && { isRestored }) }));
   const { recoveryId, workflowId } = context;
   const run = { work, memory, context, identity: { cluster, recoveryId, workflowId } };
   const holds = new WorkloadHolds(run.identity, workloads, memory, work.reconcilers);
+  const stops = workloads.map((held, index) =>
+    holds.createStopStep(held, `stop-workload-${index + 1}`, 'Scale the workload to 0, or suspend it'),
+  );
   const start = workloads.length === 0 ? [] : [startWorkloadsStep(holds, claimData)];
   return [
     ...newVolumes.map((volume, index) => createVolumeStep(run, volume, index)),
-    ...workloads.map((held, index) =>
-      holds.createStopStep(held, `stop-workload-${index + 1}`, 'Scale the workload to 0, or suspend it'),
-    ),
+    ...stops.slice(0, clientCount),
+    ...(clientCount === 0 ? [] : [waitClientsStep(run, claimData)]),
+    ...stops.slice(clientCount),
     ...(replacements.length === 0 ? [] : [waitUnusedStep(holds, claimData)]),
     reserveStep(run, claimData),
     ...replacements.map((one, index) => holds.guard(replaceClaimStep(run, one, index), toUnusedPvc(one))),
@@ -117,6 +121,30 @@ function createVolumeStep(run: Run, wanted: VolumeReplacement, index: number): S
 
 function toUnusedPvc({ namespace, name, currentVolume }: Replacement): UnusedPvc {
   return { namespace, claim: name, volumeName: currentVolume?.name ?? null, completedPodsCount: true };
+}
+
+/** The databases still run, so that a Job can finish. */
+function waitClientsStep(
+  { identity, memory }: Run,
+  { workloads, clientCount, replacements }: ClaimVolumesPlanData,
+): Step {
+  const clients = workloads.slice(0, clientCount);
+  const holds = new WorkloadHolds(identity, clients, memory);
+  const owners = clients.map(({ workload }) => workload.uid);
+  return {
+    id: 'wait-later-release',
+    title: 'Wait until the pods and Jobs of the later release have exited',
+    target: plural(clients.length, 'workload'),
+    effect: 'read',
+    expectedSeconds: 10,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      for (const pvc of new Map(replacements.map((one) => [one.namespace, toUnusedPvc(one)])).values())
+        await holds.waitUnused({ ...pvc, volumeName: null, owners });
+      return 'all have exited';
+    },
+  };
 }
 
 function waitUnusedStep(holds: WorkloadHolds, { replacements }: ClaimVolumesPlanData): Step {
@@ -232,7 +260,7 @@ function checkRevertedStep({ memory }: Run): Step {
   };
 }
 
-function startWorkloadsStep(holds: WorkloadHolds, { workloads, startsLast }: ClaimVolumesPlanData): Step {
+function startWorkloadsStep(holds: WorkloadHolds, { workloads }: ClaimVolumesPlanData): Step {
   return {
     id: 'start-workloads',
     title: 'Start the workloads on the new volumes',
@@ -241,6 +269,6 @@ function startWorkloadsStep(holds: WorkloadHolds, { workloads, startsLast }: Cla
     expectedSeconds: 2,
     skippable: false,
     undo: null,
-    run: () => holds.start(startsLast),
+    run: () => holds.start(),
   };
 }

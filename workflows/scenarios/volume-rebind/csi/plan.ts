@@ -20,7 +20,7 @@ export function planCsi(
   const { driver } = content;
   const restoreBytes = object?.restoreSizeBytes ?? content.restoreSizeBytes;
   const restoreGiB = restoreBytes === null ? null : gibibytes(restoreBytes);
-  const found = preparePlan(request, facts, { deletesClaim: claim !== null, sizeGiB: restoreGiB });
+  const found = preparePlan(request, facts, restoreGiB);
   if (found.kind === 'refuse') return found;
   // Provisioners reject a PVC that is even one byte smaller than its snapshot.
   const requestBytes = claim?.requestBytes ?? quantityBytes(found.definition.spec.resources?.requests?.storage) ?? 0;

@@ -32,7 +32,7 @@ export function planEbs(
   const lifecycle = getClaimLifecycle(claim);
   const { own, snapshot, loss } = chosen;
   const sizeGiB = snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null;
-  const found = preparePlan(admitted, facts, { deletesClaim: lifecycle === 'going', sizeGiB });
+  const found = preparePlan(admitted, facts, sizeGiB);
   if (found.kind === 'refuse') return found;
   // The PV of a deleted PVC binds the pod to its zone, too.
   const [siblingZone] = (facts.siblings ?? []).flatMap((one) => one.facts.cluster.volume?.zone ?? []);
@@ -74,6 +74,7 @@ export function planEbs(
   const attachedTo = isOther ? (facts.volumeUsers?.nodes ?? []).filter(isAttached).map((node) => node.name) : [];
   const isFull = zone !== originalZone && zones.some((one) => one.zone === zone && one.shortage);
   const mayStrand = snapshot !== null && (isFull || (isCurrent && placed.moved));
+  const zoneDoubt = mayStrand ? placed.warning : null;
   const work: EbsPlanData = {
     ...found.work,
     claimUid: keeps ? (claim?.uid ?? null) : null,
@@ -90,6 +91,7 @@ export function planEbs(
     volumeObject,
     source,
     ...(attachedTo.length > 0 && { attachedTo }),
+    ...(zoneDoubt !== null && { mayStayPending: true }),
     ...(attributes !== undefined && { attributes }),
     dataFrom: isLossless ? 'now' : (dataTime(snapshot) ?? 'unknown'),
   };
@@ -100,7 +102,7 @@ export function planEbs(
     recoveryPoint: isLossless
       ? { seconds: 0, basis: snapshot === null ? kept : 'the snapshot is taken after the pods have stopped' }
       : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
-    doubts: chosen.doubts.concat((mayStrand && placed.warning) || []),
+    doubts: chosen.doubts.concat(zoneDoubt ?? []),
     conditions: (chosen.kind === 'snapshot' && chosen.conditions) || [],
     driver: { name: driver, installed: csiDrivers.includes(driver) },
     rehearsal: facts.rehearsal,

@@ -32,11 +32,11 @@ interface PreparedCopy extends PreparedPlan {
 /** What the restore of any copy needs. The message of a refusal continues a sentence about the copy. */
 export function prepareCopy(request: RebindRequest, facts: RebindFacts): PreparedCopy | Refusal {
   const { cluster: observed, ec2Volume } = facts;
-  const { claim, volume } = observed;
+  const { volume } = observed;
   const isLost = classifyLoss(ec2Volume, volume?.zone ?? null).kind === 'lost';
   if (!request.input.force && (volume !== null || ec2Volume !== null) && !isLost)
     return refuse('volume-state-unknown', 'the loss of its volume cannot be confirmed');
-  const found = preparePlan(request, facts, { deletesClaim: claim !== null, sizeGiB: null });
+  const found = preparePlan(request, facts, null);
   if (found.kind === 'refuse' && found.code !== 'definition-unknown') return found;
   const spec = found.kind === 'refuse' ? undefined : found.definition.spec;
   const { accessModes = [], storageClassName, volumeMode, resources, selector } = spec ?? {};

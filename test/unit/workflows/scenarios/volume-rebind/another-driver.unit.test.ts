@@ -77,14 +77,8 @@ describe('a volume of another driver comes back', () => {
 });
 
 describe('a volume of another driver is left alone', () => {
-  const pod = { name: 'once', phase: 'Succeeded', node: null, ready: false, terminating: false };
   it.each<[string, Facts, string]>([
     ['without a usable snapshot', plan([]), 'no-snapshot'],
-    [
-      'while a completed pod keeps its claim from going',
-      plan([clusterSnapshot('good')], { consumers: [{ ...consumer, means: { kind: 'none' }, pods: [pod] }] }),
-      'workload-not-quiescable',
-    ],
     [
       'while its workload cannot be stopped',
       plan([clusterSnapshot('good')], { consumers: [{ ...consumer, means: { kind: 'impossible', why: 'no' } }] }),

@@ -243,13 +243,14 @@ describe('the new claim of such a volume', () => {
     expect(handleOf([snapshotOf('it')], {}, { claim: null, consumers })).toBe('it');
   });
 
-  it('waits for nobody to be in its way: no completed pod, no workload that cannot be stopped', () => {
+  it('is refused for a workload that cannot be stopped, but not for a completed pod', () => {
     const pod = { name: 'p', phase: 'Succeeded', node: null, ready: false, terminating: false };
     const done = { ...consumer, means: { kind: 'none' as const }, pods: [pod] };
     const stuck = { ...consumer, means: { kind: 'impossible' as const, why: 'no' } };
-    for (const one of [done, stuck]) {
-      expect(handleOf([snapshotOf('it')], {}, { consumers: [one] })).toBe('workload-not-quiescable');
-    }
+    expect([done, stuck].map((one) => handleOf([snapshotOf('it')], {}, { consumers: [one] }))).toEqual([
+      'it',
+      'workload-not-quiescable',
+    ]);
   });
 
   it('takes no EBS volume', () => {

@@ -148,14 +148,12 @@ describe('the plan', () => {
     });
   });
 
-  it('minds a completed pod only where the claim must go', () => {
+  it('is not hindered by a completed pod, even if the PVC is recreated', () => {
     const pod = { name: 'p', phase: 'Succeeded', node: null, ready: false, terminating: false };
     const consumers = [{ ...consumer, means: { kind: 'none' as const }, pods: [pod] }];
     const going: ClaimState = { ...claim, terminating: true };
     expect(verdict({ seen: { consumers } }).kind).toBe('proceed');
-    expect(verdict({ seen: { consumers, claim: going }, ec2Volume: alive })).toMatchObject({
-      code: 'workload-not-quiescable',
-    });
+    expect(verdict({ seen: { consumers, claim: going }, ec2Volume: alive }).kind).toBe('proceed');
   });
 
   it('says whether the driver is there that mounts the volume', () => {

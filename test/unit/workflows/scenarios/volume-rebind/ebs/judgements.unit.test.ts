@@ -140,26 +140,24 @@ const completedPod = { name: 'once', phase: 'Succeeded', node: null, ready: fals
 
 describe('the workload', () => {
   it('is stopped whole, and one ready pod is enough where nodes cannot share the volume', () => {
-    const stop = quiesce([consumer({}), consumer({ name: 'reader', replicas: 0 })], ['ReadWriteOnce'], false);
+    const stop = quiesce([consumer({}), consumer({ name: 'reader', replicas: 0 })], ['ReadWriteOnce']);
     expect(stop).toMatchObject({ kind: 'possible', workloads: [{ minimumReady: 1 }, { minimumReady: 0 }] });
   });
 
   it.each(['ReadWriteMany', 'ReadOnlyMany'])('must be ready whole where nodes share the volume: %s', (accessMode) => {
-    expect(quiesce([consumer({})], [accessMode], false)).toMatchObject({ workloads: [{ minimumReady: 3 }] });
+    expect(quiesce([consumer({})], [accessMode])).toMatchObject({ workloads: [{ minimumReady: 3 }] });
   });
 
   it('refuses when one of its parts cannot be stopped, and says which and why', () => {
     const bare = consumer({ kind: 'Pod', name: 'lonely', means: { kind: 'impossible', why: 'nobody brings it back' } });
-    expect(quiesce([consumer({}), bare], [], false)).toEqual({
+    expect(quiesce([consumer({}), bare], [])).toEqual({
       kind: 'impossible',
       message: 'Pod production/lonely uses the PVC and cannot be stopped: nobody brings it back',
     });
   });
 
-  it('is not hindered by a completed pod, unless the claim must go', () => {
+  it('is not hindered by a completed pod', () => {
     const done = consumer({ kind: 'Pod', name: 'once', means: { kind: 'none' }, pods: [completedPod] });
-    expect(quiesce([done], [], false)).toEqual({ kind: 'possible', workloads: [] });
-    expect(quiesce([done], [], true).kind).toBe('impossible');
-    expect(quiesce([{ ...done, pods: [] }], [], true).kind).toBe('possible');
+    expect(quiesce([done], [])).toEqual({ kind: 'possible', workloads: [] });
   });
 });
