@@ -30,7 +30,7 @@ const containers = (version) => [{ name: 'app', image: `busybox:${version}` }];
  * A release whose init container has dropped a table. No pod of it may exist once the volume is restored, not even of its client,
  * which has no PVC. It has also resumed a CronJob, and left a finished pod on the PVC.
  */
-export const badRelease: Situation = {
+export const badRelease = (engine = 'auto'): Situation => ({
   workflowId: idOf,
   async prepare({ sandbox, access, temporal }, namespace) {
     const port = openPort(sandbox);
@@ -50,10 +50,12 @@ export const badRelease: Situation = {
       metadata: report,
       spec: { schedule: '0 0 29 2 *', suspend: true, jobTemplate: jobTemplate(1) },
     });
+    const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'api' };
+    await port.create(kinds.autoscaler, { metadata: api, spec: { scaleTargetRef, maxReplicas: 5 } });
     await readyPods(access.api, namespace, 'api');
     await takeBackup(port, namespace, [namespace]);
     const asOf = new Date().toISOString();
-    await port.patch(kinds.deployment, api, { spec: { template: template(2) } }, {});
+    await port.patch(kinds.deployment, api, { spec: { replicas: 2, template: template(2) } }, {});
     await port.patch(kinds.cronJob, report, { spec: { suspend: false, jobTemplate: jobTemplate(2) } }, {});
     await changeDatabasePod(access, namespace, { initContainers: [{ name: 'migrate', image: 'busybox:2' }] });
     await waitFor('the dropped table', () => query(database(), 'DROP TABLE orders'), { timeoutMs: 60_000 });
@@ -94,14 +96,16 @@ export const badRelease: Situation = {
     void watch();
     approveWhenAsked(temporal.client.workflow.getHandle(idOf(namespace)), 900_000, () => isOver).catch(() => {});
     return {
-      input: { cluster, asOf, namespaces: [namespace], existing: 'update', approval: 'automatic' },
+      input: { cluster, asOf, namespaces: [namespace], existing: 'update', engine, approval: 'automatic' },
       async problems(result) {
         if (result.status !== 'recovered') return [`the run ended ${JSON.stringify(result)}`];
         const [pod] = await podsOf(access.api, namespace, 'db');
+        // Only the direct engine keeps an autoscaler's replicas.
+        const images = engine === 'velero' ? 'busybox:1' : 'busybox:1,busybox:1';
         return [
           ...(badPods.size === 1 ? [] : [`the bad release had ${badPods.size} pods`]),
           ...(hasOverlapped ? ['the bad client still ran when the PVC was replaced'] : []),
-          ...((await listImages()).join() === 'busybox:1' ? [] : ['the good client does not run']),
+          ...((await listImages()).join() === images ? [] : ['the good client does not run']),
           ...((await port.read(kinds.cronJob, report)).spec.suspend ? [] : ['the CronJob is not suspended']),
           ...((await port.read(kinds.pod, dump)) ? [] : ['the finished pod was deleted']),
           ...(pod?.spec?.initContainers ? ['the bad release still runs'] : []),
@@ -115,4 +119,4 @@ export const badRelease: Situation = {
       },
     };
   },
-};
+});
