@@ -65,6 +65,7 @@ interface Change {
   readonly input: object;
   readonly end: RecoveryResult['status'];
   problems(): Promise<string[]>;
+  remove?(): Promise<void>;
 }
 
 /** What differs from a workload that was never evacuated. */
@@ -125,7 +126,8 @@ const strayAttachment: Variant['change'] = async ({ api, cloud }, [{ namespace, 
   const isDetached = async () => !JSON.stringify((await api.list(resources.attachments)).items).includes(pvName);
   await waitFor(`${volumeId} to be detached`, isDetached, { timeoutMs: 120_000 });
   const { items: nodes } = await api.list<V1Node>(resources.nodes);
-  await cloud.attachVolume(volumeId, instanceOf(nodes.find(({ metadata }) => metadata?.name === node)), '/dev/xvdcz');
+  const instanceId = instanceOf(nodes.find(({ metadata }) => metadata?.name === node));
+  await cloud.attachVolume(volumeId, instanceId, '/dev/xvdcz');
   await api.patch(
     resources.volumes,
     { name: pvName },
@@ -133,6 +135,10 @@ const strayAttachment: Variant['change'] = async ({ api, cloud }, [{ namespace, 
   );
   return {
     ...{ input: { end: true }, end: 'recovered' },
+    // A cancelled run may not have detached it.
+    remove: async () => {
+      if ((await isDetached()) && (await stateOf()) === 'in-use') await cloud.detachVolume(volumeId, instanceId);
+    },
     problems: async () => [
       ...((await stateOf()) === 'available' ? [] : [`${volumeId} is still attached`]),
       ...((await isDetached()) ? [] : [`a VolumeAttachment of ${pvName} is left`]),
@@ -154,18 +160,20 @@ function situation({ cancelledIn, isPlanned, change }: Variant = {}): Situation 
       });
       await earlier;
       let isOver = false;
+      let changed: Change | undefined;
       const remove = async () => {
         isOver = true;
         await zoneDown.heal?.(sandbox, { cluster, zone });
         await cancelShifts(sandbox);
         await waitForZoneNodes(access, zone, true);
         await unfence(access);
+        await changed?.remove?.();
         await removeNamespace(access, name);
       };
       try {
         await access.front.setEksCluster('Shop_Prod', { zonalShift: true });
         const workloads = await deployZoneWorkloads(access, name, 2, zone);
-        const changed = await change?.(access, workloads);
+        changed = await change?.(access, workloads);
         const end = changed?.end ?? (cancelledIn === undefined ? 'recovered' : 'cancelled');
         if (isPlanned) {
           approveWhenAsked(temporal.client.workflow.getHandle(idOf(name)), 900_000, () => isOver).catch(() => {});
