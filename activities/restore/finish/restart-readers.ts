@@ -4,7 +4,7 @@
  */
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { fieldsOf, groupBy, objectsOf } from '../../../lib/objects.ts';
+import { groupBy, objectsOf } from '../../../lib/objects.ts';
 import { kind as defineKind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { Pod } from '../../kubernetes/api/objects.ts';
 import { hasPodFinished } from '../../kubernetes/api/objects.ts';
@@ -19,39 +19,9 @@ import {
 import { type DisruptionBudget, isNeverEvictable } from '../../kubernetes/workloads/members.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { isRevertedConfig, listConfigReferences } from '../core/config-references.ts';
 import type { ConfigReader, PlannedObject } from '../core/contract.ts';
 import { type FinishActivities, finishLimits, type RestartPodInput, type StalePods } from './contract.ts';
-
-/** The Secrets and ConfigMaps in its environment and volumes, as `Secret name`. Pure. */
-export function listConfigReferences({ spec }: Pick<Pod, 'spec'>): ReadonlySet<string> {
-  const { containers, initContainers, volumes } = fieldsOf(spec);
-  const all = [...objectsOf(containers), ...objectsOf(initContainers)];
-  const sources = [
-    ...all.flatMap(({ env, envFrom }) => [
-      ...objectsOf(env).map(({ valueFrom }) => fieldsOf(valueFrom)),
-      ...objectsOf(envFrom),
-    ]),
-    ...objectsOf(volumes).flatMap((volume) => [volume, ...objectsOf(fieldsOf(volume.projected).sources)]),
-  ];
-  return new Set(
-    sources.flatMap((source) => {
-      const secret = fieldsOf(source.secretKeyRef ?? source.secretRef ?? source.secret);
-      const names = {
-        Secret: secret.name ?? secret.secretName,
-        ConfigMap: fieldsOf(source.configMapKeyRef ?? source.configMapRef ?? source.configMap).name,
-      };
-      return Object.entries(names).flatMap(([kind, name]) => (typeof name === 'string' ? `${kind} ${name}` : []));
-    }),
-  );
-}
-
-export function isRevertedConfig({ resource, action, differs = [] }: PlannedObject): boolean {
-  return (
-    (resource === 'secrets' || resource === 'configmaps') &&
-    (action === 'update' || action === 'recreate') &&
-    (differs.length === 0 || differs.some((path) => !path.startsWith('metadata')))
-  );
-}
 
 /** The live workloads that read a Secret or ConfigMap whose data the plan reverts. A pod without a controller stands for itself. */
 export async function findConfigReaders(

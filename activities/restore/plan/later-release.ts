@@ -9,9 +9,9 @@ import { isStoppable } from '../../kubernetes/volumes/writers.ts';
 import { isActive } from '../../kubernetes/workloads/consumers.ts';
 import { findWorkloadChain } from '../../kubernetes/workloads/reconcilers.ts';
 import { templateOf } from '../../kubernetes/workloads/workload-reference.ts';
+import { isRevertedConfig, listConfigReferences } from '../core/config-references.ts';
 import type { PlannedObject, SurveyInput } from '../core/contract.ts';
 import type { LaterRelease } from '../core/volume-data-contract.ts';
-import { isRevertedConfig, listConfigReferences } from '../finish/restart-readers.ts';
 import { listBackendSelectors } from './webhooks.ts';
 
 const maxListed = 20;
