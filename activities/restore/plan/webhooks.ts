@@ -4,6 +4,7 @@ import { formats } from '../../../errors/formats.ts';
 import { parseJsonAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import { type LabelSelector, selects } from '../../kubernetes/api/label-selector.ts';
+import type { Service } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { Expectation, PlannedObject, UnreachableWebhook } from '../core/contract.ts';
 
@@ -46,10 +47,6 @@ interface Webhook {
 
 interface WebhookConfiguration extends KubernetesObject {
   readonly webhooks?: readonly Webhook[];
-}
-
-interface Service extends KubernetesObject {
-  readonly spec: { readonly selector?: Readonly<Record<string, string>> };
 }
 
 interface EndpointSlice extends KubernetesObject {

@@ -18,7 +18,7 @@ export interface ClaimVolumesPlanData {
   readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
   /** They stay stopped until the objects are restored. */
   readonly startsLast?: true;
-  /** The first so many run a later release, and mount none of these PVCs. */
+  /** The number of leading entries of `workloads` that run a later release and mount no replaced PVC. */
   readonly clientCount?: number;
 }
 
