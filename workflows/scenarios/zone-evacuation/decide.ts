@@ -73,6 +73,7 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     owners: survey.owners,
     snapshotTimeoutSeconds,
     readyTimeoutSeconds: input.readyTimeoutSeconds ?? defaults.readyTimeoutSeconds,
+    ...(guardsPvcs && { emptiesLateNodes: true }),
     ...(guardsPvcs && moves.length > 0 && { guardsPvcs }),
     ...(guardsPvcs && snapshotTimeoutSeconds > 0 && moves[0]?.set !== moves.at(-1)?.set && { movesInWaves: true }),
     ...(guardsPvcs && survey.podCount === 0 && facts.volumes.every(({ shape }) => shape !== null) && { isIdle: true }),

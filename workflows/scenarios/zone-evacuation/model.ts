@@ -66,6 +66,8 @@ export interface EvacuationPlanData {
   readonly guardsPvcs?: true;
   /** Several sets take fresh snapshots, and none waits for those of another. */
   readonly movesInWaves?: true;
+  /** Absent in plans of release 0.2.0. */
+  readonly emptiesLateNodes?: true;
 }
 
 export interface EndPlanData {
@@ -117,6 +119,8 @@ export interface ZoneStepState {
   groups: readonly ZoneGroup[];
   /** The added instances are needed from now on, and are no longer rolled back. */
   keepsCapacity: boolean;
+  /** Nodes joined the zone after its pods were stopped, and can be emptied. */
+  hasLateNodes?: true;
   shiftFailure?: string;
   snapshotError?: string;
   /** Until when a snapshot at 0% is worth waiting for, in epoch milliseconds. */

@@ -1,7 +1,6 @@
 import { isCancellation } from '@temporalio/workflow';
 import { formatTime, plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import { createReturnStep, listGuardSteps } from './guard-steps.ts';
@@ -45,6 +44,7 @@ export function steps(work: ZonePlanData, memory: ZoneStepState, context: Scenar
     createStopStep(work, memory, context),
     ...createVolumeSteps(work, memory, context),
     createWaitStep(work, memory, context),
+    ...(work.emptiesLateNodes ? [createLateStopStep(work, memory, context)] : []),
     ...(work.guardsPvcs ? [createReturnStep(work, memory, context)] : []),
   ];
 }
@@ -212,14 +212,9 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
       memory.keepsCapacity = true;
       const nodes = memory.groups.length === 0 ? [] : [await waitForNodes(work, memory, context)];
       const pvcs = listMoved(work, memory);
-      const input = { cluster, zone, pvcs, owners, limitSeconds };
-      let status = await waitZoneEvacuated(input);
-      const isSettled = status.pvcs.length + status.pendingPods.length === 0;
-      // An autoscaler has launched nodes in the zone for the displaced pods. Earlier releases left them.
-      if (isSettled && status.unfencedNodes.length > 0 && findMigration() === null) {
-        await stopPods({ ...work, moves: [] }, memory, { recoveryId: context.recoveryId, limitSeconds: limits.stop });
-        status = await waitZoneEvacuated(input);
-      }
+      const status = await waitZoneEvacuated({ cluster, zone, pvcs, owners, limitSeconds });
+      // While pods are Pending, the other zones have no room for more.
+      if (status.unfencedNodes.length > 0 && status.pendingPods.length === 0) memory.hasLateNodes = true;
       const unready = new Set(status.pvcs.map(({ pvc }) => pvc));
       for (const move of work.moves) if (unready.has(keyOf(move))) stateOf(memory, move).isUnready = true;
       return [
@@ -227,6 +222,26 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
         ...(status.pendingPods.length === 0 ? [] : [`${plural(status.pendingPods.length, 'pod')} still Pending`]),
         ...nodes,
       ].join('; ');
+    },
+  };
+}
+
+/** An autoscaler may launch nodes in the zone for the displaced pods. */
+function createLateStopStep(work: EvacuationPlanData, memory: ZoneStepState, { recoveryId }: ScenarioContext): Step {
+  return {
+    id: 'stop-late-pods',
+    title: 'Cordon and taint any nodes that have joined since, and delete their pods in the same way',
+    target: `zone ${work.zone}`,
+    effect: 'delete',
+    expectedSeconds: 1,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      if (!memory.hasLateNodes) return 'no new node to empty';
+      await stopPods({ ...work, moves: [] }, memory, { recoveryId, limitSeconds: limits.stop });
+      const { cluster, zone, owners, readyTimeoutSeconds: limitSeconds } = work;
+      await waitZoneEvacuated({ cluster, zone, pvcs: [], owners, limitSeconds });
+      return 'the new nodes are fenced, and their pods are deleted';
     },
   };
 }

@@ -122,6 +122,8 @@ it('empties a node that has joined the zone, but only once', async () => {
   const stops = [];
   activities.waitZoneEvacuated = () => ({ pvcs: [], pendingPods: [], unfencedNodes: ['new'] });
   activities.stopZonePods = (input) => stops.push(input) && { stopped: [], stopping: [] };
-  await run('wait-workloads');
+  await run('stop-late-pods', 'wait-workloads');
+  expect(stops).toEqual([]);
+  await run('stop-late-pods');
   expect(stops).toMatchObject([{ pvcs: [], recoveryId: readOnlyContext.recoveryId }]);
 });
