@@ -8,6 +8,8 @@ export interface ZoneFit {
   readonly fittingNodes: number;
   /** The same, ignoring other volumes. */
   readonly fittingAlone: number;
+  /** Both count nodes that a NodePool would launch, because no existing one fits. */
+  readonly needsNode?: true;
   /** The pod affinity or topology spread that no node in the zone can meet. */
   readonly conflict?: string;
   /** Why the pods need another node in the zone, such as `insufficient memory`. */
@@ -48,10 +50,11 @@ export function chooseZone(fits: readonly ZoneFit[], original: string | null, re
   const suitable = fits
     .filter(({ fittingNodes, conflict }) => fittingNodes > 0 && conflict === undefined)
     .toSorted((left, right) => right.fittingNodes - left.fittingNodes || left.zone.localeCompare(right.zone));
-  const best = suitable.find(({ shortage }) => shortage === undefined) ?? suitable[0];
+  const withRoom = suitable.filter(({ shortage }) => shortage === undefined);
+  const best = withRoom.find(({ needsNode }) => !needsNode) ?? withRoom[0] ?? suitable[0];
   if (best === undefined)
     return { kind: 'refused', message: `no zone has a node that can run the pods; ${describeZones(fits)}` };
-  const count = `${plural(best.fittingNodes, 'node')} there ${best.shortage ? 'would suit' : 'can run'} the pods`;
+  const count = `${best.needsNode ? 'a new node of a NodePool' : plural(best.fittingNodes, 'node')} there ${best.shortage ? 'would suit' : 'can run'} the pods`;
   const warning = warnIfNoNodes(fits, best.zone);
   if (original === null) return { kind: 'chosen', zone: best.zone, reason: count, moved: false, warning };
   const why = there === undefined ? 'it has no nodes' : there.reasons.join(', ');

@@ -82,6 +82,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses, csidrivers, csinodes, volumeattachments, volumeattributesclasses]
     verbs: [list]
+  # Finds the zones in which a node can be launched for a pod.
+  - apiGroups: [karpenter.sh]
+    resources: [nodepools]
+    verbs: [list]
   # Deletes those of a terminated instance. Creates and deletes one to detach a volume that has none.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]

@@ -27,6 +27,9 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list]
+  - apiGroups: [karpenter.sh]
+    resources: [nodepools]
+    verbs: [list]
   # Makes the CSI driver detach a volume that was moved back from the node that it had before.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]

@@ -1,6 +1,7 @@
 import type { WorkflowHandle } from '@temporalio/client';
 import { approveUpdate, progressQuery } from '../../contracts/recovery/messages.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
+import { resultOf } from '../worlds/recovery-in-namespace.ts';
 
 /**
  * Approves every plan that the run asks about, also the one that it makes again because the facts drifted. Ends once the run executes
@@ -24,4 +25,13 @@ export async function approveWhenAsked(
     },
     { timeoutMs, intervalMs: 500 },
   );
+}
+
+/** Runs a scenario on `prod` to its end. The result has no notes. */
+export async function runApproved(ground, { workflowType, workflowId }, options, timeout = 900_000) {
+  const input = { cluster: 'prod', approval: 'automatic', ...options };
+  const handle = await ground.start(workflowType, workflowId(input), input);
+  await approveWhenAsked(handle, timeout);
+  const { notes: _notes, ...result } = await resultOf(handle, timeout);
+  return result;
 }

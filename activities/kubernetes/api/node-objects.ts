@@ -1,6 +1,6 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type Kind, kind, kinds } from './kinds.ts';
-import type { Condition, Taint } from './objects.ts';
+import type { Condition, Quantities, SelectorRequirement, Taint } from './objects.ts';
 import type { KubernetesObject, KubernetesPort, MergePatch } from './port.ts';
 
 // The `karpenter.sh/v1` objects. EKS Auto Mode serves the same kinds.
@@ -22,8 +22,18 @@ export interface DisruptionBudget {
 export interface NodePool extends KubernetesObject {
   readonly spec?: {
     readonly disruption?: { readonly budgets?: readonly DisruptionBudget[] };
-    readonly template?: { readonly spec?: { readonly nodeClassRef?: { readonly group?: string } } };
+    readonly limits?: Readonly<Record<string, string | number>>;
+    readonly replicas?: number;
+    readonly template?: {
+      readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
+      readonly spec?: {
+        readonly nodeClassRef?: { readonly group?: string };
+        readonly requirements?: readonly SelectorRequirement[];
+        readonly taints?: readonly Taint[];
+      };
+    };
   };
+  readonly status?: { readonly conditions?: readonly Condition[]; readonly resources?: Quantities };
 }
 
 export interface NodeClaim extends KubernetesObject {

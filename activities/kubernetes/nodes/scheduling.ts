@@ -62,7 +62,7 @@ function matches(node: Node, { matchExpressions = [], matchFields = [] }: NodeSe
 }
 
 /** An unknown operator does not match, to avoid a false promise. */
-function meets(actual: string | undefined, { operator, values = [] }: SelectorRequirement): boolean {
+export function meets(actual: string | undefined, { operator, values = [] }: SelectorRequirement): boolean {
   switch (operator) {
     case 'In':
       return actual !== undefined && values.includes(actual);
@@ -76,6 +76,11 @@ function meets(actual: string | undefined, { operator, values = [] }: SelectorRe
       return actual !== undefined && Number(actual) > Number(values[0]);
     case 'Lt':
       return actual !== undefined && Number(actual) < Number(values[0]);
+    // Only NodePools have these two.
+    case 'Gte':
+      return Number(actual) >= Number(values[0]);
+    case 'Lte':
+      return Number(actual) <= Number(values[0]);
     default:
       return false;
   }

@@ -3,23 +3,34 @@
 import { ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { kinds } from '../api/kinds.ts';
+import { karpenterKinds, type NodePool } from '../api/node-objects.ts';
 import type { CsiNode, Node, PersistentVolume, Pod } from '../api/objects.ts';
 import { hasPodFinished, listPvcNames } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesPort } from '../api/port.ts';
 import { type Demand, getDemand, NodeCapacity } from './node-capacity.ts';
 
-export interface Occupants {
-  readonly pods: readonly Pod[];
+/** What limits the existing nodes, and what can add more. */
+export interface NodeSupply {
   readonly csiNodes?: readonly CsiNode[];
+  readonly nodePools?: readonly NodePool[];
 }
 
-/** Lists every pod of the cluster, so callers ask only if a volume changes its zone. */
-export async function readOccupants(port: KubernetesPort, signal: AbortSignal): Promise<Occupants> {
-  const [pods, csiNodes] = await Promise.all([
-    port.list<Pod>(kinds.pod, {}, signal),
+export interface Occupants extends NodeSupply {
+  readonly pods: readonly Pod[];
+}
+
+export async function readNodeSupply(port: KubernetesPort, signal: AbortSignal): Promise<NodeSupply> {
+  const [csiNodes, nodePools] = await Promise.all([
     port.list<CsiNode>(kinds.csiNode, {}, signal).catch(ignoreForbidden),
+    port.list<NodePool>(karpenterKinds.nodePool, {}, signal).catch(ignoreForbidden),
   ]);
-  return { pods, csiNodes };
+  return { csiNodes, nodePools };
+}
+
+/** Lists every pod of the cluster, so callers ask only if a volume may change its zone. */
+export async function readOccupants(port: KubernetesPort, signal: AbortSignal): Promise<Occupants> {
+  const [pods, supply] = await Promise.all([port.list<Pod>(kinds.pod, {}, signal), readNodeSupply(port, signal)]);
+  return { pods, ...supply };
 }
 
 export class Occupancy {

@@ -19,6 +19,7 @@ import type {
 } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesObject, type KubernetesPort } from '../api/port.ts';
+import { NodePools } from '../scheduler/node-pools.ts';
 import { Occupancy, readOccupants } from '../scheduler/occupancy.ts';
 import { PodTopology } from '../scheduler/pod-topology.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
@@ -120,6 +121,7 @@ async function readSurroundings(
   return {
     topology: PodTopology.of(nodes, pods, namespaces),
     occupancy: new Occupancy({ ...occupants, pods }, volumes),
+    pools: new NodePools(nodes, occupants.nodePools),
   };
 }
 

@@ -2,9 +2,9 @@
 
 import type { ZoneFit } from '../../../contracts/choose-zone.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { nodePoolLabel } from '../api/node-objects.ts';
 import type { Node, NodeSelectorTerm, Pod } from '../api/objects.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
+import type { NodePools } from '../scheduler/node-pools.ts';
 import type { Occupancy } from '../scheduler/occupancy.ts';
 import { hostLabel, type NodeFilter, PodTopology } from '../scheduler/pod-topology.ts';
 
@@ -23,26 +23,30 @@ export interface Surroundings {
   readonly topology: PodTopology;
   /** Without it, no zone has a shortage. */
   readonly occupancy?: Occupancy;
+  readonly pools?: NodePools;
 }
 
 /** For each zone, sorted by name: how many nodes fit every consumer. */
 export function zoneFits(
   nodes: readonly Node[],
   pods: readonly PlacedPod[],
-  { topology, occupancy }: Surroundings = { topology: new PodTopology(nodes) },
+  { topology, occupancy, pools }: Surroundings = { topology: new PodTopology(nodes) },
 ): ZoneFit[] {
   for (const { pod } of pods) topology.add(pod, null);
   const filters = pods.map((one) => ({ ...one, explain: topology.createFilter(one.pod) }));
   return [...groupBy(nodes, zoneOf)]
     .flatMap(([zone, members]) => {
       if (zone === null) return [];
+      const all = [...members, ...pods.flatMap(({ pod }) => pools?.listNodes(zone, pod.spec) ?? [])];
+      const existing = zoneFit(zone, members, pods.length > 0 ? pods : [anyPod]);
+      const needsNode = existing.fittingNodes === 0 && all.length > members.length;
       // A conflict that another node in the zone would resolve does not strand the volume.
-      const candidates = [...members.map(withNewHostname), ...members];
+      const candidates = [...members.map(withNewHostname), ...all];
       const unmet = filters.find(({ explain }) => candidates.every(explain));
       const conflict = unmet && candidates.map(unmet.explain)[0];
-      const [shortage] = occupancy && !conflict ? filters.flatMap((one) => listShortages(members, one, occupancy)) : [];
+      const [shortage] = occupancy && !conflict ? filters.flatMap((one) => listShortages(all, one, occupancy)) : [];
       return {
-        ...zoneFit(zone, members, pods.length > 0 ? pods : [anyPod]),
+        ...(needsNode ? { ...zoneFit(zone, all, pods), nodes: members.length, needsNode } : existing),
         ...(conflict && { conflict }),
         ...(shortage && { shortage }),
       };
@@ -50,7 +54,7 @@ export function zoneFits(
     .sort((left, right) => left.zone.localeCompare(right.zone));
 }
 
-/** Empty if a suitable node has room, or Karpenter can launch another like it. */
+/** Empty if a suitable node has room. */
 function listShortages(
   nodes: readonly Node[],
   { pod, pvcs, explain }: PlacedPod & { readonly explain: NodeFilter },
@@ -60,7 +64,7 @@ function listShortages(
   const shortages: string[] = [];
   for (const node of nodes.filter((one) => explainUnschedulable(one, pod.spec, []) === null)) {
     const shortage = explain(node) ?? occupancy.getCapacity(node).explainShortage(demand);
-    if (shortage === null || node.metadata.labels?.[nodePoolLabel]) return [];
+    if (shortage === null) return [];
     shortages.push(shortage);
   }
   return shortages;

@@ -7,12 +7,13 @@ import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { instanceIdOf, isUsableWorker, nodePoolLabel, zoneOf } from '../api/node-objects.ts';
-import type { CsiNode, KubernetesObject, Node, Pod } from '../api/objects.ts';
+import { instanceIdOf, isUsableWorker, zoneOf } from '../api/node-objects.ts';
+import type { KubernetesObject, Node, Pod } from '../api/objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import { explainUnschedulable } from '../nodes/scheduling.ts';
-import type { NodeCapacity } from '../scheduler/node-capacity.ts';
-import { Occupancy } from '../scheduler/occupancy.ts';
+import { NodeCapacity } from '../scheduler/node-capacity.ts';
+import { NodePools } from '../scheduler/node-pools.ts';
+import { type NodeSupply, Occupancy } from '../scheduler/occupancy.ts';
 import { describeSpread, hostLabel, PodTopology } from '../scheduler/pod-topology.ts';
 import { zoneOfVolume } from '../volumes/volume-state.ts';
 import type { MovableVolume, NodeGroup, ZonePvc } from './contract.ts';
@@ -29,9 +30,8 @@ export interface DisplacedPods {
   readonly neighbours: readonly string[];
 }
 
-export interface PlacementObjects {
+export interface PlacementObjects extends NodeSupply {
   readonly groups?: readonly NodeGroup[];
-  readonly csiNodes?: readonly CsiNode[];
   readonly namespaces?: readonly KubernetesObject[];
 }
 
@@ -46,6 +46,8 @@ interface Host {
   readonly group?: string;
   /** The largest member of that group. Without one, the node is taken to be large enough. */
   readonly like?: Node | undefined;
+  /** Why it cannot be launched. */
+  readonly obstacle?: string | null;
   /** Set once the plan needs it. */
   readonly index?: number;
 }
@@ -58,6 +60,7 @@ export class Placement {
   readonly #occupancy: Occupancy;
   readonly #existing: readonly Host[];
   readonly #launchable: readonly Host[];
+  readonly #pools: NodePools;
   readonly #planned: Host[] = [];
   readonly #topology: PodTopology;
   /** By zone, and by `zone owner`. */
@@ -75,8 +78,10 @@ export class Placement {
         : [];
     });
     this.zones = [...new Set(this.#existing.map(({ zone }) => zone))].sort();
+    this.#pools = new NodePools(state.objects.nodes, objects.nodePools);
     this.#launchable = listLaunchable(state, objects.groups ?? [], this.zones).map((host) => ({
       ...host,
+      obstacle: this.#pools.explainNoLaunch(host.node, host.zone),
       capacity: this.#occupancy.measure(host.like, isNodeBoundPod),
     }));
 
@@ -105,14 +110,24 @@ export class Placement {
       demand: this.#occupancy.getDemand(pod, index === 0 ? pvcs.map((key) => key.split('/')[1] ?? '') : []),
       explainTopology: this.#topology.createFilter(pod),
     }));
-    const explain = ({ node, capacity }: Host): string[] =>
+    const explain = ({ node, capacity, obstacle }: Host): string[] =>
       filters.flatMap(
         ({ pod, demand, explainTopology }) =>
-          explainUnschedulable(node, pod.spec, []) ?? explainTopology(node) ?? capacity.explainShortage(demand) ?? [],
+          explainUnschedulable(node, pod.spec, []) ??
+          obstacle ??
+          explainTopology(node) ??
+          capacity.explainShortage(demand) ??
+          [],
       );
+    const ofPools = this.zones.flatMap((zone) =>
+      pods
+        .flatMap(({ spec }) => this.#pools.listNodes(zone, spec))
+        .map((node) => ({ node, zone, capacity: new NodeCapacity() })),
+    );
+    const launchable: readonly Host[] = [...this.#launchable, ...ofPools];
     // A planned node of unknown size is never full, so it must not draw all pods to its zone.
     const fits = (host: Host): boolean => explain(host).length === 0;
-    const tiers = [this.#existing, this.#planned.filter(({ like }) => like), [...this.#planned, ...this.#launchable]];
+    const tiers = [this.#existing, this.#planned.filter(({ like }) => like), [...this.#planned, ...launchable]];
     const preferred = new Set(neighbours.map((key) => this.#pvcZones.get(key)));
     const hosts = [...tiers.map((all) => all.filter(({ zone }) => preferred.has(zone))), ...tiers]
       .find((all) => all.some(fits))
@@ -126,9 +141,9 @@ export class Placement {
     );
     if (best === undefined) {
       for (const pod of pods) this.#topology.remove(pod);
-      return describeObstacle([...new Set([...this.#existing, ...this.#launchable].flatMap(explain))], pods);
+      return describeObstacle([...new Set([...launchable, ...this.#existing].flatMap(explain))], pods);
     }
-    const { zone, group, index, node, capacity } = this.#launchable.includes(best) ? this.#launch(best) : best;
+    const { zone, group, index, node, capacity } = launchable.includes(best) ? this.#launch(best) : best;
     for (const { pod, demand } of filters) {
       this.#topology.add(pod, node);
       capacity.add(demand);
@@ -162,7 +177,7 @@ function describeObstacle(reasons: readonly string[], pods: readonly Pod[]): Non
     cause: `its pod cannot be scheduled in any other zone (${formatList(reasons)}), and no node group there can launch a node for it`,
     next: isSpread
       ? 'Set `nodeTaintsPolicy: Honor` and no `minDomains` in the topology spread constraints of the workload, so that they ignore the fenced zone, then re-run.'
-      : 'Add a matching node group in another zone, or relax that constraint of the workload, then re-run.',
+      : 'Let a matching node group or NodePool launch nodes in another zone, or relax that constraint of the workload, then re-run.',
   };
 }
 
@@ -171,7 +186,7 @@ function fence(node: Node): Node {
   return { ...node, spec: { taints: [...(node.spec.taints ?? []), taint] } };
 }
 
-/** A node of the zone that is in no known group, such as one of Karpenter, is taken to be available in every zone. */
+/** A node of the zone that is in no known group, such as one of Karpenter, stands for new ones in every zone. */
 function listLaunchable(
   state: ZoneState,
   groups: readonly NodeGroup[],
@@ -192,16 +207,7 @@ function listLaunchable(
         .map((zone) => ({ node: relocate(template, zone, state), zone, group, like }));
     });
   const others = [...state.zoneNodes.values()].filter((node) => !grouped.has(instanceIdOf(node) ?? ''));
-  // The zone's own nodes may be deleted already, and a NodePool can launch more wherever it has one.
-  const pooled = state.objects.nodes.filter(
-    (node) => node.metadata.labels?.[nodePoolLabel] && zones.includes(zoneOf(node)),
-  );
-  const ofPools = pooled.map((node) => ({ node: relocate(node, zoneOf(node), state), zone: zoneOf(node) }));
-  return [
-    ...ofGroups,
-    ...ofPools,
-    ...others.flatMap((node) => zones.map((zone) => ({ node: relocate(node, zone, state), zone }))),
-  ];
+  return [...ofGroups, ...others.flatMap((node) => zones.map((zone) => ({ node: relocate(node, zone, state), zone })))];
 }
 
 /** The tags are `label/KEY=VALUE` and `taint/KEY=VALUE:EFFECT`. */

@@ -13,7 +13,6 @@ import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, isEvacuated, isReady, nodePoolLabel, readyCondition } from '../api/node-objects.ts';
 import type {
   Container,
-  CsiNode,
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
@@ -24,6 +23,7 @@ import type {
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesPort } from '../api/port.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
+import { readNodeSupply } from '../scheduler/occupancy.ts';
 import { hasPodAffinity } from '../scheduler/pod-topology.ts';
 import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../volumes/volume-state.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
@@ -67,7 +67,7 @@ export async function surveyZone(
   groups: readonly NodeGroup[],
   signal: AbortSignal,
 ): Promise<ZoneSurvey> {
-  const [state, statefulSets, deployments, cronJobs, storageClasses, attributesClasses, csiNodes, namespaces] =
+  const [state, statefulSets, deployments, cronJobs, storageClasses, attributesClasses, supply, namespaces] =
     await Promise.all([
       ZoneState.read(port, zone, signal),
       port.list<Workload>(kinds.statefulSet, {}, signal),
@@ -75,11 +75,11 @@ export async function surveyZone(
       port.list<Workload>(kinds.cronJob, {}, signal).catch(ignoreForbidden),
       port.list<StorageClass>(kinds.storageClass, {}, signal),
       listAttributesClasses(port, signal),
-      port.list<CsiNode>(kinds.csiNode, {}, signal).catch(ignoreForbidden),
+      readNodeSupply(port, signal),
       port.list(kinds.namespace, {}, signal).catch(ignoreForbidden),
     ]);
   const workloads = [...statefulSets.map((one) => ({ ...one, kind: 'StatefulSet' })), ...deployments, ...cronJobs];
-  return summarizeZone(state, { workloads, storageClasses, attributesClasses, groups, csiNodes, namespaces });
+  return summarizeZone(state, { workloads, storageClasses, attributesClasses, groups, ...supply, namespaces });
 }
 
 /** Pure. */

@@ -15,6 +15,7 @@ import {
   type Workload,
 } from '../../kubernetes/api/objects.ts';
 import { explainUnschedulable } from '../../kubernetes/nodes/scheduling.ts';
+import { NodePools } from '../../kubernetes/scheduler/node-pools.ts';
 import { Occupancy, type Occupants } from '../../kubernetes/scheduler/occupancy.ts';
 import { PodTopology } from '../../kubernetes/scheduler/pod-topology.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
@@ -161,6 +162,7 @@ async function chooseZones(
   const surroundings = {
     topology: PodTopology.of(nodes, [...pods, ...coming, ...sets.flatMap((set) => set.pods.map(({ pod }) => pod))]),
     occupancy: new Occupancy({ ...occupants, pods }, volumes.values()),
+    pools: new NodePools(nodes, occupants.nodePools),
   };
   const pause = createYielder();
   for (const set of sets.toSorted((one, other) => Number(one.isOpen) - Number(other.isOpen))) {
@@ -168,16 +170,18 @@ async function chooseZones(
     const choice = set.isOpen ? chooseZone(zoneFits(nodes, set.pods, surroundings), set.place.zone, null) : null;
     // A small standby must grow anyway, and its autoscaler can follow the volume.
     if (choice?.kind === 'chosen' && choice.moved && !(options.zones && choice.warning)) set.place = choice;
-    for (const pod of set.pods) assignNode(pod, listSuitable(nodes, pod.pod, set.place.zone), surroundings);
+    for (const pod of set.pods) assignNode(pod, set.place.zone, nodes, surroundings);
   }
 }
 
 /** A pod for which no node has room still counts for its zone. */
 function assignNode(
   { pod, pvcs }: PlacedPod,
-  nodes: readonly Node[],
-  { topology, occupancy }: Required<Surroundings>,
+  zone: string,
+  existing: readonly Node[],
+  { topology, occupancy, pools }: Required<Surroundings>,
 ): void {
+  const nodes = [...listSuitable(existing, pod, zone), ...pools.listNodes(zone, pod.spec)];
   const [demand, explain] = [occupancy.getDemand(pod, pvcs), topology.createFilter(pod)];
   const node = nodes.find((one) => (explain(one) ?? occupancy.getCapacity(one).explainShortage(demand)) === null);
   if (node !== undefined) occupancy.getCapacity(node).add(demand);

@@ -15,9 +15,9 @@ import { podsOf, readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import * as evacuation from '../../../workflows/scenarios/zone-evacuation/contract.ts';
-import { approveWhenAsked } from '../../matrix/approve.ts';
+import { runApproved } from '../../matrix/approve.ts';
 import { changeDatabasePod, deployInZone, writeDuring } from '../../worlds/nodes/zone-workloads.ts';
-import { openRecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
+import { openRecoveryGround } from '../../worlds/recovery-in-namespace.ts';
 import { listVolumesOf } from '../../worlds/restores/claim-volumes.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { ownSandbox } from '../own-sandbox.ts';
@@ -47,13 +47,7 @@ const listZones = async (namespace) => [
   ...new Set((await listVolumesOf(openPort(sandbox), namespace)).map(zoneOfVolume)),
 ];
 
-async function run({ workflowType, workflowId }, options) {
-  const input = { cluster: 'prod', approval: 'automatic', ...options };
-  const handle = await ground.start(workflowType, workflowId(input), input);
-  await approveWhenAsked(handle, timeout);
-  const { notes: _notes, ...result } = await resultOf(handle, timeout);
-  return result;
-}
+const run = (scenario, options) => runApproved(ground, scenario, options);
 
 it('keeps the last writes of a pod that stops slowly, and moves the others first', { timeout }, async () => {
   await deployInZone(access, zone, () =>

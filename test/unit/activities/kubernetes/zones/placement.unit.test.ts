@@ -21,13 +21,13 @@ const apart = (topologyKey) => ({
 });
 
 /** The lost node has the label `pool=db`. With `hasPeers`, each other node runs a pod like those of the apps. */
-function survey(apps, groups, hasPeers = false, labels = {}) {
+function survey(apps, groups, hasPeers = false, nodePools = []) {
   const { workloads, nodes, pods, ...rest } = createObjects(apps);
   for (const { metadata } of nodes)
     Object.assign(
       metadata.labels,
       { 'kubernetes.io/hostname': metadata.name },
-      metadata.name === 'a' ? { pool: 'db' } : labels,
+      metadata.name === 'a' && { pool: 'db', 'karpenter.sh/nodepool': 'db' },
     );
   for (const { status } of nodes) status.allocatable = { cpu: '2', pods: '10' };
   const peers = [...(hasPeers ? 'bc' : '')].map((name) => ({
@@ -39,7 +39,13 @@ function survey(apps, groups, hasPeers = false, labels = {}) {
     nodes,
     pods: [...pods.filter((_pod, index) => apps[index].replicas !== 0), ...peers],
   });
-  return summarizeZone(state, { workloads, storageClasses: [], attributesClasses: { parameters: {} }, groups });
+  return summarizeZone(state, {
+    workloads,
+    storageClasses: [],
+    attributesClasses: { parameters: {} },
+    groups,
+    nodePools,
+  });
 }
 
 const inPool = [{ name: 'db', nodeSelector: { pool: 'db' } }];
@@ -128,8 +134,17 @@ it('needs no room for the PVC of a scaled-down workload', () => {
 
 it('lets the NodePools of the healthy zones launch nodes, and spreads the pods over them', () => {
   const apps = ['one', 'two'].map((name) => ({ name, spec: requesting('3') }));
-  const { pvcs } = survey(apps, [group('a')], false, { 'karpenter.sh/nodepool': 'default' });
+  const { pvcs } = survey(apps, [group('a')], false, [{ metadata: { name: 'default' } }]);
   expect(pvcs.map(({ volume }) => volume.targetZone)).toEqual(['us-east-1b', 'us-east-1c']);
+});
+
+it.each([
+  [[zone], { obstacle: { cause: expect.stringContaining('NodePool db cannot use us-east-1b') } }],
+  [[zone, 'us-east-1c'], { volume: { targetZone: 'us-east-1c' } }],
+])('moves a PVC only to a zone of its NodePool: %j', (values, expected) => {
+  const requirements = [{ key: 'topology.kubernetes.io/zone', operator: 'In', values }];
+  const pool = { metadata: { name: 'db' }, spec: { template: { spec: { requirements } } } };
+  expect(survey(inPool, standard.slice(1), false, [pool]).pvcs).toMatchObject([expected]);
 });
 
 it('needs a new approval for more nodes, but not for the same number in another zone', () => {
