@@ -17,7 +17,7 @@ import type { PodContext } from './pods.ts';
 /** What to read. The fields are those of the outcome check's scope. */
 export interface LiveScope {
   readonly namespaces: readonly string[] | null;
-  readonly criticalNamespaces?: readonly string[];
+  readonly movesVolumes?: true;
   readonly pvc?: string;
   readonly infrastructureOnly?: true;
 }
@@ -38,8 +38,7 @@ export interface LiveState {
   readonly nodes: readonly Node[];
   readonly controllers: readonly Controller[];
   readonly pods: readonly Pod[];
-  /** Listed only if the scope has critical namespaces. */
-  readonly cronJobs: readonly KubernetesObject[];
+  readonly cronJobs: readonly Workload[];
   readonly pvcs: readonly PersistentVolumeClaim[];
   readonly pvs: readonly PersistentVolume[];
   readonly services: readonly Service[];
@@ -105,7 +104,7 @@ export async function readLiveState(
     (await list<Workload>(listed)).map((object) => ({ kind: listed, object }));
   const [namespaces, cronJobs, services, pods, controllers] = await Promise.all([
     readNamespaces(),
-    list(kinds.cronJob, (scope.criticalNamespaces ?? []).length > 0),
+    list<Workload>(kinds.cronJob, full || scope.movesVolumes === true),
     list<Service>(kinds.service, full),
     list<Pod>(kinds.pod),
     Promise.all([...builtInKinds, ...scalableKinds].map(listControllers)),
@@ -117,7 +116,7 @@ export async function readLiveState(
   ]);
   // Otherwise they are needed only for the advice on a Pending pod.
   const isPending = pods.some((pod) => pod.spec.nodeName === undefined && listPvcNames(pod).length > 0);
-  const pvs = await list<PersistentVolume>(kinds.volume, (full || isPending) && pvcs.length > 0);
+  const pvs = await list<PersistentVolume>(kinds.volume, (full || isPending || cronJobs.length > 0) && pvcs.length > 0);
   return {
     namespaces: full ? namespaces : null,
     controllers: controllers.flat(),

@@ -71,6 +71,8 @@ export const outcomeInputs = {
       selector: z.exactOptional(text),
       /** Only workloads and pods, except those that were failing on a healthy node before the recovery started. */
       infrastructureOnly: z.exactOptional(z.literal(true)),
+      /** With `infrastructureOnly`: also CronJobs. */
+      movesVolumes: z.exactOptional(z.literal(true)),
       /** With `infrastructureOnly`: only pods that can run on the nodes of these groups. */
       autoScalingGroups: z.exactOptional(z.array(autoScalingGroup)),
       /** With `infrastructureOnly`: ignores pods that were unschedulable before this time (epoch milliseconds). */

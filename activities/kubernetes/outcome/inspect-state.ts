@@ -5,7 +5,7 @@ import type { Group } from '../../aws/autoscaling/port.ts';
 import { groupOf } from '../api/discovery.ts';
 import { describeRef, type Kind, kinds } from '../api/kinds.ts';
 import { parseSelector, selects } from '../api/label-selector.ts';
-import type { KubernetesObject, PersistentVolumeClaim, Service } from '../api/objects.ts';
+import type { KubernetesObject, PersistentVolumeClaim, Service, Workload } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import { excuseFailure, isOptedOut } from '../health/failing-before.ts';
 import type { LiveState } from '../health/live-state.ts';
@@ -20,7 +20,8 @@ import {
 } from '../health/pods.ts';
 import { diagnoseWorkload, groupWorkloads, type LiveWorkload, type WorkloadDiagnosis } from '../health/workloads.ts';
 import type { LostClaim } from '../lost-volumes/contract.ts';
-import { zoneOfVolume } from '../volumes/volume-state.ts';
+import { getEbsVolumeId, zoneOfVolume } from '../volumes/volume-state.ts';
+import { templateOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { Outcome, OutcomeCheckInput, OutcomeProblem, OutcomeScope } from './contract.ts';
 import { findUnrelatedFailures } from './unrelated-failures.ts';
 
@@ -58,10 +59,11 @@ export function inspectState(
     return { symptoms: unchecked, ignored: [], checked: { workloads: 0, pods: 0, pvcs: 0, services: 0 } };
   }
   const all = groupWorkloads(state);
-  const { workloads, pvcs, services } = selectInScope(state, all, scope);
+  const { workloads, cronJobs, pvcs, services } = selectInScope(state, all, scope);
   const volumeZones = new Map(state.pvs.map((pv) => [pv.metadata.name, zoneOfVolume(pv)]));
   const context = { ...createPodContext(state, { cluster, now, startedAt }), deadInstances, volumeZones };
-  const [diagnosePvc, diagnoseService] = [
+  const [diagnoseCronJob, diagnosePvc, diagnoseService] = [
+    createCronJobCheck(state, input),
     createPvcCheck(state, losses, cluster),
     createServiceCheck(state, all, input),
   ];
@@ -70,6 +72,7 @@ export function inspectState(
     ...listNamespaces(state, input),
     ...pvcs.map((object) => ({ kind: kinds.claim, object, diagnosis: diagnosePvc(object) })),
     ...workloads.map((workload) => ({ ...workload, diagnosis: diagnoseWorkload(workload, context, unrelated) })),
+    ...cronJobs.map((object) => ({ kind: kinds.cronJob, object, diagnosis: diagnoseCronJob(object) })),
     ...services.map((object) => ({ kind: kinds.service, object, diagnosis: diagnoseService(object) })),
   ];
   const optedOut = new Set(state.namespaces?.filter(isOptedOut).map(({ metadata }) => metadata.name));
@@ -161,6 +164,39 @@ function createPvcCheck(
   };
 }
 
+/** Between its runs, no Pending pod shows that a CronJob cannot be scheduled. */
+function createCronJobCheck(
+  state: LiveState,
+  { cluster, startedAt }: OutcomeCheckInput,
+): (cronJob: Workload) => WorkloadDiagnosis | null {
+  const byName = new Map(state.pvs.map((pv) => [pv.metadata.name, pv]));
+  const pvs = new Map(state.pvcs.map((pvc) => [keyOf(pvc), byName.get(pvc.spec.volumeName ?? '')]));
+  return (cronJob) => {
+    const { namespace } = cronJob.metadata;
+    const [newest, ...others] = listPvcNames(templateOf(cronJob) ?? { spec: {} })
+      .flatMap((pvc) => {
+        const pv = pvs.get(`${namespace}/${pvc}`);
+        const zone = pv && getEbsVolumeId(pv) && zoneOfVolume(pv);
+        return zone ? { pvc, zone, createdAt: parseTime(pv.metadata.creationTimestamp) ?? 0 } : [];
+      })
+      .sort((one, other) => other.createdAt - one.createdAt);
+    const apart = others.find(({ zone }) => zone !== newest?.zone);
+    if (newest === undefined || apart === undefined) return null;
+    const isOld = newest.createdAt < startedAt - 1000;
+    return {
+      cause: `its pods cannot be scheduled: PVC ${newest.pvc} is in ${newest.zone}, and PVC ${apart.pvc} in ${apart.zone}`,
+      ...adviseRecovery(
+        'volume-rebind',
+        { cluster, namespace, pvc: apart.pvc, zone: newest.zone, force: true },
+        (command) => `Move them to one zone, for example with \`${command}\`.`,
+      ),
+      progress: 'blocked',
+      since: 0,
+      unrelated: isOld ? 'this recovery did not move its PVCs' : null,
+    };
+  };
+}
+
 function createServiceCheck(
   state: LiveState,
   workloads: readonly LiveWorkload[],
@@ -206,6 +242,7 @@ function createServiceCheck(
 
 export interface ObjectsInScope {
   readonly workloads: readonly LiveWorkload[];
+  readonly cronJobs: readonly Workload[];
   readonly pvcs: readonly PersistentVolumeClaim[];
   readonly services: readonly Service[];
 }
@@ -213,7 +250,7 @@ export interface ObjectsInScope {
 /** Narrows the objects of the listed namespaces to those in scope. Pure. */
 export function selectInScope(state: LiveState, all: readonly LiveWorkload[], scope: OutcomeScope): ObjectsInScope {
   const { pvc, resources, selector } = scope;
-  if (scope.infrastructureOnly) return { workloads: all, pvcs: [], services: [] };
+  if (scope.infrastructureOnly) return { workloads: all, cronJobs: state.cronJobs, pvcs: [], services: [] };
   if (pvc !== undefined) {
     const users = all.filter((workload) => usesPvc(workload, pvc));
     // The pods of an operator such as CloudNativePG have no listed controller, and are replicas of one another all the same.
@@ -225,6 +262,7 @@ export function selectInScope(state: LiveState, all: readonly LiveWorkload[], sc
     const names = new Set([pvc, ...workloads.flatMap(({ pods }) => pods.flatMap(listPvcNames))]);
     return {
       workloads,
+      cronJobs: state.cronJobs.filter((one) => [...names].some((name) => workloadUsesClaim(one, name))),
       pvcs: state.pvcs.filter(({ metadata }) => names.has(metadata.name)),
       services: state.services.filter((service) => workloads.some((workload) => isBackend(workload, service))),
     };
@@ -235,6 +273,7 @@ export function selectInScope(state: LiveState, all: readonly LiveWorkload[], sc
     (resources?.some((name) => ['*', plural, kind.toLowerCase()].includes(name.split('.')[0] ?? '')) ?? true);
   return {
     workloads: all.filter(({ kind, object }) => isSelected(kind, object)),
+    cronJobs: state.cronJobs.filter((object) => isSelected(kinds.cronJob, object)),
     pvcs: state.pvcs.filter((object) => isSelected(kinds.claim, object)),
     services: state.services.filter((object) => isSelected(kinds.service, object)),
   };

@@ -84,6 +84,12 @@ it("moves the PVC of an idle CronJob to the zone of its application's PVC", { ti
 
   expect(await run(evacuation, { zone, addCapacity: false })).toEqual(recovered);
   expect(await listZones(namespace)).toEqual([expect.stringMatching(/1[bc]$/)]);
+
+  const other = (await listZones(namespace))[0] === 'us-east-1b' ? 'us-east-1c' : 'us-east-1b';
+  const split = await run(rebind, { namespace, pvc: apps[1].name, zone: other, force: true });
+  expect(JSON.stringify(split)).toMatch(/partial.*CronJob dumps\/dump/);
+  expect(await run(rebind, split.nextActions[0].input)).toEqual(recovered);
+  expect(await listZones(namespace)).toEqual([other]);
 });
 
 it("rolls both PVCs of a pod back into another zone while the pod's zone is fenced", { timeout }, async () => {

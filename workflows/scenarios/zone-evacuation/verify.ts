@@ -202,12 +202,13 @@ function listEndChecks({ cluster, zone, cancelsShift, stuck = [] }: EndPlanData)
 
 export function getOutcomeScope(
   { end }: ZoneEvacuationInput,
-  { survey: { failedAt }, failingBefore = [] }: ZoneFacts,
+  { survey: { failedAt, pvcs }, failingBefore = [] }: ZoneFacts,
 ): OutcomeScope | null {
   if (end === true) return null;
   return {
     namespaces: null,
     infrastructureOnly: true,
+    ...(pvcs.length > 0 && { movesVolumes: true }),
     ...(failedAt !== null && { nodesFailedAt: failedAt }),
     ...(failingBefore.length > 0 && { failingBefore }),
   };

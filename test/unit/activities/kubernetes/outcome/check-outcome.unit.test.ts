@@ -429,3 +429,25 @@ describe('a PVC that was recreated after its snapshot', () => {
     expect(problems.map(({ cause }) => cause)).toEqual(expected);
   });
 });
+
+it.each([
+  ['in one zone', 'b', 5, '', [0, 0]],
+  ['that the recovery has split', 'c', 5, '', [1, 0]],
+  ['that were split before', 'c', -60, '', [0, 1]],
+  ['that the worker may not find', 'c', 5, 'cronjobs', [1, 0]],
+])("checks a CronJob's volumes %s", async (_title, second, createdAt, forbidden, expected) => {
+  const storage = Object.entries({ data: 'b', dump: second }).flatMap(([name, zone]) => [
+    object('PersistentVolumeClaim', name, { spec: { volumeName: name } }),
+    object(
+      'PersistentVolume',
+      name,
+      { spec: { csi: { driver: 'ebs.csi.aws.com', volumeHandle: 'vol-0123456789abcdef0' } } },
+      { labels: { 'topology.kubernetes.io/zone': zone }, creationTimestamp: at(createdAt) },
+    ),
+  ]);
+  const volumes = ['data', 'dump'].map((claimName) => ({ persistentVolumeClaim: { claimName } }));
+  const cronJob = object('CronJob', 'dump', { spec: { jobTemplate: { spec: { template: { spec: { volumes } } } } } });
+  const scope = { infrastructureOnly: true, movesVolumes: true };
+  const { problems, ignored } = await check([cronJob, ...storage], scope, 'none', forbidden);
+  expect([problems.length, ignored.length]).toEqual(expected);
+});
