@@ -4,6 +4,7 @@ import { DescribeAutoScalingGroupsCommand, UpdateAutoScalingGroupCommand } from 
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { zoneOfVolume } from '../../../activities/kubernetes/volumes/volume-state.ts';
+import { decideUpdate } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { zoneLabel } from '../../../sandbox/controllers/nodes/node-objects.ts';
 import { withAutoScaling } from '../../../sandbox/faults/nodes/auto-scaling-client.ts';
@@ -15,9 +16,9 @@ import { podsOf, readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import * as evacuation from '../../../workflows/scenarios/zone-evacuation/contract.ts';
-import { runApproved } from '../../matrix/approve.ts';
+import { approveWhenAsked, runApproved } from '../../matrix/approve.ts';
 import { changeDatabasePod, deployInZone, writeDuring } from '../../worlds/nodes/zone-workloads.ts';
-import { openRecoveryGround } from '../../worlds/recovery-in-namespace.ts';
+import { openRecoveryGround, progressAtRest, resultOf } from '../../worlds/recovery-in-namespace.ts';
 import { listVolumesOf } from '../../worlds/restores/claim-volumes.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { ownSandbox } from '../own-sandbox.ts';
@@ -68,6 +69,32 @@ it('keeps the last writes of a pod that stops slowly, and moves the others first
     ['prompt', 'draining'].map((one) => listVolumesOf(openPort(sandbox), one)),
   );
   expect(Date.parse(first.metadata.creationTimestamp)).toBeLessThan(Date.parse(last.metadata.creationTimestamp));
+});
+
+it('finds a missing permission before it stops a pod, and moves the others past a quota', { timeout }, async () => {
+  const namespaces = ['first', 'second'];
+  await deployInZone(access, zone, () =>
+    Promise.all(namespaces.map((namespace) => deployDatabase(access, { namespace }))),
+  );
+  const orders = await Promise.all(namespaces.map((one) => writeOrders(database(one), 50)));
+  const readAll = () => Promise.all(namespaces.map((one) => readOrders(database(one))));
+  const rejectOne = (code, status) => sandbox.break('aws-error', { action: 'CreateVolume', count: '1', code, status });
+  const input = { cluster: 'prod', zone, addCapacity: false };
+  const stepId = 'dry-run-volumes';
+
+  await rejectOne('UnauthorizedOperation', '403');
+  const handle = await ground.start(evacuation.workflowType, evacuation.workflowId(input), input);
+  await approveWhenAsked(handle, timeout);
+  await progressAtRest(handle, stepId, ({ operatorRequest }) => operatorRequest?.stepId === stepId, timeout);
+  expect(await readAll()).toEqual(orders);
+
+  await rejectOne('VolumeLimitExceeded', '400');
+  await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId, decision: 'skip' }] });
+  expect(JSON.stringify(await resultOf(handle, timeout))).toMatch(/partial.*VolumeLimitExceeded/);
+  expect((await Promise.all(namespaces.map(listZones))).flat().sort()).toEqual([zone, expect.stringMatching(/1[bc]$/)]);
+
+  expect(await run(evacuation, input)).toEqual(recovered);
+  expect(await readAll()).toEqual(orders);
 });
 
 it("moves the PVC of an idle CronJob to the zone of its application's PVC", { timeout }, async () => {

@@ -74,6 +74,7 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     snapshotTimeoutSeconds,
     readyTimeoutSeconds: input.readyTimeoutSeconds ?? defaults.readyTimeoutSeconds,
     ...(guardsPvcs && { emptiesLateNodes: true }),
+    ...(guardsPvcs && outage === null && { dryRunsVolumes: true }),
     ...(guardsPvcs && moves.length > 0 && { guardsPvcs }),
     ...(guardsPvcs && snapshotTimeoutSeconds > 0 && moves[0]?.set !== moves.at(-1)?.set && { movesInWaves: true }),
     ...(guardsPvcs && survey.podCount === 0 && facts.volumes.every(({ shape }) => shape !== null) && { isIdle: true }),

@@ -54,7 +54,7 @@ export function draftEvacuation(
       ...doubts.slice(0, maxDoubts),
       ...(protectedPods.length === 0 ? [] : [`these pods are not force-deleted: ${formatNames(protectedPods, 5)}`]),
       ...warnings,
-      ...listShiftWarnings(zone, facts),
+      ...listShiftWarnings(work, facts),
       ...(nodes.some(({ isKarpenter }) => isKarpenter)
         ? ['Karpenter launches its own nodes for the displaced pods']
         : []),
@@ -121,15 +121,18 @@ function listVolumeWarnings({ moves }: EvacuationPlanData, { survey }: ZoneFacts
   ];
 }
 
-function listShiftWarnings(zone: string, { status: { zonalShift } }: ZoneFacts): readonly string[] {
+function listShiftWarnings(
+  { zone, region }: EvacuationPlanData,
+  { status: { zonalShift } }: ZoneFacts,
+): readonly string[] {
   if (zonalShift.kind === 'disabled') return ['zonal shift is not enabled for the EKS cluster, so none is started'];
   if (zonalShift.kind === 'unread')
     return [`no zonal shift is started, because its state cannot be read: ${zonalShift.because}`];
   if (zonalShift.kind === 'not-eks') return [];
-  return zonalShift.shifts
-    .filter((shift) => shift.zone !== zone)
-    .map(
-      (shift) =>
-        `the cluster is shifted away from ${shift.zone ?? shift.zoneId}, which may prevent a second zonal shift`,
-    );
+  return zonalShift.shifts.flatMap(({ id, type, expiresAt, ...shift }) => {
+    if (shift.zone !== zone)
+      return `the cluster is shifted away from ${shift.zone ?? shift.zoneId}, which may prevent a second zonal shift`;
+    if (type !== 'ZONAL_SHIFT' || expiresAt === null) return [];
+    return `the active zonal shift expires at ${formatTime(expiresAt)}; to extend it, run \`aws arc-zonal-shift update-zonal-shift --region ${region} --zonal-shift-id ${id} --expires-in 24h\``;
+  });
 }

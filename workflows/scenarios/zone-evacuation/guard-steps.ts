@@ -3,13 +3,22 @@
 import type { FreshSnapshots, HeldPvcsInput } from '../../../activities/kubernetes/zones/contract.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
+import { failure } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createEarlySnapshotStep } from '../../shared/volumes/fresh-snapshots.ts';
+import { rehearseCreateVolume } from '../../shared/volumes/proxies.ts';
 import type { EvacuationPlanData, PlannedMove, ZoneStepState } from './model.ts';
 import { keyOf, stateOf } from './model.ts';
 import { holdZoneVolumes, releaseZoneVolumes, returnZoneVolumes } from './proxies.ts';
 import { toSnapshotInput } from './snapshots.ts';
-import { deleteVolumes, listSavedPvs, savePvs, toBatches } from './volume-steps.ts';
+import {
+  deleteVolumes,
+  listRestorableSets,
+  listSavedPvs,
+  planReplacement,
+  savePvs,
+  toBatches,
+} from './volume-steps.ts';
 
 /** Calls the activity for whole sets, in batches. */
 async function callInBatches<Result>(
@@ -74,8 +83,45 @@ export function listGuardSteps(
   };
   return [
     ...(work.looksHealthy ? [createEarlySnapshotStep(toSnapshotInput(work, context), context, recordEarly)] : []),
+    ...(work.dryRunsVolumes ? [createDryRunStep(work, memory, context)] : []),
     hold,
   ];
+}
+
+/** A missing permission must show while the pods still run. Dry runs count toward EC2's rate limit, so one stands for each type, key and zone. */
+function createDryRunStep(
+  work: EvacuationPlanData,
+  memory: ZoneStepState,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step {
+  return {
+    id: 'dry-run-volumes',
+    title: 'Check that EC2 allows creating the volumes',
+    target: plural(work.moves.length, 'EBS volume'),
+    effect: 'read',
+    expectedSeconds: 1,
+    skippable: true,
+    undo: null,
+    run: async () => {
+      const volumes = listRestorableSets(work, memory).flatMap((set) =>
+        set.map((one) => planReplacement(work, one).volume),
+      );
+      const samples = new Map(volumes.map((one) => [`${one.type} ${one.kmsKeyId} ${one.zone}`, one]));
+      for (const volume of samples.values()) {
+        const result = await rehearseCreateVolume({
+          ...volume,
+          region: work.region,
+          recoveryId,
+          workflowId,
+          attempt: 1,
+        });
+        if (result.outcome === 'refused') throw failure(result.code, `PV ${volume.pvName}: ${result.message}`);
+      }
+      return samples.size === 0
+        ? 'not checked: no snapshot exists yet'
+        : `${plural(samples.size, 'dry run')} succeeded`;
+    },
+  };
 }
 
 export function createReturnStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {

@@ -66,8 +66,9 @@ export interface EvacuationPlanData {
   readonly guardsPvcs?: true;
   /** Several sets take fresh snapshots, and none waits for those of another. */
   readonly movesInWaves?: true;
-  /** Absent in plans of release 0.2.0. */
+  /** Both are absent in plans of release 0.2.0. */
   readonly emptiesLateNodes?: true;
+  readonly dryRunsVolumes?: true;
 }
 
 export interface EndPlanData {

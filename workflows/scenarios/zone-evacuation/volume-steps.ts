@@ -170,7 +170,7 @@ export async function deleteVolumes(
 
 function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
   const executor = new VolumeExecutor(work, context);
-  const create = async (restore: Restore) => {
+  const create = async (restore: Restore, rejected: Map<MoveState, unknown>): Promise<void> => {
     const state = stateOf(memory, restore.move);
     if (state.volumeId !== undefined || state.failure !== undefined) return;
     state.creation ??= { attempt: 1 };
@@ -178,9 +178,10 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
       state.volumeId = (await executor.create(planReplacement(work, restore), [state.creation, 'attempt'])).volumeId;
     } catch (error) {
       const { code, message } = failureFacts(error);
-      // A problem of one snapshot must not block the other workloads. Any other error waits for an operator.
-      if (isCancellation(error) || !snapshotProblems.includes(code)) throw error;
-      state.failure = message;
+      if (isCancellation(error)) throw error;
+      if (snapshotProblems.includes(code)) state.failure = message;
+      else if (work.guardsPvcs && requestProblems.includes(code)) rejected.set(state, error);
+      else throw error;
     }
   };
   return {
@@ -204,7 +205,15 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
     },
     run: async () => {
       const sets = listRestorableSets(work, memory);
-      await runLimited(sets.flat(), concurrentVolumes, create);
+      const rejected = new Map<MoveState, unknown>();
+      await runLimited(sets.flat(), concurrentVolumes, (restore) => create(restore, rejected));
+      const canOthersMove =
+        sets.some((set) => hasVolumes(set, memory)) ||
+        Object.values(memory.pvcs).some(({ late }) => late === 'waiting');
+      for (const [state, error] of rejected) {
+        if (!canOthersMove) throw error;
+        state.failure = failureFacts(error).message;
+      }
       const failed = sets.filter((set) => !hasVolumes(set, memory)).flatMap((set) => set.map(({ move }) => move));
       await deleteVolumes(
         work,
@@ -220,6 +229,15 @@ function createVolumesStep(work: EvacuationPlanData, memory: ZoneStepState, cont
 }
 
 const snapshotProblems: readonly string[] = ['volume-creation-failed', 'snapshot-unusable'];
+/** These may concern one volume type, key or zone. They wait for an operator only if that holds up no other workload. */
+const requestProblems: readonly string[] = [
+  'quota-exceeded',
+  'key-unusable',
+  'no-capacity',
+  'zone-unusable',
+  'rejected-by-api',
+  'forbidden',
+];
 
 function hasVolumes(set: readonly Restore[], memory: ZoneStepState): boolean {
   return set.every(({ move }) => stateOf(memory, move).volumeId !== undefined);

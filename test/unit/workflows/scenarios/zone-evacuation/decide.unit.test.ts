@@ -125,3 +125,9 @@ it('fails the verification while the old volume and pod remain', () => {
     unfencedNodes: ['a'],
   });
 });
+
+it('says when a zonal shift that it relies on expires', () => {
+  const facts = createFacts([{ name: 'db' }]);
+  facts.status.zonalShift.shifts.push({ id: 'manual', type: 'ZONAL_SHIFT', zone, expiresAt: '2026-01-01T12:05:00Z' });
+  expect(plan(facts).draft.warnings.join()).toMatch(/expires at.*12:05.*--zonal-shift-id manual/);
+});

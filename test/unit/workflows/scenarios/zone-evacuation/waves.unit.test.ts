@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { failure } from '../../../../../workflows/engine/failure.ts';
 import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
 import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/part.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
@@ -126,4 +127,15 @@ it('empties a node that has joined the zone, but only once', async () => {
   expect(stops).toEqual([]);
   await run('stop-late-pods');
   expect(stops).toMatchObject([{ pvcs: [], recoveryId: readOnlyContext.recoveryId }]);
+});
+
+it('moves the other workloads if EC2 rejects one volume, and asks if it rejects all', async () => {
+  const { run, activities, memory } = evacuate({ completed: { ...fresh(0), ...fresh(1) } });
+  const rejected = ['fresh-0', 'fresh-1'];
+  activities.createVolumeFromSnapshot = ({ snapshotId }) =>
+    rejected.includes(snapshotId) ? Promise.reject(failure('quota-exceeded', 'io2 IOPS')) : { volumeId: 'new' };
+  await expect(run(...firstWave)).rejects.toThrow();
+  rejected.pop();
+  await run('create-volumes', 'move-pvcs');
+  expect(Object.values(memory.pvcs)).toMatchObject([{ failure: 'io2 IOPS' }, { movedAt: expect.any(Number) }]);
 });
