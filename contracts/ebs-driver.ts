@@ -50,10 +50,11 @@ export function isStillLost(
   return (parseVolumeHandle(handle)?.volumeId ?? handle) === lostVolume;
 }
 
-/** Newest first: an older EBS driver used its own key. */
+/** The standard key comes first. Each EBS driver also has its own. */
 export const zoneLabels = [
   'topology.kubernetes.io/zone',
   'topology.ebs.csi.aws.com/zone',
+  'topology.ebs.csi.eks.amazonaws.com/zone',
   'failure-domain.beta.kubernetes.io/zone',
 ] as const;
 

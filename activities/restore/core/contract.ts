@@ -255,6 +255,8 @@ export interface SnapshotVolume {
   readonly replaces?: VolumeShape;
   /** The live StorageClass of the restored PVC. */
   readonly storageClass?: StorageClassState;
+  /** That class is mapped, or is in another cluster. It then decides the driver and its own tags. */
+  readonly isOtherClass?: true;
   /** The target cluster's name in tags; default: its inventory name. */
   readonly awsClusterName?: string;
   /** The record for a volume that gets a reserved PV. */

@@ -2,6 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
+import { classWarnings } from '../../../contracts/class-parameters.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
@@ -28,12 +29,16 @@ import { findReservationObstacle, listMissingPermissions } from './reserve-volum
 import type { LiveStorage } from './retained.ts';
 import { describeUnread, type StorageWithBin } from './undelete.ts';
 import {
+  applySettings,
+  findOtherDriver,
   findRestoredAttributes,
   findTaggedName,
   listEncryptionShortfalls,
   listForeignTags,
+  listMissingTags,
   listPluginShortfalls,
   readVolumeClasses,
+  type VolumeSettings,
 } from './volume-settings.ts';
 import { type ClaimSources, listWantedClaims, readStorage } from './wanted-claims.ts';
 
@@ -52,7 +57,7 @@ interface PlannedClaim extends WantedClaim, RecordedChoice {
   /** Of its new volume, if that is not the zone of the backup. */
   readonly zone?: string;
   /** What a volume from its snapshot needs. */
-  readonly settings?: Pick<SnapshotVolume, 'attributes' | 'awsClusterName' | 'storageClass' | 'replaces'>;
+  readonly settings?: VolumeSettings;
 }
 
 /** Findings that concern the selection as a whole. */
@@ -112,7 +117,7 @@ export class ClaimPlan {
     return found.flatMap((one) => {
       const { namespace, name } = one.claim.metadata;
       const { data, settings } = this.#claims.get(`${namespace}/${name}`) ?? {};
-      return data?.volumeName === undefined ? { ...one, ...settings } : [];
+      return data?.volumeName === undefined ? applySettings(one, settings) : [];
     });
   }
 
@@ -278,13 +283,12 @@ export class ClaimPlan {
       { resource: claims, namespace, name: saved.claim.metadata.name, object: saved.claim },
       ...(saved.volume ? [{ resource: volumes, namespace: null, name: savedVolumeName, object: saved.volume }] : []),
     ];
-    const [found] = snapshotVolumes(objects, snapshots, storageClasses);
+    const [found] = snapshotVolumes(objects, snapshots, storageClasses).map((one) => applySettings(one, settings));
     if (found === undefined) return undefined;
     const { metadata } = found.volume;
     const annotations = { ...metadata.annotations, [originalNameAnnotation]: savedVolumeName };
     return {
       ...found,
-      ...settings,
       ...(lineage && { lineage }),
       zone: zone ?? ownValue(this.#input.zones, found.zone) ?? found.zone,
       volume: { ...found.volume, metadata: { ...metadata, name: data.volumeName ?? '', annotations } },
@@ -434,7 +438,14 @@ async function planVolumeSettings(
     const awsClusterName = eksName ?? (sources.isOwnBackup ? findTaggedName(inherited) : undefined);
     const isMoved = (ownValue(input.zones, snapshot.zone ?? '') ?? snapshot.zone) !== snapshot.zone;
     const isByVelero = one.data.volumeName === undefined && !isMoved && (!input.ownVolumes || one.isCopy);
+    const settings: VolumeSettings = {
+      ...(attributes && { attributes }),
+      ...(awsClusterName && { awsClusterName }),
+      ...(storageClass && { storageClass }),
+      ...(storageClass && (className !== savedClass || !sources.isOwnBackup) && { isOtherClass: true }),
+    };
     const defects = [
+      ...listMissingTags(one.saved, settings, inherited),
       ...listPluginShortfalls(one.saved, snapshot, attributes),
       ...listEncryptionShortfalls(storageClass, described.get(snapshot.snapshotId), sources.isOwnBackup),
       ...(input.isOtherAccount && Object.keys(inherited).length === 0
@@ -442,12 +453,10 @@ async function planVolumeSettings(
         : []),
       ...listForeignTags(inherited, awsClusterName ?? (sources.isOwnBackup ? undefined : input.cluster)),
     ];
-    const settings = {
-      ...(attributes && { attributes }),
-      ...(awsClusterName && { awsClusterName }),
-      ...(storageClass && { storageClass }),
-    };
-    return { one, snapshot, settings, defects: isByVelero && !input.reserveAll ? defects : [] };
+    // The built-in engine also restores a PV with its saved driver.
+    const driver = one.data.volumeName === undefined && !isMoved && findOtherDriver(one.saved.volume, settings);
+    const ofPv = driver ? [`another CSI driver than ${driver} of StorageClass ${className}`] : [];
+    return { one, snapshot, settings, defects: input.reserveAll ? [] : [...(isByVelero ? defects : []), ...ofPv] };
   });
   const changes = await placeVolumes(
     planned.map(([, one]) => one),
@@ -491,6 +500,7 @@ async function planVolumeSettings(
       warnings: [
         ...(one.warnings ?? []),
         ...(change ? [placement] : []),
+        ...(settings.isOtherClass ? classWarnings(settings.storageClass ?? null) : []),
         ...(defects.length === 0 ? [] : [`${defect}, ${remedy}`]),
         ...(attributes?.problems ?? []).map((problem) => `${problem}, so its volume may be slower than it requests`),
       ],

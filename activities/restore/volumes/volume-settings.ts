@@ -3,8 +3,16 @@
  * the cluster tags that the drivers' IAM policies check from the snapshot, even with `AWS_CLUSTER_NAME`.
  */
 
+import { classTags } from '../../../contracts/class-parameters.ts';
 import { clustersOf } from '../../../contracts/cluster-tags.ts';
-import { autoModeClusterTag, driverClusterTag, parameterOf } from '../../../contracts/ebs-driver.ts';
+import {
+  autoModeClusterTag,
+  driverClusterTag,
+  ebsDriver,
+  inTreeEbs,
+  isEbsDriver,
+  parameterOf,
+} from '../../../contracts/ebs-driver.ts';
 import {
   type AttributesClasses,
   findVolumeAttributes,
@@ -21,11 +29,12 @@ import { gibibytes, quantityBytes } from '../../../contracts/quantity.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import type { Ec2Snapshot } from '../../aws/ec2/port.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import type { StorageClass } from '../../kubernetes/api/objects.ts';
+import type { PersistentVolume, StorageClass } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import { indexParameters, listAttributesClasses, storageClassState } from '../../kubernetes/volumes/volume-state.ts';
 import type { NativeSnapshot } from '../../velero/api/volume-infos.ts';
+import type { SnapshotVolume } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import type { SavedClaim } from './lineage.ts';
@@ -70,13 +79,14 @@ export function findRestoredAttributes(
   isClassChosen = false,
 ): VolumeAttributes | undefined {
   const savedName = claim.spec.storageClassName ?? '';
-  const ofClass = [ownValue(classMapping, savedName), savedName]
+  const names = [ownValue(classMapping, savedName), savedName];
+  const ofClass = (isClassChosen ? names : names.toReversed())
     .flatMap((name) => {
       const parameters = getClassParameters(classes.storage, name);
-      return parameters === undefined ? [] : parseAttributes(`StorageClass ${name}`, parameters);
+      return parameters === undefined ? [] : { type: 'gp3', ...parseAttributes(`StorageClass ${name}`, parameters) };
     })
     // The values of a class are for its own type, and the volume may have been modified since.
-    .find((one) => isClassChosen || (one.type ?? 'gp3') === type);
+    .find((one) => isClassChosen || one.type === type);
   const addsValues =
     ofClass !== undefined &&
     (iops === null || isClassChosen) &&
@@ -117,6 +127,56 @@ export function listEncryptionShortfalls(
       : [`no encryption, which StorageClass ${storageClass.name} requires`];
   const isSame = key === null || snapshot.kmsKeyId?.endsWith(key) || (isOwnClass && key.includes('alias/'));
   return isSame ? [] : [`another KMS key than that of StorageClass ${storageClass.name}`];
+}
+
+export type VolumeSettings = Pick<
+  SnapshotVolume,
+  'attributes' | 'awsClusterName' | 'storageClass' | 'isOtherClass' | 'replaces'
+>;
+
+/** The EBS driver that the PV needs instead of its own. Nodes of EKS Auto Mode run only its driver, and other nodes never do. */
+export function findOtherDriver(
+  volume: PersistentVolume | undefined,
+  { storageClass, isOtherClass }: VolumeSettings,
+): string | null {
+  if (!volume || !storageClass || !isOtherClass) return null;
+  const driver = storageClass.provisioner === inTreeEbs ? ebsDriver : storageClass.provisioner;
+  return isEbsDriver(driver) && driver !== (volume.spec.csi?.driver ?? ebsDriver) ? driver : null;
+}
+
+/** A PV that changes its driver loses its node affinity, whose key the other nodes may lack. `planVolumeObject` adds the zone. */
+export function applySettings(found: SnapshotVolume, settings: VolumeSettings = {}): SnapshotVolume {
+  const driver = findOtherDriver(found.volume, settings);
+  if (driver === null) return { ...found, ...settings };
+  const { awsElasticBlockStore: inTree, csi, nodeAffinity: _affinity, ...spec } = found.volume.spec;
+  const { 'pv.kubernetes.io/migrated-to': _migrated, ...annotations } = found.volume.metadata.annotations ?? {};
+  const volume = {
+    ...found.volume,
+    metadata: { ...found.volume.metadata, annotations: { ...annotations, 'pv.kubernetes.io/provisioned-by': driver } },
+    spec: {
+      ...spec,
+      csi: {
+        volumeHandle: inTree?.volumeID ?? '',
+        ...(typeof inTree?.fsType === 'string' && { fsType: inTree.fsType }),
+        ...csi,
+        driver,
+      },
+    },
+  };
+  return { ...found, ...settings, volume };
+}
+
+/** Velero's plugin gives a volume only the tags of its snapshot. */
+export function listMissingTags(
+  { claim, volume }: SavedClaim,
+  { storageClass, isOtherClass }: VolumeSettings,
+  tags: Tags,
+): string[] {
+  if (!storageClass || !isOtherClass) return [];
+  const { namespace = '', name } = claim.metadata;
+  return Object.entries(classTags(storageClass, { namespace, claim: name, volumeName: volume?.metadata.name ?? '' }))
+    .filter(([key, value]) => tags[key] !== value)
+    .map(([key, value]) => `no tag ${key}=${value}, which StorageClass ${storageClass.name} requires`);
 }
 
 type Tags = Readonly<Record<string, string>>;

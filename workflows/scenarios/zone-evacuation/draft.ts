@@ -1,3 +1,4 @@
+import { classWarnings } from '../../../contracts/class-parameters.ts';
 import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
 import { checkZone, isOutageShift } from '../../../contracts/zone-health.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -96,7 +97,7 @@ function estimateDataLoss(
   return { seconds: ageOf(worst), basis: `the newest snapshot of PVC ${keyOf(worst)}${fresh}`, losses };
 }
 
-function listVolumeWarnings({ moves }: EvacuationPlanData, { survey }: ZoneFacts): readonly string[] {
+function listVolumeWarnings({ moves, storageClasses }: EvacuationPlanData, { survey }: ZoneFacts): readonly string[] {
   const moved = new Set(moves.map(keyOf));
   const surveyed = survey.pvcs.filter((pvc) => moved.has(keyOf(pvc)));
   const warn = (pvcs: readonly { readonly namespace: string; readonly name: string }[], text: string) =>
@@ -118,6 +119,9 @@ function listVolumeWarnings({ moves }: EvacuationPlanData, { survey }: ZoneFacts
       moves.filter(({ shape }) => shape === null),
       'EC2 does not describe the old volume, so type and performance come from the StorageClass and the PVC',
     ),
+    ...storageClasses
+      .filter(({ name }) => moves.some(({ pv }) => pv.spec.storageClassName === name))
+      .flatMap((one) => classWarnings(one)),
   ];
 }
 

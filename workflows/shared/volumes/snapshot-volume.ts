@@ -62,6 +62,7 @@ export function planVolumeFromSnapshot(
     requestBytes: quantityBytes(claim.spec.resources?.requests?.storage),
     capacityBytes: quantityBytes(volume.spec.capacity?.storage),
     claim: claim.spec,
+    isOtherClass: one.isOtherClass,
   }).volume;
   return { ...request, ...(initializationRateMiBps && { initializationRateMiBps }) };
 }

@@ -1,8 +1,8 @@
 import type { NodeSelectorTerm, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimState, StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
+import { fileSystemOf, volumeAttributesOf } from '../../../contracts/class-parameters.ts';
 import { isZoneLabel, zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { marks } from '../../../contracts/marks.ts';
-import { fileSystemOf, volumeAttributesOf } from './class-parameters.ts';
 
 /** Set by the volume controller when it binds a PV itself. The new PV is pre-bound through its claimRef. */
 const boundByController = 'pv.kubernetes.io/bound-by-controller';

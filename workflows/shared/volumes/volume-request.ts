@@ -1,8 +1,8 @@
 /** The one builder of CreateVolume requests, for every scenario. Pure. */
 import type { CreateVolumeInput, SnapshotCandidate } from '../../../activities/aws/ec2/contract.ts';
+import { classTags, classWarnings } from '../../../contracts/class-parameters.ts';
 import { clusterTags, withoutCluster } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, autoModeDriver, parameterOf } from '../../../contracts/ebs-driver.ts';
-import { classTags, classWarnings } from './class-parameters.ts';
 import type { ShapeFacts } from './volume-shape.ts';
 import { planVolumeShape } from './volume-shape.ts';
 
@@ -25,6 +25,8 @@ export interface NewVolumeFacts extends Omit<ShapeFacts, 'old'> {
   readonly snapshot: Pick<SnapshotCandidate, 'snapshotId' | 'sizeGiB' | 'encrypted' | 'kmsKeyId' | 'tags'>;
   /** What is known of the former volume. */
   readonly old: { readonly shape: ShapeFacts['old']; readonly tags: Readonly<Record<string, string>> } | null;
+  /** The former volume had another StorageClass, so its tags yield to those of this one. */
+  readonly isOtherClass?: boolean | undefined;
   /** The parameters of the PVC's VolumeAttributesClass. */
   readonly attributesClass?: Readonly<Record<string, string>> | undefined;
   /** Whether Fast Snapshot Restore is enabled for the snapshot in the zone. */
@@ -61,6 +63,7 @@ export function planNewVolume(facts: NewVolumeFacts): NewVolume {
         ...classTags({ parameters: facts.attributesClass ?? {} }, made),
         // The snapshot may carry another cluster's tags.
         ...withoutCluster({ ...inherited }),
+        ...(facts.isOtherClass && classTags(storageClass, made)),
         ...clusterTags(clusterNames[0] ?? cluster),
         ...attachable.tags,
         'kubernetes.io/created-for/pvc/namespace': namespace,
@@ -71,7 +74,7 @@ export function planNewVolume(facts: NewVolumeFacts): NewVolume {
     basis,
     warnings: [
       ...warnings,
-      ...classWarnings(storageClass, made),
+      ...classWarnings(storageClass),
       ...attachable.warnings,
       ...(rate === null && !facts.fastRestore
         ? ['first reads from the new volume are slow until its blocks are fetched from the snapshot']

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate, VolumeFacts } from '../../../../../../activities/aws/ec2/contract.ts';
+import { classParameters } from '../../../../../../contracts/class-parameters.ts';
 import { clustersOf } from '../../../../../../contracts/cluster-tags.ts';
 import { autoModeDriver, ebsDriver } from '../../../../../../contracts/ebs-driver.ts';
-import { classParameters } from '../../../../../../workflows/shared/volumes/class-parameters.ts';
 import { newVolumeObject } from '../../../../../../workflows/shared/volumes/volume-object.ts';
 import type { NewVolumeFacts } from '../../../../../../workflows/shared/volumes/volume-request.ts';
 import { planNewVolume } from '../../../../../../workflows/shared/volumes/volume-request.ts';

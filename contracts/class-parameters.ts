@@ -1,5 +1,4 @@
-import type { StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
-import { parameterOf } from '../../../contracts/ebs-driver.ts';
+import { parameterOf } from './ebs-driver.ts';
 
 /**
  * How a StorageClass parameter applies to a volume that is restored from a snapshot.
@@ -54,15 +53,17 @@ const tagPrefix = 'tagspecification';
 const ratioTag = 'ebs.csi.aws.com/IOPSPerGb';
 const keepRatioTag = 'ebs.csi.aws.com/AllowAutoIOPSIncreaseOnModify';
 
-type WithParameters = Pick<StorageClassState, 'parameters'>;
+interface WithParameters {
+  readonly parameters: Readonly<Record<string, string>>;
+}
 
 /** `ext4` is the driver's default. */
-export function fileSystemOf(storageClass: StorageClassState | null): string {
+export function fileSystemOf(storageClass: WithParameters | null): string {
   return parameterOf(storageClass, 'csi.storage.k8s.io/fstype') ?? parameterOf(storageClass, 'fstype') ?? 'ext4';
 }
 
 /** The parameters that the driver passes to its node plugin through the PV. */
-export function volumeAttributesOf(storageClass: StorageClassState | null): Readonly<Record<string, string>> {
+export function volumeAttributesOf(storageClass: WithParameters | null): Readonly<Record<string, string>> {
   const entries = Object.entries(storageClass?.parameters ?? {}).map(
     ([key, value]) => [key.toLowerCase(), value] as const,
   );
@@ -92,10 +93,12 @@ export function classTags(storageClass: WithParameters | null, made: CreatedFor)
 }
 
 /** Warnings about class parameters that are unsupported or have side effects. */
-export function classWarnings(storageClass: StorageClassState | null, made: CreatedFor): readonly string[] {
+export function classWarnings(storageClass: (WithParameters & { readonly name: string }) | null): readonly string[] {
   if (storageClass === null) return [];
   const of = `StorageClass ${storageClass.name}`;
-  const dropped = tagSpecifications(storageClass, made).flatMap(([key, value]) => (value === null ? [key] : []));
+  const dropped = tagSpecifications(storageClass, { namespace: '', claim: '', volumeName: '' }).flatMap(
+    ([key, value]) => (value === null ? [key] : []),
+  );
   return [
     ...Object.keys(storageClass.parameters).flatMap((key) => {
       const treatment = treatmentOf(key.toLowerCase());
@@ -109,7 +112,7 @@ export function classWarnings(storageClass: StorageClassState | null, made: Crea
   ];
 }
 
-function isOn({ parameters }: StorageClassState, key: string): boolean {
+function isOn({ parameters }: WithParameters, key: string): boolean {
   return parameters[key] === 'true';
 }
 

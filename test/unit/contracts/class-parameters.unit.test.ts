@@ -1,9 +1,9 @@
 /** What a StorageClass says of a volume that is made in place of its driver. */
 
 import { describe, expect, it } from 'vitest';
-import type { StorageClassState } from '../../../../../activities/kubernetes/volumes/contract.ts';
-import { ebsDriver, parameterOf } from '../../../../../contracts/ebs-driver.ts';
-import { classTags, classWarnings, fileSystemOf } from '../../../../../workflows/shared/volumes/class-parameters.ts';
+import type { StorageClassState } from '../../../activities/kubernetes/volumes/contract.ts';
+import { classTags, classWarnings, fileSystemOf } from '../../../contracts/class-parameters.ts';
+import { ebsDriver, parameterOf } from '../../../contracts/ebs-driver.ts';
 
 const made = { namespace: 'shop', claim: 'data', volumeName: 'pvc-1' };
 const classOf = (parameters: Record<string, string>): StorageClassState => {
@@ -42,15 +42,15 @@ describe('the tags of a class', () => {
 
   it('are none without a class, and then there is nothing to warn of', () => {
     expect(classTags(null, made)).toEqual({});
-    expect(classWarnings(null, made)).toEqual([]);
+    expect(classWarnings(null)).toEqual([]);
   });
 });
 
 it('warns of what is on, not of what is off or known', () => {
   const off = { blockAttachUntilInitialized: 'false', type: 'gp3', tagSpecification_1: 'a=b' };
-  expect(classWarnings(classOf(off), made)).toEqual([]);
+  expect(classWarnings(classOf(off))).toEqual([]);
   const on = { blockAttachUntilInitialized: 'true', constructor: 'x', tagSpecification_1: 'a={{ .Other }}' };
-  expect(classWarnings(classOf(on), made)).toEqual([
+  expect(classWarnings(classOf(on))).toEqual([
     expect.stringMatching(/^StorageClass fast, blockAttachUntilInitialized: .*hours$/),
     'StorageClass fast: Rekindle does not support parameter constructor, so it has no effect on the new volume',
     'StorageClass fast: the template of tag a is not supported; add the tag to the new volume manually',
