@@ -12,7 +12,7 @@ import { templateOf } from '../../kubernetes/workloads/workload-reference.ts';
 import { isRevertedConfig, listConfigReferences } from '../core/config-references.ts';
 import type { PlannedObject, SurveyInput } from '../core/contract.ts';
 import type { LaterRelease } from '../core/volume-data-contract.ts';
-import { listBackendSelectors } from './webhooks.ts';
+import { listApiBackends } from './webhooks.ts';
 
 const maxListed = 20;
 /** Nothing would start these again. */
@@ -30,11 +30,10 @@ export async function findLaterRelease(
 ): Promise<LaterRelease> {
   const workloads: LaterRelease['workloads'][number][] = [];
   const doubts: string[] = [];
+  const services = await listApiBackends(port, plan.namespaces, signal);
   for (const namespace of plan.namespaces) {
-    const [contents, backends] = await Promise.all([
-      readNamespaceContents(port, namespace, signal),
-      listBackendSelectors(port, namespace, signal),
-    ]);
+    const contents = await readNamespaceContents(port, namespace, signal);
+    const backends = services.filter(({ metadata }) => metadata.namespace === namespace);
     const own = plan.objects.filter((one) => one.namespace === namespace);
     const planned = new Map(own.map((one) => [`${one.kind} ${one.name}`, one]));
     const reverted = own.filter(isRevertedConfig).map(({ kind, name }) => `${kind} ${name}`);
@@ -48,7 +47,9 @@ export async function findLaterRelease(
         ownCharts.includes(labels['app.kubernetes.io/name'] ?? '')
       )
         return 'the restore may depend on it';
-      return backends.some((one) => selects(one, labels)) ? 'it serves an admission webhook' : null;
+      return backends.some(({ spec }) => spec.selector && selects({ matchLabels: spec.selector }, labels))
+        ? 'it serves a webhook or an APIService'
+        : null;
     };
     for (const one of contents.workloads.filter(isTopLevel)) {
       const workload = { kind: one.kind ?? '', namespace, name: one.metadata.name, uid: one.metadata.uid ?? '' };

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { formats } from '../../../errors/formats.ts';
 import { parseJsonAnnotation } from '../../kubernetes/api/annotations.ts';
-import type { Kind } from '../../kubernetes/api/kinds.ts';
+import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
 import { type LabelSelector, selects } from '../../kubernetes/api/label-selector.ts';
 import type { Service } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
@@ -120,24 +120,45 @@ export async function findUnreachableWebhooks(
   return found;
 }
 
-/** The pod selectors of the namespace's Services without which a webhook rejects requests. */
-export async function listBackendSelectors(
+type ServiceRef = Webhook['clientConfig']['service'];
+
+/** An APIService or a CustomResourceDefinition. */
+interface ApiExtension extends KubernetesObject {
+  readonly spec: {
+    readonly service?: ServiceRef;
+    readonly conversion?: { readonly webhook?: Pick<Webhook, 'clientConfig'> };
+  };
+}
+
+const apiService: Kind = {
+  apiVersion: 'apiregistration.k8s.io/v1',
+  kind: 'APIService',
+  plural: 'apiservices',
+  namespaced: false,
+};
+
+/** The Services in these namespaces without which the API server rejects requests. */
+export async function listApiBackends(
   cluster: KubernetesPort,
-  namespace: string,
+  namespaces: ReadonlySet<string>,
   signal: AbortSignal,
-): Promise<LabelSelector[]> {
-  const lists = await Promise.all(
-    Object.values(configurations).map((kind) => cluster.list<WebhookConfiguration>(kind, {}, signal)),
+): Promise<Service[]> {
+  if (namespaces.size === 0) return [];
+  const list = async <T extends KubernetesObject>(all: readonly Kind[]): Promise<T[]> =>
+    (await Promise.all(all.map((kind) => cluster.list<T>(kind, {}, signal)))).flat();
+  const [admission, extensions] = await Promise.all([
+    list<WebhookConfiguration>(Object.values(configurations)),
+    list<ApiExtension>([apiService, kinds.definition]),
+  ]);
+  const required = admission.flatMap(({ webhooks = [] }) => webhooks).filter((one) => one.failurePolicy !== 'Ignore');
+  const refs = [
+    ...required.map(({ clientConfig }) => clientConfig.service),
+    ...extensions.map(({ spec }) => spec.service ?? spec.conversion?.webhook?.clientConfig.service),
+  ].flatMap((ref) => (ref && namespaces.has(ref.namespace) ? [[`${ref.namespace}/${ref.name}`, ref] as const] : []));
+  const found = await Promise.all(
+    [...new Map(refs).values()].map((ref) => cluster.read<Service>(service, ref, signal)),
   );
-  const names = lists
-    .flat()
-    .flatMap(({ webhooks = [] }) => webhooks)
-    .flatMap(({ failurePolicy, clientConfig: { service: backend } }) =>
-      failurePolicy !== 'Ignore' && backend?.namespace === namespace ? backend.name : [],
-    );
-  return (await cluster.list<Service>(service, { namespace }, signal)).flatMap(({ metadata, spec: { selector } }) =>
-    selector && names.includes(metadata.name) ? { matchLabels: selector } : [],
-  );
+  return found.flatMap((one) => one ?? []);
 }
 
 function intercepts(

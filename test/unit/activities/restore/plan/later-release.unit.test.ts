@@ -12,7 +12,15 @@ const webhookKind = {
   namespaced: false,
 };
 
-async function find({ planned, type = kinds.deployment, readsConfig, failurePolicy, input, labels = { app: 'api' } }) {
+async function find({
+  planned,
+  type = kinds.deployment,
+  readsConfig,
+  failurePolicy,
+  extension,
+  input,
+  labels = { app: 'api' },
+}) {
   const cluster = new FakeKubernetes();
   const ref = { ...metadata, kind: type.kind };
   cluster.add(type, { kind: type.kind, metadata, spec: { template: { metadata: { labels }, spec } } });
@@ -22,6 +30,7 @@ async function find({ planned, type = kinds.deployment, readsConfig, failurePoli
       metadata: { name: 'api' },
       webhooks: [{ failurePolicy, clientConfig: { service: metadata } }],
     });
+  if (extension) cluster.add(extension[0], { metadata: { name: 'api' }, spec: extension[1] });
   const plan = {
     namespaces: new Set(['shop']),
     objects: [planned && { ...ref, ...planned }, readsConfig && secret].filter(Boolean),
@@ -51,7 +60,21 @@ it.each([
   ['cannot be updated', { planned: { ...image, action: 'conflict' } }],
   ['the restore may depend on', { planned: image, labels: { 'app.kubernetes.io/name': 'rekindle' } }],
   ['cannot be stopped', { planned: image, type: kinds.daemonSet }],
-  ['serves an admission webhook', { planned: image, failurePolicy: 'Fail' }],
+  [
+    'serves a webhook',
+    {
+      planned: image,
+      extension: [kinds.definition, { conversion: { webhook: { clientConfig: { service: metadata } } } }],
+    },
+  ],
+  [
+    'an APIService',
+    {
+      planned: image,
+      extension: [kind('apiregistration.k8s.io/v1', 'APIService', 'apiservices', 'cluster'), { service: metadata }],
+    },
+  ],
+  ['serves a webhook', { planned: image, failurePolicy: 'Fail' }],
 ])('names a workload that %s', async (cause, world) => {
   expect(await find(world)).toEqual({ workloads: [], doubts: [expect.stringContaining(cause)] });
 });
