@@ -181,6 +181,7 @@ export async function planSaved(
     completedAt: backupSummary(backup).completedAt,
     claimSelector: includedResources?.includes('persistentvolumeclaims') === false ? null : (labelSelector ?? {}),
     isOwnBackup,
+    isOtherCluster,
     fromCluster: crossing?.fromCluster ?? syncedFrom,
   });
   const volumes = claims.listMethods();

@@ -5,6 +5,7 @@ import type { Group } from '../../aws/autoscaling/port.ts';
 import { groupOf } from '../api/discovery.ts';
 import { describeRef, type Kind, kinds } from '../api/kinds.ts';
 import { parseSelector, selects } from '../api/label-selector.ts';
+import { isUsableWorker, zoneOf } from '../api/node-objects.ts';
 import type { KubernetesObject, PersistentVolumeClaim, Service, Workload } from '../api/objects.ts';
 import { listPvcNames } from '../api/objects.ts';
 import { excuseFailure, isOptedOut } from '../health/failing-before.ts';
@@ -171,18 +172,21 @@ function createCronJobCheck(
 ): (cronJob: Workload) => WorkloadDiagnosis | null {
   const byName = new Map(state.pvs.map((pv) => [pv.metadata.name, pv]));
   const pvs = new Map(state.pvcs.map((pvc) => [keyOf(pvc), byName.get(pvc.spec.volumeName ?? '')]));
+  const usable = new Set(state.nodes.filter(isUsableWorker).map(zoneOf));
   return (cronJob) => {
     const { namespace } = cronJob.metadata;
-    const [newest, ...others] = listPvcNames(templateOf(cronJob) ?? { spec: {} })
+    const volumes = listPvcNames(templateOf(cronJob) ?? { spec: {} })
       .flatMap((pvc) => {
         const pv = pvs.get(`${namespace}/${pvc}`);
         const zone = pv && getEbsVolumeId(pv) && zoneOfVolume(pv);
         return zone ? { pvc, zone, createdAt: parseTime(pv.metadata.creationTimestamp) ?? 0 } : [];
       })
       .sort((one, other) => other.createdAt - one.createdAt);
-    const apart = others.find(({ zone }) => zone !== newest?.zone);
+    const newest = volumes.find(({ zone }) => usable.has(zone)) ?? volumes[0];
+    const apart = volumes.find(({ zone }) => zone !== newest?.zone);
     if (newest === undefined || apart === undefined) return null;
-    const isOld = newest.createdAt < startedAt - 1000;
+    const isOld = volumes.every(({ createdAt }) => createdAt < startedAt - 1000);
+    const excuse = isOld ? 'this recovery did not move its PVCs' : null;
     return {
       cause: `its pods cannot be scheduled: PVC ${newest.pvc} is in ${newest.zone}, and PVC ${apart.pvc} in ${apart.zone}`,
       ...adviseRecovery(
@@ -192,7 +196,7 @@ function createCronJobCheck(
       ),
       progress: 'blocked',
       since: 0,
-      unrelated: isOld ? 'this recovery did not move its PVCs' : null,
+      unrelated: cronJob.spec.suspend ? 'it is suspended' : excuse,
     };
   };
 }

@@ -442,7 +442,7 @@ async function planVolumeSettings(
       ...(attributes && { attributes }),
       ...(awsClusterName && { awsClusterName }),
       ...(storageClass && { storageClass }),
-      ...(storageClass && (className !== savedClass || !sources.isOwnBackup) && { isOtherClass: true }),
+      ...(storageClass && (className !== savedClass || sources.isOtherCluster) && { isOtherClass: true }),
     };
     const defects = [
       ...listMissingTags(one.saved, settings, inherited),
@@ -456,7 +456,13 @@ async function planVolumeSettings(
     // The built-in engine also restores a PV with its saved driver.
     const driver = one.data.volumeName === undefined && !isMoved && findOtherDriver(one.saved.volume, settings);
     const ofPv = driver ? [`another CSI driver than ${driver} of StorageClass ${className}`] : [];
-    return { one, snapshot, settings, defects: input.reserveAll ? [] : [...(isByVelero ? defects : []), ...ofPv] };
+    return {
+      one,
+      snapshot,
+      settings,
+      driver,
+      defects: input.reserveAll ? [] : [...(isByVelero ? defects : []), ...ofPv],
+    };
   });
   const changes = await placeVolumes(
     planned.map(([, one]) => one),
@@ -475,7 +481,7 @@ async function planVolumeSettings(
     assessed.some(({ one, defects }) => defects.length > 0 || one.needsRecord);
   const obstacle = reservesAll ? await findReservationObstacle(port, input, savedClaims) : undefined;
   const completed = new Map<PlannedClaim, PlannedClaim>();
-  for (const { one, snapshot, settings, defects } of assessed) {
+  for (const { one, snapshot, settings, driver, defects } of assessed) {
     const { attributes } = settings;
     const isReserved =
       (input.reserveAll || (reservesAll && obstacle === undefined)) && one.data.volumeName === undefined;
@@ -490,10 +496,16 @@ async function planVolumeSettings(
     const placement = isPlaced
       ? `its volume is created in ${change?.zone}, not in the zone of the backup: ${change?.reason}`
       : `its pod may stay Pending, because its volume cannot be created in ${change?.zone} (${change?.reason}): ${obstacle ?? `PV ${data.volumeName} exists already`}`;
+    const doubts = [
+      ...(change?.warning && isPlaced ? [change.warning] : []),
+      ...(driver && !isReserved
+        ? [`its PV cannot be given the CSI driver ${driver}, so it may not attach: ${obstacle}`]
+        : []),
+    ];
     completed.set(one, {
       ...one,
       ...(change && isPlaced && { zone: change.zone }),
-      ...(change?.warning && isPlaced && { doubts: [...(one.doubts ?? []), change.warning] }),
+      ...(doubts.length > 0 && { doubts: [...(one.doubts ?? []), ...doubts] }),
       description: one.history?.isOther ? one.description : description,
       settings: { ...settings, ...(typeof old === 'object' && old?.shape && { replaces: old.shape }) },
       data: { ...data, ...(attributes !== undefined && { attributes }) },

@@ -31,6 +31,8 @@ export interface ClaimSources {
   /** Null if the selection includes no PVCs. */
   readonly claimSelector: LabelSelector | null;
   readonly isOwnBackup: boolean;
+  /** Also if the cluster was rebuilt with the same backup location. */
+  readonly isOtherCluster: boolean;
   /** The cluster that took the backup, if that is another one. */
   readonly fromCluster?: string | undefined;
   readonly storageClasses: Readonly<Record<string, string>>;

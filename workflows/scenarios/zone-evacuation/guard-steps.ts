@@ -44,7 +44,9 @@ export function listGuardSteps(
   memory: ZoneStepState,
   context: ScenarioContext,
 ): readonly Step[] {
-  if (!work.guardsPvcs || work.snapshotTimeoutSeconds === 0) return [];
+  if (!work.guardsPvcs) return [];
+  const dryRun = work.dryRunsVolumes ? [createDryRunStep(work, memory, context)] : [];
+  if (work.snapshotTimeoutSeconds === 0) return dryRun;
   const release = async (): Promise<string> => {
     const unmoved = work.moves.filter((move) => {
       const { isHeld, movedAt, isReturned } = stateOf(memory, move);
@@ -83,7 +85,7 @@ export function listGuardSteps(
   };
   return [
     ...(work.looksHealthy ? [createEarlySnapshotStep(toSnapshotInput(work, context), context, recordEarly)] : []),
-    ...(work.dryRunsVolumes ? [createDryRunStep(work, memory, context)] : []),
+    ...dryRun,
     hold,
   ];
 }

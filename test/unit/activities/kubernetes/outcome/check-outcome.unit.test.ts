@@ -448,6 +448,10 @@ it.each([
   const volumes = ['data', 'dump'].map((claimName) => ({ persistentVolumeClaim: { claimName } }));
   const cronJob = object('CronJob', 'dump', { spec: { jobTemplate: { spec: { template: { spec: { volumes } } } } } });
   const scope = { infrastructureOnly: true, movesVolumes: true };
-  const { problems, ignored } = await check([cronJob, ...storage], scope, 'none', forbidden);
+  const usable = { ...node(), metadata: { name: 'a', labels: { 'topology.kubernetes.io/zone': 'c' } } };
+  const { problems, ignored } = await check([cronJob, usable, ...storage], scope, 'none', forbidden);
   expect([problems.length, ignored.length]).toEqual(expected);
+  expect(problems.flatMap(({ nextActions = [] }) => nextActions)).toMatchObject(
+    expected[0] && !forbidden ? [{ input: { pvc: 'data', zone: 'c' } }] : [],
+  );
 });
