@@ -5,6 +5,7 @@ import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { zoneOfVolume } from '../../../activities/kubernetes/volumes/volume-state.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { sandboxCredentials as credentials } from '../../../sandbox/environment-file.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, type LightWorkload, readMark } from '../../../sandbox/seed/light-workloads.ts';
 import { podsOf } from '../../../sandbox/seed/wait-for-workload.ts';
@@ -36,7 +37,9 @@ beforeAll(async () => {
   await createClass(prod, namespace, addOn, { type: 'gp2' });
   [app] = await deployLightWorkloads(access, namespace, 1, { storageClassName: namespace });
   await access.api.patch(resources.deployments, { namespace, name: app.name }, { spec: { replicas: 0 } });
-  await expect.poll(() => podsOf(access.api, namespace, app.name), { timeout: 120_000 }).toEqual([]);
+  await waitFor('the scale-down', async () => (await podsOf(access.api, namespace, app.name)).length === 0, {
+    timeoutMs: 120_000,
+  });
   expect(await takeBackup(prod, namespace, [namespace])).toMatchObject({ phase: 'Completed' });
   ground = await openRecoveryGround(sandbox, namespace);
 });

@@ -69,7 +69,7 @@ it('rolls back a stopped database whose NodePool has no node left', { timeout },
   await scale(1);
   await readyPods(access.api, namespace, 'db');
 
-  expect(result).toEqual({ status: 'recovered', summary: expect.any(String) });
+  expect(result.problems).toMatchObject([{ message: expect.stringContaining('no desired pods') }]);
   expect([await listZones(), await readOrders(database())]).toEqual([[zone], deployed.table]);
 });
 
