@@ -238,6 +238,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readZoneVolumes: once,
     startZonalShift: everyTime,
     fenceZone: everyTime,
+    rehearseCreateVolume: [{ situation: 'zone-planned', points: ['before'] }],
     holdZoneVolumes: [{ situation: 'zone-planned', writes: pvDeletion }],
     stopZonePods: everyTime,
     snapshotZoneVolumes: everyTime,
