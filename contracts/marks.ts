@@ -13,6 +13,8 @@ export const marks = {
   hold: 'rekindle.io/hold',
   /** On a restored PV or PVC: where its data comes from, and which data earlier rollbacks gave up. */
   lineage: 'rekindle.io/lineage',
+  /** On a restored PV or PVC: the recovery that has made it the PVC's volume for good. */
+  committed: 'rekindle.io/committed-by',
   /** On the PV of a database member that was removed: `<uid of its PVC>/<time>`. */
   memberRemoved: 'rekindle.io/member-removed',
   /** On a PV that an evacuation moved back: the node that its volume may still be attached to. */

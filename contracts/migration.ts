@@ -2,11 +2,26 @@
 import { leaseWorkflowType } from './lease/contract.ts';
 import { notificationsWorkflowType } from './notifications/contract.ts';
 
+/** The workflows whose steps include those of the volume state machine. */
+const volumeWorkflowTypes: readonly string[] = [
+  'volumeRebind',
+  'namespaceRestore',
+  'crossClusterRestore',
+  'zoneEvacuation',
+  'recoveryDrill',
+];
+
+export function replacesVolumes(workflowType: string): boolean {
+  return volumeWorkflowTypes.includes(workflowType);
+}
+
 /**
- * The patch marker of runs whose history this release replays. A run without it is migrated. Raise the number in a release
- * that changes which activities the steps call.
+ * The patch marker of runs whose history this release replays. A run without it is migrated. Raise the number of a workflow in a release
+ * that changes which activities its steps call.
  */
-export const historyMarker = 'history-version-3';
+export function getHistoryMarker(workflowType: string): string {
+  return replacesVolumes(workflowType) ? 'history-version-4' : 'history-version-3';
+}
 
 /** The lease and the notifications plan nothing, and their histories replay in every release. */
 export function isMigratable(workflowType: string): boolean {
@@ -38,6 +53,7 @@ export interface RecordedCall extends Call {
   readonly task: number;
   /** Unique for each kind. */
   readonly seq: number;
+  readonly isCancelRequested?: boolean;
 }
 
 /** What followed an assessment. `failed`: the assessment waited for an operator. */
@@ -57,6 +73,11 @@ export interface Recording<Command = unknown> {
   /** The JSON of the plan in the run's first checkpoint. Null if the run has saved none. */
   readonly basis: string | null;
   readonly isClosed: boolean;
+  /** The earlier release itself has ended the run. */
+  readonly hasEnded: boolean;
+  /** The JSON of the report that it wrote, if the workflow replaces volumes. */
+  readonly report: string | null;
+  readonly lastStatus: 'running' | 'needs-operator' | 'rolling-back';
 }
 
 const subjectField =

@@ -34,15 +34,3 @@ export function groupBy<T, K>(items: readonly T[], keyOf: (item: T) => K): Reado
   }
   return groups;
 }
-
-/** Makes `target` equal to `source`, which is JSON. Nested objects keep their identity, so references to them stay valid. */
-export function assignInPlace(target: unknown, source: unknown): void {
-  const [to, from] = [fieldsOf(target) as Record<string, unknown>, fieldsOf(source)];
-  for (const key of Object.keys(to)) if (!Object.hasOwn(from, key)) delete to[key];
-  if (Array.isArray(to) && Array.isArray(from)) to.length = from.length;
-  for (const [key, value] of Object.entries(from)) {
-    const old = ownValue(to, key);
-    if ((isObject(old) && isObject(value)) || (Array.isArray(old) && Array.isArray(value))) assignInPlace(old, value);
-    else Object.defineProperty(to, key, { value, writable: true, enumerable: true, configurable: true });
-  }
-}

@@ -1,8 +1,9 @@
 /** Finds the open recoveries of earlier releases, and makes workers migrate them (docs/upgrading.md). */
+
 import { type Client, type WorkflowExecutionInfo, WorkflowNotFoundError } from '@temporalio/client';
 import { defineSearchAttributeKey, SearchAttributeType } from '@temporalio/common';
 import proto, { type temporal } from '@temporalio/proto';
-import { historyMarker, migrateSignal } from '../contracts/migration.ts';
+import { getHistoryMarker, migrateSignal } from '../contracts/migration.ts';
 import { recoveryAttributes } from '../contracts/recovery/search-attributes.ts';
 import { listWorkflows } from './codec/tolerant-client.ts';
 import type { Execution } from './run-checks.ts';
@@ -11,8 +12,11 @@ import type { Execution } from './run-checks.ts';
 const patches = defineSearchAttributeKey('TemporalChangeVersion', SearchAttributeType.KEYWORD_LIST);
 const { VERSIONING_BEHAVIOR_PINNED } = proto.temporal.api.enums.v1.VersioningBehavior;
 
-export function isMigrated({ typedSearchAttributes }: Pick<WorkflowExecutionInfo, 'typedSearchAttributes'>): boolean {
-  return typedSearchAttributes.get(patches)?.includes(historyMarker) ?? false;
+export function isMigrated({
+  type,
+  typedSearchAttributes,
+}: Pick<WorkflowExecutionInfo, 'type' | 'typedSearchAttributes'>): boolean {
+  return typedSearchAttributes.get(patches)?.includes(getHistoryMarker(type)) ?? false;
 }
 
 /** Such a run finishes on the workers of its own build. */

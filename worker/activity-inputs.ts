@@ -31,6 +31,7 @@ import { s3Inputs } from '../activities/storage/reports/contract.ts';
 import { runbookInputs } from '../activities/storage/runbooks/contract.ts';
 import { veleroInputs } from '../activities/velero/api/contract.ts';
 import { backupInputs } from '../activities/velero/backup/contract.ts';
+import { volumeSetInputs } from '../activities/volume-sets/contract.ts';
 import { stagingInputs } from '../activities/volume-staging/contract.ts';
 
 /** The input schemas of all activities, by system. */
@@ -39,6 +40,7 @@ export const activityInputs = {
   checkpoints: checkpointInputs,
   coordination: coordinationInputs,
   claims: claimInputs,
+  volumeSets: volumeSetInputs,
   operators: operatorInputs,
   nodes: nodeInputs,
   karpenter: karpenterInputs,

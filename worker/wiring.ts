@@ -48,6 +48,7 @@ import { createVeleroActivities } from '../activities/velero/api/activities.ts';
 import { httpSignedFiles } from '../activities/velero/api/client.ts';
 import { createBucketReader } from '../activities/velero/api/stored-backups.ts';
 import { createBackupActivities } from '../activities/velero/backup/activities.ts';
+import { createVolumeSetActivities } from '../activities/volume-sets/activities.ts';
 import { createStagingActivities } from '../activities/volume-staging/activities.ts';
 import { getAwsAccess, getAwsClusterName } from '../config/aws-access.ts';
 import { ageIdentities } from '../config/keys/age-identities.ts';
@@ -141,9 +142,10 @@ export function createAllActivities(
       leases,
       heartbeatIntervalMs: resolveHeartbeat(inventory.temporal).intervalMs,
     }),
-    claims: createClaimActivities({
+    claims: createClaimActivities({ clusters, operatorsOf }),
+    volumeSets: createVolumeSetActivities({
       clusters,
-      operatorsOf,
+      regions: volumes,
       instancesOf: (name) => machines.region(findCluster(inventory, name).region),
     }),
     operators: createOperatorActivities({

@@ -9,7 +9,7 @@ import { activityRuntime } from '../runtime/activity-runtime.ts';
 import { poll } from '../runtime/polling.ts';
 import { applyObjects } from './apply/apply-objects.ts';
 import { linkOwners } from './apply/link-owners.ts';
-import { putBackReplaced, removeReplaced, saveReplaced } from './apply/replaced.ts';
+import { putBackReplaced, removeReplaced, revertUpdated, saveReplaced } from './apply/replaced.ts';
 import { takeBackCreated } from './apply/rollback.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
 import type { RestoreActivities } from './core/contract.ts';
@@ -69,6 +69,9 @@ export function createRestoreActivities({
 
     /** Safe to retry: creates only missing objects. */
     putBackReplaced: (input) => putBackReplaced(deps, input),
+
+    /** Safe to retry: changes only objects that this recovery has updated. */
+    revertUpdated: (input) => revertUpdated(deps, input),
 
     /** Safe to retry: reuses this recovery's ConfigMap. @throws RekindleError `already-exists` */
     putResourceModifiers: (input) => putModifiers(open(input), input),

@@ -55,7 +55,7 @@ import {
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
 import { countExpected, findMissingPods } from './verify/readiness.ts';
 import { readSinceBackup } from './volumes/deleted-database.ts';
-import { ClaimPlan } from './volumes/plan-claims.ts';
+import { ClaimPlan, maxVolumes } from './volumes/plan-claims.ts';
 
 const maxErrors = 20;
 const maxFindings = 50;
@@ -402,7 +402,7 @@ function listVolumesToCreate(
   const all = claims
     .completeVolumes(snapshotVolumes(selected, snapshots))
     .filter(({ volume }) => created.has(volume.metadata.name));
-  return { volumes: all.slice(0, maxFindings), volumeCount: all.length };
+  return { volumes: all.slice(0, maxVolumes), volumeCount: all.length };
 }
 
 function resolveSelectedKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): string[] {

@@ -7,7 +7,7 @@ import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runti
 import { requestKinds, type StagingContext } from './context.ts';
 import type { StagingActivities } from './contract.ts';
 import { findCopies } from './find-copies.ts';
-import { moveVolume, removeStaging } from './finish.ts';
+import { removeStaging } from './finish.ts';
 import { startStaging } from './start.ts';
 import { watchStaging } from './watch.ts';
 
@@ -49,8 +49,6 @@ export function createStagingActivities({
     startStaging: (input) => startStaging(siteOf(input), input),
     /** Safe to retry: only reads, except that it creates the missing pod after a K10 restore. */
     watchStaging: (input) => watchStaging(siteOf(input), input),
-    /** Safe to retry: one guarded patch, unless the volume has been moved already. */
-    moveStagedVolume: (input) => moveVolume(siteOf(input), input),
     /** Safe to retry: ignores objects that are already deleted. */
     removeStaging: (input) => removeStaging(siteOf(input), input),
   };

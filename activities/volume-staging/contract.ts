@@ -72,7 +72,6 @@ export interface StagingActivities {
   ): Promise<readonly string[] | null>;
   startStaging(input: StagingInput): Promise<void>;
   watchStaging(input: Input<typeof stagingInputs.watchStaging>): Promise<StagingState>;
-  moveStagedVolume(input: MoveVolumeInput): Promise<string>;
   /** Returns the PVs that still hold restored data, because they were not provisioned for the scratch PVC. */
   removeStaging(input: StagingTarget): Promise<readonly string[]>;
 }
@@ -121,18 +120,10 @@ export const stagingInputs = {
   readClaimShape: z.strictObject({ ...ofCluster, ...ofClaim }),
   startStaging: staging,
   watchStaging: staging.extend({ limitSeconds: seconds }),
-  moveStagedVolume: place.extend({
-    ...ofClaim,
-    volumeName: objectName,
-    /** The old PV if its volume is confirmed lost. It is excluded from Velero backups, which would fail on it. */
-    lostVolume: objectName.nullable(),
-    to: z.enum(['claim', 'staging']),
-  }),
   removeStaging: place,
 };
 
 export type FindCopiesInput = Input<typeof stagingInputs.findClaimCopies>;
 export type StagingTarget = Input<typeof stagingInputs.removeStaging>;
 export type StagingInput = Input<typeof stagingInputs.startStaging>;
-export type MoveVolumeInput = Input<typeof stagingInputs.moveStagedVolume>;
 export type Staging = Omit<StagingInput, keyof StagingTarget>;

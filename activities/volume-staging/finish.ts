@@ -14,12 +14,24 @@ import { reboundPatch } from '../kubernetes/volumes/swap-volume.ts';
 import { waitWorkloadQuiet } from '../kubernetes/volumes/waits.ts';
 import { poll } from '../runtime/polling.ts';
 import { excludeFromBackupLabel, type StagingContext, stagingRef } from './context.ts';
-import type { MoveVolumeInput, StagingTarget } from './contract.ts';
+import type { StagingTarget } from './contract.ts';
 
 /** Per activity attempt. */
 const limitSeconds = 90;
 
-export async function moveVolume({ port, pace }: StagingContext, input: MoveVolumeInput): Promise<string> {
+interface MoveVolumeInput extends StagingTarget {
+  readonly namespace: string;
+  readonly claim: string;
+  readonly volumeName: string;
+  /** The old PV if its volume is confirmed lost. It is excluded from Velero backups, which would fail on it. */
+  readonly lostVolume: string | null;
+  readonly to: 'claim' | 'staging';
+}
+
+export async function moveVolume(
+  { port, pace }: Pick<StagingContext, 'port' | 'pace'>,
+  input: MoveVolumeInput,
+): Promise<string> {
   const { claim: name, volumeName, to } = input;
   const pod = stagingRef(input);
   const [from, namespace] = to === 'claim' ? [pod.namespace, input.namespace] : [input.namespace, pod.namespace];

@@ -13,6 +13,7 @@ import {
   resumeUpdate,
 } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
+import { namesStep } from '../../contracts/volume-sets.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { CheckOptions, RunCheck } from '../../temporal/run-checks.ts';
 import type { ActorSigner } from './actor-signer.ts';
@@ -215,7 +216,7 @@ export function decisionId(
   { operatorRequest }: Pick<Progress, 'operatorRequest'>,
   { stepId, decision, actor }: OperatorDecision,
 ): string | null {
-  if (operatorRequest?.stepId !== stepId) return null;
+  if (operatorRequest === null || !namesStep(stepId, operatorRequest.stepId)) return null;
   return id('decide', stepId, operatorRequest.since, decision, actor);
 }
 

@@ -1,10 +1,6 @@
-/**
- * The activities that run workflow code and call other activities directly: the planners (`workflows/engine/planner.ts`) and `runSteps`.
- * Safe to retry: a planner only reads, and steps are idempotent.
- */
+/** The planners (`workflows/engine/planner.ts`): activities that run workflow code and call its reads directly. Safe to retry: they only read. */
 
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { Context } from '@temporalio/activity';
 import { ApplicationFailure, TimeoutFailure } from '@temporalio/common';
 import type { ActivityInterceptorsFactory } from '@temporalio/worker';
 import { z } from 'zod';
@@ -18,7 +14,6 @@ import { withDirectRuntime } from '../../workflows/engine/direct-calls.ts';
 import { failureFacts } from '../../workflows/engine/failure.ts';
 import type { PlannerInput, PlannerName, PlannerResult } from '../../workflows/engine/planner.ts';
 import { previewPlan } from '../../workflows/engine/preview-plan.ts';
-import { runSteps, type StepsRequest } from '../../workflows/engine/run-steps.ts';
 import { readOnlyContext, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
 import { assessLayer } from '../../workflows/scenarios/cluster-recovery/assess.ts';
 import { layers } from '../../workflows/scenarios/cluster-recovery/contract.ts';
@@ -49,8 +44,6 @@ const scenarios: readonly AnyScenario[] = [
 const getScenario = (wanted: string): AnyScenario => scenarios.find((one) => one.slug === wanted) as AnyScenario;
 
 interface Planner {
-  /** Only `runSteps` may change anything. */
-  readonly changes?: true;
   /** Covers what selects the code to run. Each read validates its own input. */
   readonly request: z.ZodType;
   plan(request: never, context: ScenarioContext): Promise<unknown>;
@@ -65,7 +58,7 @@ const context = z.strictObject({
   ...{ requestedBy: z.string().nullable(), isPart: z.boolean() },
 });
 
-const planners: Readonly<Record<PlannerName | 'runSteps', Planner>> = {
+const planners: Readonly<Record<PlannerName, Planner>> = {
   planRecovery: {
     request: z.looseObject({ slug, admitted: z.looseObject({ input, settings }), lostRunUnknown: z.boolean() }),
     plan: (request: PlanRequest<RecoveryInput, unknown>, own) => createPlan(getScenario(request.slug), request, own),
@@ -82,11 +75,6 @@ const planners: Readonly<Record<PlannerName | 'runSteps', Planner>> = {
   planBatch: {
     request: z.strictObject({ slug, members: z.array(z.strictObject({ workflowId: name, input })).max(100) }),
     plan: (request: BatchRequest, own) => planBatch(getScenario(request.slug), request, own),
-  },
-  runSteps: {
-    changes: true,
-    request: z.looseObject({ slug, stepIds: z.array(name), putBacks: z.array(name) }),
-    plan: (request: StepsRequest, own) => runSteps(getScenario(request.slug), request, own),
   },
   previewBackups: { request: z.strictObject({ cluster: name, critical: z.array(name) }), plan: previewBackups },
 };
@@ -112,7 +100,7 @@ export function withDirectActivities(
 }
 
 async function runPlanner(
-  { plan, changes }: Planner,
+  { plan }: Planner,
   given: PlannerInput<never>,
   calls: DirectCalls,
 ): Promise<PlannerResult<unknown>> {
@@ -130,13 +118,8 @@ async function runPlanner(
     },
   };
   try {
-    const value = await withDirectRuntime(AsyncLocalStorage, calls.getRuntime(changes), () => plan(given.request, own));
-    const isRepeated = Context.current().info.attempt > 1;
-    return {
-      ...{ version: formats.plan.current, value, notes: [...notes] },
-      ...(recorded && { recorded }),
-      ...(isRepeated && { isRepeated }),
-    };
+    const value = await withDirectRuntime(AsyncLocalStorage, calls.getRuntime(), () => plan(given.request, own));
+    return { version: formats.plan.current, value, notes: [...notes], ...(recorded && { recorded }) };
   } catch (error) {
     if (!(error instanceof TimeoutFailure || (error instanceof ApplicationFailure && !error.nonRetryable))) throw error;
     // The read has used up its own retries, so Temporal must not repeat the planner.

@@ -1,5 +1,5 @@
 /**
- * Runs activities inside another one, each with the retries, time limits and errors that it would have in a workflow. They share the attempt
+ * Runs the reads of a planner inside its activity, each with the retries, time limits and errors that it would have in a workflow. They share the attempt
  * fence of the outer activity.
  */
 
@@ -21,7 +21,6 @@ import { failureInterceptor } from '../interceptors/failure.ts';
 
 interface Attempt {
   readonly limitMs: number;
-  readonly isChange: boolean;
   readonly lastError: string | undefined;
 }
 
@@ -40,15 +39,14 @@ export class DirectCalls {
     this.#outer.cancelled.catch((error: unknown) => this.#closed.abort(error));
   }
 
-  getRuntime(mayChange = false): DirectRuntime {
+  getRuntime(): DirectRuntime {
     return {
-      read: (name, args, options) => this.#call(name, args, options, false),
-      change: mayChange ? (name, args, options) => this.#call(name, args, options, true) : undefined,
+      read: (name, args, options) => this.#call(name, args, options),
       sleep: (milliseconds) => this.#sleep(milliseconds),
     };
   }
 
-  async #call(name: string, args: readonly unknown[], options: ActivityOptions, isChange: boolean): Promise<unknown> {
+  async #call(name: string, args: readonly unknown[], options: ActivityOptions): Promise<unknown> {
     const { initialInterval = 1000, backoffCoefficient = 2, maximumInterval, maximumAttempts } = options.retry ?? {};
     this.#count += 1;
     const info = {
@@ -69,7 +67,7 @@ export class DirectCalls {
       try {
         const limitMs = Math.min(info.startToCloseTimeoutMs, deadline - Date.now());
         const own = { ...info, attempt, currentAttemptScheduledTimestampMs: Date.now() };
-        return await this.#attempt(own, args, { limitMs, isChange, lastError: lastFailure?.message });
+        return await this.#attempt(own, args, { limitMs, lastError: lastFailure?.message });
       } catch (error) {
         if (error instanceof ApplicationFailure && !error.nonRetryable) lastFailure = error;
         else if (!(error instanceof TimeoutFailure)) throw error;
@@ -98,7 +96,7 @@ export class DirectCalls {
     this.#closed.abort(new CancelledFailure('the activity has ended'));
   }
 
-  async #attempt(info: Info, args: readonly unknown[], { limitMs, isChange, lastError }: Attempt): Promise<unknown> {
+  async #attempt(info: Info, args: readonly unknown[], { limitMs, lastError }: Attempt): Promise<unknown> {
     const ended = new AbortController();
     const abort = (): void => ended.abort(this.#closed.signal.reason ?? new CancelledFailure('the call timed out'));
     const context = this.#createContext(info, ended.signal, lastError);
@@ -115,8 +113,6 @@ export class DirectCalls {
       return await Promise.race([timeout, result]);
     } finally {
       clearTimeout(timer);
-      // A change that has timed out must not overlap with its retry or its rollback.
-      if (isChange) await result.catch(() => {});
       this.#closed.signal.removeEventListener('abort', abort);
     }
   }

@@ -1,7 +1,7 @@
 import type { Client } from '@temporalio/client';
 import { defaultPayloadConverter } from '@temporalio/common';
 import type { Worker } from '@temporalio/worker';
-import { historyMarker, isMigratable, recordingHeader } from '../../contracts/migration.ts';
+import { getHistoryMarker, isMigratable, recordingHeader } from '../../contracts/migration.ts';
 import { listEarlierRuns, requestMigration } from '../../temporal/earlier-runs.ts';
 import { defineGuardedWorker } from '../guarded-worker.ts';
 import type { Logger } from '../logger.ts';
@@ -31,7 +31,9 @@ export function defineMigratingWorker(listEvents: ListEvents): Pick<typeof Worke
       const [{ isReplaying, jobs, runId }, start] = args;
       // Any client can set headers.
       const { [recordingHeader]: _untrusted, ...headers } = start.headers ?? {};
-      const isCurrent = jobs.some(({ notifyHasPatch }) => notifyHasPatch?.patchId === historyMarker);
+      const isCurrent = jobs.some(
+        ({ notifyHasPatch }) => notifyHasPatch?.patchId === getHistoryMarker(start.workflowType ?? ''),
+      );
       if (isReplaying && !isCurrent && isMigratable(start.workflowType ?? '')) {
         const { namespace, loadedDataConverter } = this.options;
         const workflowId = start.workflowId ?? '';

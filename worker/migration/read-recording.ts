@@ -1,15 +1,17 @@
 /** Turns the history of an earlier release's run into the data from which the workflow continues it. */
+
 import { defaultPayloadConverter, type Payload, type PayloadCodec } from '@temporalio/common';
 import { decode } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
 import { optionalTsToMs } from '@temporalio/common/lib/time.js';
 import proto, { type coresdk, type temporal } from '@temporalio/proto';
 import {
   type Call,
+  getHistoryMarker,
   getSubject,
-  historyMarker,
   type Milestone,
   type RecordedCall,
   type Recording,
+  replacesVolumes,
 } from '../../contracts/migration.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
@@ -30,12 +32,28 @@ export interface RecordedRun {
 /** Covers the workflow tasks before the run was migrated, so every later load gives the same calls. */
 export async function readRecording(run: RecordedRun, codecs: PayloadCodec[]): Promise<Recording<Command>> {
   const { events } = run;
-  const marker = events.find((event) => findPatchId(event) === historyMarker);
+  const marker = events.find((event) => findPatchId(event) === getHistoryMarker(getWorkflowType(run)));
   const end = Number(marker?.markerRecordedEventAttributes?.workflowTaskCompletedEventId ?? Infinity);
   const reader = new HistoryReader(run, codecs);
   for (const event of events) if (Number(event.eventId) < end) await reader.read(event);
-  const { tasks, calls, milestones, patches, isExecutionProven, basis } = reader;
-  return { tasks, calls, milestones, patches, isExecutionProven, basis, isClosed: isClosing(events.at(-1) ?? {}) };
+  const { tasks, calls, milestones, patches, isExecutionProven, basis, report, lastStatus } = reader;
+  const isClosed = isClosing(events.at(-1) ?? {});
+  return {
+    tasks,
+    calls,
+    milestones,
+    patches,
+    isExecutionProven,
+    basis,
+    report,
+    lastStatus,
+    isClosed,
+    hasEnded: isClosed && marker === undefined,
+  };
+}
+
+function getWorkflowType({ events }: RecordedRun): string {
+  return events[0]?.workflowExecutionStartedEventAttributes?.workflowType?.name ?? '';
 }
 
 class HistoryReader {
@@ -45,6 +63,8 @@ class HistoryReader {
   readonly patches: string[] = [];
   isExecutionProven = false;
   basis: string | null = null;
+  report: string | null = null;
+  lastStatus: Recording['lastStatus'] = 'running';
   readonly #run: RecordedRun;
   readonly #codecs: PayloadCodec[];
   /** Of activities by the ID of their scheduled event, and of children by workflow ID. */
@@ -98,6 +118,8 @@ class HistoryReader {
       this.isExecutionProven = true;
       if (isBasis) this.basis = input.basis;
     }
+    if (activityType === 'saveReport' && replacesVolumes(getWorkflowType(this.#run)) && isAuthentic())
+      this.report = input.json;
     const cancellationType = ActivityCancellationType.WAIT_CANCELLATION_COMPLETED;
     return { scheduleActivity: { seq, activityId, activityType, taskQueue, cancellationType } };
   }
@@ -129,7 +151,13 @@ class HistoryReader {
 
   #readCancellation(event: HistoryEvent): Command | null {
     const activity = event.activityTaskCancelRequestedEventAttributes;
-    if (activity) return { requestCancelActivity: { seq: this.#seqs.get(Number(activity.scheduledEventId)) ?? 0 } };
+    if (activity) {
+      const seq = this.#seqs.get(Number(activity.scheduledEventId)) ?? 0;
+      Object.assign(this.calls.findLast((call) => call.kind === 'activity' && call.seq === seq) ?? {}, {
+        isCancelRequested: true,
+      });
+      return { requestCancelActivity: { seq } };
+    }
     const timer = event.timerCanceledEventAttributes;
     if (timer) return { cancelTimer: { seq: Number(timer.timerId) } };
     const childId = event.requestCancelExternalWorkflowExecutionInitiatedEventAttributes?.workflowExecution?.workflowId;
@@ -140,7 +168,10 @@ class HistoryReader {
     const patchId = findPatchId(event);
     if (patchId !== undefined) {
       // Without its command the replay fails, so a run of a later release is never taken for that of an earlier one.
-      if (patchId.startsWith('history-version-') && patchId.localeCompare(historyMarker, 'en', { numeric: true }) > 0)
+      if (
+        patchId.startsWith('history-version-') &&
+        patchId.localeCompare(getHistoryMarker(getWorkflowType(this.#run)), 'en', { numeric: true }) > 0
+      )
         return null;
       this.patches.push(patchId);
       return { setPatchMarker: { patchId } };
@@ -156,6 +187,9 @@ class HistoryReader {
     const kind = milestoneKinds.get(status);
     if (kind !== undefined && status !== this.#status) this.#addMilestone(kind);
     this.#status = status;
+    if (phase === 'undoing') this.lastStatus = 'rolling-back';
+    else if (this.lastStatus !== 'rolling-back')
+      this.lastStatus = waitingFor === 'needs-operator' ? waitingFor : 'running';
     return { upsertWorkflowSearchAttributes: {} };
   }
 

@@ -2,16 +2,17 @@
  * Confirms the plans of many child recoveries in one activity, whose reads they share. A child then starts at its first step. A child that
  * needs an operator, or whose plan has changed, plans again.
  */
-import { isCancellation, workflowInfo } from '@temporalio/workflow';
+import { isCancellation, patched, workflowInfo } from '@temporalio/workflow';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import { formats } from '../../errors/formats.ts';
 import type { ContinueAsNewState } from './carry.ts';
 import { createPlan } from './create-plan.ts';
 import { Journal, newJournal } from './journal.ts';
+import { isMigrated } from './migration/migration.ts';
 import { needsApproval } from './plan-and-approve.ts';
 import { callDirectActivity } from './planner.ts';
-import { admitRecovery, findLostRun, planning } from './retries.ts';
+import { admitRecovery, findLostRun } from './retries.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 
 export interface BatchRequest {
@@ -22,6 +23,11 @@ export interface BatchRequest {
 /** Each state is stored in the parent's history, of which Temporal allows 50 MiB in all and 4 MiB for the children that start together. */
 const limits = { historyBytes: 25 * 1024 ** 2, stateLength: 32_000 } as const;
 
+/** A run that began without batches plans each child by itself. Histories have the patch under this name. */
+export function mayBatch(): boolean {
+  return !isMigrated() && patched('direct-steps');
+}
+
 /** The state with which each member starts; null if it must plan again. */
 export async function requestBatch(
   request: BatchRequest,
@@ -29,7 +35,7 @@ export async function requestBatch(
 ): Promise<readonly (ContinueAsNewState | null)[]> {
   if (workflowInfo().historySize > limits.historyBytes) return [];
   try {
-    const { value } = await callDirectActivity<(ContinueAsNewState | null)[]>('planBatch', request, context, planning);
+    const { value } = await callDirectActivity<(ContinueAsNewState | null)[]>('planBatch', request, context);
     const { runId: parentRunId } = workflowInfo();
     return value.map((state) => state && { ...state, parentRunId });
   } catch (error) {

@@ -75,7 +75,7 @@ export function buildScenarioPlan<Input extends RecoveryInput, Facts, Work, Memo
   return { plan, because, unmet: unmet.length === 0 ? null : { message: description, next: joinFixes(unmet) } };
 }
 
-function planLine(step: Step): PlanStep {
+export function planLine(step: Step): PlanStep {
   return {
     id: step.id,
     title: step.title,

@@ -31,6 +31,11 @@ export type ContinueAsNewState = (PlanningState | ExecutionState) & {
   readonly admitted: Admitted<RecoveryInput>;
 };
 
+/** Before version 3, `memory` did not have the state of the volume sets. */
+export function isEarlierState(state: ContinueAsNewState | null): boolean {
+  return state !== null && (state.version ?? 1) < 3;
+}
+
 /** Continues the recovery in a new run if Temporal says that the history is long. */
 export function continueIfHistoryIsLong(
   run: RecoveryRun,

@@ -1,5 +1,6 @@
 import type { Approval, OperatorDecision } from '../../contracts/recovery/messages.ts';
 import type { PartQuestion, Question } from '../../contracts/recovery/questions.ts';
+import { namesStep } from '../../contracts/volume-sets.ts';
 import { validateApproval, validateDecision } from './steering/gate.ts';
 
 /** Separates a child's workflow id from its step id. Neither can contain it. */
@@ -53,8 +54,11 @@ export class ChildQuestions {
   /** Null if no child waits at that step. Throws a message for the sender if the decision is not allowed. */
   decision(decision: OperatorDecision): ChildAnswer<OperatorDecision> | null {
     for (const { workflowId, asked, shown } of this.#questions()) {
-      if (asked.kind !== 'decision' || shown.kind !== 'decision' || shown.request.stepId !== decision.stepId) continue;
-      validateDecision(decision, shown.request);
+      const prefix = getChildStepId(workflowId, '');
+      if (asked.kind !== 'decision' || shown.kind !== 'decision' || !String(decision.stepId).startsWith(prefix))
+        continue;
+      if (!namesStep(decision.stepId.slice(prefix.length), asked.request.stepId)) continue;
+      validateDecision({ ...decision, stepId: shown.request.stepId }, shown.request);
       const { recoveryId: _ofTheWhole, ...answer } = decision;
       return { workflowId, answer: { ...answer, stepId: asked.request.stepId, since: asked.since } };
     }

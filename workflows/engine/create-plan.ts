@@ -4,12 +4,14 @@ import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { Advice } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
-import type { PlanDraft } from '../../contracts/recovery/plan.ts';
+import type { PlanDraft, Verdict } from '../../contracts/recovery/plan.ts';
 import type { Code } from '../../errors/codes.ts';
 import { formatList } from '../../lib/text.ts';
 import { buildScenarioPlan, type Planned } from './build-plan.ts';
 import { failureFacts } from './failure.ts';
+import { findMigration } from './migration/migration.ts';
 import { callPlanner } from './planner.ts';
+import { tryRead } from './retries.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
 
 export interface PlanRequest<Input extends RecoveryInput, Facts> {
@@ -61,7 +63,8 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
     if (isCancellation(error) || !ends) throw error;
     return { kind: 'refuse', code, message, next };
   }
-  const verdict = scenario.decide(admitted, facts, Date.now());
+  const decided = scenario.decide(admitted, facts, Date.now());
+  const verdict = scenario.dryRun ? await withDryRun(scenario, decided, context) : decided;
   if (verdict.kind === 'refuse') return verdict;
   const outcomeScope = scenario.outcomeScope?.(admitted.input, facts, verdict.kind === 'proceed' ? verdict.work : null);
   if (verdict.kind === 'nothing-to-do') return { ...verdict, outcomeScope };
@@ -76,6 +79,22 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
     ...{ kind, work, reason, outcomeScope, approvalBecause: draft.approvalBecause },
     ...(scenario.reusesFacts && { facts }),
   };
+}
+
+/** A dry run that gets no answer is no reason to refuse. A run that is being migrated has made its changes. */
+export async function withDryRun<Work>(
+  { dryRun }: Pick<Scenario<never, never, Work, never>, 'dryRun'>,
+  verdict: Verdict<Work>,
+  context: ScenarioContext,
+): Promise<Verdict<Work>> {
+  if (dryRun === undefined || verdict.kind !== 'proceed' || findMigration() !== null) return verdict;
+  const { work, draft } = verdict;
+  const read = await tryRead(() => dryRun(work, context));
+  const added =
+    read.kind === 'answer'
+      ? read.answer
+      : [{ name: 'the dry run could be made', blocking: false, met: false, detail: read.because, fix: read.next }];
+  return { ...verdict, draft: { ...draft, preconditions: [...draft.preconditions, ...added] } };
 }
 
 /** A new plan could misread the half-finished changes of a lost run, and only an operator can rule that out. */

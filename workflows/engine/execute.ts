@@ -19,27 +19,15 @@ export interface Execution {
   readonly atBoundary: () => Continuation;
   /** Called before each step, and with null after the last. Null if the run saves no checkpoints. */
   readonly checkpoints: { before(step: Step | null): Promise<void> } | null;
-  /** Runs steps inside one activity. Absent if every step runs in the workflow. */
-  readonly direct?: {
-    /** Null unless the step at `index` can run there. Ends with that step done or skipped, or with an operator's `retry`. */
-    run(steps: readonly Step[], index: number): Promise<void> | null;
-  };
 }
 
 /** Runs the remaining steps in order, then restores everything that was suspended. */
 export async function executeSteps(steps: readonly Step[], execution: Execution): Promise<void> {
   const { journal, gate, undo, checkpoints } = execution;
-  let wasDirect = false;
   for (const [index, step] of steps.entries()) {
     while (!['done', 'skipped'].includes(journal.step(step.id).state)) {
       await gate.pass();
       await execution.atBoundary();
-      const direct = execution.direct?.run(steps, index);
-      wasDirect = Boolean(direct);
-      if (direct) {
-        await direct;
-        continue;
-      }
       if (checkpoints !== null) await checkpoints.before(step);
       stopWhenCancelled();
       if (steps[index + 1]?.concurrent && patched('concurrent-steps')) {
@@ -53,8 +41,7 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
       }
     }
   }
-  // A successor repeats the last direct steps instead, which saves an activity.
-  if (checkpoints !== null && !wasDirect) await checkpoints.before(null);
+  if (checkpoints !== null) await checkpoints.before(null);
   for (const { step, undo: putBack } of undo.putBacks()) {
     setActivitySummary(putBack.title);
     const detail = await runUntilResolved(step.id, putBack.title, ['retry', 'skip', 'abort'], execution, putBack.run);

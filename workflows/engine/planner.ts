@@ -8,7 +8,7 @@ import { checkFormat } from '../../errors/formats.ts';
 import { findDirectRuntime } from './direct-calls.ts';
 import { findMigration } from './migration/migration.ts';
 import { replayPlanner } from './migration/replay-planner.ts';
-import { type CallOptions, planning } from './retries.ts';
+import { planning } from './retries.ts';
 import type { ScenarioContext } from './scenario.ts';
 
 /** The activity types. */
@@ -25,8 +25,6 @@ export interface PlannerResult<Value> {
   readonly value: Value;
   /** The lines that the planner passed to `context.report`. */
   readonly notes: readonly string[];
-  /** An earlier attempt of the activity may have run, in whole or in part. */
-  readonly isRepeated?: true;
   /** Its last call of `context.record`. */
   readonly recorded?: { readonly drill: DrillRecord; readonly target?: string | undefined };
 }
@@ -44,7 +42,7 @@ export async function callPlanner<Request, Value>(
     const replayed = migration.isExecuting ? await replayPlanner(migration, () => plan(request, context)) : null;
     if (replayed !== null) return replayed;
   }
-  const result = await callDirectActivity<Value>(name, request, context, planning);
+  const result = await callDirectActivity<Value>(name, request, context);
   for (const note of result.notes) context.report(note);
   if (result.recorded !== undefined) context.record(result.recorded.drill, result.recorded.target);
   return result.value;
@@ -52,13 +50,12 @@ export async function callPlanner<Request, Value>(
 
 /** Calls an activity of `worker/direct/`. */
 export async function callDirectActivity<Value>(
-  name: PlannerName | 'runSteps',
+  name: PlannerName,
   request: unknown,
   { workflowId, recoveryId, settings, requestedBy, isPart }: ScenarioContext,
-  options: CallOptions,
 ): Promise<PlannerResult<Value>> {
   type Activities = Record<typeof name, (input: PlannerInput<unknown>) => Promise<PlannerResult<Value>>>;
-  const activity = proxyActivities<Activities>(options)[name];
+  const activity = proxyActivities<Activities>(planning)[name];
   const result = await activity({ request, context: { workflowId, recoveryId, settings, requestedBy, isPart } });
   checkFormat('plan', `the result of ${name}`, result);
   return result;

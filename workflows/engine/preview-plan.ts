@@ -3,10 +3,11 @@ import type { FailingObject } from '../../activities/kubernetes/health/contract.
 import type { Slug } from '../../contracts/catalogue.ts';
 import { type Advice, mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
-import type { Plan, PlanDraft, UnplannedStep } from '../../contracts/recovery/plan.ts';
+import type { Plan, PlanDraft, UnplannedStep, Verdict } from '../../contracts/recovery/plan.ts';
 import { listConsequences, type PlanConsequences } from '../../contracts/recovery/plan-summary.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { buildScenarioPlan } from './build-plan.ts';
+import { withDryRun } from './create-plan.ts';
 import { failureFacts } from './failure.ts';
 import { callPlanner } from './planner.ts';
 import { admitRecovery } from './retries.ts';
@@ -55,7 +56,9 @@ export async function previewWithFacts<Input extends RecoveryInput, Facts, Work,
     const own = { ...context, settings: admitted.settings };
     const facts = await scenario.assess(admitted, own);
     look(facts);
-    return previewFromFacts(scenario, admitted, facts, own);
+    const decided = scenario.decide(admitted, facts, Date.now());
+    const verdict = scenario.dryRun ? await withDryRun(scenario, decided, own) : decided;
+    return previewVerdict(scenario, admitted, facts, verdict, own);
   } catch (error) {
     const { ends, code, message, next } = failureFacts(error);
     if (isCancellation(error) || !ends) throw error;
@@ -63,13 +66,13 @@ export async function previewWithFacts<Input extends RecoveryInput, Facts, Work,
   }
 }
 
-function previewFromFacts<Input extends RecoveryInput, Facts, Work, Memory>(
+function previewVerdict<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
   admitted: Admitted<Input>,
   facts: Facts,
+  verdict: Verdict<Work>,
   context: ScenarioContext,
 ): PlanPreview {
-  const verdict = scenario.decide(admitted, facts, Date.now());
   if (verdict.kind === 'nothing-to-do') return toEndedPreview(verdict.code, verdict.message);
   if (verdict.kind === 'refuse')
     return { ...toEndedPreview(verdict.code, verdict.message, verdict.next), ...mergeNextActions([verdict]) };

@@ -68,6 +68,7 @@ export class RecoveryRun {
   readonly #slug: string;
   #input: RecoveryInput;
   #cancelledBy: Acted | null = null;
+  #adoptedReport: Report | null = null;
 
   constructor(slug: string, input: RecoveryInput, carried: JournalState | null) {
     const { workflowId, firstExecutionRunId } = workflowInfo();
@@ -162,7 +163,7 @@ export class RecoveryRun {
 
   /** Adds notes and advised recoveries to the result. A run that an earlier release finished keeps the result that it had. */
   remark(added: Remarks): void {
-    if (findMigration() !== null) return;
+    if (findMigration()?.isBefore030) return;
     const { state } = this.journal;
     const { remarks = {} } = state;
     const notes = [...new Set([...(remarks.notes ?? []), ...(added.notes ?? [])])].slice(0, maxNotes);
@@ -185,6 +186,8 @@ export class RecoveryRun {
     const { state } = this.journal;
     state.standstill = null;
     state.operatorRequest = null;
+    // A rollback may finish a step that would otherwise wait for the resume.
+    state.paused = false;
     this.journal.enter('undoing');
   }
 
@@ -240,7 +243,24 @@ export class RecoveryRun {
     };
   }
 
+  /** Shows the run as the earlier release reported it, because a finished report never changes. */
+  adoptReport(report: Report): void {
+    const { plan, result, steps, evidence, problems, timeline, undone, left } = report;
+    this.#adoptedReport = report;
+    Object.assign(this.journal.state, {
+      plan,
+      result,
+      steps,
+      evidence,
+      problems,
+      undone,
+      left,
+      timeline: [...timeline],
+    });
+  }
+
   report(): Report {
+    if (this.#adoptedReport !== null) return this.#adoptedReport;
     const input = this.#input;
     const { parent } = workflowInfo();
     const head = {

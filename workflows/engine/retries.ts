@@ -6,7 +6,7 @@ import type { CheckpointActivities } from '../../activities/storage/checkpoints/
 import type { S3Activities } from '../../activities/storage/reports/contract.ts';
 import { minHeartbeatTimeoutMs } from '../../contracts/heartbeat.ts';
 import { withBucketRetries } from './bucket-outage.ts';
-import { proxyChanges, proxyReads } from './direct-calls.ts';
+import { proxyReads } from './direct-calls.ts';
 import { failureFacts } from './failure.ts';
 
 export interface CallOptions extends ActivityOptions {
@@ -103,7 +103,7 @@ export const { acquireScopes } = proxyActivities<CoordinationActivities>(changin
 export const { releaseScopes } = proxyActivities<CoordinationActivities>(undoing);
 /** A failure makes approval mandatory, so the retries must outlast a throttling burst. */
 export const { findLostRun } = proxyReads<CheckpointActivities>(withBucketRetries(reading));
-export const { saveCheckpoint } = proxyChanges<CheckpointActivities>(withBucketRetries(changing));
+export const { saveCheckpoint } = proxyActivities<CheckpointActivities>(withBucketRetries(changing));
 
 /** The writes at the end of a run, which must not delay its result during a known outage. */
 export function closingActivities(isOutageKnown: boolean) {
@@ -123,6 +123,3 @@ export const surveying: ActivityOptions = { ...waiting(600), retry: { ...reading
  * volumes and backups.
  */
 export const planning: CallOptions = { ...waiting(4 * 3_600), inFlightMs: 0, retry: { ...surveying.retry } };
-
-/** Likewise for a group of steps. The longest is a data check, which may take a day. */
-export const runningSteps: CallOptions = { ...waiting(48 * 3_600), retry: { ...surveying.retry } };

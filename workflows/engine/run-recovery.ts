@@ -19,14 +19,14 @@ import { reportFolder } from '../../contracts/recovery/stored-report.ts';
 import { checkFormat } from '../../errors/formats.ts';
 import { plural } from '../../lib/text.ts';
 import { isOutageAccepted, withSavedLocations } from './bucket-outage.ts';
-import { type ContinueAsNewState, continueIfHistoryIsLong } from './carry.ts';
+import { type ContinueAsNewState, continueIfHistoryIsLong, isEarlierState } from './carry.ts';
 import { Checkpoints, supersededFailure } from './checkpoints/checkpoints.ts';
 import { openingOf, resume, takeOver } from './checkpoints/take-over.ts';
-import { DirectSteps } from './direct-steps.ts';
 import { executeSteps } from './execute.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
 import { listRestoredFrom } from './listing.ts';
+import { convertRun, convertSteps, readProgress } from './migration/convert-state.ts';
 import { findMigration } from './migration/migration.ts';
 import { resumePlanning } from './migration/resume-planning.ts';
 import { verifyOutcome } from './outcome.ts';
@@ -123,21 +123,29 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     if (refused !== null) return refused;
   }
   // A lost run's changes may be rolled back only after this run has acquired the scopes.
+  const isConverted = convertSteps(run.journal, steps);
   run.undo = undo;
   if (run.journal.state.checkpoints !== undefined) {
     const isFirstRun = workflowInfo().continuedFromExecutionRunId === undefined;
-    const opening = executing === null || isFirstRun ? openingOf(run, admitted.input, work, taken) : {};
+    const opening = executing === null || isFirstRun || isConverted ? openingOf(run, admitted.input, work, taken) : {};
     run.checkpoints = new Checkpoints(run, admitted.settings, { memory, undo: undo.record }, opening);
+  }
+  const migration = findMigration();
+  const hasVolumes = steps.some(({ observed }) => observed !== undefined);
+  if (migration !== null && (hasVolumes || migration.hasCalled('runSteps'))) {
+    migration.convert(work);
+    run.journal.enter('executing');
+    const result = await convertRun(run, migration, steps, undo);
+    if (result !== null) return result;
+  } else if (hasVolumes && (taken !== null || isConverted || isEarlierState(executing))) {
+    await readProgress(run, steps, undo);
   }
   if (taken !== null) resume(taken, steps, undo, run);
 
   run.journal.enter('executing');
   run.journal.state.executionStartedAt ??= Date.now();
   const context = run.context(admitted.settings);
-  const { slug, verifiesDirectly = false } = scenario;
-  const direct = new DirectSteps(run, { slug, work, memory, context, undo, verifiesDirectly });
   await executeSteps(steps, {
-    direct,
     journal: run.journal,
     gate: run.gate,
     undo,
@@ -149,9 +157,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   run.journal.enter('verifying');
   await run.gate.pass();
   setActivitySummary('Verify');
-  const verified = direct.verify();
-  const { evidence, ...remarks } =
-    (verified && (await verified)) ?? (await verifyAll(scenario.verify(work, memory, context), run.gate));
+  const { evidence, ...remarks } = await verifyAll(scenario.verify(work, memory, context), run.gate);
   run.remark(remarks);
   run.journal.state.evidence.push(...evidence);
   const { evidence: allEvidence, problems, plan } = run.journal.state;
@@ -259,6 +265,8 @@ async function close<R extends RecoveryResult | null>(run: RecoveryRun, outcome:
   }
   const { checkpoints } = run;
   if (checkpoints !== null) await bestEffort(run, 'Close the checkpoint', () => checkpoints.end());
+  const recorded = findMigration()?.recording.report;
+  if (recorded) run.adoptReport(JSON.parse(recorded));
   run.journal.enter('done');
   await condition(allHandlersFinished);
   return result;

@@ -3,7 +3,7 @@ import type { Slug } from '../../contracts/catalogue.ts';
 import type { DrillRecord } from '../../contracts/recovery/drill.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
-import type { Plan, PlanStep, RecoveryPoint, Verdict } from '../../contracts/recovery/plan.ts';
+import type { Plan, PlanStep, Precondition, RecoveryPoint, Verdict } from '../../contracts/recovery/plan.ts';
 import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { Claim, Evidence, Finding } from '../../contracts/recovery/result.ts';
@@ -69,12 +69,23 @@ export interface ReportAddition extends Partial<Pick<Report, 'layers' | 'recover
  * The rollback of a step. `run` must be safe if the step had no effect or was already rolled back.
  * - `revert`: reverts the change. Skipped once a point of no return has begun.
  * - `put-back`: restores something that was suspended. Always runs: on success, cancel and abort.
+ * - `revert-or-finish`: runs on every cancel and abort, and itself finishes what it can no longer revert.
+ *
+ * Steps that have the same `run` share one rollback.
  */
 export interface StepUndo {
-  readonly kind: 'revert' | 'put-back';
+  readonly kind: 'revert' | 'put-back' | 'revert-or-finish';
   readonly title: string;
   /** Returns one line on the resulting state, as `left` if the change could not be reverted. */
-  run(): Promise<string | { readonly left: string }>;
+  run(isPastNoReturn?: boolean): Promise<string | { readonly left: string }>;
+}
+
+/** A step whose progress shows in the cluster, so that a run which continues another needs no record of it. */
+export interface ObservedStep {
+  /** Updates `memory`. Steps that have the same function share one call. */
+  readonly readState?: () => Promise<void>;
+  /** Pure. */
+  hasHappened(): boolean;
 }
 
 /** A plan step with its implementation. */
@@ -83,11 +94,7 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   readonly pointOfNoReturn?: string;
   /** Whether an operator may decide `skip` after the step has exhausted its retries. */
   readonly skippable: boolean;
-  /**
-   * It runs inside the `runSteps` activity, with its checkpoint (docs/decisions/direct-steps.md). It may then use only `proxyReads`
-   * and `proxyChanges`, and a lost worker also loses its changes to `memory`, unless it calls `saveMemory`.
-   */
-  readonly direct?: true;
+  readonly observed?: ObservedStep;
   /** Must be idempotent. Returns one line for the timeline. */
   run(): Promise<string>;
 }
@@ -119,8 +126,6 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   readonly checkpointed?: true;
   /** `assess` and `decide` run in the `planRecovery` activity. List the scenario in `worker/direct/activities.ts` too. */
   readonly plansInActivity?: true;
-  /** Its checks run inside the `runSteps` activity. */
-  readonly verifiesDirectly?: true;
   /** The facts are recorded with the plan, and `assess` receives them after the approval. */
   readonly reusesFacts?: true;
   /** The display name of the target: `PVC production/data-db-0`. */
@@ -132,6 +137,8 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   /** The part of the assessment that needs host agents. It runs in the workflow, because only a workflow can call them. */
   assessHosts?(admitted: Admitted<Input>, context: ScenarioContext): Promise<Facts>;
   decide(admitted: Admitted<Input>, facts: Facts, now: number): Verdict<Work>;
+  /** Tries the planned changes without making them, and returns further preconditions. */
+  dryRun?(work: Work, context: ScenarioContext): Promise<readonly Precondition[]>;
   /**
    * What the plan hash covers besides the steps: the work without its display text and estimates, plus every fact about risk or data loss that
    * only a warning states. JSON, pure, and stable while the plan waits for approval. Default: the whole work.

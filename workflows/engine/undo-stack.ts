@@ -25,14 +25,14 @@ const uncancelled: Shield = (run) => CancellationScope.nonCancellable(run);
  */
 export class UndoStack {
   readonly record: UndoRecord;
-  readonly #steps: ReadonlyMap<string, Step>;
+  readonly #steps: readonly Step[];
   readonly #journal: Journal;
   readonly #shielded: Shield;
 
   constructor(record: UndoRecord, steps: readonly Step[], journal: Journal, shielded: Shield = uncancelled) {
     this.#shielded = shielded;
     this.record = record;
-    this.#steps = new Map(steps.map((step) => [step.id, step]));
+    this.#steps = steps;
     this.#journal = journal;
   }
 
@@ -62,8 +62,15 @@ export class UndoStack {
   /** Rolls back as much as possible. Never throws, and ignores cancellation. */
   async unwind(): Promise<void> {
     delayForAbandonedAttempts();
+    const ranFor = new Map<StepUndo['run'], Step>();
     for (const { step, undo } of this.#latestFirst()) {
-      if (undo.kind === 'revert' && this.record.committed !== null) {
+      const sharing = ranFor.get(undo.run);
+      ranFor.set(undo.run, sharing ?? step);
+      if (sharing !== undefined) {
+        const progress = this.#journal.step(step.id);
+        if (progress.state !== 'pending')
+          progress.state = this.#journal.step(sharing.id).state === 'left' ? 'left' : 'undone';
+      } else if (undo.kind === 'revert' && this.record.committed !== null) {
         this.#leave(step, `${undo.title}: skipped, ${this.record.committed}`);
       } else {
         await this.#shielded(() => this.#takeBack(step, undo));
@@ -75,7 +82,7 @@ export class UndoStack {
   async #takeBack(step: Step, undo: StepUndo): Promise<void> {
     setActivitySummary(undo.title);
     try {
-      const outcome = await undo.run();
+      const outcome = await undo.run(this.record.committed !== null);
       if (typeof outcome !== 'string') {
         this.#leave(step, `${undo.title}: ${outcome.left}`);
         return;
@@ -96,9 +103,8 @@ export class UndoStack {
 
   #latestFirst(): { step: Step; undo: StepUndo }[] {
     const found: { step: Step; undo: StepUndo }[] = [];
-    for (const id of this.record.registered.toReversed()) {
-      const step = this.#steps.get(id);
-      if (step?.undo) found.push({ step, undo: step.undo });
+    for (const step of this.#steps.toReversed()) {
+      if (step.undo && this.record.registered.includes(step.id)) found.push({ step, undo: step.undo });
     }
     return found;
   }

@@ -32,12 +32,6 @@ export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<
   return combineOutcomes(outcomes);
 }
 
-/** For an activity, which cannot ask an operator. Null if a login failed. */
-export async function verifyUnattended(checks: readonly Check[]): Promise<Verification | null> {
-  const outcomes = await Promise.all(checks.map(verifyOne));
-  return outcomes.some(({ loginFailure }) => loginFailure !== undefined) ? null : combineOutcomes(outcomes);
-}
-
 function combineOutcomes(outcomes: readonly Outcome[]): Verification {
   const all = outcomes.map(({ found }) => found);
   return {

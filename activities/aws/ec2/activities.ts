@@ -1,17 +1,14 @@
 import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
 import type {
   AwsCallerContext,
   Ec2Activities,
   Ec2DryRunResult,
   VolumeFacts,
   VolumeInitialization,
-  WaitVolumeInput,
 } from './contract.ts';
-import { classifyVolumePoll, type VolumeWaitState, volumeRequest } from './creation-request.ts';
-import { deleteRecoveryVolume } from './deletion.ts';
+import { volumeRequest } from './creation-request.ts';
 import type { Ec2Region, Ec2Regions, Ec2Volume } from './port.ts';
 import {
   deleteCopies,
@@ -24,7 +21,7 @@ import {
   waitFetched,
   waitSettled,
 } from './snapshot-search.ts';
-import { copyTags, recoveryResourceTags, recoveryTags, volumeCandidates, volumeQueries } from './tags.ts';
+import { copyTags, recoveryTags, volumeCandidates, volumeQueries } from './tags.ts';
 
 export type { Ec2Activities } from './contract.ts';
 
@@ -32,9 +29,6 @@ export interface Ec2Dependencies {
   readonly regions: Ec2Regions;
   readonly pace?: ActivityRuntime;
 }
-
-/** A volume takes seconds, and the application is down meanwhile. Concurrent recoveries share each poll. */
-const pauses = { firstMs: 250, longestMs: 250, perLook: 1 } as const;
 
 /** EC2 appends thousands of encoded characters to an authorization error. */
 const maxErrorLength = 400;
@@ -156,55 +150,6 @@ export function createEc2Activities({ regions, pace = activityRuntime }: Ec2Depe
 
     /** Safe to retry: deletes only copies with this recovery's tags. */
     deleteSnapshotCopies: (input) => deleteCopies(regions.region(input.region), input, pace),
-
-    /**
-     * Safe to retry: searches for this attempt's tags first, and the client token makes CreateVolume idempotent.
-     * @throws RekindleError `client-token-burned` if this attempt already failed; use the next attempt
-     */
-    async createVolumeFromSnapshot(input) {
-      const region = regions.region(input.region);
-      const tagged = await region.volumesTagged(
-        recoveryResourceTags(input.recoveryId, input.pvName, input.attempt),
-        pace.signal(),
-      );
-      const found = tagged.filter((volume) => volume.state !== 'deleting' && volume.state !== 'deleted');
-      if (found.length > 1) {
-        const ids = found.map((volume) => volume.volumeId).sort();
-        throw new RekindleError(
-          'volume-duplicated',
-          `Found ${found.length} EBS volumes for one creation attempt: ${ids.join(', ')}`,
-          {
-            details: { volumeIds: ids, pvName: input.pvName, attempt: input.attempt },
-          },
-        );
-      }
-      const volume = found[0] ?? (await region.createVolume(volumeRequest(input)));
-      // After a takeover, a snapshot may have completed that the lost run had to do without.
-      if (found[0]?.sourceSnapshotId && found[0].sourceSnapshotId !== input.snapshotId)
-        throw new RekindleError(
-          'drifted',
-          `${volume.volumeId} was created from ${volume.sourceSnapshotId}, not ${input.snapshotId}`,
-        );
-      return {
-        volumeId: volume.volumeId,
-        state: volume.state,
-        zone: volume.zone,
-        attempt: input.attempt,
-        alreadyThere: found.length === 1,
-      };
-    },
-
-    /**
-     * Safe to retry: reads only. `available` means attachable, not fully initialized.
-     * @throws RekindleError `not-yet` on timeout
-     */
-    async waitVolumeAvailable(input) {
-      const state = await waitForVolumeState(regions.region(input.region), input, pace);
-      return state === 'available' ? { outcome: state } : { outcome: 'failed', state };
-    },
-
-    /** Safe to retry: deletes only volumes with this recovery's tags, and ignores those already deleted. */
-    deleteRecoveryVolume: (input) => deleteRecoveryVolume(regions.region(input.region), input, pace),
   };
 }
 
@@ -216,36 +161,6 @@ async function toDryRunResult(dryRun: Promise<unknown>): Promise<Ec2DryRunResult
     if (!(error instanceof RekindleError) || error.retryable) throw error;
     return { outcome: 'refused', code: error.code, message: error.message.slice(0, maxErrorLength) };
   }
-}
-
-async function waitForVolumeState(
-  region: Ec2Region,
-  input: WaitVolumeInput,
-  pace: ActivityRuntime,
-): Promise<Exclude<VolumeWaitState, 'wait'>> {
-  let seenBefore = false;
-  let missingSince: number | null = null;
-  return poll(
-    pace,
-    input.limitSeconds,
-    'not-yet',
-    async () => {
-      const answer = await region.volume(input.volumeId, pace.signal());
-      const now = pace.now();
-      const state = 'notFound' in answer ? 'missing' : answer.state;
-      missingSince = state === 'missing' ? (missingSince ?? now) : null;
-      const settlement = classifyVolumePoll({
-        state,
-        seenBefore,
-        missingForMs: missingSince === null ? 0 : now - missingSince,
-      });
-      if (settlement !== 'wait') return { done: settlement };
-      seenBefore ||= state !== 'missing';
-      return { missing: `${input.volumeId} is ${state} in ${input.region}` };
-    },
-    pace.now(),
-    pauses,
-  );
 }
 
 function missingVolume(volumeId: string, vantage: AwsCallerContext, notFoundMessage: string): VolumeFacts {

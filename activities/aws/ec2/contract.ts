@@ -231,15 +231,12 @@ export interface Ec2Activities {
   waitSnapshotFetched(input: Input<typeof ec2Inputs.waitSnapshotFetched>): Promise<void>;
   /** Returns the deleted IDs. */
   deleteSnapshotCopies(input: Omit<FetchInput, 'fetch'>): Promise<readonly string[]>;
-  createVolumeFromSnapshot(input: CreateVolumeInput): Promise<CreatedVolume>;
-  waitVolumeAvailable(input: WaitVolumeInput): Promise<VolumeWaitResult>;
-  deleteRecoveryVolume(input: DeleteRecoveryVolumeInput): Promise<DeletedVolumes>;
 }
 
 const id = z.exactOptional(awsId.nullable());
 const number = z.exactOptional(count.nullable());
 
-const createVolume = z.strictObject({
+export const createVolumeSchema = z.strictObject({
   region,
   ...identity,
   /** Starts at 1 and increases after each failed creation, whose client token is unusable for about 12 hours. */
@@ -325,26 +322,14 @@ export const ec2Inputs = {
   startSnapshotFetch: fetchSnapshot,
   waitSnapshotFetched: z.strictObject({ region, snapshotId: awsId, limitSeconds: seconds }),
   deleteSnapshotCopies: recoveryPvInput,
-  rehearseCreateVolume: createVolume,
-  createVolumeFromSnapshot: createVolume,
-  waitVolumeAvailable: z.strictObject({ region, volumeId: awsId, limitSeconds: seconds }),
-  deleteRecoveryVolume: z.strictObject({
-    region,
-    ...identity,
-    /** Null: all volumes that this recovery created for the PV (and attempt, if given). */
-    volumeId: awsId.nullable(),
-    pvName: objectName,
-    attempt: z.exactOptional(count),
-  }),
+  rehearseCreateVolume: createVolumeSchema,
 };
 
 export type VolumeSearch = Input<typeof ec2Inputs.findVolumes>;
 export type SnapshotSearch = Input<typeof ec2Inputs.findSnapshots>;
 export type SnapshotSurveyInput = Input<typeof ec2Inputs.surveySnapshots>;
 export type WaitSnapshotsInput = Input<typeof ec2Inputs.waitSnapshotsSettled>;
-export type CreateVolumeInput = Input<typeof createVolume>;
-export type WaitVolumeInput = Input<typeof ec2Inputs.waitVolumeAvailable>;
-export type DeleteRecoveryVolumeInput = Input<typeof ec2Inputs.deleteRecoveryVolume>;
+export type CreateVolumeInput = Input<typeof createVolumeSchema>;
 export type FetchInput = Input<typeof fetchSnapshot>;
 export type SnapshotName = Input<typeof ec2Inputs.findFastRestores>;
 export type SnapshotFetch = FetchInput['fetch'];

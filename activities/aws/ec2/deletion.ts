@@ -1,9 +1,17 @@
 import { attachmentStates } from '../../../contracts/aws-states.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import type { DeletedVolumes, DeleteRecoveryVolumeInput } from './contract.ts';
+import type { DeletedVolumes } from './contract.ts';
 import type { Ec2Region, Ec2Volume } from './port.ts';
 import { recoveryResourceTags, recoveryTags } from './tags.ts';
+
+interface DeleteRecoveryVolumeInput {
+  readonly recoveryId: string;
+  readonly pvName: string;
+  /** Null: all volumes that this recovery created for the PV (and attempt, if given). */
+  readonly volumeId: string | null;
+  readonly attempt?: number;
+}
 
 /**
  * EC2 may not list a new volume yet. A rollback without a volume ID searches this many times before it concludes that

@@ -1,29 +1,23 @@
 import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import { readableMembers } from '../../../lib/readable-members.ts';
-import type { AutoScalingRegion } from '../../aws/autoscaling/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
-import { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
-import { findRevertedHolds, holdWorkload, releaseWorkload } from '../workloads/hold-pod.ts';
+import { findRevertedHolds } from '../workloads/hold-pod.ts';
 import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } from '../workloads/pause-reconcilers.ts';
 import type { ClaimActivities, ReadVolumeUsersInput, VolumeUser, VolumeUsers } from './contract.ts';
 import { detachStrayVolumes } from './detach-volumes.ts';
 import { dryRunChanges } from './dry-run.ts';
 import { readClaimFacts } from './read-claim-facts.ts';
 import { restoreReclaimPolicy, retainVolume } from './reclaim-policy.ts';
-import { recreateClaim, restoreClaim } from './recreate-claim.ts';
-import { restorePersistentVolume, swapPersistentVolume, waitForEarlierAttachments } from './swap-volume.ts';
 import { getEbsVolumeId } from './volume-state.ts';
-import { readBinding, readReadiness, waitClaimBound, waitWorkloadQuiet, waitWorkloadReady } from './waits.ts';
+import { readBinding, readReadiness, waitClaimBound, waitWorkloadReady } from './waits.ts';
 import { releaseWriters, stopWriters, surveyWriters } from './writers.ts';
 
 export interface ClaimDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
-  /** EC2 in the cluster's region. Without it, pods and volumes on terminated instances are left to Kubernetes. */
-  instancesOf?(cluster: string): AutoScalingRegion;
   /** Default: the built-in ones. */
   operatorsOf?(cluster: string): readonly OperatorRow[];
   readonly pace?: ActivityRuntime;
@@ -31,13 +25,10 @@ export interface ClaimDependencies {
 
 export function createClaimActivities({
   clusters,
-  instancesOf,
   operatorsOf,
   pace = activityRuntime,
 }: ClaimDependencies): ClaimActivities {
   const open = ({ cluster }: { readonly cluster: string }) => clusters.cluster(cluster);
-  const createCleaner = (input: { readonly cluster: string }) =>
-    instancesOf && new TerminatedInstanceCleaner(open(input), instancesOf(input.cluster), pace);
   return {
     /** Safe to retry: reads only. */
     readClaimFacts: async (input) => readClaimFacts(open(input), input, pace.signal(), operatorsOf?.(input.cluster)),
@@ -54,13 +45,7 @@ export function createClaimActivities({
     /** Safe to retry: every change is a dry run on the server. */
     dryRunChanges: async (input) => dryRunChanges(open(input), input, pace.signal()),
 
-    /** Safe to retry: a holder is added once, and only the first holder records the previous state. */
-    holdWorkload: async (input) => holdWorkload(open(input), input, pace, createCleaner(input)),
-
-    /** Safe to retry: does nothing unless this recovery is a holder. */
-    releaseWorkload: async (input) => releaseWorkload(open(input), input, pace),
-
-    /** Safe to retry, as `holdWorkload`. @throws RekindleError `hold-reverted` */
+    /** Safe to retry: a holder is added once. @throws RekindleError `hold-reverted` */
     pauseReconcilers: async (input) => pauseReconcilers(open(input), input, pace),
 
     /** Safe to retry: reads only. */
@@ -75,19 +60,16 @@ export function createClaimActivities({
     /** Safe to retry: finds the VolumeAttachment that it created. @throws RekindleError `not-yet` on timeout */
     detachStrayVolumes: async (input) => detachStrayVolumes(open(input), input, pace),
 
-    /** Safe to retry, as `releaseWorkload`. */
+    /** Safe to retry: does nothing unless this recovery is a holder. */
     resumeReconcilers: async (input) => resumeReconcilers(open(input), input, pace),
-
-    /** Safe to retry: deletes by uid, and only on terminated instances. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
-    waitWorkloadQuiet: async (input) => waitWorkloadQuiet(open(input), input, pace, createCleaner(input)),
 
     /** Safe to retry: reads only. */
     surveyWriters: async (input) => surveyWriters(open(input), input.namespaces, pace.signal()),
 
-    /** Safe to retry, as `holdWorkload`. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
+    /** Safe to retry: a holder is added once. @throws RekindleError `workload-not-quiet` at its limit, `hold-reverted` */
     stopWriters: async (input) => stopWriters(open(input), input, pace),
 
-    /** Safe to retry, as `releaseWorkload`. */
+    /** Safe to retry: does nothing unless this recovery is a holder. */
     releaseWriters: async (input) => releaseWriters(open(input), input, pace),
 
     /** Safe to retry: the previous reclaim policy is recorded only once. */
@@ -95,22 +77,6 @@ export function createClaimActivities({
 
     /** Safe to retry: changes only a PV with this recovery's annotations, and removes them. */
     restoreReclaimPolicy: async (input) => restoreReclaimPolicy(open(input), input),
-
-    /** Safe to retry: finds the PV that it created. The input suffices to create the PV after a crash. */
-    swapPersistentVolume: async (input) => {
-      const swapped = await swapPersistentVolume(open(input), input, pace);
-      if (input.oldUid === null) await waitForEarlierAttachments(open(input), swapped.name, pace, createCleaner(input));
-      return swapped;
-    },
-
-    /** Safe to retry: deletes only this recovery's PV, and creates the original only if it is absent. */
-    restorePersistentVolume: async (input) => restorePersistentVolume(open(input), input, pace),
-
-    /** Safe to retry: finds the PVC that it created, and deletes only by uid. */
-    recreateClaim: async (input) => recreateClaim(open(input), input, pace),
-
-    /** Safe to retry: deletes only the PVC that this recovery created. */
-    restoreClaim: async (input) => restoreClaim(open(input), input, pace),
 
     /** Safe to retry: reads only. @throws RekindleError `not-yet` on timeout, `drifted` if bound to another PV */
     waitClaimBound: async (input) => waitClaimBound(open(input), input, pace),

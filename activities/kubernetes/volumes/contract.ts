@@ -1,6 +1,6 @@
 /**
- * Reads, replaces and restores PVCs and PVs. The activities also stop and restart the workloads that use them, through
- * `../workloads`.
+ * Reads PVCs, PVs and the workloads that use them. The functions that replace and restore them are called by
+ * `activities/volume-sets`.
  */
 
 import { z } from 'zod';
@@ -31,13 +31,11 @@ import type {
   BoundPeer,
   ClaimOperator,
   Consumer,
-  HeldWorkload,
-  HoldWorkloadInput,
   PauseInput,
   PeerGroup,
-  ReleasedWorkload,
-  ReleaseWorkloadInput,
+  Reconciler,
   ResumedReconcilers,
+  WorkloadRef,
   Writers,
 } from '../workloads/contract.ts';
 import { reconcilerKinds } from '../workloads/contract.ts';
@@ -134,8 +132,6 @@ export interface ClaimActivities {
   readClaimUse(input: ReadinessInput): Promise<ClaimUse>;
   /** Dry-runs the plan's changes and their rollbacks on the API server. */
   dryRunChanges(input: DryRunInput): Promise<DryRunOutcome>;
-  holdWorkload(input: HoldWorkloadInput): Promise<HeldWorkload>;
-  releaseWorkload(input: ReleaseWorkloadInput): Promise<ReleasedWorkload>;
   /** Returns those that exist. */
   pauseReconcilers(input: PauseInput): Promise<readonly string[]>;
   /** Which of them are no longer paused, and by which field manager; null if all are paused. */
@@ -143,16 +139,11 @@ export interface ClaimActivities {
   /** One message for each workload whose stop another client has reverted. */
   findRevertedHolds(input: Input<typeof claimInputs.findRevertedHolds>): Promise<readonly string[]>;
   resumeReconcilers(input: PauseInput): Promise<ResumedReconcilers>;
-  waitWorkloadQuiet(input: WaitQuietInput): Promise<string>;
   surveyWriters(input: Input<typeof claimInputs.surveyWriters>): Promise<Writers>;
   stopWriters(input: StopWritersInput): Promise<string>;
   releaseWriters(input: ReleaseWritersInput): Promise<string>;
   retainVolume(input: RetainVolumeInput): Promise<{ readonly former: string }>;
   restoreReclaimPolicy(input: RestoreReclaimPolicyInput): Promise<string>;
-  swapPersistentVolume(input: SwapVolumeInput): Promise<SwappedVolume>;
-  restorePersistentVolume(input: RestoreVolumeInput): Promise<string>;
-  recreateClaim(input: RecreateClaimInput): Promise<RecreatedClaim>;
-  restoreClaim(input: RestoreClaimInput): Promise<string>;
   detachStrayVolumes(input: DetachStrayVolumesInput): Promise<string>;
   waitClaimBound(input: WaitBoundInput): Promise<ClaimBinding>;
   waitWorkloadReady(input: WaitReadyInput): Promise<WorkloadReadiness>;
@@ -246,9 +237,9 @@ const claim = definition<PersistentVolumeClaim>();
 
 const pod = z.exactOptional(z.strictObject({ name: objectName, overridesBudget: z.boolean() }));
 /** The pod that this recovery stopped. It still references the PVC, so the deletion must lift PVC protection. */
-const heldPod = z.exactOptional(objectName);
+const heldPod = objectName.optional();
 const held = { workload: z.object(workload), reconcilers, pod } as const;
-const holdWorkload = z.strictObject({ ...ofCluster, ...identity, ...held });
+export const heldWorkloadSchema = z.object(held);
 const pause = z.strictObject({ ...ofCluster, ...identity, reconcilers });
 const retainVolume = z.strictObject({ ...ofCluster, ...identity, name: objectName, uid: text });
 const swapVolume = z.strictObject({
@@ -312,12 +303,6 @@ export const claimInputs = {
     swap: swapVolume.nullable(),
     restoreVolume: restoreVolume.nullable(),
   }),
-  holdWorkload,
-  releaseWorkload: holdWorkload.extend({
-    isRestored: z.exactOptional(z.literal(true)),
-    unlessReverted: z.exactOptional(z.literal(true)),
-    deletesJob: z.exactOptional(z.literal(true)),
-  }),
   pauseReconcilers: pause,
   findRevertedPauses: pause,
   findRevertedHolds: z.strictObject({ ...ofCluster, workloads: z.array(z.object(held)) }),
@@ -337,26 +322,8 @@ export const claimInputs = {
     /** The workloads keep their current replicas. */
     keepsState: z.boolean(),
   }),
-  waitWorkloadQuiet: z.strictObject({
-    ...ofClaim,
-    /** Null if the PV is deleted, so nothing can be attached through it. */
-    volumeName: objectName.nullable(),
-    /** The PVC will be deleted, so the held pod must have finished even if it has no node. */
-    completedPodsCount: z.boolean(),
-    /** The uids of workloads that reach the data over the network. Waits for their pods instead of those that mount the PVC. */
-    owners: z.exactOptional(z.array(text)),
-    limitSeconds: seconds,
-    /** The stopped workloads. Absent in runs of older releases. */
-    workloads: z.exactOptional(z.array(z.object({ ...workload, reconcilers: z.exactOptional(reconcilers) }))),
-    /** The StatefulSet pod that was stopped alone, and the recovery that stopped it. */
-    heldPod: z.exactOptional(z.strictObject({ name: objectName, recoveryId })),
-  }),
   retainVolume,
   restoreReclaimPolicy: z.strictObject({ ...ofCluster, recoveryId, name: objectName }),
-  swapPersistentVolume: swapVolume,
-  restorePersistentVolume: restoreVolume,
-  recreateClaim,
-  restoreClaim,
   detachStrayVolumes: z.strictObject({
     ...ofCluster,
     ...identity,
@@ -392,9 +359,22 @@ export type RestoreClaimInput = Input<typeof restoreClaim>;
 export type SwapVolumeInput = Input<typeof swapVolume>;
 export type RestoreVolumeInput = Input<typeof restoreVolume>;
 export type DetachStrayVolumesInput = Input<typeof claimInputs.detachStrayVolumes>;
-export type WaitQuietInput = Input<typeof claimInputs.waitWorkloadQuiet>;
 export type StopWritersInput = Input<typeof claimInputs.stopWriters>;
 export type ReleaseWritersInput = Input<typeof claimInputs.releaseWriters>;
 export type WaitBoundInput = Input<typeof claimInputs.waitClaimBound>;
 export type WaitReadyInput = Input<typeof claimInputs.waitWorkloadReady>;
 export type ReadinessInput = Input<typeof claimInputs.readClaimUse>;
+
+export interface WaitQuietInput extends ClaimName {
+  /** Null if the PV is deleted, so nothing can be attached through it. */
+  readonly volumeName: string | null;
+  /** The PVC will be deleted, so the held pod must have finished even if it has no node. */
+  readonly completedPodsCount: boolean;
+  /** The uids of workloads that reach the data over the network. Waits for their pods instead of those that mount the PVC. */
+  readonly owners?: readonly string[];
+  readonly limitSeconds: number;
+  /** The stopped workloads. */
+  readonly workloads?: readonly (WorkloadRef & { readonly reconcilers?: readonly Reconciler[] })[];
+  /** The StatefulSet pod that was stopped alone, and the recovery that stopped it. */
+  readonly heldPod?: { readonly name: string; readonly recoveryId: string };
+}

@@ -16,6 +16,19 @@ import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import { listAttachments } from './attachments.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
+import { retainVolume } from './reclaim-policy.ts';
+
+/** A volume in a fenced zone cannot be detached. Its PV is retained only now, so a PVC that never moves is not changed. */
+export async function replacePv(
+  port: KubernetesPort,
+  input: SwapVolumeInput,
+  pace: ActivityRuntime,
+  isFenced: boolean,
+): Promise<void> {
+  const { oldUid: uid, desired } = input;
+  if (isFenced && uid !== null) await retainVolume(port, { ...input, name: desired.metadata.name, uid });
+  await swapPersistentVolume(port, input, pace, isFenced ? 'attached-in-fenced-zone' : 'detached');
+}
 
 /**
  * Replaces or creates the PV. Reads first, to find its own work after a crash. A volume in a fenced zone cannot be

@@ -128,12 +128,8 @@ export interface HoldWorkloadInput extends RecoveryIdentity {
 }
 
 export interface ReleaseWorkloadInput extends HoldWorkloadInput {
-  /** Release nothing if the stop or a pause was reverted, and return the cause. */
-  readonly unlessReverted?: true;
-  /** If this recovery has updated the workload from a backup, it keeps the saved replicas. */
-  readonly isRestored?: true;
   /** Deletes a suspended Job instead of resuming it. */
-  readonly deletesJob?: true;
+  readonly deletesJob?: boolean | undefined;
 }
 
 export interface PauseInput extends RecoveryIdentity {
@@ -161,8 +157,6 @@ export interface HeldWorkload {
 }
 
 export interface ReleasedWorkload {
-  /** With `unlessReverted`: what was reverted, and by which field manager. */
-  readonly reverted?: string;
   readonly restored: boolean;
   /** Workflow ids of recoveries that keep the workload from starting. */
   readonly stillHeldBy: readonly string[];

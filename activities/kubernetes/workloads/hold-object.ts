@@ -16,6 +16,7 @@ import {
   holdMethodOf,
   holdRecordOf,
   isHeldBy,
+  readHold,
   restorePausedField,
   withHolder,
   withoutHolder,
@@ -81,6 +82,22 @@ export function holdPatch(ref: HeldObjectRef, object: KubernetesObject, holder: 
   const known = holdRecordOf(object);
   const record = withHolder(known, holder, known?.before ?? method.capture(object));
   return mergePatches(mergePatches(recordPatch(record), method.prepare(object) ?? {}), method.hold(object));
+}
+
+/**
+ * For a held object that is updated to `wanted`: the patch that keeps it held, and makes its release give it the state of `wanted`. Null
+ * unless this recovery holds it.
+ */
+export function buildKeepHeldPatch(
+  live: KubernetesObject,
+  wanted: KubernetesObject,
+  recoveryId: string,
+): MergePatch | null {
+  const record = readHold(live);
+  if (record === null || !isHeldBy(record, recoveryId) || !canHold(wanted.kind ?? '')) return null;
+  const method = holdMethodOf(wanted.kind ?? '');
+  const held = mergePatches(method.prepare(wanted) ?? {}, method.hold(wanted));
+  return mergePatches(held, recordPatch({ ...record, before: method.capture(wanted) }));
 }
 
 export interface Released {

@@ -8,7 +8,6 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { describeObject } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { eagerIntervals, type PollResult, poll } from '../../runtime/polling.ts';
-import { changedAnnotation } from '../api/annotations.ts';
 import { kinds, type ObjectRef } from '../api/kinds.ts';
 import { isReady } from '../api/node-objects.ts';
 import type { Node, Pod, Workload } from '../api/objects.ts';
@@ -138,31 +137,15 @@ export async function releaseWorkload(
   input: ReleaseWorkloadInput,
   pace: ActivityRuntime,
 ): Promise<ReleasedWorkload> {
-  const { workload, pod, recoveryId, unlessReverted } = input;
-  const reverted = unlessReverted && pod === undefined ? await findRevertedHold(port, input, pace.signal()) : null;
-  if (reverted !== null) return { reverted, restored: false, stillHeldBy: [], otherHolders: [], summary: reverted };
+  const { workload, pod, recoveryId } = input;
   const held = pod === undefined ? workload : { kind: 'Pod', namespace: workload.namespace, name: pod.name };
   if (input.deletesJob && workload.kind === 'Job') await port.remove(kinds.job, workload, { uid: workload.uid });
-  // The backup may have it scaled to 0 or suspended.
-  const restored = input.isRestored && (await port.read(holdMethodOf(held).kind, held, pace.signal()));
-  const keepsState = restored?.metadata.annotations?.[changedAnnotation] === recoveryId;
-  const released = await releaseObject(port, held, recoveryId, pace, keepsState);
+  const released = await releaseObject(port, held, recoveryId, pace);
   const resumed = await resumeReconcilers(port, input, pace);
   const parts = [`${describeObject(held)} ${released.state}`, ...resumed.states];
   const otherHolders = listDistinct([...released.stillHeldBy, ...resumed.otherHolders]);
   const stillHeldBy = released.stillHeldBy.map((holder) => holder.workflowId);
   return { restored: released.restored, stillHeldBy, otherHolders, summary: parts.join('; ') };
-}
-
-/** Null also if an earlier attempt has released the workload. */
-async function findRevertedHold(
-  port: KubernetesPort,
-  { workload: ref, reconcilers, recoveryId }: HoldWorkloadInput,
-  signal: AbortSignal,
-): Promise<string | null> {
-  const workload = await port.read<Workload>(holdMethodOf(ref).kind, ref, signal);
-  if (workload === null || !isHeldBy(holdRecordOf(workload), recoveryId)) return null;
-  return findReverted(port, ref, workload, reconcilers, signal);
 }
 
 /** One message for each workload whose stop another client has reverted. */

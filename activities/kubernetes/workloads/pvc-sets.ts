@@ -1,4 +1,5 @@
 /** Which PVCs belong together, so that they must be restored to the same time. Pure. */
+import { joinSets } from '../../../contracts/volume-sets.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import {
   controllerOf,
@@ -9,22 +10,6 @@ import {
   type Workload,
 } from '../api/objects.ts';
 import { listReadOnlyClaims, templateOf } from './workload-reference.ts';
-
-/** Joins the keys of each list, and the lists that share a key. The result maps a key to one that identifies its set. */
-export function joinSets(lists: Iterable<readonly string[]>): (key: string) => string {
-  const parents = new Map<string, string>();
-  const findRoot = (key: string): string => {
-    let root = key;
-    for (let parent = parents.get(root); parent !== undefined; parent = parents.get(root)) root = parent;
-    if (root !== key) parents.set(key, root);
-    return root;
-  };
-  for (const list of lists) {
-    const [root = '', ...others] = new Set(list.map(findRoot));
-    for (const other of others) parents.set(other, root);
-  }
-  return findRoot;
-}
 
 /**
  * Sets of the PVCs that one pod writes, by `namespace/name`. Templates count, because a workload may be scaled down and a

@@ -7,10 +7,11 @@ import { readGroupHold } from '../node-groups/group-hold.ts';
 import { findBusyNodeGroup } from '../node-groups/hold-groups.ts';
 import type { ZoneActivities, ZoneGroup } from './contract.ts';
 import { fenceZone, unfenceZone } from './fence.ts';
-import { holdZoneVolumes, releaseZoneVolumes, returnZoneVolumes } from './hold-volumes.ts';
-import { moveZoneVolumes, stopZonePods, waitZoneEvacuated } from './move.ts';
+import { releaseZoneVolumes, returnZoneVolumes } from './hold-volumes.ts';
+import { stopZonePods, waitZoneEvacuated } from './pods.ts';
 import { readZoneVolumes, snapshotZoneVolumes } from './snapshots.ts';
 import { surveyZone } from './survey.ts';
+import { ZoneState } from './zone-state.ts';
 
 export interface ZoneDependencies extends AutoscalingDependencies {
   readonly ec2: Ec2Regions;
@@ -41,10 +42,8 @@ export function createZoneActivities(dependencies: ZoneDependencies): ZoneActivi
     unfenceZone: async (input) => unfenceZone(open(input), input, pace.signal()),
 
     /** Safe to retry: finds the PVs that it created, and the input suffices to create one after a crash. */
-    holdZoneVolumes: async (input) => holdZoneVolumes(open(input), input, pace),
-
-    /** Safe to retry, as `holdZoneVolumes`. */
-    releaseZoneVolumes: async (input) => releaseZoneVolumes(open(input), input, pace),
+    releaseZoneVolumes: async (input) =>
+      releaseZoneVolumes(open(input), input, pace, await ZoneState.read(open(input), input.zone, pace.signal())),
 
     /** Safe to retry: finishes a set that it has begun. */
     returnZoneVolumes: async (input) => returnZoneVolumes(open(input), input, pace),
@@ -54,9 +53,6 @@ export function createZoneActivities(dependencies: ZoneDependencies): ZoneActivi
 
     /** Safe to retry: finds its snapshots by their tags, and its deadline counts from the first attempt. */
     snapshotZoneVolumes: async (input) => snapshotZoneVolumes(ec2.region(input.region), input, pace),
-
-    /** Safe to retry: finds the PVs that it created, and the input suffices to create one after a crash. */
-    moveZoneVolumes: async (input) => moveZoneVolumes(open(input), input, pace),
 
     /** Safe to retry: reads only. */
     waitZoneEvacuated: async (input) => waitZoneEvacuated(open(input), input, pace),

@@ -197,7 +197,6 @@ export type NodeGroup = Input<typeof nodeGroup>;
 
 export const zoneInputs = {
   surveyZone: z.strictObject({ ...ofZone, groups: z.exactOptional(z.array(nodeGroup)) }),
-  holdZoneVolumes: heldPvcs,
   releaseZoneVolumes: heldPvcs,
   returnZoneVolumes: heldPvcs,
   readZoneVolumes: z.strictObject({
@@ -237,21 +236,6 @@ export const zoneInputs = {
     isEarly: z.exactOptional(z.boolean()),
     limitSeconds: seconds,
   }),
-  moveZoneVolumes: z.strictObject({
-    ...ofZone,
-    ...identity,
-    /** Every set is complete. `desired` is the whole new PV, so that a crash after the deletion loses nothing. */
-    moves: z.array(
-      z.strictObject({
-        ...pvc,
-        set: text,
-        claimUid: text,
-        oldUid: text,
-        formerPolicy: text,
-        desired: definition<PersistentVolume>(),
-      }),
-    ),
-  }),
   waitZoneEvacuated: z.strictObject({
     ...ofZone,
     pvcs: z.array(z.strictObject({ ...pvc, volumeId: awsId, isInUse: z.boolean() })),
@@ -267,7 +251,6 @@ export type FenceZoneInput = InputOf<'fenceZone'>;
 export type UnfenceZoneInput = InputOf<'unfenceZone'>;
 export type StopZonePodsInput = InputOf<'stopZonePods'>;
 export type SnapshotZoneVolumesInput = InputOf<'snapshotZoneVolumes'>;
-export type MoveZoneVolumesInput = InputOf<'moveZoneVolumes'>;
 export type WaitZoneEvacuatedInput = InputOf<'waitZoneEvacuated'>;
 
 export interface StoppedPvcs {
@@ -283,8 +266,6 @@ export interface ZoneActivities {
   readZoneGroups(input: InputOf<'readZoneGroups'>): Promise<readonly ZoneGroup[]>;
   fenceZone(input: FenceZoneInput): Promise<string>;
   unfenceZone(input: UnfenceZoneInput): Promise<string>;
-  /** Returns the PVCs that no new pod can use. */
-  holdZoneVolumes(input: HeldPvcsInput): Promise<readonly string[]>;
   /** Returns the number of PVs that were held. */
   releaseZoneVolumes(input: HeldPvcsInput): Promise<number>;
   /** Returns the sets that have their old volumes again. */
@@ -292,7 +273,5 @@ export interface ZoneActivities {
   /** Earlier releases returned only `stopped`. */
   stopZonePods(input: StopZonePodsInput): Promise<StoppedPvcs | readonly string[]>;
   snapshotZoneVolumes(input: SnapshotZoneVolumesInput): Promise<FreshSnapshots>;
-  /** Returns the sets that it left alone. */
-  moveZoneVolumes(input: MoveZoneVolumesInput): Promise<readonly DriftedSet[]>;
   waitZoneEvacuated(input: WaitZoneEvacuatedInput): Promise<EvacuationStatus>;
 }

@@ -24,8 +24,7 @@ import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, Pod, SelectorRequirement } from '../api/objects.ts';
 import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { retainVolume } from '../volumes/reclaim-policy.ts';
-import { swapPersistentVolume } from '../volumes/swap-volume.ts';
+import { replacePv } from '../volumes/swap-volume.ts';
 import { getEbsVolumeId } from '../volumes/volume-state.ts';
 import type { DriftedSet, HeldPvc, HeldPvcsInput } from './contract.ts';
 import { keyOf, ZoneState } from './zone-state.ts';
@@ -77,7 +76,6 @@ async function replaceVolume(
     workflowId: input.workflowId,
   };
   const oldUid = live?.metadata.uid ?? null;
-  if (oldUid !== null) await retainVolume(port, { ...holder, name: pv.metadata.name, uid: oldUid });
   const spec = {
     ...desired.spec,
     claimRef: { ...desired.spec.claimRef, namespace, name, uid },
@@ -85,7 +83,7 @@ async function replaceVolume(
   };
   const formerPolicy = getFormerPolicy(pv);
   const swap = { ...holder, oldUid, claim: { namespace, name, uid }, desired: { ...desired, spec }, formerPolicy };
-  await swapPersistentVolume(port, swap, pace, 'attached-in-fenced-zone');
+  await replacePv(port, swap, pace, true);
 }
 
 /** The PVCs that are still those of the plan, each with its live PV. */
@@ -101,9 +99,9 @@ export async function holdZoneVolumes(
   port: KubernetesPort,
   input: HeldPvcsInput,
   pace: ActivityRuntime,
+  state: ZoneState,
 ): Promise<readonly string[]> {
   const { zone, recoveryId } = input;
-  const state = await ZoneState.read(port, zone, pace.signal());
   const held = listCurrent(state, input).filter(([pvc, live]) => {
     if (live === undefined || live.metadata.deletionTimestamp || isVolumeHeld(live, recoveryId)) return true;
     const isStoppable = state.listUsers(keyOf(pvc)).every((pod) => !state.isInZone(pod) || state.isReachable(pod));
@@ -139,10 +137,11 @@ export async function releaseZoneVolumes(
   port: KubernetesPort,
   input: HeldPvcsInput,
   pace: ActivityRuntime,
+  state: ZoneState,
 ): Promise<number> {
   const { recoveryId } = input;
   const own = [getSwapId(recoveryId, 'hold'), getSwapId(recoveryId, 'back')];
-  const held = listCurrent(await ZoneState.read(port, input.zone, pace.signal()), input).filter(
+  const held = listCurrent(state, input).filter(
     ([, live]) =>
       live === undefined ||
       isVolumeHeld(live) ||

@@ -7,6 +7,7 @@ import { listBlockingPvFinalizers } from '../../../contracts/finalizers.ts';
 import { marks } from '../../../contracts/marks.ts';
 import { explainSelfReplication, selfReplicatingAnnotation } from '../../../contracts/operators/self-replicating.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
+import { joinSets } from '../../../contracts/volume-sets.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { cleanDefinition, withoutAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
@@ -30,7 +31,6 @@ import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../vol
 import { detectDatabase } from '../workloads/database-detection.ts';
 import { listManualSteps } from '../workloads/manual-steps.ts';
 import { PeerIndex } from '../workloads/peers.ts';
-import { joinSets } from '../workloads/pvc-sets.ts';
 import { otherClaimsOf, templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { NodeGroup, ZonePvc, ZoneSurvey } from './contract.ts';
 import { isVolumeHeld, withoutVolumeHold } from './hold-volumes.ts';

@@ -41,13 +41,14 @@ export async function findSurvivingPeers({ input, planned, saved, live }: Applic
     for (const { namespace: target, name: pvc } of older) {
       const namespace = target ?? '';
       const group = index.find(pvc);
-      if (!group?.database || group.role === 'replica') continue;
+      if (!group || group.role === 'replica') continue;
       const members = await Promise.all(
         group.peers.map((peer) => listKeptVolumes(live, namespace, peer.claims, byName)),
       );
       const survivors = members.filter(({ length }) => length > 0);
       if (survivors[0] === undefined) continue;
-      for (const { name, volume } of survivors[0]) {
+      // Other systems elect a leader among the members with the newest data.
+      for (const { name, volume } of group.database ? survivors[0] : []) {
         const volumeId = getEbsVolumeId(volume);
         if (volumeId !== null) volumes.set(volumeId, { namespace, name, volumeId, pvName: volume.metadata.name });
       }
@@ -56,8 +57,10 @@ export async function findSurvivingPeers({ input, planned, saved, live }: Applic
         input: { cluster: input.cluster, namespace, pvc },
       });
       requirements.push({
-        detail: `PVC ${namespace}/${pvc} gets older data than its peers have in PVC ${formatList(survivors.flat().map(({ name }) => name))}, and replication may overwrite theirs`,
-        next: `While a replica still has its data, this command can restore from it instead: ${rebind}`,
+        detail: `PVC ${namespace}/${pvc} gets older data than its peers have in PVC ${formatList(survivors.flat().map(({ name }) => name))}${group.database ? ', and replication may overwrite theirs' : ''}`,
+        next: group.database
+          ? `While a replica still has its data, this command can restore from it instead: ${rebind}`
+          : 'Rebuilding the member from its peers loses nothing.',
         isUnmet: false,
         needsApproval: true,
       });

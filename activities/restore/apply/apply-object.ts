@@ -21,8 +21,9 @@ import { comparable } from '../../kubernetes/api/compare-objects.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, MergePatch } from '../../kubernetes/api/port.ts';
+import { mergePatches } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
-import { isHeldBy, readHold } from '../../kubernetes/workloads/hold-methods.ts';
+import { buildKeepHeldPatch } from '../../kubernetes/workloads/hold-object.ts';
 import type { AppliedObject, PlannedObject } from '../core/contract.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { isSharedWithOriginal, mergePatchOf } from '../plan/against-live.ts';
@@ -178,9 +179,10 @@ async function updateObject(
 ): Promise<ApplyResult> {
   let live = found;
   for (let attempt = 1; ; attempt += 1) {
-    // Without the annotation, the release of its hold would start a workload that the backup has stopped.
-    const patch = patchFor(resource, live, wanted) ?? (isHeldBy(readHold(live), recoveryId) ? { metadata: {} } : null);
-    if (patch === null) return { outcome: 'there' };
+    const changes = patchFor(resource, live, wanted);
+    const held = buildKeepHeldPatch(live, wanted, recoveryId);
+    if (changes === null && held === null) return { outcome: 'there' };
+    const patch = mergePatches(changes ?? {}, held ?? {});
     const { uid = '', resourceVersion = '' } = live.metadata;
     const marked = withAnnotation(patch, changedAnnotation, recoveryId);
     try {

@@ -1,14 +1,17 @@
 import { gzipSync } from 'node:zlib';
 import { seal, unsealed } from '../../../config/keys/sealed-document.ts';
+import { marks } from '../../../contracts/marks.ts';
 import { checkFormat } from '../../../errors/formats.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { maxUnpackedBytes, unpack } from '../../../lib/streams.ts';
 import { plural } from '../../../lib/text.ts';
 import { s3Uri } from '../../aws/s3/keys.ts';
+import { changedAnnotation } from '../../kubernetes/api/annotations.ts';
 import { cleanDefinition } from '../../kubernetes/api/definitions.ts';
 import { restoreManagers } from '../../kubernetes/api/field-managers.ts';
 import { findObject } from '../../kubernetes/api/find-object.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import { mergePatches } from '../../kubernetes/api/port.ts';
 import { isLoginFailure } from '../../kubernetes/client/credentials.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
@@ -16,6 +19,7 @@ import type { ListedObjectsInput, PlannedObject, RecreationResult, StoredList } 
 import { LiveKinds } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { readList, storeList } from '../core/stored-list.ts';
+import { patchFor } from './apply-object.ts';
 
 /** The live state of an object before it is deleted and recreated. */
 interface ReplacedObject {
@@ -24,8 +28,11 @@ interface ReplacedObject {
   readonly object: KubernetesObject;
 }
 
-/** Saves the objects that will be recreated. The list is encrypted because it can include Secrets. */
-export async function saveReplaced(deps: RestoreDependencies, input: ListedObjectsInput): Promise<StoredList> {
+/** Saves the objects that will be recreated or updated. The list is encrypted because it can include Secrets. */
+export async function saveReplaced(
+  deps: RestoreDependencies,
+  input: ListedObjectsInput & { readonly action?: 'update' },
+): Promise<StoredList> {
   const { regions, pace } = deps;
   const sealing = deps.sealing();
   if (sealing === null) {
@@ -39,7 +46,14 @@ export async function saveReplaced(deps: RestoreDependencies, input: ListedObjec
   }
   const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), pace.signal());
   const replaced: ReplacedObject[] = [];
-  for (const { resource, namespace, name } of await readObjectsToRecreate(deps, input)) {
+  const isChanged = ({ action }: PlannedObject): boolean => action === (input.action ?? 'recreate');
+  for (const { resource, namespace, name } of await readList(
+    regions,
+    input.lists.region,
+    input.list,
+    pace.signal(),
+    isChanged,
+  )) {
     const object = await live.find(resource, namespace, name);
     if (object !== null) replaced.push({ resource, uid: object.metadata.uid ?? '', object });
   }
@@ -107,8 +121,29 @@ export async function putBackReplaced(
   };
 }
 
-function readObjectsToRecreate({ regions, pace }: RestoreDependencies, { lists, list }: ListedObjectsInput) {
-  return readList<PlannedObject>(regions, lists.region, list, pace.signal(), ({ action }) => action === 'recreate');
+/** Gives the objects that this recovery has updated their saved content back, with the holds that they had then. */
+export async function revertUpdated(
+  deps: RestoreDependencies,
+  input: ListedObjectsInput & { readonly saved: StoredList },
+): Promise<number> {
+  const cluster = deps.clusters.cluster(input.cluster);
+  const live = await LiveKinds.of(cluster, deps.pace.signal());
+  const saved = await readReplaced(deps, input, input.saved);
+  for (const { resource, uid, object } of saved) {
+    const kind = live.kind(resource);
+    if (kind === null) throw new RekindleError('unavailable', `the cluster does not serve ${resource} at the moment`);
+    const current = await findObject(cluster, kind, object.metadata, deps.pace.signal());
+    if (current?.metadata.uid !== uid || current.metadata.annotations?.[changedAnnotation] !== input.recoveryId)
+      continue;
+    const previous = object.metadata.annotations ?? {};
+    const hold = { metadata: { annotations: { [marks.hold]: previous[marks.hold] ?? null } } };
+    const patch = mergePatches(patchFor(resource, current, object) ?? {}, hold);
+    await restoreManagers(cluster, kind, await cluster.patch(kind, object.metadata, patch, { uid }), object);
+    // Last, because it tells a retry that the object is done.
+    const done = { metadata: { annotations: { [changedAnnotation]: previous[changedAnnotation] ?? null } } };
+    await cluster.patch(kind, object.metadata, done, { uid });
+  }
+  return saved.length;
 }
 
 const goneSeconds = 60;

@@ -84,7 +84,6 @@ export async function takeBackCreated(deps: RestoreDependencies, input: Rollback
   return {
     removed,
     left: left.length,
-    volumes: left.flatMap(({ resource, name }) => (resource === 'persistentvolumes' ? name : [])),
     samples: left.slice(0, maxSamples).map((one) => `${nameOf(one)} (${one.why})`),
     silences: live.silences().slice(0, maxSamples),
     list: left.length === 0 ? null : await storeList(regions, input.lists, input, 'left', left),

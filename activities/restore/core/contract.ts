@@ -410,7 +410,7 @@ export interface RestoreSurvey extends ApplicationPlan {
   readonly expected: { readonly claims: number; readonly workloads: number };
   /** Absent if the input names no engine. */
   readonly engines?: EngineSplit;
-  /** With `ownVolumes`: at most 50 of the volumes to create, and their total. */
+  /** With `ownVolumes`: at most 500 of the volumes to create, and their total. */
   readonly volumes?: readonly SnapshotVolume[];
   readonly volumeCount?: number;
   /** With `validate`. */
@@ -516,8 +516,6 @@ export interface RollbackResult {
   readonly left: number;
   /** Up to ten of these, with the reason. */
   readonly samples: readonly string[];
-  /** PersistentVolumes among them. */
-  readonly volumes: readonly string[];
   /** At most ten kinds that could not be listed. */
   readonly silences: readonly string[];
   readonly list: StoredList | null;
@@ -577,9 +575,11 @@ export interface RestoreActivities {
   surveyRestore(input: SurveyInput): Promise<RestoreSurvey>;
   holdWebhooks(input: HoldWebhooksInput): Promise<string>;
   releaseWebhooks(input: HoldWebhooksInput): Promise<string>;
-  saveReplaced(input: ListedObjectsInput): Promise<StoredList>;
+  saveReplaced(input: Input<typeof restoreInputs.saveReplaced>): Promise<StoredList>;
   removeReplaced(input: Input<typeof restoreInputs.removeReplaced>): Promise<string>;
   putBackReplaced(input: Input<typeof restoreInputs.putBackReplaced>): Promise<RecreationResult>;
+  /** Returns the number of objects. */
+  revertUpdated(input: Input<typeof restoreInputs.revertUpdated>): Promise<number>;
   putResourceModifiers(input: PutModifiersInput): Promise<string>;
   removeResourceModifiers(input: PutModifiersInput): Promise<string>;
   watchRestore(input: WatchRestoreInput): Promise<RestoreProgress>;
@@ -718,7 +718,9 @@ export const restoreInputs = {
   surveyRestore: z.strictObject({ ...veleroPlace, ...identity, ...selection }),
   holdWebhooks: webhooks,
   releaseWebhooks: webhooks,
-  saveReplaced: z.strictObject(listed),
+  /** `action` selects the objects. Default: `recreate`. */
+  saveReplaced: z.strictObject({ ...listed, action: z.exactOptional(z.literal('update')) }),
+  revertUpdated: z.strictObject({ ...listed, saved: storedList }),
   removeReplaced: z.strictObject({ ...listed, saved: storedList }),
   putBackReplaced: z.strictObject({ ...listed, saved: storedList.nullable() }),
   putResourceModifiers: rules,
@@ -765,6 +767,8 @@ export const restoreInputs = {
   }),
   reserveVolumes: z.strictObject({
     ...direct,
+    /** The StorageClass of each PV that does not exist yet, by its name. Its PVC stays Pending until then. */
+    latePvs: z.exactOptional(z.record(z.string(), z.string().max(253))),
     restoreName: objectName,
     modifiers,
     /** The value of the lineage annotation, by PV name. */

@@ -82,6 +82,8 @@ export interface ClaimDataSurvey<NewVolume> {
   readonly replacements: readonly ClaimReplacement[];
   /** Volumes and PVs that this recovery creates for reserved PVCs, under their names in the cluster. */
   readonly newVolumes: readonly NewVolume[];
+  /** The reserved PVCs of each pod that has several, as `namespace/name`. */
+  readonly podSets?: readonly (readonly string[])[];
   readonly recordedPvs?: readonly RecordedPv[];
   /** The PVCs whose data is a snapshot from outside the backup, and the time of the oldest; absent if there are none. */
   readonly otherSnapshots?: { readonly count: number; readonly oldestAt: string };

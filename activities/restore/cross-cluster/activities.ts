@@ -7,7 +7,6 @@ import type { BackupObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
 import { findStoreRegion, listStoredBackups, readStoredBackup } from '../../velero/api/stored-backups.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
-import { ensureNamespace } from '../core/ensure-namespace.ts';
 import { chooseBackup } from '../velero/find-backup.ts';
 import type { Standby } from './check-standby.ts';
 import type { BackupStoreActivities } from './contract.ts';
@@ -79,9 +78,6 @@ export function createBackupStoreActivities({
       const store = { ...input.store, region: await findStoreRegion(deps.regions, input.store, pace.signal()) };
       return ensureReadOnlyLocation(open(input.cluster), { ...input, store }, pace.signal());
     },
-
-    /** Safe to retry: creates the namespace only if it is missing. */
-    ensureNamespace: ({ cluster, namespace, ...holder }) => ensureNamespace(open(cluster), namespace, holder),
 
     /** Safe to retry: an existing placeholder is left as it is. */
     ensureIngressClass: ({ cluster, ...holder }) => ensureIngressClass(open(cluster), holder, pace.signal()),

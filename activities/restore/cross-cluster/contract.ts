@@ -52,8 +52,6 @@ export interface StoredSurvey extends RestoreSurvey {
   readonly movedWorkloads: readonly string[];
   /** Up to 50 workloads whose required zones have no node after the mapping. */
   readonly unplacedWorkloads: readonly string[];
-  /** Present if every volume has a reserved PV, and is in `claimData` instead of `movedVolumes`. */
-  readonly reservesAll?: true;
   /** Present for an off-site copy. */
   readonly relocation?: Relocation;
 }
@@ -100,7 +98,6 @@ export interface BackupStoreActivities {
   surveyStoredBackup(input: SurveyStoredInput): Promise<StoredSurvey>;
   readTarget(input: Input<typeof backupStoreInputs.readTarget>): Promise<TargetFacts>;
   ensureReadOnlyLocation(input: LocationInput): Promise<'created' | 'as it was'>;
-  ensureNamespace(input: Input<typeof backupStoreInputs.ensureNamespace>): Promise<'created' | 'as it was'>;
   removeReadOnlyLocation(input: LocationInput): Promise<string>;
   waitBackupSynced(input: Input<typeof backupStoreInputs.waitBackupSynced>): Promise<{ readonly uid: string }>;
   listNeutralised(input: Input<typeof backupStoreInputs.listNeutralised>): Promise<readonly NeutralisedObject[]>;
@@ -181,11 +178,6 @@ export const backupStoreInputs = {
   }),
   readTarget: z.strictObject({ ...veleroPlace, backup: text }),
   ensureReadOnlyLocation: location,
-  ensureNamespace: z.strictObject({
-    ...ofCluster,
-    ...identity,
-    namespace: z.object({ name, labels, annotations: labels }),
-  }),
   removeReadOnlyLocation: location,
   waitBackupSynced: z.strictObject({ ...veleroPlace, name: objectName, backup: objectName, limitSeconds: seconds }),
   listNeutralised: z.strictObject({ ...ofCluster, namespaces: texts.nullable(), fromCluster: z.exactOptional(name) }),

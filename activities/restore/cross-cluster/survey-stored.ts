@@ -116,8 +116,7 @@ export async function surveyStoredBackup(
   const references = await scan([...input.modifiers, ...own]);
   const modifiers = [...input.modifiers, ...own, ...references.rules];
   const movedCount = mapVolumeZones(snapshotVolumes(meant, snapshots), zones).length;
-  const isRemapped = Object.keys(input.namespaceMapping).length > 0;
-  const reserveAll = offsite !== undefined || (input.mayReserve === true && movedCount > (isRemapped ? 0 : maxNamed));
+  const reserveAll = offsite !== undefined || (input.mayReserve === true && movedCount > 0);
   const { survey, claims, restored } = await planSaved(
     deps,
     {
@@ -173,7 +172,6 @@ export async function surveyStoredBackup(
     ...(stopped.length > 0 && { hasStoppedWorkloads: true }),
     ...(requirements.length > 0 && { requirements: requirements.slice(0, maxNamed) }),
     ...(references.rules.length > 0 && { translatedCount: references.rules.length }),
-    ...(reserveAll && { reservesAll: true }),
     ...(offsite &&
       claimData && {
         claimData: {

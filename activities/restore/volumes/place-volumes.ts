@@ -1,6 +1,7 @@
 /** Finds the restored volumes whose pods could not run in the zone of the backup, as after an evacuation. */
 
 import { chooseZone } from '../../../contracts/choose-zone.ts';
+import { joinSets } from '../../../contracts/volume-sets.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
@@ -20,7 +21,7 @@ import { Occupancy, type Occupants } from '../../kubernetes/scheduler/occupancy.
 import { PodTopology } from '../../kubernetes/scheduler/pod-topology.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import { type PlacedPod, type Surroundings, zoneFits } from '../../kubernetes/volumes/zone-fits.ts';
-import { joinSets, listMemberPvcs } from '../../kubernetes/workloads/pvc-sets.ts';
+import { listMemberPvcs } from '../../kubernetes/workloads/pvc-sets.ts';
 import { templateOf } from '../../kubernetes/workloads/workload-reference.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { type Modifiers, noModifiers } from '../transform/modifiers.ts';

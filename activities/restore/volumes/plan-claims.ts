@@ -46,10 +46,8 @@ const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
 /** Each entry passes through the workflow history. */
 const maxListed = 50;
-/** Each passes through the history with its PV, and has a step of its own. */
-const maxUndeleted = 200;
-/** With `reserveAll`. The survey and the plan must each fit into one Temporal payload of 2 MB. */
-const maxReserved = 500;
+/** The survey and the plan must each fit into one Temporal payload of 2 MB. A larger restore is refused, so no rule depends on the number. */
+export const maxVolumes = 500;
 const claimsAtOnce = 8;
 
 interface PlannedClaim extends WantedClaim, RecordedChoice {
@@ -178,27 +176,6 @@ export class ClaimPlan {
       this.#live.get(savedVolumeName)?.status?.phase === 'Released';
     const isDuplicated = ({ savedVolumeName, data, isCopy }: PlannedClaim) =>
       isCopy || (data.volumeName !== savedVolumeName && !this.#live.has(savedVolumeName));
-    const maxNew = this.#input.reserveAll ? maxReserved : maxListed;
-    const obstacles = [
-      ...unknown.map((claim) => `\`replaceVolumes\` names ${claim}, which is not a bound PVC of the selected objects`),
-      ...prefix(all, ({ obstacle }) => obstacle ?? []),
-      ...prefix(
-        conflicts.filter(isBlocking),
-        ({ savedVolumeName }) =>
-          `Velero would wait for Released PV ${savedVolumeName} to be deleted. Use \`engine: direct\`, or restore this PVC first with \`selector\``,
-      ),
-      ...(newVolumes.includes(undefined) ? ['the backup does not record the zone of a volume to create'] : []),
-      ...(newVolumes.length > maxNew ? [`more than ${maxNew} volumes need a new PV: name fewer namespaces`] : []),
-      ...(binnedVolumes.length > maxUndeleted
-        ? [`more than ${maxUndeleted} volumes are in the Recycle Bin: name fewer namespaces`]
-        : []),
-      ...(reserved.length === 0 ? [] : await listMissingPermissions(cluster, createsPv)),
-    ];
-    const otherTimes = all
-      .flatMap(({ history, data }) =>
-        history?.isOther && /^(snapshot|other)$/.test(data.source) ? (history.certainTime ?? []) : [],
-      )
-      .sort();
     const recordedPvs = reserved.flatMap((one) => {
       const pv = this.#live.get(one.data.volumeName ?? '') ?? this.#planUndelete(one)?.volume;
       if (one.data.handle === undefined || !one.lineage?.abandoned.length || !pv) return [];
@@ -210,6 +187,34 @@ export class ClaimPlan {
         pv: withLineage({ apiVersion: 'v1', kind: 'PersistentVolume', ...pv }, { ...one.lineage, abandoned }),
       };
     });
+    const obstacles = [
+      ...unknown.map((claim) => `\`replaceVolumes\` names ${claim}, which is not a bound PVC of the selected objects`),
+      ...prefix(all, ({ obstacle }) => obstacle ?? []),
+      ...prefix(
+        conflicts.filter(isBlocking),
+        ({ savedVolumeName }) =>
+          `Velero would wait for Released PV ${savedVolumeName} to be deleted. Use \`engine: direct\`, or restore this PVC first with \`selector\``,
+      ),
+      ...(newVolumes.includes(undefined) ? ['the backup does not record the zone of a volume to create'] : []),
+      ...(newVolumes.length > maxVolumes
+        ? [`more than ${maxVolumes} volumes need a new PV: name fewer namespaces`]
+        : []),
+      ...(binnedVolumes.length > maxVolumes
+        ? [`more than ${maxVolumes} volumes are in the Recycle Bin: name fewer namespaces`]
+        : []),
+      ...(recordedPvs.length > maxVolumes
+        ? [`more than ${maxVolumes} retained PVs replace other data: name fewer namespaces`]
+        : []),
+      ...(reserved.length === 0 ? [] : await listMissingPermissions(cluster, createsPv)),
+    ];
+    const otherTimes = all
+      .flatMap(({ history, data }) =>
+        history?.isOther && /^(snapshot|other)$/.test(data.source) ? (history.certainTime ?? []) : [],
+      )
+      .sort();
+    const podSets = [...groupBy(reserved, ({ claim, history }) => history?.set ?? claim).values()]
+      .filter(({ length }) => length > 1)
+      .map((set) => set.map(({ claim }) => claim));
     const bindings = JSON.stringify(reserved.map(({ claim, data }) => [claim, data]));
     return {
       sources: describeSources(all),
@@ -221,11 +226,12 @@ export class ClaimPlan {
       reserved: { count: reserved.length, sha256: createHash('sha256').update(bindings).digest('hex') },
       retainedCount: reserved.filter(({ data }) => data.source === 'retained').length,
       replacements: reserved.flatMap((one) => this.#planReplacement(one) ?? []),
-      newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxNew),
+      newVolumes: newVolumes.flatMap((one) => one ?? []).slice(0, maxVolumes),
       ...(otherTimes.length > 0 && { otherSnapshots: { count: otherTimes.length, oldestAt: otherTimes[0] ?? '' } }),
-      ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxUndeleted) }),
-      ...(recordedPvs.length > 0 && { recordedPvs: recordedPvs.slice(0, maxUndeleted) }),
+      ...(binnedVolumes.length > 0 && { binnedVolumes: binnedVolumes.slice(0, maxVolumes) }),
+      ...(recordedPvs.length > 0 && { recordedPvs: recordedPvs.slice(0, maxVolumes) }),
       ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
+      ...(podSets.length > 0 && { podSets }),
       ...(leaving.length > 0 && { leaving }),
       ...(this.#input.existing !== 'keep' && reserved.some(({ data }) => data.replacesUid) && { revertsObjects: true }),
       obstacles: obstacles.slice(0, maxListed),

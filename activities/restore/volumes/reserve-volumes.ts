@@ -46,9 +46,13 @@ export async function reserveVolumes(deps: RestoreDependencies, input: ReserveVo
     const ref = { namespace: one.namespace ?? '', name: one.name };
     pace.report(`PVC ${ref.namespace}/${ref.name}, ${index + 1} of ${planned.length}`);
     const claim = (await findObject(port, kinds.claim, ref, pace.signal())) as PersistentVolumeClaim | null;
-    const { metadata, spec } = await reserveVolume(port, one, claim, recoveryId);
-    const lineage = ownValue(input.lineages ?? {}, metadata.name);
-    if (lineage) await port.patch(kinds.volume, metadata, { metadata: { annotations: { [marks.lineage]: lineage } } });
+    const { volumeName = '' } = one.data ?? {};
+    const lateClass = ownValue(input.latePvs ?? {}, volumeName);
+    const storageClassName =
+      lateClass ?? (await reserveVolume(port, one, claim, recoveryId)).spec.storageClassName ?? '';
+    const lineage = lateClass === undefined && ownValue(input.lineages ?? {}, volumeName);
+    if (lineage)
+      await port.patch(kinds.volume, { name: volumeName }, { metadata: { annotations: { [marks.lineage]: lineage } } });
     if (claim !== null || one.data?.replacesUid !== undefined) continue;
     if ((await findObject(port, kinds.namespace, { name: ref.namespace }, pace.signal())) === null) {
       const home = { resource: 'namespaces', namespace: null, name: ref.namespace };
@@ -56,7 +60,7 @@ export async function reserveVolumes(deps: RestoreDependencies, input: ReserveVo
       const namespace = { ...home, kind: 'Namespace', from: null, action: 'create' } as const;
       await create(namespace, savedOf(namespace) ?? bare, sources);
     }
-    const binding = { volumeName: metadata.name, storageClassName: spec.storageClassName ?? '' };
+    const binding = { volumeName, storageClassName };
     const prepare = (saved: SavedObject): Prepared => {
       const prepared = sources.prepare(saved);
       if (prepared.kind !== 'create') return prepared;
@@ -103,9 +107,6 @@ async function create(planned: PlannedObject, saved: SavedObject | undefined, so
   if (outcome === 'failed') throw new RekindleError(code, `${nameOf(planned)} could not be created: ${why}`);
 }
 
-/** Each reserved PV passes through the workflow history. */
-const maxReservedByDefault = 50;
-
 export async function findReservationObstacle(
   port: KubernetesPort,
   { engine }: SurveyInput,
@@ -113,8 +114,6 @@ export async function findReservationObstacle(
 ): Promise<string | undefined> {
   if (engine === undefined || engine === 'velero') return '`engine` is velero';
   if (saved.some(({ volume }) => volume === undefined)) return 'the selection does not include the PVs';
-  if (saved.length > maxReservedByDefault)
-    return `more than ${maxReservedByDefault} volumes are restored; name fewer namespaces`;
   const [missing] = await listMissingPermissions(port, [{ verb: 'create', group: '', resource: 'persistentvolumes' }]);
   return missing;
 }

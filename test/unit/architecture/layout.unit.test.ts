@@ -15,7 +15,7 @@ const activityGroups = [
     'storage',
     'databases',
   ],
-  ...['velero', 'offsite', 'etcd', 'restore', 'kasten', 'backup-tools', 'volume-staging', 'drills'],
+  ...['velero', 'offsite', 'etcd', 'restore', 'kasten', 'backup-tools', 'volume-staging', 'volume-sets', 'drills'],
 ];
 
 /** Absolute paths of a machine's user, which do not belong into a repository. `/home/postgres` is in Zalando's image. */

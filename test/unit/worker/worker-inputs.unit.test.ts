@@ -25,7 +25,7 @@ it.each(schemas)('%s takes nothing that it does not know', (_name, schema) => {
 });
 
 describe('a worker refuses', () => {
-  const { ec2, claims, nodes, s3, restores, backupStores, etcd } = activityInputs;
+  const { ec2, claims, nodes, s3, restores, backupStores, etcd, volumeSets } = activityInputs;
   const listed = { region: 'us-east-1', bucket: 'lists' };
   const list = { bucket: 'lists', key: 'reports/x/list.json', sha256: 'a'.repeat(64), objects: 1 };
 
@@ -54,21 +54,15 @@ describe('a worker refuses', () => {
     ],
     [
       'a PersistentVolume whose name is a path',
-      claims.restorePersistentVolume,
-      {
-        cluster: 'prod',
-        ...identity,
-        name: 'pv',
-        claim: { namespace: 'shop', name: 'data' },
-        original: { metadata: { name: '../nodes/x' } },
-      },
-      'original.metadata.name',
+      volumeSets.revertVolumeSets,
+      withPvc({ oldPv: { name: 'pv', uid: 'a', definition: { metadata: { name: '../nodes/x' } } } }),
+      'sets.0.pvcs.0.oldPv.definition.metadata.name',
     ],
     [
       'a namespace without a name',
-      backupStores.ensureNamespace,
-      { cluster: 'prod', ...identity, namespace: { labels: {}, annotations: {} } },
-      'namespace.name',
+      volumeSets.bindVolumeSets,
+      withPvc({ newNamespace: { labels: {}, annotations: {} } }),
+      'sets.0.pvcs.0.newNamespace.name',
     ],
   ])('%s', (_what, schema, input, path) => {
     expect(refusal(schema, input)).toBe(path);
@@ -81,8 +75,8 @@ it('objects of Kubernetes come in whole, whatever their kind has', () => {
     metadata: { name: 'pv', labels: { a: 'b' } },
     spec: { csi: { fsType: 'ext4' } },
   };
-  const input = { cluster: 'prod', ...identity, name: 'pv', claim: { namespace: 'shop', name: 'data' }, original };
-  expect(activityInputs.claims.restorePersistentVolume.parse(input)).toEqual(input);
+  const input = withPvc({ oldPv: { name: 'pv', uid: 'a', definition: original } });
+  expect(activityInputs.volumeSets.revertVolumeSets.parse(input)).toEqual(input);
 });
 
 it('an activity cannot be registered without a schema', () => {
@@ -99,3 +93,8 @@ it('an input type has the fields of its schema, and no others', () => {
   const unknown: Input<typeof schema> = { name: 'a', deep: true };
   expect([known, unknown].map((input) => schema.safeParse(input).success)).toEqual([true, false]);
 });
+
+function withPvc(fields: object) {
+  const pvcs = [{ namespace: 'shop', name: 'data', bind: 'swap-pv', source: { kind: 'pv' }, ...fields }];
+  return { cluster: 'prod', region: 'us-east-1', ...identity, sets: [{ id: 'shop/data', holds: [], pvcs }] };
+}

@@ -48,7 +48,7 @@ interface Run extends Pick<Execution, 'gate' | 'journal'> {
   readonly identity: RecoveryIdentity;
 }
 
-export const checkpointStep = { id: 'checkpoint', title: 'Save the checkpoint' } as const;
+const checkpointStep = { id: 'checkpoint', title: 'Save the checkpoint' } as const;
 
 export function placeOf({ cluster, identity }: Run, { region, artefactBucket }: RunSettings): CheckpointPlace {
   return { region, bucket: artefactBucket, cluster, workflowId: identity.workflowId };
@@ -91,7 +91,7 @@ export class Checkpoints {
    * checkpoints.
    */
   async before(step: Step | null): Promise<void> {
-    if (!this.#isNeeded(step)) return;
+    if (!this.#isNeeded(step) || this.#isSpared(step)) return;
     setActivitySummary(checkpointStep.title);
     await this.#saveOrAsk();
     if (this.#superseded) throw supersededFailure();
@@ -104,19 +104,7 @@ export class Checkpoints {
     if (this.#superseded) throw new CancelledFailure(supersededFailure().message);
   }
 
-  /** For the activity of direct steps: what to save before this step, or with null after a passed verification. */
-  describe(step: Step | null): SaveCheckpointInput | undefined {
-    return this.#isNeeded(step) ? this.#toInput(step && this.#position(false)) : undefined;
-  }
-
-  /** Records the outcome of a save. */
-  accept({ position }: SaveCheckpointInput, outcome: 'saved' | 'superseded'): void {
-    this.#superseded = outcome === 'superseded';
-    this.#isClosed = position === null;
-    this.#opening = {};
-  }
-
-  giveUp(): void {
+  #giveUp(): void {
     const { journal } = this.#run;
     journal.state.checkpoints = 'given-up';
     journal.note(
@@ -135,7 +123,7 @@ export class Checkpoints {
   async #saveOrAsk(): Promise<void> {
     const { id, title } = checkpointStep;
     const save = () => this.#save(this.#position(false));
-    if ((await runUntilResolved(id, title, ['retry', 'skip', 'abort'], this.#run, save)) === null) this.giveUp();
+    if ((await runUntilResolved(id, title, ['retry', 'skip', 'abort'], this.#run, save)) === null) this.#giveUp();
   }
 
   #position(undoing: boolean): string {
@@ -151,13 +139,17 @@ export class Checkpoints {
     return this.#run.journal.state.checkpoints === 'kept' && !(isHarmless && this.opened);
   }
 
-  #toInput(position: string | null): SaveCheckpointInput {
-    return { ...this.#place, ...this.#run.identity, ...this.#opening, position };
+  /** A member of a batch saves an activity where its successor can read the progress. Before a deletion it must know if it is superseded. */
+  #isSpared(step: Step | null): boolean {
+    const isReadable = step === null || (step.observed !== undefined && step.effect !== 'delete');
+    return this.#run.journal.state.isBatched === true && this.opened && isReadable;
   }
 
   async #save(position: string | null, save = saveCheckpoint): Promise<void> {
     if (this.#superseded || this.#isClosed) return;
-    const input = this.#toInput(position);
-    this.accept(input, await save(input));
+    this.#superseded =
+      (await save({ ...this.#place, ...this.#run.identity, ...this.#opening, position })) === 'superseded';
+    this.#isClosed = position === null;
+    this.#opening = {};
   }
 }

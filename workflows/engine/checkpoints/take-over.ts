@@ -5,9 +5,10 @@ import { groupConcurrent, type Plan, sumSeconds } from '../../../contracts/recov
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
 import { formatTime } from '../../../lib/text.ts';
-import { buildPlan, haveSameSteps } from '../build-plan.ts';
+import { haveSameSteps, planLine } from '../build-plan.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import { setActivitySummary } from '../journal.ts';
+import { canConvert } from '../migration/convert-state.ts';
 import { attempt } from '../plan-and-approve.ts';
 import type { RecoveryRun } from '../recovery-run.ts';
 import { findLostRun, saveCheckpoint } from '../retries.ts';
@@ -44,7 +45,7 @@ export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>
   if (found.kind === 'unreadable') return unusable(found, found.reason, run);
   const basis: Basis = JSON.parse(found.basis);
   const position: Position = JSON.parse(found.position);
-  if (!givesSameSteps(scenario, basis, run, settings)) {
+  if (!canContinue(scenario, basis, run, settings)) {
     return unusable(found, `run ${found.recoveryId} was planned by a Rekindle release with different steps`, run);
   }
   const plan = takeOverPlan(found, basis, position);
@@ -69,14 +70,16 @@ export async function takeOver<Input extends RecoveryInput, Facts, Work, Memory>
 export function resume({ from, position }: TakenOver, steps: readonly Step[], undo: UndoStack, run: RecoveryRun): void {
   run.journal.state.problems.push(...position.problems);
   if (position.undoing) throw new AbortRequested(`lost run ${from}`, 'it had started to roll back');
-  for (const begun of groupConcurrent(steps.slice(position.through))[0] ?? []) undo.begin(begun);
+  for (const begun of groupConcurrent(steps.filter(({ id }) => !run.journal.isOver(id)))[0] ?? []) undo.begin(begun);
 }
 
 /** A successor saves the original plan again, so that it can be taken over too. */
 export function openingOf(run: RecoveryRun, input: RecoveryInput, work: unknown, taken: TakenOver | null): Opening {
-  if (taken !== null) return { basis: JSON.stringify(taken.basis), supersedes: taken.from };
-  const { plan, outcomeScope } = run.journal.state;
-  return { basis: JSON.stringify({ effectsOf: run.identity.recoveryId, input, plan, work, outcomeScope }) };
+  const { plan, outcomeScope, effectsOf = run.identity.recoveryId } = run.journal.state;
+  if (taken === null) return { basis: JSON.stringify({ effectsOf, input, plan, work, outcomeScope }) };
+  // Positions count the steps of this release.
+  const basis = { ...taken.basis, plan: { ...taken.basis.plan, steps: plan?.steps } };
+  return { basis: JSON.stringify(basis), supersedes: taken.from };
 }
 
 /** An unreachable bucket must not block the recovery. The plan then requires approval. */
@@ -116,7 +119,7 @@ function howToDiscard({ checkpointId }: FoundCheckpoint): string {
   return `to plan from the current state instead, re-run with "discardCheckpoint": "${checkpointId}"`;
 }
 
-function givesSameSteps<Input extends RecoveryInput, Facts, Work, Memory>(
+function canContinue<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
   { effectsOf, plan, work }: Basis,
   run: RecoveryRun,
@@ -125,7 +128,7 @@ function givesSameSteps<Input extends RecoveryInput, Facts, Work, Memory>(
   try {
     const context = { ...run.context(settings), recoveryId: effectsOf };
     const steps = scenario.steps(work as Work, scenario.memory(work as Work), context);
-    return haveSameSteps(buildPlan(scenario.slug, work, plan, steps), plan);
+    return canConvert(plan, steps) || haveSameSteps({ steps: steps.map(planLine) }, plan);
   } catch {
     return false; // the plan data has a shape that this release does not know
   }

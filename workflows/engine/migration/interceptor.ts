@@ -2,9 +2,11 @@
  * Separates the workflow from Temporal's replay while a migration lasts. Temporal is given the recorded commands, so the replay
  * succeeds whatever the workflow does. The workflow is given the results of the recorded calls that match its own.
  */
+
 import {
   type ActivateInput,
   CancellationScope,
+  CancelledFailure,
   type ConcludeActivationInput,
   condition,
   defaultPayloadConverter,
@@ -15,13 +17,14 @@ import {
 import {
   type Call,
   type CallKind,
+  getHistoryMarker,
   getSubject,
-  historyMarker,
   isMigratable,
   type RecordedCall,
   type Recording,
   recordingHeader,
 } from '../../../contracts/migration.ts';
+import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
 import { beginMigration, type Migration } from './migration.ts';
 
 type Command = ConcludeActivationInput['commands'][number];
@@ -45,7 +48,8 @@ export function interceptors(): WorkflowInterceptors {
     inbound: [
       {
         execute(input, next) {
-          if (player === undefined && isMigratable(workflowInfo().workflowType)) patched(historyMarker);
+          if (player === undefined && isMigratable(workflowInfo().workflowType))
+            patched(getHistoryMarker(workflowInfo().workflowType));
           return next(input);
         },
       },
@@ -115,12 +119,14 @@ class Player {
     if (this.#isQuery) return input;
     this.#migration.advance(workflowInfo().historyLength);
     // The failed task evicts the run, and the next load reads the longer history.
-    if (this.#migration.isLive && !patched(historyMarker))
+    if (this.#migration.isLive && !patched(getHistoryMarker(workflowInfo().workflowType)))
       throw new Error('a worker of an earlier release has continued this run since it was loaded');
     const jobs = all.filter((job) => {
       const call = findResolvedCall(job);
       if (call === undefined || call.seq > this.#lastSeq) return true;
       this.#results.set(getKey(call), job);
+      if (call.kind === 'activity')
+        this.#migration.noteOutcome(call.seq, Boolean(job.resolveActivity?.result?.completed));
       return this.#attached.has(getKey(call));
     });
     return { ...input, activation: { ...input.activation, jobs } };
@@ -129,7 +135,9 @@ class Player {
   conclude(commands: Command[]): Command[] {
     if (this.#isQuery) return commands;
     if (this.#migration.isLive) {
-      const isNew = ({ updateResponse }: Command) => !this.#completedUpdates.has(updateResponse?.protocolInstanceId);
+      const isNew = ({ updateResponse, scheduleActivity }: Command): boolean =>
+        !this.#completedUpdates.has(updateResponse?.protocolInstanceId) &&
+        (scheduleActivity?.seq ?? Infinity) > this.#lastSeq;
       return [...this.#deferred.splice(0), ...commands.filter(isNew)];
     }
     const own = [...this.#deferred, ...commands];
@@ -146,10 +154,17 @@ class Player {
   /** Waits until the recording has this call, or else sends it when the recording ends. */
   call<T>(call: Call, seq: number, send: (seq: number) => Promise<T>): Promise<T> {
     const migration = this.#migration;
+    if (
+      migration.answersFromRecord &&
+      (call.kind === 'activity' || (call.kind === 'child' && call.name !== notificationsWorkflowType))
+    ) {
+      const answered = migration.takeResult(call);
+      return answered
+        ? this.attach(answered, send)
+        : Promise.reject(new CancelledFailure(`the earlier release did not call ${call.name}`));
+    }
     if (migration.isLive || CancellationScope.current().consideredCancelled) return send(this.#lastSeq + seq);
-    const hasSucceeded = (one: RecordedCall) =>
-      Boolean(this.#results.get(getKey(one))?.resolveActivity?.result?.completed);
-    let recorded = migration.takeDue(call) ?? migration.takeAgain(call, hasSucceeded);
+    let recorded = migration.takeDue(call) ?? migration.takeAgain(call);
     if (recorded !== undefined) return this.attach(recorded, send);
     const isSettled = (): boolean => {
       recorded ??= migration.takeDue(call);

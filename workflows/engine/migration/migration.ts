@@ -5,6 +5,7 @@
  * 2. A recorded call that is still running, such as a child recovery, is awaited and can be cancelled.
  * 3. An open run continues only if the workflow has accounted for every recorded change.
  */
+
 import { condition } from '@temporalio/workflow';
 import {
   type Call,
@@ -14,10 +15,14 @@ import {
   type Recording,
 } from '../../../contracts/migration.ts';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
+import type { OperatorDecision } from '../../../contracts/recovery/messages.ts';
 import { groupBy } from '../../../lib/objects.ts';
 
 /** Activities that leave nothing to finish or to roll back. */
 const harmless = /^(read|find|list|survey|rehearse|dryRun|admit)[A-Z]|^saveCheckpoint$/;
+
+/** Activities that give a recovery a snapshot which its plan does not name. */
+const laterSources: readonly string[] = ['snapshotZoneVolumes', 'startSnapshotFetch'];
 
 export class Migration {
   readonly recording: Recording;
@@ -27,6 +32,14 @@ export class Migration {
   readonly #byName: ReadonlyMap<string, readonly RecordedCall[]>;
   /** The task in which each call was last taken. */
   readonly #taken = new Map<RecordedCall, number>();
+
+  /** Whether each recorded activity that has ended has succeeded, by its sequence number. */
+  readonly #outcomes = new Map<number, boolean>();
+  readonly #skippedSteps = new Set<string>();
+  /** The JSON of the plan data, once the run's state is being converted. */
+  #convertedWork: string | null = null;
+  /** While set, a call gets a recorded result or is cancelled. */
+  answersFromRecord = false;
 
   constructor(recording: Recording) {
     this.recording = recording;
@@ -49,6 +62,52 @@ export class Migration {
 
   get isRelease010(): boolean {
     return !this.recording.patches.some((id) => id === 'plan-hash-covers-data' || id.startsWith('history-version-'));
+  }
+
+  get isBefore030(): boolean {
+    return !this.recording.patches.some((id) => id.startsWith('history-version-'));
+  }
+
+  get isConverted(): boolean {
+    return this.#convertedWork !== null;
+  }
+
+  /** From here on the workflow makes no call until the recording has ended (`convert-state.ts`). */
+  convert(work: unknown): void {
+    this.#convertedWork = JSON.stringify(work);
+  }
+
+  noteOutcome(seq: number, hasSucceeded: boolean): void {
+    this.#outcomes.set(seq, hasSucceeded);
+  }
+
+  noteDecision({ stepId, decision }: OperatorDecision): void {
+    if (decision === 'skip') this.#skippedSteps.add(stepId);
+  }
+
+  wasSkipped(stepId: string): boolean {
+    return this.#skippedSteps.has(stepId);
+  }
+
+  listRunning(): RecordedCall[] {
+    return this.recording.calls.filter(({ kind, seq }) => kind === 'activity' && !this.#outcomes.has(seq));
+  }
+
+  /** The next result of that activity in the earlier release's execution. A failure counts only if the run went on after it. */
+  takeResult(call: Call): RecordedCall | undefined {
+    const start = this.#getExecutionStart();
+    const calls = (this.#byName.get(call.name) ?? []).filter(({ kind, task }) => kind === 'activity' && task >= start);
+    const last = this.recording.calls.findLast(({ kind }) => kind === 'activity')?.task ?? 0;
+    return (
+      this.#take(
+        call,
+        calls.filter(({ seq }) => this.#outcomes.get(seq)),
+      ) ??
+      this.#take(
+        call,
+        calls.filter(({ task }) => task < last),
+      )
+    );
   }
 
   /** Whether the earlier release did more than wait from this workflow task on. */
@@ -90,11 +149,11 @@ export class Migration {
   }
 
   /** If the earlier release went on without repeating an idempotent activity, its last result still stands. */
-  takeAgain(call: Call, hasSucceeded: (recorded: RecordedCall) => boolean): RecordedCall | undefined {
+  takeAgain(call: Call): RecordedCall | undefined {
     if (call.kind !== 'activity' || !this.#due.some((one) => one.kind === 'activity' && !this.#taken.has(one)))
       return undefined;
     const last = this.#byName.get(call.name)?.findLast((one) => isSameCall(call, one));
-    if (last === undefined || (this.#taken.get(last) ?? Infinity) >= this.#task || !hasSucceeded(last))
+    if (last === undefined || (this.#taken.get(last) ?? Infinity) >= this.#task || !this.#outcomes.get(last.seq))
       return undefined;
     this.#taken.set(last, this.#task);
     return last;
@@ -107,7 +166,15 @@ export class Migration {
       if (kind === 'child') return name !== notificationsWorkflowType;
       return kind === 'activity' && (name === 'saveReport' || (task >= start && !harmless.test(name)));
     };
-    return this.recording.calls.find((call) => !this.#taken.has(call) && isChange(call));
+    return this.recording.calls.find((call) => !this.#taken.has(call) && isChange(call) && !this.#isInPlan(call));
+  }
+
+  /** A converted run accounts for the changes to the volumes and workloads of its plan. That plan may have been derived again. */
+  #isInPlan({ subject }: RecordedCall): boolean {
+    const work = this.#convertedWork;
+    const isSourceFixed = !laterSources.some((name) => this.hasCalled(name));
+    const named = [subject['/pvName'], subject['/workload/name'], isSourceFixed ? subject['/snapshotId'] : undefined];
+    return work !== null && named.every((value) => value === undefined || work.includes(JSON.stringify(value)));
   }
 
   #getExecutionStart(): number {

@@ -1,8 +1,11 @@
 /** Follows the recorded assessments and approvals of an earlier release, instead of deciding them again. */
+
 import { CancellationScope, condition } from '@temporalio/workflow';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { isVolumeStepId } from '../../../contracts/volume-sets.ts';
 import type { Basis } from '../checkpoints/checkpoints.ts';
 import { type PlanOutcome, requestPlan } from '../create-plan.ts';
 import { attempt, createPlanRequest, endWithoutPlan, noteUnexpectedPlan, proposePlan } from '../plan-and-approve.ts';
@@ -76,7 +79,7 @@ function resumeExecution<Input extends RecoveryInput, Facts, Work, Memory>(
   admitted: Admitted<Input>,
   outcome: PlanOutcome<Facts, Work> | null,
   run: RecoveryRun,
-  { recording, isRelease010 }: Migration,
+  { recording, isRelease010, isBefore030 }: Migration,
 ): { work: Work } | null {
   const { state } = run.journal;
   const planned = outcome?.kind === 'proceed' ? outcome : null;
@@ -86,15 +89,20 @@ function resumeExecution<Input extends RecoveryInput, Facts, Work, Memory>(
   const work = source.work as Work;
   const leavesProof = scenario.scopes(work).length > 0 || state.checkpoints === 'kept';
   if (leavesProof && !recording.isExecutionProven) return null;
-  // The hashes of 0.1.0 covered display text. There, the recorded dry runs and surveys confirm the snapshot or backup.
+  // The hashes of 0.1.0 covered display text, and those of 0.2.0 other volume steps. There, the recorded calls confirm the snapshot or backup.
+  const isHashComparable = !isRelease010 && !(isBefore030 && hasVolumeSteps(source.plan));
   const isApproved = (run.gate.approvedHash ?? source.plan.hash) === source.plan.hash;
-  if (basis === null && !isApproved && !isRelease010) return null;
+  if (basis === null && !isApproved && isHashComparable) return null;
   if (source.outcomeScope) state.outcomeScope = source.outcomeScope;
   const approved = state.plan?.hash === source.plan.hash ? state.plan : source.plan;
   const plan = { ...approved, hash: basis?.plan.hash ?? run.gate.approvedHash ?? approved.hash };
   if (state.plan === null) proposePlan({ plan, reason: planned?.reason ?? plan.summary, unmet: null }, admitted, run);
   else run.journal.setPlan(plan);
   return { work };
+}
+
+function hasVolumeSteps({ steps, children = [] }: Plan): boolean {
+  return children.length > 0 || steps.some(({ id }) => isVolumeStepId(id) || id === 'stop-pods');
 }
 
 /**

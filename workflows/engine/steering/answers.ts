@@ -56,6 +56,7 @@ export class Answers {
 
   async decide(decision: OperatorDecision): Promise<string> {
     const said = `${decision.decision} of ${decision.stepId} by ${decision.actor}`;
+    findMigration()?.noteDecision(decision);
     const handed = this.#parts.decision(decision);
     if (handed === null) this.#acting.by('decide', decision, () => this.#gate.decide(decision));
     else {
@@ -82,6 +83,9 @@ export class Answers {
   /** Applies an answer that the parent forwarded. It must not throw, because that would end the recovery. */
   async take(answer: PartAnswer): Promise<void> {
     try {
+      // A run that is being converted has not asked the recorded question.
+      const migration = findMigration();
+      if (migration?.isConverted && 'stepId' in answer) return migration.noteDecision(answer);
       if (answer.since !== undefined && answer.since !== this.question?.since) {
         throw new Error('it answers a different question');
       }

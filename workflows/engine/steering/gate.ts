@@ -10,6 +10,7 @@ import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Decision, OperatorRequest } from '../../../contracts/recovery/progress.ts';
 import { placeholderActor } from '../../../contracts/recovery/progress.ts';
 import type { FourEyes, Question } from '../../../contracts/recovery/questions.ts';
+import { namesStep } from '../../../contracts/volume-sets.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
@@ -174,7 +175,7 @@ export function validateApproval(
 
 /** Throws a message for the sender unless the decision is for the waiting step and allowed there. */
 export function validateDecision({ decision, stepId }: OperatorDecision, request: OperatorRequest): void {
-  if (stepId !== request.stepId) {
+  if (!namesStep(String(stepId), request.stepId)) {
     throw new Error(`stepId: got ${JSON.stringify(stepId)}, but the waiting step is "${request.stepId}"`);
   }
   if (!request.allowed.includes(decision)) {

@@ -6,10 +6,9 @@ import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
-import { type BatchRequest, requestBatch } from '../../engine/batch.ts';
+import { type BatchRequest, mayBatch, requestBatch } from '../../engine/batch.ts';
 import { type ChildRecovery, isAlreadyStarted, runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
-import { mayRunDirectly } from '../../engine/direct-steps.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -59,7 +58,7 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   const ordered = parts.toSorted((one, other) => one.part.rank - other.part.rank);
   if (parts.length > 1 && parts.every(({ part }) => part.slug === 'volume-rebind')) {
     report(ordered);
-    if (parts.length > maxSingleVolumes && mayRunDirectly()) return runBatch(layer, ordered, run);
+    if (parts.length > maxSingleVolumes && mayBatch()) return runBatch(layer, ordered, run);
     return runLimited(ordered, maxConcurrentVolumes, (planned) => runChild(layer, planned, run));
   }
   for (const rank of new Set(ordered.map(({ part }) => part.rank))) {

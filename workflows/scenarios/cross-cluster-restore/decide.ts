@@ -87,7 +87,6 @@ export function decide(
           skippedCopies: listSkippedCopies(input, offsite, verdict.work.backup).length + offsite.unread.length,
         },
       }),
-      ...(survey?.reservesAll && { batchesVolumes: true }),
       moves,
       ...(sharing !== undefined &&
         sharing.toShare.length > 0 && {

@@ -18,7 +18,7 @@ import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Finding } from '../../../contracts/recovery/result.ts';
 import type { BaselinesOfData } from '../../shared/database-checks/check-recovered.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
-import type { VolumeReplacement } from '../../shared/volumes/executor.ts';
+import type { VolumeReplacement } from '../../shared/volumes/replacement.ts';
 import type { ClaimDataFacts, RestorePlanData, RestoreStepState } from '../namespace-restore/part.ts';
 
 /** The input of `decide`. */
@@ -113,9 +113,7 @@ export type CrossPlanData =
       };
       /** Present if `location` holds off-site copies. Counts the newer copies that are incomplete or unreadable. */
       readonly offsite?: { readonly destination: string; readonly skippedCopies: number };
-      /** Present if the volumes are created in batches. */
-      readonly batchesVolumes?: true;
-      /** Volumes that the recovery creates itself, in other zones than Velero would use. */
+      /** Only in plans of earlier releases: volumes in mapped zones, which now have reserved PVs. */
       readonly moves: readonly VolumeMove[];
       /** EBS snapshots that the source's account shares with the target's during the recovery. */
       readonly sharing?: {
@@ -147,10 +145,6 @@ export interface VolumeMove extends VolumeReplacement {
 }
 
 export interface CrossStepState extends RestoreStepState {
-  /** The current creation attempt of each move, from 1. */
-  volumeAttempts: number[];
-  /** Namespaces that were created for the PVCs. */
-  namespaces: string[];
   /** Objects that were deleted before they could be promoted. */
   gone?: readonly string[];
   move?: MoveStepState;

@@ -1,7 +1,10 @@
 import type { SnapshotCandidate } from '../../../activities/aws/ec2/contract.ts';
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
+import type { SetPvc, VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import { getPvcKey } from '../../../contracts/volume-sets.ts';
 import { claimToCreate } from '../../shared/volumes/claim-object.ts';
+import { toNewVolume } from '../../shared/volumes/replacement.ts';
 import {
   checkSnapshots,
   planVolumeFromSnapshot,
@@ -76,4 +79,12 @@ export function movePreconditions({ moved, count, snapshots, remapped }: MovedVo
 
 export function describeMove({ volume, claim }: VolumeMove): string {
   return `PVC ${claim.metadata.namespace}/${claim.metadata.name} in ${volume.zone}, from ${volume.snapshotId}`;
+}
+
+/** Velero skips an existing PVC and its PV, but would wait ten minutes for each PV that has no PVC. Pure. */
+export function toMovedSet(move: VolumeMove): VolumeSet {
+  const { namespace = '', name } = move.claim.metadata;
+  const newPvc = { desired: move.claim, replaceUid: null, original: null };
+  const pvc: SetPvc = { namespace, name, ...toNewVolume(move), bind: 'swap-pv', newPvc, newNamespace: move.namespace };
+  return { id: getPvcKey(pvc), pvcs: [pvc], holds: [] };
 }

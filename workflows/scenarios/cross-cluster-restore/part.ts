@@ -3,7 +3,7 @@
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { getRestoreOutcomeScope } from '../../shared/velero/selection.ts';
-import { restoredFromVelero } from '../namespace-restore/part.ts';
+import { dryRunVolumes, restoredFromVelero } from '../namespace-restore/part.ts';
 import { assess } from './assess.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
@@ -30,6 +30,9 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
       : restoreTarget(input, `${input.move ? 'a final backup' : (input.backup ?? 'latest')} of ${input.fromCluster}`),
   assess,
   decide,
+  // Another account's snapshots are shared only while the recovery runs.
+  dryRun: async (work, context) =>
+    work.kind === 'restore' && !work.sharing ? dryRunVolumes(work.restore, context) : [],
   identify: identifyPlan,
   scopes: (work) => {
     if (work.kind === 'move') return work.namespaces.map((name) => `namespaces/${name}`);
@@ -37,10 +40,7 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
       return [...new Set(work.objects.map(({ namespace }) => `namespaces/${namespace}`))].sort();
     return work.restore.targets?.map((name) => `namespaces/${name}`) ?? [''];
   },
-  memory: () => ({
-    ...{ attempts: [], restores: [], saved: null, judgement: null },
-    ...{ volumeAttempts: [], namespaces: [] },
-  }),
+  memory: () => ({ attempts: [], restores: [], saved: null, judgement: null }),
   steps,
   verify,
   outcomeScope: (input, { survey, neutralised, move }) => {

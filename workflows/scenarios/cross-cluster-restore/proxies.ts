@@ -29,7 +29,7 @@ export const { findStoredBackup, readTarget, listNeutralised, listHeldBack } =
   proxyReads<BackupStoreActivities>(reading);
 export const { listOffsiteCopies, readOffsiteCopy, readOffsiteTargets } = proxyReads<OffsiteActivities>(surveying);
 export const { surveyStoredBackup } = proxyReads<BackupStoreActivities>(surveying);
-export const { ensureReadOnlyLocation, ensureNamespace, recordHeldBack, promoteNeutralised } =
+export const { ensureReadOnlyLocation, recordHeldBack, promoteNeutralised } =
   proxyActivities<BackupStoreActivities>(changing);
 export const { readSnapshotSharing } = proxyReads<SnapshotSharingActivities>(surveying);
 export const { shareSnapshots, unshareSnapshots } = proxyActivities<SnapshotSharingActivities>(waiting(limits.sharing));

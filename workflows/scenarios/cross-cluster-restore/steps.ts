@@ -1,15 +1,11 @@
 import { plural } from '../../../lib/text.ts';
 import { withMeasuredDuration } from '../../engine/eta.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { VolumeExecutor } from '../../shared/volumes/executor.ts';
-import { recreateClaim, restoreClaim } from '../../shared/volumes/proxies.ts';
 import { createIngressClassStep, needsVelero, steps as restoreSteps } from '../namespace-restore/part.ts';
-import { batchVolumeSteps } from './batch-steps.ts';
-import type { CrossPlanData, CrossStepState, VolumeMove } from './model.ts';
+import type { CrossPlanData, CrossStepState } from './model.ts';
 import { listMoveSteps } from './move/steps.ts';
-import { describeMove } from './move-volumes.ts';
+import { toMovedSet } from './move-volumes.ts';
 import {
-  ensureNamespace,
   ensureReadOnlyLocation,
   limits,
   promoteNeutralised,
@@ -23,13 +19,11 @@ import { sharingSteps } from './share-snapshots.ts';
 export function steps(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
   if (work.kind === 'promote') return [promoteStep(work, memory, context)];
   if (work.kind === 'move') return listMoveSteps(work, memory, context);
-  const restoring = restoreSteps(work.restore, memory, context);
   return [
     ...(needsVelero(work.restore) ? locationSteps(work, context) : []),
     ...neutralisationSteps(work, context),
     ...sharingSteps(work, context),
-    ...volumeSteps(work, memory, context),
-    ...(work.batchesVolumes ? batchVolumeSteps(restoring) : restoring),
+    ...restoreSteps(work.restore, memory, context, work.moves.map(toMovedSet)),
   ].map((step) => withMeasuredDuration(step, work.rehearsed));
 }
 
@@ -113,57 +107,6 @@ function promoteStep(
       const { promoted, gone } = await promoteNeutralised({ cluster, objects, recoveryId, workflowId });
       memory.gone = gone;
       return `${promoted} re-enabled${gone.length === 0 ? '' : `; no longer present: ${gone.slice(0, 10).join(', ')}`}`;
-    },
-  };
-}
-
-type RestoreIntoAnother = CrossPlanData & { kind: 'restore' };
-
-/**
- * Creates and binds each moved volume before Velero starts. Velero skips an existing PVC and its PV, but would wait
- * ten minutes for each PV that has no PVC.
- */
-function volumeSteps(work: RestoreIntoAnother, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
-  return work.moves.map((move, index) => volumeStep(work, memory, context, move, index));
-}
-
-function volumeStep(
-  { restore: { cluster, region } }: RestoreIntoAnother,
-  memory: CrossStepState,
-  context: ScenarioContext,
-  move: VolumeMove,
-  index: number,
-): Step {
-  const { recoveryId, workflowId } = context;
-  const identity = { cluster, recoveryId, workflowId };
-  const { name, namespace = '' } = move.claim.metadata;
-  const { pvName, zone } = move.volume;
-  const executor = new VolumeExecutor({ cluster, region }, context);
-  const rollBack = async () => {
-    // Restored objects that remain still use the volume.
-    const { restores, applied } = memory;
-    if (restores.length > 0 || (applied !== undefined && applied.left !== 0))
-      return { left: `PV ${pvName} and its EBS volume in ${zone}, bound to ${namespace}/${name}` };
-    const claim = await restoreClaim({ ...identity, namespace, name, original: null });
-    const outcome = `${claim}; ${await executor.rollBack(move)}`;
-    return memory.namespaces.includes(namespace) ? { left: `namespace ${namespace}; ${outcome}` } : outcome;
-  };
-  return {
-    id: `volume-${index + 1}`,
-    title: 'Create the EBS volume in the target zone, with its PV and PVC',
-    target: describeMove(move),
-    effect: 'create',
-    expectedSeconds: 30,
-    // Velero would create the volume in the old zone.
-    skippable: false,
-    undo: { kind: 'revert', title: 'Delete the PVC, PV and EBS volume', run: rollBack },
-    run: async () => {
-      const { volumeId, summary } = await executor.create(move, [memory.volumeAttempts, index]);
-      const made = await ensureNamespace({ ...identity, namespace: move.namespace });
-      if (made === 'created') memory.namespaces.push(namespace);
-      const { uid } = await recreateClaim({ ...identity, desired: move.claim, replaceUid: null });
-      await executor.bind(move, volumeId, { namespace, name, uid });
-      return `${summary}; created PV ${pvName}`;
     },
   };
 }

@@ -134,6 +134,10 @@ export function decide(
   });
   const separate = (some: RestorePlanData['waves']) =>
     separateClusterScoped(some, createOnlyResources ?? [], survey.includedResources);
+  // Saved objects are encrypted, as checkpoints are. Velero starts a workload that it updates, and so does a recreation.
+  const isDirectUpdate = counts.recreate === 0 && waves.length + (direct?.later.length ?? 0) === 0;
+  const isEachPvcHeld = facts.replacedClaims?.every(({ consumers }) => consumers.length > 0);
+  const canRevertObjects = claimPlan.work?.startsLast && settings.checkpoints && isDirectUpdate && isEachPvcHeld;
   const work: RestorePlanData = {
     cluster: input.cluster,
     region: settings.region,
@@ -164,6 +168,7 @@ export function decide(
     ...(survey.veleroExclusions !== undefined && { veleroExclusions: survey.veleroExclusions }),
     ...(survey.files !== undefined && { files: survey.files }),
     recreated: counts.recreate,
+    ...(canRevertObjects && { savesUpdated: true }),
     webhooks: survey.webhooks,
     ...(survey.gitOps?.reconcilers.length && { reconcilers: survey.gitOps.reconcilers }),
     targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),

@@ -5,6 +5,7 @@ import type { DirectInput } from '../../../activities/restore/core/contract.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import { applyObjects, linkOwners, takeBackCreated } from '../../shared/velero/proxies.ts';
+import { listCreatedVolumes } from './claim-data/sets.ts';
 import type {
   ApplyProgress,
   CommonRestorePlanData,
@@ -61,6 +62,18 @@ export function applyStep(
   };
 }
 
+/** Tries the rejected objects again. The others are found as they are. */
+export async function applyAgain(
+  work: RestorePlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+): Promise<void> {
+  if (work.direct === undefined || memory.applied === undefined) return;
+  const again = { ...memory, applied: { position: 0, lists: memory.applied.lists, created: 0, changed: 0, failed: 0 } };
+  await applyAll(work, work.direct, again, context);
+  memory.applied = { ...again.applied, changed: Math.max(again.applied.changed, memory.applied.changed) };
+}
+
 async function applyAll(
   work: RestorePlanData,
   direct: DirectPlanData,
@@ -69,6 +82,8 @@ async function applyAll(
 ): Promise<string> {
   const applied: ApplyProgress = memory.applied ?? { position: 0, lists: [], created: 0, changed: 0, failed: 0 };
   memory.applied = applied;
+  const made = listCreatedVolumes(work, memory);
+  applied.volumes ??= Object.keys(made).length;
   const { modifiers, existing, keepNodePorts = false, restoreStatus } = work;
   const began = { at: Date.now(), position: applied.position };
   while (applied.position < direct.objects) {
@@ -82,7 +97,7 @@ async function applyAll(
       restoreName: directName(context.recoveryId),
       ...{ modifiers, existing, keepNodePorts, from: applied.position, count },
       ...(restoreStatus !== undefined && { restoreStatus }),
-      ...(memory.made !== undefined && { made: memory.made }),
+      ...(direct.volumes !== undefined && { made }),
     });
     if (part.list !== null) applied.lists.push(part.list);
     const cancelled = CancellationScope.current().consideredCancelled;
@@ -132,8 +147,8 @@ function createApplyUndo(
       const result = await takeBackCreated({ ...input, applied: applied.lists });
       const { removed, left, samples, silences, list } = result;
       applied.left = left;
-      applied.keptVolumes = result.volumes;
-      const changed = applied.changed === 0 ? '' : `; ${plural(applied.changed, 'updated object')} not reverted`;
+      const changed =
+        applied.changed === 0 || work.savesUpdated ? '' : `; ${plural(applied.changed, 'updated object')} not reverted`;
       const unchecked = silences.length === 0 ? '' : `; not checked: ${silences.join('; ')}`;
       const gone = `${removed} deleted`;
       if (left === 0 && changed === '' && unchecked === '') return gone;

@@ -21,9 +21,9 @@ import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { TimedPoint } from '../../../contracts/restore-points/as-of.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
+import type { VolumeStepState } from '../../shared/volumes/machine.ts';
 import type { PeerSnapshotState } from '../../shared/volumes/peer-snapshots.ts';
 import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
-import type { RevertStepState } from '../../shared/volumes/workload-holds.ts';
 import type { ClaimVolumesPlanData, MismatchProblem } from './claim-data/model.ts';
 
 /** Each list is in the order of the survey's `claimData`, and absent if it would be empty. */
@@ -142,6 +142,8 @@ export interface RestorePlanData extends ApplicationPlan {
   /** File-system backups that are read in full first; absent: none. */
   readonly files?: RestoreSurvey['files'];
   readonly recreated: number;
+  /** The objects are saved before they are updated, so that a cancel can revert them with the volumes. */
+  readonly savesUpdated?: true;
   readonly webhooks: readonly UnreachableWebhook[];
   /** The GitOps controllers that are paused while the restore writes, in that order; absent: none. */
   readonly reconcilers?: readonly Reconciler[];
@@ -202,16 +204,15 @@ export interface KastenPlanData extends CommonRestorePlanData {
 }
 
 /** State that the steps record. */
-export interface RestoreStepState extends RevertStepState, PeerSnapshotState {
+export interface RestoreStepState extends VolumeStepState, PeerSnapshotState {
   /** The current attempt of each wave, from 1. */
   attempts: number[];
   /** Restore names, in order of creation. */
   restores: string[];
   saved: StoredList | null;
   judgement: import('../../../activities/restore/core/contract.ts').VerificationResult | null;
-  /** The created EBS volume ids and the creation attempts, by PV name. */
-  made?: Record<string, string>;
-  volumeTries?: Record<string, number>;
+  /** The definitions of the objects before their update. */
+  savedUpdated?: StoredList;
   /** The results of restoring the parts outside the selection. */
   dependencies?: AppliedParts;
   dependents?: AppliedParts;
@@ -223,8 +224,6 @@ export interface RestoreStepState extends RevertStepState, PeerSnapshotState {
   applied?: ApplyProgress;
   /** PVCs restored with the backup's data, as `namespace/name` in the cluster. Set during verification. */
   filledClaims?: readonly string[];
-  /** A PVC may be bound to a new PV, so an undo must keep the new PVs. */
-  hasReserved?: true;
   /** By workload: the pods that were given the hook, the problem or null of each that has ended, and a lower number of desired pods. */
   hooks?: Record<string, { pods: HookPod[]; results: (string | null)[]; desired?: number }>;
   /** By workload: the uids of the pods that still use replaced configuration. */
@@ -247,9 +246,12 @@ export interface ApplyProgress {
   created: number;
   changed: number;
   failed: number;
-  /** The number of objects, and the PVs, that a rollback left in place. */
+  /** The number of objects that a rollback left in place. */
   left?: number;
-  keptVolumes?: readonly string[];
+  /** The number of new EBS volumes that existed when it began. */
+  volumes?: number;
+  /** An operator has been told of the rejected objects. */
+  isReported?: true;
 }
 
 /** The location of a stored list, for display. Pure. */

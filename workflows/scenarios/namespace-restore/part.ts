@@ -3,6 +3,7 @@
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { getRestoreOutcomeScope } from '../../shared/velero/selection.ts';
+import { dryRunVolumes } from './claim-data/verify.ts';
 import type { NamespaceRestoreInput } from './contract.ts';
 import { kastenChecks, kastenSteps } from './kasten/steps.ts';
 import type { KastenPlanData, RestorePlanData, RestoreStepState, ToolFacts } from './model.ts';
@@ -14,7 +15,7 @@ import { checks } from './verify.ts';
 
 export { assess, type RestoringInput } from './assess.ts';
 export { describeReplacedData } from './claim-data/plan.ts';
-export { assessClaimData } from './claim-data/verify.ts';
+export { assessClaimData, dryRunVolumes } from './claim-data/verify.ts';
 export { decide } from './decide.ts';
 export { noCancelWarning } from './draft.ts';
 export type { ClaimDataFacts, RestoreFacts, RestorePlanData, RestoreStepState } from './model.ts';
@@ -32,6 +33,7 @@ export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestorePlanDat
     target: (input) => restoreTarget(input, input.backup ?? 'latest'),
     assess: assessTools,
     decide: chooseTool,
+    dryRun: async (work, context) => ('points' in work ? [] : dryRunVolumes(work, context)),
     identify: identifyPlan,
     scopes: ({ targets }) => targets?.map((name) => `namespaces/${name}`) ?? [''],
     memory: () => ({ attempts: [], restores: [], saved: null, judgement: null }),

@@ -1,4 +1,5 @@
 /** Keeps GitOps controllers paused while a restore writes, so that they do not recreate PVCs empty or overwrite restored objects. */
+
 import { condition, isCancellation } from '@temporalio/workflow';
 import type { PauseInput, Reconciler } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts';
@@ -6,7 +7,7 @@ import { failureFacts } from '../../engine/failure.ts';
 import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { endedHolders, findRevertedPauses, pauseReconcilers, resumeReconcilers } from '../../shared/volumes/proxies.ts';
-import { describeExternalManager, recordRevert } from '../../shared/volumes/workload-holds.ts';
+import { describeExternalManager, recordRevert } from '../../shared/volumes/reverted-holds.ts';
 import { listWithRest } from './held-back.ts';
 import type { RestorePlanData, RestoreStepState } from './model.ts';
 

@@ -104,16 +104,36 @@ function createDeletionSteps(
   ];
 }
 
+export function createSaveUpdatedStep(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): Step {
+  return {
+    id: 'save-updated',
+    title: 'Save the current definitions of the objects to overwrite',
+    target: `the changed objects in ${work.cluster}`,
+    effect: 'create',
+    expectedSeconds: 1,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      memory.savedUpdated = await saveDefinitions(work, context, 'update');
+      return `${plural(memory.savedUpdated.objects, 'object')} saved, encrypted, in ${locateList(memory.savedUpdated)}`;
+    },
+  };
+}
+
 /** The definitions are encrypted with the codec key, so no Secret value is readable in the history. */
-async function saveDefinitions(work: RestorePlanData, context: ScenarioContext): Promise<StoredList> {
+async function saveDefinitions(
+  work: RestorePlanData,
+  context: ScenarioContext,
+  action?: 'update',
+): Promise<StoredList> {
   const { bucketOutage } = context;
   for (;;) {
-    const saved = await saveReplaced(buildListInput(work, context));
+    const saved = await saveReplaced({ ...buildListInput(work, context), ...(action && { action }) });
     if (saved.inline === undefined) return saved;
     const failure = { code: 'unavailable', message: saved.inline.reason } as const;
     if (await bucketOutage.accept(failure, 'keep the encrypted definitions in the workflow history')) {
       bucketOutage.record(
-        `The previous definitions of the deleted objects are in ${describeHistory()}, encrypted, as the result of the saveReplaced activity.`,
+        `The previous definitions of the ${action ? 'updated' : 'deleted'} objects are in ${describeHistory()}, encrypted, as the result of the saveReplaced activity.`,
       );
       return saved;
     }

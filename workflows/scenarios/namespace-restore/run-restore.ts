@@ -1,14 +1,11 @@
 import type { RestoreProgress } from '../../../activities/restore/core/contract.ts';
 import { duration, plural } from '../../../lib/text.ts';
-import { runLimited } from '../../engine/concurrency.ts';
 import { failure } from '../../engine/failure.ts';
 import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createRestore, limits, watchRestore } from '../../shared/velero/proxies.ts';
-import { concurrentVolumes, VolumeExecutor } from '../../shared/volumes/executor.ts';
 import { removeStaging } from '../../shared/volumes/proxies.ts';
 import { stageOrRefuse, stagingSeconds, stagingUndo } from '../../shared/volumes/stage-copy.ts';
-import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { listVeleroModifiers, restoreName, restoreSpec } from './restore-object.ts';
 
@@ -117,41 +114,4 @@ export function verifyFileSteps({ cluster, files = [] }: RestorePlanData, contex
       },
     };
   });
-}
-
-/** Creates EBS volumes from snapshots in parallel, without Velero. Their PVs are restored with the other objects. */
-export function volumesStep(
-  work: RestorePlanData,
-  volumes: readonly PlannedVolume[],
-  memory: RestoreStepState,
-  context: ScenarioContext,
-): Step {
-  const executor = new VolumeExecutor(work, context);
-  const create = async (volume: PlannedVolume): Promise<void> => {
-    memory.made ??= {};
-    memory.volumeTries ??= {};
-    memory.made[volume.pvName] ??= (await executor.create({ volume }, [memory.volumeTries, volume.pvName])).volumeId;
-  };
-  const rollBack = async () => {
-    // Its PV still exists, and a pod may have written to it.
-    const isKept = ({ pvName }: PlannedVolume): boolean => memory.applied?.keptVolumes?.includes(pvName) ?? false;
-    const left = volumes.filter(isKept).map(({ pvName }) => `${memory.made?.[pvName]} of ${pvName}`);
-    const { deleted } = await executor.deleteVolumes(volumes.filter((one) => !isKept(one)));
-    const gone = `deleted ${deleted.join(', ') || 'no volume'}`;
-    return left.length === 0 ? gone : { left: `${gone}; kept because the PV still exists: ${left.join(', ')}` };
-  };
-  return {
-    id: 'make-volumes',
-    title: 'Create the EBS volumes from their snapshots',
-    target: `${plural(volumes.length, 'volume')} for ${work.cluster}`,
-    effect: 'create',
-    expectedSeconds: 15,
-    // A PVC without its volume would stay Pending.
-    skippable: false,
-    undo: { kind: 'revert', title: 'Delete the new EBS volumes', run: rollBack },
-    run: async () => {
-      await runLimited(volumes, concurrentVolumes, create);
-      return volumes.map(({ pvName }) => `${memory.made?.[pvName]} for ${pvName}`).join(', ');
-    },
-  };
 }

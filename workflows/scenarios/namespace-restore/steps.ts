@@ -1,3 +1,4 @@
+import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import { listArchiveRecordSteps } from '../../shared/operators/databases.ts';
@@ -12,7 +13,7 @@ import {
   waitRestoredReady,
 } from '../../shared/velero/proxies.ts';
 import { listPeerSnapshotSteps } from '../../shared/volumes/peer-snapshots.ts';
-import { listRecycleBinSteps } from './claim-data/recycle-bin.ts';
+import { listSnapshotUndeleteSteps } from './claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from './claim-data/steps.ts';
 import { applyStep, buildListInput, ownersStep } from './direct-steps.ts';
 import { listFinishSteps } from './finish-steps.ts';
@@ -23,10 +24,15 @@ import { withGitOpsPaused } from './pause-gitops.ts';
 import { listBackendSteps, listOutsideSteps } from './requirements.ts';
 import { listVeleroModifiers, modifiersName } from './restore-object.ts';
 import { listDeletionSteps, listHelmSteps, listManagerSteps } from './rollback-steps.ts';
-import { runRestore, verifyFileSteps, volumesStep } from './run-restore.ts';
+import { runRestore, verifyFileSteps } from './run-restore.ts';
 
 /** Bypasses unreachable webhooks, deletes the objects to recreate, restores each wave, and compares the result. */
-export function steps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
+export function steps(
+  work: RestorePlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+  otherSets: readonly VolumeSet[] = [],
+): readonly Step[] {
   const moved = (work.databases ?? []).flatMap(({ database, hasNewArchive }) => (hasNewArchive ? database : []));
   return [
     ...verifyFileSteps(work, context),
@@ -36,7 +42,7 @@ export function steps(work: RestorePlanData, memory: RestoreStepState, context: 
     ...(work.webhooks.length > 0 ? [bypassWebhooksStep(work, context)] : []),
     ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
     ...listOutsideSteps('dependencies', work, memory, context),
-    ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched)),
+    ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched, otherSets)),
     compareObjectsStep(work, memory, context),
     ...listFinishSteps(work, memory, context),
     // A backend may become ready only after its hook or restart.
@@ -47,18 +53,22 @@ export function steps(work: RestorePlanData, memory: RestoreStepState, context: 
   ];
 }
 
-function listWritingSteps(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): readonly Step[] {
+function listWritingSteps(
+  work: RestorePlanData,
+  memory: RestoreStepState,
+  context: ScenarioContext,
+  otherSets: readonly VolumeSet[],
+): readonly Step[] {
   const objectSteps = [
     ...listDeletionSteps(work, memory, context),
     ...work.waves.map((wave, index) => restoreStep(work, memory, context, index, wave)),
-    ...(work.direct?.volumes === undefined ? [] : [volumesStep(work, work.direct.volumes, memory, context)]),
     ...(work.direct === undefined ? [] : [applyStep(work, work.direct, memory, context)]),
     ...laterWaves(work).map((wave, index) => restoreStep(work, memory, context, work.waves.length + index, wave)),
     ...(work.direct === undefined || work.direct.owned === 0 ? [] : [ownersStep(work, work.direct, context)]),
   ];
   return [
-    ...listRecycleBinSteps(work, context),
-    ...listClaimDataSteps(work, memory, context, objectSteps),
+    ...listSnapshotUndeleteSteps(work),
+    ...listClaimDataSteps(work, memory, context, objectSteps, otherSets),
     ...listHelmSteps(work, memory, context),
   ];
 }

@@ -6,7 +6,7 @@ import { checkRecovered } from '../../shared/database-checks/check-recovered.ts'
 import { createJoinedCheck } from '../../shared/operators/databases.ts';
 import { checkMembersJoined, limits as memberLimits } from '../../shared/operators/proxies.ts';
 import { limits, waitRestoredReady } from '../../shared/velero/proxies.ts';
-import { listRevertChecks } from '../../shared/volumes/workload-holds.ts';
+import { listRevertChecks } from '../../shared/volumes/reverted-holds.ts';
 import { evaluateClaimData, listMismatchChecks } from './claim-data/verify.ts';
 import { evaluateBound, evaluateObjects, evaluateReady } from './evaluate-evidence.ts';
 import { listFinishChecks } from './finish-steps.ts';

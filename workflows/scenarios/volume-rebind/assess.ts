@@ -19,8 +19,8 @@ import {
   readVolume,
 } from '../../shared/volumes/proxies.ts';
 import { decide } from './decide.ts';
+import { dryRunInput } from './dry-run.ts';
 import { findClones, findRelatedVolumes } from './ebs/related-volumes.ts';
-import { dryRunInput } from './effects.ts';
 import type { RebindFacts, RebindRequest } from './model.ts';
 import { withPeers } from './peers/assess.ts';
 import { findBatchZone, listBatch, toBatchRequest } from './pod-batch.ts';

@@ -6,9 +6,9 @@ import type {
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { buildMinimalClaim, claimFromVolume } from '../../shared/volumes/claim-object.ts';
+import { quiesce } from '../../shared/volumes/quiesce.ts';
 import type { DraftParts } from './draft.ts';
 import type { RebindFacts, RebindPlanData, RebindRequest, Refusal } from './model.ts';
-import { quiesce } from './quiesce.ts';
 
 /** `going` means terminating, and `gone` deleted. */
 export type ClaimLifecycle = 'bound' | 'never-bound' | 'going' | 'gone';

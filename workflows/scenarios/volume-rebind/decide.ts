@@ -2,9 +2,9 @@ import type { PersistentVolume } from '../../../activities/kubernetes/api/object
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import { refuse } from '../../engine/scenario.ts';
+import { checkSet } from '../../shared/volumes/rules.ts';
 import { getClaimLifecycle } from './claim-plan.ts';
 import { planCsi } from './csi/plan.ts';
-import { findDisruptions } from './disruption.ts';
 import { amendPlan } from './draft.ts';
 import { chooseExistingVolume } from './ebs/choose-source.ts';
 import { explainIfRecreatedEmpty, listClusterTagNames, suggestOtherVolumes } from './ebs/other-volumes.ts';
@@ -48,7 +48,11 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
       : (refuseIgnored(verdict, input, facts) ?? verdict);
 
   const { work } = verdict;
-  const disruptions = findDisruptions(work.workloads, facts.cluster.consumers, input.force === true);
+  const disruptions = checkSet({
+    holds: work.workloads,
+    consumers: facts.cluster.consumers,
+    isServing: input.force === true,
+  });
   const { savedByAnybody: unsigned } = facts;
   return amendPlan(
     verdict,

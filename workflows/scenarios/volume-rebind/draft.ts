@@ -1,15 +1,12 @@
 import type { Ec2DryRunResult } from '../../../activities/aws/ec2/contract.ts';
-import type { ClaimState, DryRunOutcome, VolumeState } from '../../../activities/kubernetes/volumes/contract.ts';
+import type { DryRunOutcome } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Consumer } from '../../../activities/kubernetes/workloads/contract.ts';
-import {
-  getFinalizerAdvice,
-  listBlockingPvcFinalizers,
-  listBlockingPvFinalizers,
-} from '../../../contracts/finalizers.ts';
 import type { PlanDraft, Precondition, RecoveryPoint } from '../../../contracts/recovery/plan.ts';
-import { type Code, entryOf } from '../../../errors/codes.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
-import type { HeldWorkloadPlan, Proceeding, RebindFacts, RebindPlanData } from './model.ts';
+import type { HeldWorkloadPlan } from '../../shared/volumes/quiesce.ts';
+import type { DeletedObjects } from '../../shared/volumes/rules.ts';
+import { checkDryRun, checkFinalizers, getAdvice } from '../../shared/volumes/rules.ts';
+import type { Proceeding, RebindFacts, RebindPlanData } from './model.ts';
 
 /** The time of the failure is unknown, so the data loss is at most the age of the snapshot. */
 export function computeRecoveryPoint(snapshot: string, startedAt: string | null, now: number): RecoveryPoint {
@@ -33,8 +30,7 @@ export interface DraftParts {
   /** Whether the dry run was of the snapshot fetch, which must precede the creation. */
   readonly fetches?: boolean;
   readonly dryRun: DryRunOutcome | undefined;
-  /** The existing objects that the plan deletes; null for one that is kept or already deleted. */
-  readonly deleted: { readonly volume: VolumeState | null; readonly claim: ClaimState | null };
+  readonly deleted: DeletedObjects;
   readonly formerPolicy: string | null;
   readonly warnings: readonly (string | null)[];
   readonly unread?: readonly string[] | undefined;
@@ -68,7 +64,8 @@ export function draftPlan(parts: DraftParts): PlanDraft {
 /** Warns about checks that verification cannot make. */
 function warnOfUncheckedData(workloads: readonly HeldWorkloadPlan[], consumers: readonly Consumer[]): string | null {
   if (workloads.every(({ minimumReady }) => minimumReady === 0)) {
-    return 'no pod will use the PVC, so neither its mount nor its data is verified, and the result will be partial';
+    const result = workloads.length === 0 ? ', and the result will be partial' : '';
+    return `no pod will use the PVC, so neither its mount nor its data is verified${result}`;
   }
   const databases = consumers.flatMap(({ kind, name, database }) => (database === null ? [] : [`${kind} ${name}`]));
   if (databases.length === 0)
@@ -131,20 +128,7 @@ function listPreconditions(parts: DraftParts): Precondition[] {
               : 'no CSIDriver object was found, so pods cannot mount the new volume',
           },
         ]),
-    ...(rehearsal === undefined || rehearsal.outcome === 'skipped'
-      ? []
-      : [
-          {
-            name: parts.fetches ? 'EC2 allows copying or unarchiving the snapshot' : 'EC2 allows creating the volume',
-            blocking: true,
-            fix: 'Correct the IAM permission, quota or parameter that EC2 reports, then re-run.',
-            met: rehearsal.outcome === 'accepted',
-            detail:
-              rehearsal.outcome === 'accepted'
-                ? 'the dry run succeeded'
-                : `${rehearsal.code}: ${rehearsal.message}. ${getAdvice(rehearsal.code)}`,
-          },
-        ]),
+    ...checkDryRun(rehearsal, parts.fetches),
     checkFinalizers(deleted),
     ...dryRunConditions(dryRun),
     {
@@ -158,27 +142,6 @@ function listPreconditions(parts: DraftParts): Precondition[] {
           : `also stopped for ${held.join('; ')}; it starts when the last recovery releases it`,
     },
   ];
-}
-
-/** A finalizer that blocks a deletion would leave the workload stopped for nothing. */
-function checkFinalizers({ volume, claim }: DraftParts['deleted']): Precondition {
-  const guards = [
-    ...listBlockingPvFinalizers(volume?.finalizers ?? []).map((finalizer) => ({
-      target: 'the old PV',
-      finalizer,
-    })),
-    ...listBlockingPvcFinalizers(claim?.finalizers ?? []).map((finalizer) => ({ target: 'the old PVC', finalizer })),
-  ];
-  const lines = guards.map(
-    ({ target, finalizer }) => `${target} has finalizer ${finalizer} (${getFinalizerAdvice(finalizer)})`,
-  );
-  return {
-    name: 'no unknown finalizer blocks a deletion',
-    blocking: true,
-    fix: 'Have the controller that owns the finalizer remove it, or remove it with `kubectl patch`, then re-run.',
-    met: guards.length === 0,
-    detail: guards.length === 0 ? 'known finalizers only' : lines.join('; '),
-  };
 }
 
 /** Warns about sources that could not be read. */
@@ -221,11 +184,6 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
           },
         ]),
   ];
-}
-
-/** The registry's advice assumes a blocked step, so the part about `decide` is removed. */
-function getAdvice(code: Code): string {
-  return entryOf(code).next.replace(/, then decide [^.]{1,60}\.$/, '.');
 }
 
 /** An addition to a plan. */

@@ -144,11 +144,11 @@ function sameVolume(handle: string | null, volumeId: string | null): boolean {
   return handle !== null && volumeId !== null && (handle === volumeId || handle.endsWith(`/${volumeId}`));
 }
 
-/** A Ready pod has mounted the volume. With no desired pods the check is inconclusive. Pure. */
+/** A Ready pod has mounted the volume. Null if the workloads want no pod for the PVC. Pure. */
 export function evaluateReadiness(
   { missing, pods, detail, unreadyReplicas }: Omit<WorkloadReadiness, 'heldBy'> & { readonly missing: string | null },
   workloads: number,
-): CheckResult {
+): CheckResult | null {
   if (missing !== null) return { outcome: 'disproved', detail: missing };
   if (unreadyReplicas !== undefined) {
     const next =
@@ -156,10 +156,10 @@ export function evaluateReadiness(
     return { outcome: 'disproved', detail: `${detail}, but ${unreadyReplicas}`, next };
   }
   if (pods.length > 0) return { outcome: 'proved', detail };
-  const why = workloads === 0 ? 'no workload uses the PVC' : 'the workload has no desired pods';
+  if (workloads > 0) return null;
   return {
     outcome: 'unknown',
-    detail: `not checked: ${why}, so the volume was not mounted`,
+    detail: 'not checked: no workload uses the PVC, so the volume was not mounted',
     next: 'Start a pod that uses the PVC, and check that it becomes Ready and has its data.',
   };
 }

@@ -1,6 +1,6 @@
 import { quiesceFailed } from '../../../contracts/backup-tools.ts';
+import { checkSet } from '../../shared/volumes/rules.ts';
 import type { VolumeRebindInput } from './contract.ts';
-import { findDisruptions } from './disruption.ts';
 import { listOtherVolumes } from './ebs/other-volumes.ts';
 import { classifyLoss } from './ebs/source-choice.ts';
 import type { DataSource, RebindFacts, RebindPlanData } from './model.ts';
@@ -9,7 +9,9 @@ import type { DataSource, RebindFacts, RebindPlanData } from './model.ts';
 export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: VolumeRebindInput): unknown {
   const force = input.force === true || input.asOf !== undefined;
   const { cluster, ec2Volume, unread = [] } = facts;
-  const disruptions = findDisruptions(work.workloads, cluster.consumers, force).flatMap(({ key }) => key || []);
+  const disruptions = checkSet({ holds: work.workloads, consumers: cluster.consumers, isServing: force }).flatMap(
+    ({ key }) => key || [],
+  );
   const binnedVolumes = (facts.recycleBin?.volumes ?? []).map(({ volumeId }) => volumeId).toSorted();
   const binnedSnapshots = (facts.recycleBin?.snapshots ?? []).filter(
     ({ deletedAt }) => Date.parse(deletedAt) > Date.parse(work.dataFrom),

@@ -20,14 +20,7 @@ import type {
   ImportSnapshotInput,
 } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { ClaimFacts, DryRunOutcome, VolumeUsers } from '../../../activities/kubernetes/volumes/contract.ts';
-import type {
-  BoundPeer,
-  Consumer,
-  PeerVolume,
-  PodHold,
-  Reconciler,
-  WorkloadRef,
-} from '../../../activities/kubernetes/workloads/contract.ts';
+import type { BoundPeer, Consumer, PeerVolume } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { ManagedDatabase } from '../../../activities/operators/core/contract.ts';
 import type { ClaimCopies, ClaimCopy, Staging, StagingState } from '../../../activities/volume-staging/contract.ts';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
@@ -42,10 +35,11 @@ import type {
 } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
-import type { VolumeReplacement } from '../../shared/volumes/executor.ts';
+import type { VolumeStepState } from '../../shared/volumes/machine.ts';
 import type { PeerSnapshotState } from '../../shared/volumes/peer-snapshots.ts';
+import type { HeldWorkloadPlan } from '../../shared/volumes/quiesce.ts';
+import type { VolumeReplacement } from '../../shared/volumes/replacement.ts';
 import type { VolumeObjectPlan } from '../../shared/volumes/volume-object.ts';
-import type { RevertStepState } from '../../shared/volumes/workload-holds.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import type { OnlyMember } from './operator/model.ts';
 
@@ -141,19 +135,6 @@ export type RebindPoint = Candidate & {
 export type PointOf<Kind extends RebindPoint['kind']> = Extract<RebindPoint, { readonly kind: Kind }>;
 export type Proceeding = Extract<Verdict<RebindPlanData>, { readonly kind: 'proceed' }>;
 export type Refusal = Extract<Verdict<never>, { readonly kind: 'refuse' }>;
-
-/** A workload that is stopped while its volume is replaced. */
-export interface HeldWorkloadPlan {
-  readonly workload: WorkloadRef;
-  readonly reconcilers: readonly Reconciler[];
-  /** Replicas to restore; null if the kind has none. */
-  readonly replicas: number | null;
-  readonly minimumReady: number;
-  /** Set if only this pod of a StatefulSet is restarted. */
-  readonly pod?: PodHold;
-  /** An overdue run of a CronJob. It is deleted, so that it does not start on data that is not yet verified. */
-  readonly deletesJob?: true;
-}
 
 /** Deleted snapshots to restore from the Recycle Bin, and the rule by which one of them becomes the source. */
 export interface SnapshotUndelete {
@@ -274,6 +255,10 @@ export interface CopyPlanData extends Omit<CsiPlanData, 'source'> {
   readonly lostVolume: string | null;
 }
 
+export function isCsiPlan(work: RebindPlanData): work is CsiPlanData {
+  return work.source.kind === 'csi-snapshot';
+}
+
 export function isCopyPlan(work: RebindPlanData): work is CopyPlanData {
   return work.source.kind === 'tool-copy';
 }
@@ -282,16 +267,10 @@ export function isCopyPlan(work: RebindPlanData): work is CopyPlanData {
 export type RebindPlanData = EbsPlanData | CsiPlanData | CopyPlanData;
 
 /** State that the steps record. */
-export interface RebindStepState extends RevertStepState, PeerSnapshotState {
-  /** Incremented after a failed creation, whose client token cannot be reused. */
-  attempt: number;
-  /** The EBS id or CSI handle of the recovered volume; for a local volume, its PV name. */
+export interface RebindStepState extends VolumeStepState, PeerSnapshotState {
+  /** The CSI handle of a volume that is provisioned only when its pod starts. Other volumes are in `newVolumes`. */
   volumeId: string | null;
-  /** The created or surviving PVC. */
-  claimUid: string | null;
-  volumeName: string | null;
   snapshotName: string | null;
-  definitionsUri: string | null;
   /** The unarchived snapshot, or its copy. */
   fetchedId?: string;
   /** The snapshot that replaces the planned one: a fresh one, or one from the Recycle Bin. Checkpoints store this name. */

@@ -16,13 +16,10 @@ import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
-export { quiesce } from './quiesce.ts';
-
 export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData | DatabasePlanData, RebindStepState> =
   {
     slug: 'volume-rebind',
     plansInActivity: true,
-    verifiesDirectly: true,
     checkpointed: true,
     target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
     assess: assessWithOperator,
@@ -36,7 +33,11 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData
     steps: (work, ...rest) => ('route' in work ? listDatabaseSteps(work, ...rest) : steps(work, ...rest)),
     verify: (work, memory, context) => [
       ...listVolumes(work, memory).flatMap((one) =>
-        checks(withChosenSnapshot(one.work, one.memory), one.memory, context),
+        checks(
+          withChosenSnapshot(one.work, one.memory),
+          { ...one.memory, ...memory.newVolumes?.[`${one.work.namespace}/${one.work.claim}`] },
+          context,
+        ),
       ),
       ...listDatabaseChecks(work, memory, context),
     ],
@@ -68,16 +69,8 @@ function listVolumes(work: RebindPlanData | DatabasePlanData, memory: RebindStep
 }
 
 function createMemory(work: RebindPlanData | DatabasePlanData): RebindStepState {
-  const { claimUid = null, companions }: Partial<Pick<RebindPlanData, 'claimUid' | 'companions'>> =
-    'route' in work ? {} : work;
-  const unknown = { volumeName: null, snapshotName: null, definitionsUri: null };
-  return {
-    attempt: 1,
-    volumeId: null,
-    claimUid,
-    ...unknown,
-    ...(companions && { companions: companions.map(createMemory) }),
-  };
+  const companions = 'route' in work ? undefined : work.companions;
+  return { volumeId: null, snapshotName: null, ...(companions && { companions: companions.map(createMemory) }) };
 }
 
 function restoredFrom({ source, namespace, claim }: RebindPlanData): readonly string[] {

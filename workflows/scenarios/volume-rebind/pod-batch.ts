@@ -1,15 +1,11 @@
 /** With `asOf`, all PVCs of a pod go back together, so the pod never starts on a mix of old and new data. Pure. */
+
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatList } from '../../../lib/text.ts';
+import type { HeldWorkloadPlan } from '../../shared/volumes/quiesce.ts';
+import { joinHolds } from '../../shared/volumes/quiesce.ts';
 import { decide } from './decide.ts';
-import type {
-  EbsPlanData,
-  HeldWorkloadPlan,
-  RebindFacts,
-  RebindPlanData,
-  RebindRequest,
-  RebindStepState,
-} from './model.ts';
+import type { EbsPlanData, RebindFacts, RebindPlanData, RebindRequest, RebindStepState } from './model.ts';
 
 /** The PVCs that the request rolls back together, its own first. Empty if it restores only its own. */
 export function listBatch({ input, member }: RebindRequest, { cluster }: RebindFacts): readonly string[] {
@@ -68,11 +64,7 @@ export function decideBatch(request: RebindRequest, facts: RebindFacts, now: num
 
 /** Every workload that uses a PVC of the batch, once. */
 export function listBatchWorkloads(work: RebindPlanData): readonly HeldWorkloadPlan[] {
-  const all = [work, ...(work.companions ?? [])].flatMap(({ workloads }) => workloads);
-  // A workload that must stop for one PVC is not restarted pod by pod for another.
-  const pick = (uid: string) =>
-    all.find((one) => one.workload.uid === uid && one.pod === undefined) ?? all.find((one) => one.workload.uid === uid);
-  return [...new Set(all.map(({ workload }) => workload.uid))].flatMap((uid) => pick(uid) ?? []);
+  return joinHolds([work, ...(work.companions ?? [])].flatMap(({ workloads }) => workloads));
 }
 
 /** Each PVC's plan with its own state. */

@@ -1,8 +1,10 @@
+import { formatList } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered, listUncheckedNotes } from '../../shared/database-checks/check-recovered.ts';
+import { describeHeld } from '../../shared/volumes/describe.ts';
 import { limits, readClaimUse, readVolume } from '../../shared/volumes/proxies.ts';
-import { listRevertChecks } from '../../shared/volumes/workload-holds.ts';
+import { listRevertChecks } from '../../shared/volumes/reverted-holds.ts';
 import {
   evaluateBinding,
   evaluateCsiRestore,
@@ -13,7 +15,7 @@ import {
 } from './evaluate-evidence.ts';
 import type { RebindPlanData, RebindStepState } from './model.ts';
 import { claimTarget } from './model.ts';
-import { readyInput } from './steps-workload.ts';
+import { readyInput } from './wait-ready.ts';
 
 const objects = 'GET persistentvolumeclaims, persistentvolumes';
 
@@ -27,7 +29,7 @@ export function checks(work: RebindPlanData, memory: RebindStepState, context: S
   ];
   const { checkedNamespaces = [], requireDataChecks = [] } = context.settings;
   if (work.database !== null || [...checkedNamespaces, ...requireDataChecks].includes(work.namespace))
-    list.push(createDataCheck(work, context));
+    list.push(createDataCheck(work, context, readUse));
   else list.push(...listNoteChecks(listUncheckedNotes([`${work.namespace}/${work.claim}`])));
   return [
     ...list,
@@ -96,18 +98,43 @@ function createReadyCheck(work: RebindPlanData, readUse: ClaimUseReader): Check 
   const about = { claim: 'ready', target: claimTarget(work), source: 'GET pods' } as const;
   return {
     ...about,
-    run: async () => ({ ...about, ...evaluateReadiness((await readUse()).readiness, work.workloads.length) }),
+    run: async () => ({ ...about, ...((await checkReadiness(work, readUse)) ?? { notes: [describeStopped(work)] }) }),
   };
 }
 
+async function checkReadiness(
+  work: RebindPlanData,
+  readUse: ClaimUseReader,
+): Promise<ReturnType<typeof evaluateReadiness>> {
+  return evaluateReadiness((await readUse()).readiness, work.workloads.length);
+}
+
+function describeStopped(work: RebindPlanData): string {
+  const scalable = work.workloads.find(({ replicas }) => replicas === 0)?.workload;
+  const start = scalable
+    ? `. To start it, run \`kubectl -n ${scalable.namespace} scale ${scalable.kind.toLowerCase()} ${scalable.name} --replicas=1\``
+    : '';
+  return `${formatList(work.workloads.map(describeHeld))} runs no pod for ${claimTarget(work)}, so its data was not checked${start}`;
+}
+
 /** Runs the inventory's data checks and the checks of the detected database. */
-function createDataCheck(work: RebindPlanData, { recoveryId, settings }: ScenarioContext): Check {
+function createDataCheck(
+  work: RebindPlanData,
+  { recoveryId, settings }: ScenarioContext,
+  readUse: ClaimUseReader,
+): Check {
   const { cluster, region, bucket, namespace, claim, dataFrom, replicaClaims = [] } = work;
   const claims = [claim, ...replicaClaims].map((name) => `${namespace}/${name}`);
   const about = { claim: 'consistent', target: `data on ${claimTarget(work)}`, source: 'exec in its pods' } as const;
   const data = { cluster, recoveryId, dataFrom, claims, baselines: { region, bucket } };
   return {
     ...about,
-    run: async () => ({ ...about, ...(await checkRecovered({ ...data, limitSeconds: limits.database }, settings)) }),
+    run: async () => {
+      const mayBeStopped =
+        work.workloads.every(({ minimumReady }) => minimumReady === 0) &&
+        !settings.requireDataChecks?.includes(namespace);
+      if (mayBeStopped && (await checkReadiness(work, readUse)) === null) return { ...about, notes: [] };
+      return { ...about, ...(await checkRecovered({ ...data, limitSeconds: limits.database }, settings)) };
+    },
   };
 }

@@ -56,11 +56,10 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     return { kind: 'nothing-to-do', code: 'zone-evacuated', message: `${zone} is already evacuated` };
   }
   const outage = describeOutage(zone, facts);
-  const guardsPvcs = survey.leftovers !== undefined;
-  const patience = guardsPvcs && outage === null ? defaults.plannedSnapshotSeconds : defaults.snapshotTimeoutSeconds;
+  const patience = outage === null ? defaults.plannedSnapshotSeconds : defaults.snapshotTimeoutSeconds;
   const snapshotTimeoutSeconds = input.snapshotTimeoutSeconds ?? patience;
   const { moves, left, doubts } = planMoves(input, facts, snapshotTimeoutSeconds > 0, outage === null);
-  const capacity = planCapacity(facts, zone, moves, guardsPvcs && outage === null && zonalShift.kind !== 'enabled');
+  const capacity = planCapacity(facts, zone, moves, outage === null && zonalShift.kind !== 'enabled');
   const work: EvacuationPlanData = {
     ...{ kind: 'evacuate', cluster, zone, region: settings.region, clusterName: settings.awsClusterName ?? cluster },
     plannedAt: new Date(now).toISOString(),
@@ -73,11 +72,7 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     owners: survey.owners,
     snapshotTimeoutSeconds,
     readyTimeoutSeconds: input.readyTimeoutSeconds ?? defaults.readyTimeoutSeconds,
-    ...(guardsPvcs && { emptiesLateNodes: true }),
-    ...(guardsPvcs && outage === null && { dryRunsVolumes: true }),
-    ...(guardsPvcs && moves.length > 0 && { guardsPvcs }),
-    ...(guardsPvcs && snapshotTimeoutSeconds > 0 && moves[0]?.set !== moves.at(-1)?.set && { movesInWaves: true }),
-    ...(guardsPvcs && survey.podCount === 0 && facts.volumes.every(({ shape }) => shape !== null) && { isIdle: true }),
+    ...(survey.podCount === 0 && facts.volumes.every(({ shape }) => shape !== null) && { isIdle: true }),
   };
   const absent = movePvcs.filter((pvc) => !known.has(pvc));
   const warnings = [
@@ -345,8 +340,8 @@ function decideEnd(input: ZoneEvacuationInput, facts: ZoneFacts): Verdict<ZonePl
 export function identifyPlan(work: ZonePlanData): unknown {
   if (work.kind === 'end') return work;
   const { cluster, zone, shiftMinutes, snapshotTimeoutSeconds } = work;
-  // The groups that get the nodes follow the target zones. Release 0.2.0 hashed them.
-  const additions = work.guardsPvcs ? work.additions.reduce((sum, { count }) => sum + count, 0) : work.additions;
+  // The groups that get the nodes follow the target zones.
+  const additions = work.additions.reduce((sum, { count }) => sum + count, 0);
   return {
     ...{ cluster, zone, shiftMinutes, additions, snapshotTimeoutSeconds },
     moves: work.moves.map(({ claimUid, pvUid, volumeId, snapshot }) => [

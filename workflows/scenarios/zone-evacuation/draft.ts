@@ -49,7 +49,7 @@ export function draftEvacuation(
           `not moved, so the result will be partial: PVC ${formatNames(all.map(({ pvc }) => pvc))}: ${cause}`,
       ),
       ...listVolumeWarnings(work, facts),
-      ...(work.guardsPvcs
+      ...(moves.length > 0
         ? [`a PVC gets its old volume back if its pod cannot be scheduled within ${duration(work.readyTimeoutSeconds)}`]
         : []),
       ...doubts.slice(0, maxDoubts),
@@ -67,10 +67,7 @@ export function draftEvacuation(
 }
 
 /** The worst case: no fresh snapshot completes, and the pods have been writing until now. */
-function estimateDataLoss(
-  { moves, left, snapshotTimeoutSeconds, guardsPvcs }: EvacuationPlanData,
-  now: number,
-): RecoveryPoint {
+function estimateDataLoss({ moves, left, snapshotTimeoutSeconds }: EvacuationPlanData, now: number): RecoveryPoint {
   const ageOf = ({ snapshot }: PlannedMove) =>
     snapshot === null ? 0 : Math.max(0, Math.round((now - Date.parse(snapshot.startedAt)) / 1000));
   const worstFirst = moves.toSorted((one, other) => ageOf(other) - ageOf(one));
@@ -94,7 +91,7 @@ function estimateDataLoss(
   const fresh =
     snapshotTimeoutSeconds === 0
       ? ''
-      : `, unless a fresh one ${guardsPvcs ? 'makes progress' : 'completes'} within ${duration(snapshotTimeoutSeconds)}`;
+      : `, unless a fresh one makes progress within ${duration(snapshotTimeoutSeconds)}`;
   return { seconds: ageOf(worst), basis: `the newest snapshot of PVC ${keyOf(worst)}${fresh}`, losses };
 }
 

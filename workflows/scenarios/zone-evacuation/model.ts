@@ -8,9 +8,11 @@ import type {
   ZoneSurvey,
   ZoneVolume,
 } from '../../../activities/kubernetes/zones/contract.ts';
+import type { PvcFacts } from '../../../activities/volume-sets/contract.ts';
 import type { Advice } from '../../../contracts/recovery/advice.ts';
 import type { RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { formatList } from '../../../lib/text.ts';
+import type { VolumeStepState } from '../../shared/volumes/machine.ts';
 
 export interface ZoneFacts {
   readonly failingBefore?: readonly FailingObject[];
@@ -62,13 +64,6 @@ export interface EvacuationPlanData {
   readonly owners: readonly string[];
   readonly snapshotTimeoutSeconds: number;
   readonly readyTimeoutSeconds: number;
-  /** PVs are held until they move, and moved back if their pods cannot be scheduled. Plans of release 0.2.0 do neither. */
-  readonly guardsPvcs?: true;
-  /** Several sets take fresh snapshots, and none waits for those of another. */
-  readonly movesInWaves?: true;
-  /** Both are absent in plans of release 0.2.0. */
-  readonly emptiesLateNodes?: true;
-  readonly dryRunsVolumes?: true;
 }
 
 export interface EndPlanData {
@@ -85,8 +80,6 @@ export type ZonePlanData = EvacuationPlanData | EndPlanData;
 
 /** The progress of one PVC. */
 export interface MoveState {
-  /** No new pod can use it. */
-  isHeld?: boolean;
   /** Its pod was not Ready in time. */
   isUnready?: boolean;
   /** It certainly had no writer when its fresh snapshot began. */
@@ -100,20 +93,13 @@ export interface MoveState {
   hasProgressed?: true;
   /** Other sets went ahead. Its set is `waiting` for snapshots or `ready`, or an operator was `asked` about older ones and `accepted`. */
   late?: 'waiting' | 'ready' | 'asked' | 'accepted';
-  /** Its wave has begun to replace PVs, so its new volume may be in use. */
-  isSwapping?: true;
-  /** The attempt to create its volume; absent before the first. */
-  creation?: { attempt: number };
-  volumeId?: string;
-  /** Why it was not moved. */
+  /** Why it was moved back. */
   failure?: string;
   /** It has its old volume again, because its pod could not be scheduled. */
   isReturned?: boolean;
-  /** Epoch milliseconds. */
-  movedAt?: number;
 }
 
-export interface ZoneStepState {
+export interface ZoneStepState extends VolumeStepState {
   /** By `namespace/name`. */
   readonly pvcs: Record<string, MoveState>;
   /** The groups as they were when this recovery suspended them. */
@@ -141,6 +127,28 @@ export function stateOf(memory: ZoneStepState, move: PlannedMove): MoveState {
   const state = memory.pvcs[keyOf(move)] ?? {};
   memory.pvcs[keyOf(move)] = state;
   return state;
+}
+
+export function createMemory(): ZoneStepState {
+  return { pvcs: {}, groups: [], keepsCapacity: false };
+}
+
+export function hasSeveralSets({ moves }: EvacuationPlanData): boolean {
+  return moves[0]?.set !== moves.at(-1)?.set;
+}
+
+interface MoveProgress extends PvcFacts {
+  /** Epoch milliseconds. */
+  readonly movedAt: number | undefined;
+  /** Why it is still in the zone. */
+  readonly failure: string | undefined;
+}
+
+/** What the state machine has done for the PVC. */
+export function getProgress(memory: ZoneStepState, move: PlannedMove): MoveProgress {
+  const set = memory.volumeSets?.[move.set];
+  const { isReturned, failure = set?.failure?.message } = stateOf(memory, move);
+  return { ...memory.newVolumes?.[keyOf(move)], movedAt: isReturned ? undefined : set?.boundAt, failure };
 }
 
 /** The first few names, and how many more there are. */

@@ -1,9 +1,12 @@
 /** Other scenarios may import only this module and the contract. */
+
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
+import { dryRunVolumes } from './guard-steps.ts';
 import type { ZoneFacts, ZonePlanData, ZoneStepState } from './model.ts';
+import { createMemory } from './model.ts';
 import { steps } from './steps.ts';
 import { checks, getOutcomeScope, listRestorePoints, reportDataLoss } from './verify.ts';
 
@@ -14,12 +17,13 @@ export const scenario: Scenario<ZoneEvacuationInput, ZoneFacts, ZonePlanData, Zo
   target: ({ zone }) => `zone ${zone}`,
   assess,
   decide,
+  dryRun: dryRunVolumes,
   identify: identifyPlan,
   scopes: (work) => [
     'nodes',
     ...new Set(work.kind === 'end' ? [] : work.moves.map(({ namespace }) => `namespaces/${namespace}/claims`)),
   ],
-  memory: () => ({ pvcs: {}, groups: [], keepsCapacity: false }),
+  memory: createMemory,
   steps,
   verify: checks,
   outcomeScope: getOutcomeScope,

@@ -37,9 +37,7 @@ export const { releaseZoneVolumes } = proxyActivities<ZoneActivities>({
   ...undoing,
   startToCloseTimeout: limits.move * 1000,
 });
-export const { moveZoneVolumes, holdZoneVolumes, returnZoneVolumes } = proxyActivities<ZoneActivities>(
-  waiting(limits.move),
-);
+export const { returnZoneVolumes } = proxyActivities<ZoneActivities>(waiting(limits.move));
 export const { waitZoneEvacuated } = proxyActivities<ZoneActivities>(waiting(longest + margin));
 
 export const { readZoneStatus } = proxyReads<ZonalShiftActivities>(reading);

@@ -4,22 +4,32 @@ import type { SnapshotZoneVolumesInput, StopZonePodsInput } from '../../../activ
 import { duration, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createSnapshotFailure, takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
-import { type EvacuationPlanData, formatNames, keyOf, type PlannedMove, stateOf, type ZoneStepState } from './model.ts';
+import type { VolumeStepOptions } from '../../shared/volumes/steps.ts';
+import type { MoveState } from './model.ts';
+import {
+  type EvacuationPlanData,
+  formatNames,
+  getProgress,
+  keyOf,
+  type PlannedMove,
+  stateOf,
+  type ZoneStepState,
+} from './model.ts';
 import { limits, stopZonePods } from './proxies.ts';
 
 /** Records which of `work.moves` have no writer, and returns their number. */
 export async function stopPods(
-  { cluster, zone, moves, guardsPvcs }: EvacuationPlanData,
+  { cluster, zone, moves }: EvacuationPlanData,
   memory: ZoneStepState,
   options: Omit<StopZonePodsInput, 'cluster' | 'zone' | 'pvcs'>,
 ): Promise<number> {
   const result = await stopZonePods({ cluster, zone, pvcs: moves.map(keyOf), ...options });
   const stopped = new Set('stopped' in result ? result.stopped : result);
-  const stopping = new Set(guardsPvcs && 'stopping' in result ? result.stopping : []);
+  const stopping = new Set('stopping' in result ? result.stopping : []);
   for (const move of moves) {
     const state = stateOf(memory, move);
     // A pod may start again on a PVC that is not held.
-    state.isStopped = stopped.has(keyOf(move)) && (state.isHeld ?? !guardsPvcs);
+    state.isStopped = stopped.has(keyOf(move)) && getProgress(memory, move).isHeld === true;
     state.isStopping = stopping.has(keyOf(move));
   }
   return stopped.size;
@@ -36,8 +46,11 @@ export function toSnapshotInput(
 ): SnapshotZoneVolumesInput {
   const { region, clusterName, moves, snapshotTimeoutSeconds: limitSeconds } = work;
   const volumes = moves.map(({ namespace, name, volumeId, pv, set }) => ({
-    ...{ namespace, name, volumeId, pvName: pv.metadata.name },
-    ...(work.movesInWaves && { set }),
+    namespace,
+    name,
+    volumeId,
+    set,
+    pvName: pv.metadata.name,
   }));
   return { region, recoveryId, workflowId, clusterName, volumes, limitSeconds };
 }
@@ -46,26 +59,60 @@ export function toSnapshotInput(
 const maxWaitsInOutage = 5;
 
 /** Sets whose snapshots complete within this time of each other move together. */
-export const leastGatherSeconds = 15;
+const leastGatherSeconds = 15;
 
 export function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
-  const { moves, snapshotTimeoutSeconds: limitSeconds, guardsPvcs = false } = work;
+  const { moves, snapshotTimeoutSeconds: limitSeconds } = work;
   return {
     id: 'snapshot-volumes',
-    title: `Take fresh snapshots, waiting up to ${duration(limitSeconds)}${guardsPvcs ? ' for progress' : ''}`,
+    title: `Take fresh snapshots, waiting up to ${duration(limitSeconds)} for progress`,
     target: plural(moves.length, 'EBS volume'),
     effect: 'create',
-    expectedSeconds: Math.min(limitSeconds, guardsPvcs ? 180 : Infinity),
-    skippable: guardsPvcs,
+    expectedSeconds: Math.min(limitSeconds, 180),
+    skippable: true,
     undo: null,
     run: async () => {
-      if (work.movesInWaves) memory.snapshotDeadline = Date.now() + limitSeconds * 1000;
+      memory.snapshotDeadline = Date.now() + limitSeconds * 1000;
       const { waiting, detail } = await waitForSnapshots(work, memory, context, leastGatherSeconds);
-      if (waiting.length > 0 && (!work.movesInWaves || waiting.length === moves.length))
-        throw createStallFailure(waiting, detail);
+      if (waiting.length === moves.length) throw createStallFailure(waiting, detail);
       for (const move of waiting) stateOf(memory, move).late = 'waiting';
       return waiting.length === 0 ? detail : `${detail}; ${plural(waiting.length, 'PVC')} will move later`;
     },
+  };
+}
+
+/** For the sets whose snapshots take longer than those of the first. */
+export function followLateSnapshots(
+  work: EvacuationPlanData,
+  memory: ZoneStepState,
+  context: ScenarioContext,
+): Pick<VolumeStepOptions, 'waitForSources' | 'useOlderSources'> {
+  const list = (late: MoveState['late']): PlannedMove[] =>
+    work.moves.filter((move) => stateOf(memory, move).late === late);
+  const mark = (moves: readonly PlannedMove[], late: NonNullable<MoveState['late']>): void => {
+    for (const move of moves) stateOf(memory, move).late = late;
+  };
+  let began: number | undefined;
+  return {
+    async waitForSources() {
+      began ??= Date.now();
+      mark(list('asked'), 'waiting');
+      const moves = list('waiting');
+      if (moves.length === 0) return false;
+      // Waves become rarer, which bounds the history.
+      const gatherSeconds = Math.max(leastGatherSeconds, Math.round((Date.now() - began) / 10_000));
+      const { waiting, detail } = await waitForSnapshots({ ...work, moves }, memory, context, gatherSeconds);
+      if (waiting.length === moves.length) {
+        mark(waiting, 'asked');
+        throw createStallFailure(waiting, detail);
+      }
+      mark(
+        moves.filter((one) => !waiting.includes(one)),
+        'ready',
+      );
+      return true;
+    },
+    useOlderSources: () => mark(list('asked'), 'accepted'),
   };
 }
 
@@ -76,7 +123,7 @@ interface Wave {
 }
 
 /** Waits until at least one set of `work.moves` can move, or none makes progress. A set is snapshotted only after its pods have exited. */
-export async function waitForSnapshots(
+async function waitForSnapshots(
   work: EvacuationPlanData,
   memory: ZoneStepState,
   context: ScenarioContext,
@@ -119,7 +166,7 @@ async function followSnapshots(
 ): Promise<Wave> {
   const maxWaits = work.looksHealthy ? Infinity : maxWaitsInOutage;
   for (let { moves } = work, cause = ''; ; ) {
-    const input = { ...toSnapshotInput({ ...work, moves }, context), ...(work.movesInWaves && { gatherSeconds }) };
+    const input = { ...toSnapshotInput({ ...work, moves }, context), gatherSeconds };
     const result = await takeSnapshots(input, context, maxWaits);
     const { completed, pending = {}, error } = result;
     const mayStart = result.isInterim && Date.now() < (memory.snapshotDeadline ?? 0);
@@ -138,13 +185,13 @@ async function followSnapshots(
       const isUnknown = late !== undefined && result.pending === undefined;
       return isReachable || hasProgressed || isUnknown || (mayStart && move.volumeId in pending);
     });
-    const waiting = work.guardsPvcs ? listWholeSets(work, readable) : [];
+    const waiting = listWholeSets(work, readable);
     // A set whose snapshot failed must not end the wait for the others.
     const running = listWholeSets(
       work,
       open.filter(({ volumeId }) => volumeId in pending),
     );
-    if (work.movesInWaves && waiting.length === work.moves.length && ![0, moves.length].includes(running.length)) {
+    if (waiting.length === work.moves.length && ![0, moves.length].includes(running.length)) {
       moves = running;
       continue;
     }
@@ -152,7 +199,7 @@ async function followSnapshots(
   }
 }
 
-export function createStallFailure(waiting: readonly PlannedMove[], detail: string): Error {
+function createStallFailure(waiting: readonly PlannedMove[], detail: string): Error {
   return createSnapshotFailure(
     `${detail}; still waiting for fresh snapshots: PVC ${formatNames(waiting.map(keyOf))}`,
     'Decide `retry` to keep waiting, or `skip` to use older snapshots and lose the writes since.',

@@ -1,12 +1,16 @@
 import { isCancellation } from '@temporalio/workflow';
+import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
+import { VolumeMachine } from '../../shared/volumes/machine.ts';
+import { listVolumeSteps } from '../../shared/volumes/steps.ts';
 import { createReturnStep, listGuardSteps } from './guard-steps.ts';
 import {
   type EndPlanData,
   type EvacuationPlanData,
+  hasSeveralSets,
   keyOf,
   stateOf,
   type ZonePlanData,
@@ -26,8 +30,9 @@ import {
   waitReplacements,
   waitZoneEvacuated,
 } from './proxies.ts';
-import { stopPods } from './snapshots.ts';
-import { createVolumeSteps, listMoved } from './volume-steps.ts';
+import { createSaveStep } from './saved-pvs.ts';
+import { listMoved, planSets } from './sets.ts';
+import { createSnapshotStep, followLateSnapshots, stopPods } from './snapshots.ts';
 
 /**
  * The zone is fenced before a pod is deleted, and pods are deleted before their volumes are snapshotted, so that a
@@ -35,17 +40,39 @@ import { createVolumeSteps, listMoved } from './volume-steps.ts';
  */
 export function steps(work: ZonePlanData, memory: ZoneStepState, context: ScenarioContext): readonly Step[] {
   if (work.kind === 'end') return createEndSteps(work, context);
+  const { cluster, region, moves } = work;
   const addsNodes = work.additions.length > 0;
+  const takesSnapshots = moves.length > 0 && work.snapshotTimeoutSeconds > 0;
+  const listSets = (): VolumeSet[] => planSets(work, memory);
+  const machine = new VolumeMachine(
+    { cluster, region, listSets, stopsFirst: true, skipsStop: !takesSnapshots },
+    memory,
+    context,
+  );
   return [
     ...(work.shiftMinutes === null ? [] : [createShiftStep(work, work.shiftMinutes, memory, context)]),
     createFenceStep(work, context),
     ...(addsNodes ? [createCapacityStep(work, memory, context)] : []),
     ...listGuardSteps(work, memory, context),
-    createStopStep(work, memory, context),
-    ...createVolumeSteps(work, memory, context),
+    ...listVolumeSteps(machine, context, {
+      ids: {
+        stopped: 'hold-pvs',
+        created: 'create-volumes',
+        bound: 'move-pvcs',
+        started: 'move-pvcs',
+        late: 'move-late-pvcs',
+      },
+      afterStop: [
+        createStopStep(work, memory, context, machine),
+        ...(takesSnapshots ? [createSnapshotStep(work, memory, context)] : []),
+      ],
+      beforeBind: moves.length === 0 ? [] : [createSaveStep(work, memory, context)],
+      leavesFailedSets: true,
+      ...(takesSnapshots && hasSeveralSets(work) && followLateSnapshots(work, memory, context)),
+    }),
     createWaitStep(work, memory, context),
-    ...(work.emptiesLateNodes ? [createLateStopStep(work, memory, context)] : []),
-    ...(work.guardsPvcs ? [createReturnStep(work, memory, context)] : []),
+    createLateStopStep(work, memory, context),
+    ...(moves.length === 0 ? [] : [createReturnStep(work, memory, context, machine)]),
   ];
 }
 
@@ -118,10 +145,10 @@ function createCapacityStep(work: EvacuationPlanData, memory: ZoneStepState, con
     undo: {
       kind: 'put-back',
       title: 'Resume the Auto Scaling processes, and remove the added capacity unless the evacuation needs it',
-      run: async () => {
+      run: async (isPastNoReturn) => {
         const groups = memory.groups.map(({ name, desired, memberIds }) => ({
           name,
-          desired: memory.keepsCapacity ? desired + countAdded(work, name) : null,
+          desired: memory.keepsCapacity || isPastNoReturn ? desired + countAdded(work, name) : null,
           formerMembers: memberIds,
           replaced: [],
         }));
@@ -180,7 +207,12 @@ async function waitForNodes(
   }
 }
 
-function createStopStep(work: EvacuationPlanData, memory: ZoneStepState, { recoveryId }: ScenarioContext): Step {
+function createStopStep(
+  work: EvacuationPlanData,
+  memory: ZoneStepState,
+  { recoveryId }: ScenarioContext,
+  machine: VolumeMachine,
+): Step {
   const { zone, moves } = work;
   return {
     id: 'stop-pods',
@@ -191,6 +223,8 @@ function createStopStep(work: EvacuationPlanData, memory: ZoneStepState, { recov
     skippable: false,
     undo: null,
     run: async () => {
+      // An operator may have skipped the holds.
+      machine.passOver(machine.listSets(), 'stopped');
       const stopped = await stopPods(work, memory, { recoveryId, limitSeconds: limits.stop });
       if (moves.length === 0) return 'the pods are deleted';
       return `${stopped} of ${plural(moves.length, 'PVC')} confirmed to have no writer`;

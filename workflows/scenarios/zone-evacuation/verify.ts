@@ -15,6 +15,7 @@ import {
   type EndPlanData,
   type EvacuationPlanData,
   formatNames,
+  getProgress,
   keyOf,
   type LeftPvc,
   stateOf,
@@ -23,7 +24,8 @@ import {
   type ZoneStepState,
 } from './model.ts';
 import { checkZoneEvacuated, limits, readZoneStatus } from './proxies.ts';
-import { listMoved, listRestorableSets, type Restore } from './volume-steps.ts';
+import type { Restore } from './sets.ts';
+import { listMoved, listRestorableSets } from './sets.ts';
 
 const objects = 'GET nodes, pods, PVCs, PVs';
 
@@ -107,13 +109,14 @@ export function checks(work: ZonePlanData, memory: ZoneStepState, context: Scena
 
 /** The PVCs that are still in the zone: by plan, or because their move failed. */
 function listLeft(work: EvacuationPlanData, memory: ZoneStepState): readonly LeftPvc[] {
-  const unmoved = work.moves.filter((move) => stateOf(memory, move).movedAt === undefined);
+  const unmoved = work.moves.filter((move) => getProgress(memory, move).movedAt === undefined);
   const failed = [...groupBy(unmoved, ({ set }) => set).values()].flatMap((set) => {
     const bare = set.find((move) => move.snapshot === null && stateOf(memory, move).fresh === undefined);
     const error = memory.snapshotError === undefined ? '' : ` (${memory.snapshotError})`;
     const cause =
       bare === undefined
-        ? (set.map((move) => stateOf(memory, move).failure).find((one) => one !== undefined) ?? 'a step was skipped')
+        ? (set.map((move) => getProgress(memory, move).failure).find((one) => one !== undefined) ??
+          'a step was skipped')
         : `PVC ${keyOf(bare)} has no snapshot, and no fresh one completed${error}`;
     const next = set.some((move) => stateOf(memory, move).isReturned)
       ? 'It has its old volume again. Add nodes or relax the constraint that the scheduler names, and re-run; or end the evacuation when the zone returns.'
@@ -126,7 +129,7 @@ function listLeft(work: EvacuationPlanData, memory: ZoneStepState): readonly Lef
 function listRestored(work: EvacuationPlanData, memory: ZoneStepState): readonly Restore[] {
   return listRestorableSets(work, memory)
     .flat()
-    .filter(({ move }) => stateOf(memory, move).movedAt !== undefined);
+    .filter(({ move }) => getProgress(memory, move).movedAt !== undefined);
 }
 
 /** One check for each namespace with a detected database or configured checks, against a baseline from before its oldest snapshot. */
@@ -222,7 +225,8 @@ export function listRestorePoints(work: ZonePlanData, memory: ZoneStepState): re
 export function reportDataLoss(work: ZonePlanData, memory: ZoneStepState): ReportAddition {
   if (work.kind === 'end') return {};
   const moved = listRestored(work, memory).map(({ move, snapshot, isFresh }): ReportPoint => {
-    const { isStopped, movedAt = 0, volumeId } = stateOf(memory, move);
+    const { isStopped } = stateOf(memory, move);
+    const { movedAt = 0, volumeId } = getProgress(memory, move);
     const isComplete = isFresh && isStopped === true;
     const source = `${isFresh ? 'fresh' : 'existing'} snapshot ${snapshot.snapshotId} of ${formatTime(snapshot.startedAt)}`;
     return {

@@ -62,7 +62,7 @@ export async function checkRecovered(data: RecoveredData, { requireDataChecks = 
   const covered = new Set(concerned.flatMap((check) => check.claims.map((claim) => `${check.namespace}/${claim}`)));
   const uncovered = claims.filter((claim) => !covered.has(claim));
   // Earlier releases needed a check for every PVC, and their results stand.
-  const needsAll = findMigration() !== null || located.isTruncated === true;
+  const needsAll = findMigration()?.isBefore030 === true || located.isTruncated === true;
   const needsCheck = (claim: string): boolean => needsAll || requireDataChecks.includes(namespaceOf(claim));
   const explain = (claim: string): string =>
     `PVC ${claim}: ${located.unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;

@@ -1,6 +1,7 @@
+import { proxyActivities } from '@temporalio/workflow';
 import type { DatabaseActivities } from '../../../activities/databases/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
-import { proxyChanges, proxyReads } from '../../engine/direct-calls.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, waiting } from '../../engine/retries.ts';
 
 /** The longest timeout that the inventory allows for a check. */
@@ -8,11 +9,11 @@ export const longestCheckSeconds = 86_400;
 /** For a detected database: enough for a full scan of a few hundred GiB. */
 export const usualCheckSeconds = 3_600;
 
-export const { locateChecks } = proxyChanges<DatabaseActivities>(reading);
-export const { findBaseline } = proxyChanges<DatabaseActivities>(withBucketRetries(reading));
-export const { saveBaseline } = proxyChanges<DatabaseActivities>(changing);
+export const { locateChecks } = proxyActivities<DatabaseActivities>(reading);
+export const { findBaseline } = proxyActivities<DatabaseActivities>(withBucketRetries(reading));
+export const { saveBaseline } = proxyActivities<DatabaseActivities>(changing);
 /** The activity times out first, with a specific message. */
-export const { runCheck } = proxyChanges<DatabaseActivities>(waiting(longestCheckSeconds + 30));
+export const { runCheck } = proxyActivities<DatabaseActivities>(waiting(longestCheckSeconds + 30));
 
 /** Timeouts, in seconds. */
 export const replicaLimits = {
@@ -23,4 +24,4 @@ export const replicaLimits = {
 } as const;
 
 export const { readReplica } = proxyReads<DatabaseActivities>(reading);
-export const { flushReplica, promoteStandby } = proxyChanges<DatabaseActivities>(waiting(replicaLimits.change + 30));
+export const { flushReplica, promoteStandby } = proxyActivities<DatabaseActivities>(waiting(replicaLimits.change + 30));

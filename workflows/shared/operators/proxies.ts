@@ -1,5 +1,6 @@
+import { proxyActivities } from '@temporalio/workflow';
 import type { OperatorActivities } from '../../../activities/operators/core/contract.ts';
-import { proxyChanges, proxyReads } from '../../engine/direct-calls.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts, in seconds. */
@@ -15,10 +16,11 @@ const margin = 30;
 
 export const { readManagedDatabase, waitMembersJoined: checkMembersJoined } = proxyReads<OperatorActivities>(reading);
 export const { checkWalReplayed } = proxyReads<OperatorActivities>({ ...reading, startToCloseTimeout: '3 minutes' });
-export const { removeMembers, makeOnlyPrimary, createDatabaseFromArchive } = proxyChanges<OperatorActivities>(changing);
-export const { failOverDatabase } = proxyChanges<OperatorActivities>(waiting(limits.failover + margin));
-export const { archiveCurrentWal, replayWalArchive } = proxyChanges<OperatorActivities>(
+export const { removeMembers, makeOnlyPrimary, createDatabaseFromArchive } =
+  proxyActivities<OperatorActivities>(changing);
+export const { failOverDatabase } = proxyActivities<OperatorActivities>(waiting(limits.failover + margin));
+export const { archiveCurrentWal, replayWalArchive } = proxyActivities<OperatorActivities>(
   waiting(limits.archive + margin),
 );
-export const { waitMembersJoined } = proxyChanges<OperatorActivities>(waiting(limits.members + margin));
-export const { deleteCreatedDatabase } = proxyChanges<OperatorActivities>(undoing);
+export const { waitMembersJoined } = proxyActivities<OperatorActivities>(waiting(limits.members + margin));
+export const { deleteCreatedDatabase } = proxyActivities<OperatorActivities>(undoing);

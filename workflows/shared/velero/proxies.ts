@@ -47,7 +47,7 @@ export const { surveyRestore, judgeRestored } = proxyReads<RestoreActivities>(su
 export const { createRestore } = proxyActivities<VeleroActivities>(changing);
 export const { holdWebhooks, saveReplaced, removeReplaced, putResourceModifiers } =
   proxyActivities<RestoreActivities>(changing);
-export const { releaseWebhooks, putBackReplaced, removeResourceModifiers } =
+export const { releaseWebhooks, putBackReplaced, revertUpdated, removeResourceModifiers } =
   proxyActivities<RestoreActivities>(undoing);
 export const watchRestore: RestoreActivities['watchRestore'] = (input) =>
   proxyActivities<RestoreActivities>(waiting(Math.max(limits.watch, input.limitSeconds) + margin)).watchRestore(input);

@@ -1,8 +1,9 @@
 import type { DetachStrayVolumesInput } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import { setLimits } from '../../../contracts/volume-sets.ts';
 import { formatList } from '../../../lib/text.ts';
 import type { Step } from '../../engine/scenario.ts';
-import { detachStrayVolumes, limits } from './proxies.ts';
+import { detachStrayVolumes } from './proxies.ts';
 
 /** For volumes that may still be attached to the node that they had before an evacuation. */
 export function createDetachStep(
@@ -18,6 +19,6 @@ export function createDetachStep(
     expectedSeconds: 15,
     skippable: true,
     undo: null,
-    run: () => detachStrayVolumes({ cluster, recoveryId, workflowId, volumes, limitSeconds: limits.quiet }),
+    run: () => detachStrayVolumes({ cluster, recoveryId, workflowId, volumes, limitSeconds: setLimits.stop }),
   };
 }

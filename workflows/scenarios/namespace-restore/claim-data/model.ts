@@ -1,8 +1,8 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
-import type { HoldWorkloadInput } from '../../../../activities/kubernetes/workloads/contract.ts';
 import type { RecordedPv } from '../../../../activities/restore/core/contract.ts';
+import type { SetHold } from '../../../../activities/volume-sets/contract.ts';
 import type { Advice } from '../../../../contracts/recovery/advice.ts';
-import type { VolumeReplacement } from '../../../shared/volumes/executor.ts';
+import type { VolumeReplacement } from '../../../shared/volumes/replacement.ts';
 
 /** The PVs that this recovery reserves for PVCs before either engine starts. */
 export interface ClaimVolumesPlanData {
@@ -15,7 +15,11 @@ export interface ClaimVolumesPlanData {
   readonly recordedPvs?: readonly RecordedPv[];
   readonly replacements: readonly Replacement[];
   /** The workloads that use the replaced PVCs or run a later release, each once. */
-  readonly workloads: readonly Pick<HoldWorkloadInput, 'workload' | 'reconcilers'>[];
+  readonly workloads: readonly SetHold[];
+  /** The PVCs of one pod or one replicated database, as `namespace/name`, and the uids of their workloads. Absent: all are one set. */
+  readonly links?: readonly (readonly string[])[];
+  /** Identifies the risks of stopping the workloads, for the plan hash. */
+  readonly risks?: readonly string[];
   /** They stay stopped until the objects are restored. */
   readonly startsLast?: true;
   /** The number of leading entries of `workloads` that run a later release and mount no replaced PVC. */
@@ -37,6 +41,8 @@ export interface Replacement {
   readonly uid: string;
   /** The PVC as it is recreated, naming its new PV. */
   readonly desired: PersistentVolumeClaim;
+  /** The PVC that a revert creates. Plans of earlier releases lack it. */
+  readonly original?: PersistentVolumeClaim;
   readonly currentVolume: { readonly name: string; readonly uid: string } | null;
 }
 

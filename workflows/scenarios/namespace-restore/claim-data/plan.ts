@@ -3,6 +3,7 @@
 import type { SnapshotCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import type { PersistentVolumeClaim } from '../../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts } from '../../../../activities/kubernetes/volumes/contract.ts';
+import type { Consumer } from '../../../../activities/kubernetes/workloads/contract.ts';
 import type {
   BinnedClaimVolume,
   ClaimDataSurvey,
@@ -11,7 +12,7 @@ import type {
   RestoreSurvey,
   SnapshotVolume,
 } from '../../../../activities/restore/core/contract.ts';
-import { listBlockingPvcFinalizers } from '../../../../contracts/finalizers.ts';
+import type { SetHold } from '../../../../activities/volume-sets/contract.ts';
 import { getFormerPolicy } from '../../../../contracts/pv-rules.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
 import { type Advice, adviseRecovery, mergeNextActions } from '../../../../contracts/recovery/advice.ts';
@@ -20,10 +21,12 @@ import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RestoreSelection } from '../../../../contracts/restore-selection.ts';
 import { plural } from '../../../../lib/text.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import { toPv, type VolumeReplacement } from '../../../shared/volumes/executor.ts';
+import { joinHolds, quiesce, toHoldInput, toWholeWorkload } from '../../../shared/volumes/quiesce.ts';
+import type { VolumeReplacement } from '../../../shared/volumes/replacement.ts';
+import { toPv } from '../../../shared/volumes/replacement.ts';
+import { checkFinalizers, checkSet } from '../../../shared/volumes/rules.ts';
 import { planVolumeFromSnapshot, usableSnapshot } from '../../../shared/volumes/snapshot-volume.ts';
 import { planVolumeObject } from '../../../shared/volumes/volume-object.ts';
-import { quiesce } from '../../volume-rebind/part.ts';
 import type { ClaimDataFacts } from '../model.ts';
 import type { ClaimVolumesPlanData, MismatchProblem, Replacement, UndeletedVolume } from './model.ts';
 
@@ -53,7 +56,6 @@ export function planClaimData(
     return [];
   });
   const { workloads: later = [], doubts: laterDoubts = [] } = claimData.laterRelease ?? {};
-  const workloads = new Map<string, ClaimVolumesPlanData['workloads'][number]>();
   const replacements = claimData.replacements.flatMap((one, index) => {
     const facts = replacedClaims[index];
     const replacement = planReplacement(one, facts);
@@ -61,11 +63,14 @@ export function planClaimData(
       obstacles.push(`PVC ${one.namespace}/${one.name}: ${replacement}`);
       return [];
     }
-    for (const { kind, namespace, name, uid, means, reconcilers } of facts?.consumers ?? [])
-      if (means.kind !== 'none') workloads.set(uid, { workload: { kind, namespace, name, uid }, reconcilers });
     return replacement;
   });
-  const clients = later.filter(({ workload }) => !workloads.has(workload.uid));
+  const consumers = replacedClaims.flatMap((facts) => facts.consumers);
+  // The reads of release 0.2.0 lack the time of the PV, and its half-done runs have stopped whole workloads.
+  const isEarlierRun = replacedClaims.some(({ volume }) => volume?.createdAt === undefined);
+  const holds = planHolds(consumers, claimData.revertsObjects === true || isEarlierRun);
+  const risks = checkSet({ holds, consumers, isServing: true }).filter(({ needsApproval }) => needsApproval);
+  const clients = later.filter(({ workload }) => !holds.some((one) => one.workload.uid === workload.uid));
   const replaced = replacements.map(({ namespace, name }) => `${namespace}/${name}`);
   const undeleted = (claimData.binnedVolumes ?? []).map(planUndeletedVolume);
   const names = [
@@ -79,8 +84,13 @@ export function planClaimData(
         retainedCount,
         newVolumes,
         replacements,
-        workloads: [...clients, ...workloads.values()],
-        ...(claimData.revertsObjects && clients.length + workloads.size > 0 && { startsLast: true }),
+        workloads: [...clients, ...holds],
+        links: [
+          ...(claimData.podSets ?? []),
+          ...claimData.replacements.map((one, index) => listLinked(one, replacedClaims[index])),
+        ],
+        ...(risks.length > 0 && { risks: risks.map(({ key }) => key) }),
+        ...(claimData.revertsObjects && clients.length + holds.length > 0 && { startsLast: true }),
         ...(clients.length > 0 && { clientCount: clients.length }),
         ...(claimData.recordedPvs && { recordedPvs: claimData.recordedPvs }),
         ...(undeleted.length > 0 && { undeleted }),
@@ -89,6 +99,7 @@ export function planClaimData(
     obstacles,
     approvalReasons: [
       ...(replaced.length === 0 ? [] : [describeReplacedData(replaced)]),
+      ...risks.map(({ message }) => message),
       ...laterDoubts.slice(0, 3),
       ...(laterDoubts.length > 3 ? ['further workloads keep running too: see the warnings'] : []),
       ...claimData.doubts.slice(0, 5),
@@ -103,6 +114,20 @@ export function planClaimData(
     ],
     isAllRetained: retainedCount > 0 && retainedCount === claimsWithData,
   };
+}
+
+/** A workload whose object is reverted is stopped as a whole, because that restarts all its pods. */
+function planHolds(consumers: readonly Consumer[], isWhole: boolean): SetHold[] {
+  const stop = quiesce(consumers, []);
+  const holds = joinHolds(stop.kind === 'possible' ? stop.workloads.map(toHoldInput) : [], consumers);
+  return isWhole ? holds.map((hold) => toWholeWorkload(hold, consumers)) : holds;
+}
+
+/** The PVC, its workloads and its peers. A member must not start on restored data beside one that still has newer data. */
+function listLinked({ namespace, name }: ClaimReplacement, facts: ClaimFacts | undefined): string[] {
+  const peers = facts?.replication?.peers.flatMap(({ claims }) => claims) ?? [];
+  const stopped = facts?.consumers.filter(({ means }) => means.kind !== 'none') ?? [];
+  return [...[name, ...peers].map((claim) => `${namespace}/${claim}`), ...stopped.map(({ uid }) => uid)];
 }
 
 /** The reason for the approval. */
@@ -157,8 +182,8 @@ function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined
   if (stop.kind === 'impossible') return [stop.message, facts.operator?.procedure ?? []].flat().join('. ');
   if (consumers.some(({ means }) => means.kind === 'restart'))
     return 'an operator manages its pod directly. Leave the PVC out with `selector`, and replace its data with volume-rebind';
-  const guards = listBlockingPvcFinalizers(claim.finalizers ?? []);
-  if (guards.length > 0) return `finalizer ${guards.join(', ')} prevents its deletion`;
+  const finalizers = checkFinalizers({ volume: null, claim });
+  if (!finalizers.met) return finalizers.detail;
   const definition = claim.definition as PersistentVolumeClaim;
   // A PVC binds only to a PV of its class that is large enough.
   const isTooLarge = capacity !== null && (claim.requestBytes ?? 0) > (quantityBytes(capacity) ?? 0);
@@ -167,13 +192,13 @@ function planReplacement(wanted: ClaimReplacement, facts: ClaimFacts | undefined
     ...(isTooLarge && { storage: capacity }),
   });
   const { ownerReferences } = definition.metadata;
+  const owned = { ...rest, metadata: { ...metadata, ...(ownerReferences !== undefined && { ownerReferences }) } };
   return {
-    ...{ namespace, name, uid },
-    desired: {
-      ...rest,
-      metadata: { ...metadata, ...(ownerReferences !== undefined && { ownerReferences }) },
-      spec: { ...spec, storageClassName },
-    },
+    namespace,
+    name,
+    uid,
+    desired: { ...owned, spec: { ...spec, storageClassName } },
+    original: { ...owned, spec: definition.spec },
     currentVolume: volume?.claimUid === uid ? { name: volume.name, uid: volume.uid } : null,
   };
 }

@@ -3,20 +3,14 @@
 import type { SnapshotSearchResult } from '../../../../activities/aws/ec2/contract.ts';
 import type { RestoreSurvey, SnapshotVolume } from '../../../../activities/restore/core/contract.ts';
 import { quantityBytes } from '../../../../contracts/quantity.ts';
+import { getPvcKey, setLimits } from '../../../../contracts/volume-sets.ts';
 import { plural } from '../../../../lib/text.ts';
-import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
-import {
-  limits,
-  readVolume,
-  restoreBinnedSnapshot,
-  restoreBinnedVolume,
-  restorePersistentVolume,
-  swapPersistentVolume,
-} from '../../../shared/volumes/proxies.ts';
+import type { Step } from '../../../engine/scenario.ts';
+import { readVolume, restoreBinnedSnapshot, restoreBinnedVolume } from '../../../shared/volumes/proxies.ts';
 import type { RestorePlanData } from '../model.ts';
-import type { UndeletedVolume } from './model.ts';
+import { getClaimRef } from './sets.ts';
 
-const limitSeconds = limits.volume;
+const limitSeconds = setLimits.create;
 
 /**
  * Plans with a snapshot in the Recycle Bin as it will be after its restore. EC2 reports neither its size nor its key until
@@ -48,12 +42,8 @@ export function includeBinned(
   });
 }
 
-export function listRecycleBinSteps(work: RestorePlanData, context: ScenarioContext): Step[] {
-  const { binnedSnapshots, claimData } = work;
-  return [
-    ...(binnedSnapshots === undefined ? [] : [undeleteSnapshotsStep(work, binnedSnapshots)]),
-    ...(claimData?.undeleted ?? []).map((volume, index) => undeleteVolumeStep(work, context, volume, index)),
-  ];
+export function listSnapshotUndeleteSteps(work: RestorePlanData): Step[] {
+  return work.binnedSnapshots === undefined ? [] : [undeleteSnapshotsStep(work, work.binnedSnapshots)];
 }
 
 function undeleteSnapshotsStep({ region }: RestorePlanData, snapshotIds: readonly string[]): Step {
@@ -72,20 +62,12 @@ function undeleteSnapshotsStep({ region }: RestorePlanData, snapshotIds: readonl
   };
 }
 
-/** The PV comes first: once the volume has left the bin, only its PV tells a later restore to use it. */
-function undeleteVolumeStep(
-  { cluster, region }: RestorePlanData,
-  { recoveryId, workflowId }: ScenarioContext,
-  { volumeId, desired, formerPolicy, hasPv }: UndeletedVolume,
-  index: number,
-): Step {
-  const identity = { cluster, recoveryId, workflowId };
-  const pvName = desired.metadata.name;
-  const { namespace = '', name = '' } = desired.spec.claimRef ?? {};
-  return {
+/** The PVs come first: once a volume has left the bin, only its PV tells a later restore to use it. */
+export function listVolumeUndeleteSteps({ region, claimData }: RestorePlanData): Step[] {
+  return (claimData?.undeleted ?? []).map(({ volumeId, desired }, index) => ({
     id: `undelete-volume-${index + 1}`,
-    title: 'Create a PV for the deleted EBS volume, and restore the volume from the Recycle Bin',
-    target: `${volumeId} for PVC ${namespace}/${name}`,
+    title: 'Restore the deleted EBS volume from the Recycle Bin',
+    target: `${volumeId} for PVC ${getPvcKey(getClaimRef(desired))}`,
     effect: 'create',
     expectedSeconds: 5,
     skippable: false,
@@ -94,14 +76,14 @@ function undeleteVolumeStep(
       title: 'Keep the restored volume and its PV, because they hold the newest data',
       run: async () => {
         const { state } = await readVolume({ region, volumeId });
-        if (state !== 'missing') return { left: `${volumeId} and its PV ${pvName}; a new restore uses them` };
-        return restorePersistentVolume({ ...identity, name: pvName, original: null, claim: { namespace, name } });
+        return state === 'missing'
+          ? 'the volume was not restored'
+          : { left: `${volumeId} and its PV ${desired.metadata.name}; a new restore uses them` };
       },
     },
     run: async () => {
-      if (!hasPv) await swapPersistentVolume({ ...identity, oldUid: null, claim: null, desired, formerPolicy });
       await restoreBinnedVolume({ region, volumeId, limitSeconds });
-      return `restored ${volumeId} as PV ${pvName}`;
+      return `restored ${volumeId} as PV ${desired.metadata.name}`;
     },
-  };
+  }));
 }

@@ -1,10 +1,14 @@
 import type { ClaimDataCheck, RestoreSurvey } from '../../../../activities/restore/core/contract.ts';
+import type { SetPvc } from '../../../../activities/volume-sets/contract.ts';
+import type { Precondition } from '../../../../contracts/recovery/plan.ts';
 import type { Judgement } from '../../../../contracts/recovery/result.ts';
-import type { Check } from '../../../engine/scenario.ts';
+import type { Check, ScenarioContext } from '../../../engine/scenario.ts';
 import { findSnapshots, readClaimFacts } from '../../../shared/volumes/proxies.ts';
-import type { ClaimDataFacts } from '../model.ts';
+import { checkDryRun, dryRunSets } from '../../../shared/volumes/rules.ts';
+import type { ClaimDataFacts, RestorePlanData } from '../model.ts';
 import type { MismatchProblem } from './model.ts';
 import { includeBinned } from './recycle-bin.ts';
+import { planSets } from './sets.ts';
 
 /** A PVC passes only if it is bound to the volume that the plan promised. Pure. */
 export function evaluateClaimData(bound: Judgement, data: ClaimDataCheck | undefined): Judgement {
@@ -51,4 +55,12 @@ export async function assessClaimData(
     Promise.all(replacements.map(({ namespace, name }) => readClaimFacts({ cluster, namespace, claim: name }))),
   ]);
   return { newVolumeSnapshots: includeBinned(newVolumes, newVolumeSnapshots, survey), replacedClaims };
+}
+
+/** EC2 rejects the dry run of a snapshot that is still in the Recycle Bin. */
+export async function dryRunVolumes(work: RestorePlanData, context: ScenarioContext): Promise<Precondition[]> {
+  const isBinned = ({ source }: SetPvc): boolean =>
+    source.kind === 'ebs-snapshot' && (work.binnedSnapshots ?? []).includes(source.request.snapshotId);
+  const sets = planSets(work).filter(({ pvcs }) => !pvcs.some(isBinned));
+  return checkDryRun(await dryRunSets(sets, work.region, context));
 }

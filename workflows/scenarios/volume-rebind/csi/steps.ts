@@ -1,15 +1,14 @@
 import { ApplicationFailure } from '@temporalio/workflow';
+import { setLimits } from '../../../../contracts/volume-sets.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import {
   importClusterSnapshot,
   limits,
-  recreateClaim,
   removeImportedSnapshot,
-  restoreClaim,
+  waitClaimBound,
   waitClusterSnapshotReady,
 } from '../../../shared/volumes/proxies.ts';
-import { recreateClaimInput, restoreClaimInput } from '../effects.ts';
-import type { CsiPlanData, RebindStepState } from '../model.ts';
+import type { CsiPlanData, RebindPlanData, RebindStepState } from '../model.ts';
 import { claimTarget, identityOf } from '../model.ts';
 
 /**
@@ -24,7 +23,6 @@ export function importSnapshot(work: CsiPlanData, memory: RebindStepState, conte
   return [
     {
       id: 'import-snapshot',
-      direct: true,
       title: 'Create a temporary VolumeSnapshot in the namespace',
       target,
       effect: 'create',
@@ -46,7 +44,6 @@ export function importSnapshot(work: CsiPlanData, memory: RebindStepState, conte
     },
     {
       id: 'wait-snapshot',
-      direct: true,
       title: 'Wait until the snapshot is ready to use',
       target,
       effect: 'read',
@@ -68,32 +65,33 @@ export function importSnapshot(work: CsiPlanData, memory: RebindStepState, conte
   ];
 }
 
-/** A PVC's data source is immutable, so the PVC is deleted and recreated from the snapshot. */
-export function replaceClaim(work: CsiPlanData, memory: RebindStepState, context: ScenarioContext): Step {
-  const { undoClaim } = work;
-  const { replaceUid } = work.newClaim;
-  return {
-    id: 'replace-claim',
-    direct: true,
-    title:
-      replaceUid === null ? 'Create the PVC from the snapshot' : 'Delete the PVC and recreate it from the snapshot',
-    target: claimTarget(work),
-    effect: replaceUid === null ? 'create' : 'delete',
-    expectedSeconds: 5,
-    skippable: false,
-    undo: {
-      kind: 'revert',
-      title: undoClaim === null ? 'Delete the new PVC' : 'Recreate the old PVC on its old PV',
-      run: () => restoreClaim(restoreClaimInput(work, context)),
-    },
-    run: async () => {
-      const input = recreateClaimInput(work, context, snapshotNameOf(memory));
-      if (input === null) throw ApplicationFailure.nonRetryable('the plan has no PVC to create', 'internal');
-      const { uid } = await recreateClaim(input);
-      memory.claimUid = uid;
-      return `created PVC with uid ${uid}`;
-    },
+/** With WaitForFirstConsumer, the driver provisions the volume only after the pod is created. */
+export function listProvisioningSteps(work: RebindPlanData, memory: RebindStepState): Step[] {
+  const { cluster, namespace, claim, source } = work;
+  if (source.kind !== 'csi-snapshot' || source.boundBeforeStart) return [];
+  const run = async (): Promise<string> => {
+    const { handle, volumeName } = await waitClaimBound({
+      cluster,
+      namespace,
+      claim,
+      volumeName: null,
+      limitSeconds: setLimits.bind,
+    });
+    memory.volumeId = handle ?? volumeName;
+    return `Bound to ${volumeName}, volume ${handle ?? 'without a handle'}`;
   };
+  return [
+    {
+      id: 'wait-bound',
+      title: 'Wait until the PVC is Bound',
+      target: claimTarget(work),
+      effect: 'read',
+      expectedSeconds: 3,
+      skippable: false,
+      undo: null,
+      run,
+    },
+  ];
 }
 
 function snapshotNameOf({ snapshotName }: RebindStepState): string {

@@ -90,14 +90,3 @@ export function listFreshSnapshotSteps(
   };
   return [createEarlySnapshotStep(input, context), final];
 }
-
-/** A pod that has run since the snapshot may have written to the old volume, so the recovery rolls back. */
-export function unlessRestarted(step: Step, work: EbsPlanData, memory: RebindStepState): Step {
-  const run = async (): Promise<string> => {
-    if (!memory.isStopUnsure) return step.run();
-    const message = `a pod may have written to ${claimTarget(work)} since its fresh snapshot`;
-    const next = 'Find out what started the pod, and re-run. The PVC keeps its volume.';
-    throw new EndedByStep({ code: 'drifted', target: claimTarget(work), message, next });
-  };
-  return { ...step, run };
-}

@@ -5,7 +5,6 @@ import { listArchiveRecordSteps } from '../../../shared/operators/databases.ts';
 import * as calls from '../../../shared/operators/proxies.ts';
 import { limits } from '../../../shared/operators/proxies.ts';
 import { restoreReclaimPolicy, retainVolume } from '../../../shared/volumes/proxies.ts';
-import type { WorkloadHolds } from '../../../shared/volumes/workload-holds.ts';
 import type { RebindPlanData, RebindStepState } from '../model.ts';
 import type { ArchivePlanData, DatabasePlanData, PeerPlanData, Removal } from './model.ts';
 
@@ -68,26 +67,20 @@ export function getCreatedDatabase({ database, name }: ArchivePlanData, memory: 
 
 /** What a restored member needs before and after its workload starts, and once its pod is Ready. */
 export function listOnlyMemberSteps(
-  { cluster, onlyMember, workloads }: RebindPlanData,
-  holds: WorkloadHolds,
+  { cluster, onlyMember }: RebindPlanData,
   context: ScenarioContext,
-): Readonly<Record<'before' | 'after' | 'ready', readonly Step[]>> {
-  if (onlyMember === undefined) return { before: [], after: [], ready: [] };
+): Readonly<Record<'before' | 'primary' | 'after' | 'ready', readonly Step[]>> {
+  if (onlyMember === undefined) return { before: [], primary: [], after: [], ready: [] };
   const { database, member, archive, removed, instances } = onlyMember;
   const { recoveryId, workflowId } = context;
   const replay = (): Promise<string> =>
     calls.replayWalArchive({ cluster, database, member, limitSeconds: limits.archive });
-  // The fence can only be lifted in a running pod.
-  const liftFence = async (): Promise<string> => {
-    for (const held of workloads.filter(({ workload }) => workload.operator)) await holds.putBack(held);
-    return replay();
-  };
   const makePrimary: Step = {
     id: 'make-primary',
     title: `Make ${member} the primary${removed.length === 0 ? '' : ', and delete the PVCs of the other members'}`,
     target: removed.length === 0 ? describeObject(database) : describeRemoved(onlyMember),
     ...{ effect: removed.length === 0 ? 'change' : 'delete', expectedSeconds: 5, skippable: false },
-    undo: archive === 'replay' ? { kind: 'put-back', title: `Lift the fence of ${member}`, run: liftFence } : null,
+    undo: null,
     pointOfNoReturn: 'the restored member is the only one that is left',
     run: () => calls.makeOnlyPrimary({ cluster, database, recoveryId, workflowId, member, archive, removed }),
   };
@@ -101,8 +94,8 @@ export function listOnlyMemberSteps(
     before: [
       ...listArchiveRecordSteps(cluster, archive === 'replace' ? [database] : [], context),
       ...listRetainSteps(cluster, onlyMember, context),
-      makePrimary,
     ],
+    primary: [makePrimary],
     after: archive === 'replay' ? [replayStep] : [],
     ready: [waitMembers(cluster, () => database, instances)],
   };

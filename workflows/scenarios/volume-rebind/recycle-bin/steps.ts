@@ -5,10 +5,11 @@ import { dataTime } from '../../../../contracts/backup-tools.ts';
 import { refuseAsOf, selectAsOf } from '../../../../contracts/restore-points/as-of.ts';
 import { epoch } from '../../../../contracts/restore-points/lineage.ts';
 import { fromEbsSnapshot } from '../../../../contracts/restore-points/select.ts';
+import { setLimits } from '../../../../contracts/volume-sets.ts';
 import { formatTime, plural } from '../../../../lib/text.ts';
 import { EndedByStep, failureFacts } from '../../../engine/failure.ts';
 import type { Step } from '../../../engine/scenario.ts';
-import { limits, restoreBinnedSnapshot, restoreBinnedVolume } from '../../../shared/volumes/proxies.ts';
+import { restoreBinnedSnapshot, restoreBinnedVolume } from '../../../shared/volumes/proxies.ts';
 import { claimTarget, type EbsPlanData, type RebindStepState, type SnapshotUndelete } from '../model.ts';
 import { chooseRestoredSnapshot } from './snapshots.ts';
 
@@ -25,7 +26,7 @@ export function undeleteVolume({ source, region }: EbsPlanData): readonly Step[]
       skippable: false,
       undo: null,
       run: async () => {
-        const { zone } = await restoreBinnedVolume({ region, volumeId, limitSeconds: limits.volume });
+        const { zone } = await restoreBinnedVolume({ region, volumeId, limitSeconds: setLimits.create });
         return `${volumeId} is restored in ${zone}`;
       },
     },
@@ -71,7 +72,7 @@ async function restoreAll(region: string, snapshotIds: readonly string[]): Promi
     const results = await Promise.allSettled(
       snapshotIds
         .slice(start, start + batchSize)
-        .map((snapshotId) => restoreBinnedSnapshot({ region, snapshotId, limitSeconds: limits.volume })),
+        .map((snapshotId) => restoreBinnedSnapshot({ region, snapshotId, limitSeconds: setLimits.create })),
     );
     for (const result of results) {
       if (result.status === 'fulfilled') restored.push(result.value);

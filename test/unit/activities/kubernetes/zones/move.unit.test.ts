@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { moveZoneVolumes } from '../../../../../activities/kubernetes/zones/move.ts';
+import { moveZoneVolumes } from '../../../../../activities/kubernetes/zones/pods.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { checkEvacuation } from '../../../../../activities/kubernetes/zones/move.ts';
+import { checkEvacuation } from '../../../../../activities/kubernetes/zones/pods.ts';
 import { summarizeZone } from '../../../../../activities/kubernetes/zones/survey.ts';
 import { ZoneState } from '../../../../../activities/kubernetes/zones/zone-state.ts';
 import type { ZoneEvacuationInput } from '../../../../../workflows/scenarios/zone-evacuation/contract.ts';

@@ -1,9 +1,4 @@
-/**
- * Stops the zone's pods and binds their PVCs to new volumes. No volume ever has two writers, because:
- * 1. A pod that may still be running is force-deleted only when its PVCs are about to get other volumes.
- * 2. That pod can reach only the old volume, which no PV references afterwards: EBS does not attach across zones.
- * 3. Its replacement cannot be scheduled before the PV is replaced, because the zone is fenced and the PV is held.
- */
+/** Stops the zone's pods, and waits until they run in other zones. */
 
 import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -11,30 +6,23 @@ import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
-import { swappedAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import { isEvacuated, isReady } from '../api/node-objects.ts';
-import type { PersistentVolume, Pod, VolumeAttachment } from '../api/objects.ts';
+import type { Pod, VolumeAttachment } from '../api/objects.ts';
 import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
 import { describePods } from '../nodes/pods-of-nodes.ts';
-import { zoneOf } from '../nodes/scheduling.ts';
 import { forceDeletePod } from '../nodes/terminated-instances.ts';
-import { retainVolume } from '../volumes/reclaim-policy.ts';
-import { swapPersistentVolume } from '../volumes/swap-volume.ts';
 import { getEbsVolumeId } from '../volumes/volume-state.ts';
 import type {
-  DriftedSet,
   EvacuationStatus,
-  MoveZoneVolumesInput,
   PvcStatus,
   StoppedPvcs,
   StopZonePodsInput,
   WaitZoneEvacuatedInput,
 } from './contract.ts';
 import { fenceZone } from './fence.ts';
-import { isVolumeHeld } from './hold-volumes.ts';
 import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
 
 const concurrency = 10;
@@ -68,7 +56,7 @@ export async function stopZonePods(
     const pods = state.zonePods.filter(({ metadata }) => targets?.has(metadata.uid));
     await forEachLimited(pods, concurrency, async (pod) => {
       const isForced = !state.isReachable(pod) && listZonal(pod).length === 0 && state.explainProtected(pod) === null;
-      if (isForced || pod.metadata.deletionTimestamp === undefined) await deletePod(port, pod, isForced);
+      if (isForced || pod.metadata.deletionTimestamp === undefined) await deleteZonePod(port, pod, isForced);
     });
     const stopping = pods.filter((pod) => state.isReachable(pod));
     // A retry after the deadline must still see the grace period of the pods that it has just deleted.
@@ -101,7 +89,7 @@ export async function stopZonePods(
 /** The checks above end at their own deadline with a result. `poll` gives up only if the API server stays unreachable. */
 const pollMarginSeconds = 20;
 
-async function deletePod(port: KubernetesPort, pod: Pod, isForced: boolean): Promise<void> {
+export async function deleteZonePod(port: KubernetesPort, pod: Pod, isForced: boolean): Promise<void> {
   try {
     await (isForced
       ? forceDeletePod(port, pod)
@@ -110,72 +98,6 @@ async function deletePod(port: KubernetesPort, pod: Pod, isForced: boolean): Pro
     // A StatefulSet has already recreated the pod under the same name.
     if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
   }
-}
-
-/** Force-deletes the old pods, then replaces each PV under its name. The old EBS volumes are not touched. */
-export async function moveZoneVolumes(
-  port: KubernetesPort,
-  input: MoveZoneVolumesInput,
-  pace: ActivityRuntime,
-): Promise<readonly DriftedSet[]> {
-  const { cluster, zone, recoveryId, workflowId } = input;
-  const holder = { cluster, recoveryId, workflowId };
-  // Nodes may have joined since the zone was fenced.
-  await fenceZone(port, { cluster, zone, recoveryId }, pace.signal());
-  const state = await ZoneState.read(port, zone, pace.signal());
-  const outside = new Set(
-    state.objects.nodes.filter((node) => zoneOf(node) !== zone).map(({ metadata }) => metadata.name),
-  );
-  const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
-  const isSwapped = (volume: PersistentVolume | undefined) =>
-    volume?.metadata.annotations?.[swappedAnnotation] === recoveryId;
-  const drifted = input.moves.flatMap((move): DriftedSet[] => {
-    const [{ set }, key, volume] = [move, keyOf(move), state.getVolume(keyOf(move))];
-    if (isSwapped(volume)) return [];
-    const claim = state.getClaim(key)?.metadata;
-    if (
-      claim?.uid !== move.claimUid ||
-      claim.deletionTimestamp ||
-      (volume && volume.metadata.uid !== move.oldUid && !isVolumeHeld(volume, recoveryId))
-    )
-      return [{ set, cause: `PVC ${key} or its PV was deleted or recreated after planning` }];
-    const elsewhere = attachments.find(
-      ({ spec, status }) =>
-        spec.source.persistentVolumeName === move.desired.metadata.name &&
-        status?.attached &&
-        outside.has(spec.nodeName),
-    );
-    return elsewhere ? [{ set, cause: `PVC ${key} is attached to ${elsewhere.spec.nodeName}, outside the zone` }] : [];
-  });
-  const moves = input.moves.filter((move) => !drifted.some(({ set }) => set === move.set));
-  const keys = new Set(moves.map(keyOf));
-  const deleteOldPods = (pods: readonly Pod[]) =>
-    forEachLimited(
-      pods.filter((pod) => listPvcKeys(pod).some((key) => keys.has(key))),
-      concurrency,
-      (pod) => deletePod(port, pod, true),
-    );
-  // First, or the attach-detach controller would try to attach the new volume to the old pod's node.
-  await deleteOldPods(state.zonePods);
-  let moved = 0;
-  await forEachLimited(moves, concurrency, async ({ namespace, name, claimUid, formerPolicy, desired }) => {
-    const volume = state.getVolume(keyOf({ namespace, name }));
-    const oldUid = volume?.metadata.uid ?? '';
-    if (volume !== undefined && !isSwapped(volume))
-      await retainVolume(port, { ...holder, name: volume.metadata.name, uid: oldUid });
-    const claim = { namespace, name, uid: claimUid };
-    await swapPersistentVolume(
-      port,
-      { ...holder, oldUid, claim, desired, formerPolicy },
-      pace,
-      'attached-in-fenced-zone',
-    );
-    moved += 1;
-    pace.report(`${moved} of ${plural(moves.length, 'PV')} replaced`);
-  });
-  // A pod that tolerates the taint may have been recreated in the zone before its PV was replaced.
-  await deleteOldPods((await port.list<Pod>(kinds.pod, {}, pace.signal())).filter((pod) => state.isInZone(pod)));
-  return drifted;
 }
 
 /** Waits until the moved PVCs are in use outside the zone. At the limit it returns what is still missing. */

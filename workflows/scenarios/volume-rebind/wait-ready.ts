@@ -1,0 +1,47 @@
+import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { describeHeld } from '../../shared/volumes/describe.ts';
+import type { VolumeMachine } from '../../shared/volumes/machine.ts';
+import { heldLimitSeconds, limits, waitWorkloadReady } from '../../shared/volumes/proxies.ts';
+import type { RebindPlanData } from './model.ts';
+
+export function listReadySteps(work: RebindPlanData, machine: VolumeMachine, { recoveryId }: ScenarioContext): Step[] {
+  if (work.workloads.length === 0) return [];
+  return [
+    {
+      id: 'wait-ready',
+      title: 'Wait until the pods that use the PVC are Ready',
+      target: work.workloads.map(describeHeld).join(', '),
+      effect: 'read',
+      expectedSeconds: 30,
+      skippable: true,
+      undo: null,
+      run: () => waitUntilReady(work, machine, recoveryId),
+    },
+  ];
+}
+
+async function waitUntilReady(work: RebindPlanData, machine: VolumeMachine, recoveryId: string): Promise<string> {
+  const siblings = work.lostSiblings && {
+    lostSiblings: work.lostSiblings.map(({ claim, volume }) => ({ claim, volume })),
+  };
+  const until = Date.now() + limits.ready * 1000;
+  for (;;) {
+    const limitSeconds = Math.max(heldLimitSeconds, (until - Date.now()) / 1000);
+    const last = limitSeconds <= heldLimitSeconds;
+    const wait = { limitSeconds, heldLimitSeconds: last ? null : heldLimitSeconds, ...siblings };
+    const { detail, heldBy = [] } = await waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait });
+    if (heldBy.length === 0) return detail;
+    for (const set of machine.listSets()) await machine.releaseEnded(set, heldBy);
+  }
+}
+
+export function readyInput(work: RebindPlanData, recoveryId: string) {
+  const { cluster, namespace, claim, workloads } = work;
+  return {
+    cluster,
+    namespace,
+    claim,
+    recoveryId,
+    workloads: workloads.map(({ workload, minimumReady }) => ({ ...workload, minimumReady })),
+  };
+}
