@@ -5,6 +5,7 @@
  */
 
 import { plural } from '../../lib/text.ts';
+import { cleanDefinition } from '../kubernetes/api/definitions.ts';
 import { activityRuntime } from '../runtime/activity-runtime.ts';
 import { poll } from '../runtime/polling.ts';
 import { applyObjects } from './apply/apply-objects.ts';
@@ -12,6 +13,7 @@ import { linkOwners } from './apply/link-owners.ts';
 import { putBackReplaced, removeReplaced, revertUpdated, saveReplaced } from './apply/replaced.ts';
 import { takeBackCreated } from './apply/rollback.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
+import { openSaved } from './archive/open-saved.ts';
 import type { RestoreActivities } from './core/contract.ts';
 import type { FinishActivities } from './finish/contract.ts';
 import { restoreFieldManagers } from './finish/field-managers.ts';
@@ -47,6 +49,16 @@ export function createRestoreActivities({
   return {
     /** Safe to retry: reads only. */
     findBackup: (input) => findBackup(deps, input),
+
+    /** Safe to retry: reads only. */
+    async readSavedClaim({ claim, ...wanted }) {
+      const { objects } = await openSaved(deps, wanted);
+      const saved = objects.find(
+        ({ resource, namespace, name }) =>
+          resource === 'persistentvolumeclaims' && namespace === claim.namespace && name === claim.name,
+      );
+      return saved === undefined ? null : cleanDefinition(saved.object);
+    },
 
     /**
      * Safe to retry: only reads, and stores a content-addressed list.

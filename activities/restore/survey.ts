@@ -47,6 +47,7 @@ import { findUnusedOptions, type GivenOptions } from './unused-options.ts';
 import {
   assertUploaderSupported,
   fileVolumes,
+  findAwaitedClaims,
   findDataMoverProblems,
   findSeparatedClaims,
   kopiaCopies,
@@ -226,6 +227,7 @@ export async function planSaved(
   const list = await storeList(regions, input.lists, input, 'plan', objects);
   await pause();
   const files = fileVolumes(objects, infos, input.backup);
+  const awaitedClaims = await findAwaitedClaims(cluster, files, signal);
   const uploaded = [...files, ...movedVolumes(objects, infos, input.backup)];
   const obstacles = [
     ...findSeparatedClaims(files),
@@ -342,6 +344,7 @@ export async function planSaved(
     ...(claimData !== undefined && { claimData: { ...claimData, ...(laterRelease && { laterRelease }) } }),
     ...(unusedOptions.length > 0 && { unusedOptions }),
     ...(obstacles.length > 0 && { fileObstacles: obstacles.slice(0, maxErrors) }),
+    ...(awaitedClaims.length > 0 && { awaitedClaims: awaitedClaims.slice(0, maxErrors) }),
     ...(input.listFiles && { files: kopiaCopies(files, backupSummary(backup).storageLocation) }),
     expected: countExpected(objects),
     ...(share !== undefined && { engines: share }),

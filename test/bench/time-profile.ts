@@ -32,7 +32,7 @@ export function timeProfile(
   return profile;
 }
 
-/** `waitVolumeAvailable 1.80 s, between activities 1.30 s, 12 others 0.90 s`: the longest first. Pure. */
+/** `createVolumeSets 1.80 s, between activities 1.30 s, 12 others 0.90 s`: the longest first. Pure. */
 export function renderProfile(profile: TimeProfile, named: number, digits: number): string {
   const sorted = [...profile].sort(([, left], [, right]) => right - left);
   const others = sorted.slice(named);

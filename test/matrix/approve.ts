@@ -1,5 +1,5 @@
 import type { WorkflowHandle } from '@temporalio/client';
-import { approveUpdate, progressQuery } from '../../contracts/recovery/messages.ts';
+import { approveUpdate, decideUpdate, progressQuery } from '../../contracts/recovery/messages.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { resultOf } from '../worlds/recovery-in-namespace.ts';
 
@@ -34,4 +34,16 @@ export async function runApproved(ground, { workflowType, workflowId }, options,
   await approveWhenAsked(handle, timeout);
   const { notes: _notes, ...result } = await resultOf(handle, timeout);
   return result;
+}
+
+export async function abortWhenAsked(handle: WorkflowHandle, timeoutMs: number): Promise<void> {
+  const ask = async () => {
+    const progress = await handle.query(progressQuery);
+    return (progress.operatorRequest ?? progress.result) !== null && progress;
+  };
+  const { operatorRequest } = await waitFor('the question', ask, { timeoutMs, intervalMs: 500 });
+  if (operatorRequest === null) return;
+  await handle.executeUpdate(decideUpdate, {
+    args: [{ actor: 'matrix', stepId: operatorRequest.stepId, decision: 'abort' }],
+  });
 }

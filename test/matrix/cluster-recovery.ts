@@ -79,7 +79,7 @@ const situations = {
   'batch-child': batchSituation(true),
   'volume-deleted': situation(),
   'each-layer': situation({ approveEach: true }),
-  cancelled: situation({ cancelledIn: 'holdWorkload' }),
+  cancelled: situation({ cancelledIn: 'stopVolumeSets' }),
 };
 
 export const matrix: ScenarioMatrix<keyof typeof situations> = {
@@ -91,8 +91,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     findImpairedZones: [{ situation: 'volume-deleted' }],
     planRecovery: [{ situation: 'volume-deleted' }],
     planBatch: [{ situation: 'batch', points: ['effect'] }],
-    waitWorkloadQuiet: inBatch,
-    waitClaimBound: inBatch,
+    stopVolumeSets: inBatch,
+    bindVolumeSets: inBatch,
     waitWorkloadReady: inBatch,
     previewLayer: [{ situation: 'each-layer' }],
     findFailingWorkloads: [{ situation: 'volume-deleted' }],

@@ -8,6 +8,7 @@ import { deployLightWorkloads, type LightWorkload, readMark } from '../../sandbo
 import { workflowId, workflowType } from '../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { openPort, restoresOf, takeBackup, webNamespace } from '../worlds/restores/restore-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { atTransition, twoVolumes } from './situations/two-volumes.ts';
 
 const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };
 const schedule = kind('velero.io/v1', 'Schedule', 'schedules');
@@ -161,9 +162,10 @@ async function removeEverywhere(ports: readonly KubernetesPort[], namespace: str
 const situations = {
   lost: restoring(),
   moved: restoring({ moved: true }),
-  'moved-cancelled': restoring({ moved: true, end: 'cancelled', cancelledIn: 'swapPersistentVolume' }),
+  'moved-cancelled': restoring({ moved: true, end: 'cancelled', cancelledIn: 'createVolumeSets+' }),
   cancelled: restoring({ end: 'cancelled', cancelledIn: 'waitBackupSynced' }),
   'held-back': restoring({ heldBack: true }),
+  'two-volumes': twoVolumes('cross-cluster-restore'),
   promoted: promoting,
 };
 const lost = [{ situation: 'lost' }] as const;
@@ -185,13 +187,13 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readTarget: lost,
     ensureReadOnlyLocation: lost,
     waitBackupSynced: lost,
-    createVolumeFromSnapshot: moved,
-    ensureNamespace: moved,
-    recreateClaim: moved,
-    swapPersistentVolume: moved,
-    restoreClaim: takenBack,
-    restorePersistentVolume: takenBack,
-    deleteRecoveryVolume: takenBack,
+    createVolumeSets: [...moved, atTransition('two-volumes')],
+    reserveVolumes: moved,
+    stopVolumeSets: [atTransition('two-volumes')],
+    bindVolumeSets: [atTransition('two-volumes', ['DELETE .+/persistentvolumeclaims/'])],
+    startVolumeSets: [atTransition('two-volumes')],
+    commitVolumeSets: [atTransition('two-volumes')],
+    revertVolumeSets: takenBack,
     removeReadOnlyLocation: [{ situation: 'cancelled' }],
     ensureIngressClass: [{ situation: 'held-back' }],
     recordHeldBack: [{ situation: 'held-back' }],

@@ -2,6 +2,7 @@
  * One line of cases, one after another. Each worker is armed for one case and is the clean successor of the one that died in the
  * case before: so each case costs one start of a worker.
  */
+
 import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,6 +17,7 @@ import { replay } from '../replay/replay.ts';
 import { recordIfAsked } from '../replay/stored-histories.ts';
 import { plainHistory } from '../worlds/decoded-histories.ts';
 import { withAdditions } from '../worlds/own-inventory.ts';
+import { abortWhenAsked } from './approve.ts';
 import { describeCase, type MatrixCase } from './matrix-case.ts';
 import type { BrokenWorld, Ground, Situation } from './scenario-matrix.ts';
 import { findStaleChanges } from './stale-changes.ts';
@@ -161,7 +163,9 @@ async function runCase(
       const end = await within(lane.patienceMs, 'the end of the run', cancels ? result.catch(nullIfCancelled) : result);
       // The world knows only its own end. A cancel that comes during the report does not change that end.
       const checkWorld = async () =>
-        end === null || (cancels && end.status === 'cancelled') ? [] : world.problems(end, handle.firstExecutionRunId);
+        end === null || (cancels && end.status === 'cancelled' && !world.mayBeCancelled)
+          ? []
+          : world.problems(end, handle.firstExecutionRunId);
       // Before the thaw too: it waits for what outlives the run, such as its notifications.
       problems.push(...(await checkWorld()));
       if (!skipped) {
@@ -169,6 +173,11 @@ async function runCase(
         problems.push(...(await findStaleChanges(lane.sandbox, [marker])));
         if (problems.length === 0) problems.push(...(await checkWorld()));
       }
+    } else if (planned.point === 'cancelled' || planned.point === 'aborted') {
+      if (planned.point === 'aborted') await abortWhenAsked(handle, lane.patienceMs);
+      const end = await within(lane.patienceMs, 'the end of the run', result);
+      if (end.status !== 'cancelled') problems.push(`the run ended ${JSON.stringify(end)}`);
+      problems.push(...(await world.problems(end, handle.firstExecutionRunId)));
     } else {
       await within(lane.patienceMs, 'the death of the worker', Promise.race([worker.ended, result]));
       diedAt = Date.now();

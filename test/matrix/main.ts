@@ -22,6 +22,7 @@ const usage = `npm run matrix [-- options]
   --scenario S     only that scenario: ${[...new Set(scenarioMatrices.map(({ slug }) => slug))].join(', ')}
   --activity A,B   only the activities of those names
   --point P        only ${crashPoints.join(', ')}, writing; or ${storeLost}: Temporal's store is thrown away after each step;
+                   or cancelled, aborted: after the effect of a transition of the volumes;
                    or ${steered}: refused, cancelled, retried by a person, continued as new;
                    or ${upgraded}: the worker of an earlier release is killed, and this release continues;
                    or ${freezePoints.join(', ')}: SIGSTOP before the first change, takeover, SIGCONT

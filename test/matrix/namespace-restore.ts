@@ -24,6 +24,7 @@ import { uninstalledRelease, upgradedRelease } from './situations/helm-releases.
 import { kastenEntries, kastenSituations } from './situations/kasten-restore.ts';
 import { inRecycleBin } from './situations/recycle-bin.ts';
 import { retainedVolume } from './situations/retained-volume.ts';
+import { atTransition, twoVolumes } from './situations/two-volumes.ts';
 
 const cluster = 'prod';
 const webhookKind = {
@@ -179,6 +180,9 @@ const situations = {
   'bad-release-by-velero': badRelease('velero'),
   'helm-uninstalled': uninstalledRelease,
   'helm-upgraded': upgradedRelease,
+  'two-volumes': twoVolumes('namespace-restore'),
+  'two-volumes-cancelled': twoVolumes('namespace-restore', { cancelledIn: 'applyObjects+' }),
+  'two-volumes-by-velero': twoVolumes('namespace-restore', { engine: 'velero' }),
   hooks: withHooks,
   'reverted-secret': revertedSecret,
   'binned-volume': inRecycleBin('EBS_VOLUME'),
@@ -213,7 +217,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType,
   extras: ['velero'],
   situations,
-  storeLostIn: ['namespace-gone', 'by-velero', 'immutable'],
+  storeLostIn: ['namespace-gone', 'by-velero', 'immutable', 'two-volumes'],
   steeredIn: { situation: 'namespace-gone', activity: 'applyObjects' },
   entries: {
     readVeleroSettings: gone,
@@ -234,9 +238,21 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     runRestoreHook: [{ situation: 'hooks' }],
     findStalePods: [{ situation: 'reverted-secret', points: ['effect'] }],
     restartStalePod: [{ situation: 'reverted-secret', writes: ['POST .*/eviction'] }],
-    applyObjects: [{ situation: 'directly', writes: eachWave }, { situation: 'bad-release' }],
+    applyObjects: [
+      { situation: 'directly', writes: eachWave },
+      { situation: 'bad-release' },
+      atTransition('two-volumes'),
+    ],
     reserveVolumes: [{ situation: 'retained-volume', writes: ['PATCH .*/persistentvolumes/'] }],
-    findRevertedHolds: [
+    createVolumeSets: [atTransition('two-volumes')],
+    stopVolumeSets: [atTransition('two-volumes')],
+    bindVolumeSets: [atTransition('two-volumes', ['DELETE .+/persistentvolumeclaims/'])],
+    startVolumeSets: [atTransition('two-volumes')],
+    revertUpdated: [{ situation: 'two-volumes-cancelled', writes: ['PATCH .*/statefulsets/'] }],
+    revertVolumeSets: [{ situation: 'two-volumes-cancelled', writes: ['DELETE .+/persistentvolumeclaims/'] }],
+    commitVolumeSets: [
+      atTransition('two-volumes'),
+      { situation: 'two-volumes-by-velero', points: ['cancelled'] },
       { situation: 'bad-release', points: ['effect'] },
       { situation: 'bad-release-by-velero', points: ['effect'] },
     ],

@@ -59,7 +59,7 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
 
 const situations = {
   offsite: restoring('recovered'),
-  'offsite-cancelled': restoring('cancelled', 'swapPersistentVolume'),
+  'offsite-cancelled': restoring('cancelled', 'createVolumeSets+'),
 };
 
 export const matrix: ScenarioMatrix<keyof typeof situations> = {
@@ -71,8 +71,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   entries: {
     listOffsiteCopies: [{ situation: 'offsite', points: ['after'] }],
     readOffsiteCopy: [{ situation: 'offsite', points: ['after'] }],
-    createVolumeFromSnapshot: [{ situation: 'offsite' }],
+    createVolumeSets: [{ situation: 'offsite' }],
     reserveVolumes: [{ situation: 'offsite' }],
-    deleteRecoveryVolume: [{ situation: 'offsite-cancelled' }],
+    revertVolumeSets: [{ situation: 'offsite-cancelled' }],
   },
 };

@@ -145,7 +145,7 @@ const situations = {
     copies: 1,
   }),
   shared: situation({ ...shared, copies: 1 }),
-  'copy-cancelled': situation({ ...shared, cancelledIn: 'waitVolumeAvailable', end: undone }),
+  'copy-cancelled': situation({ ...shared, cancelledIn: 'createVolumeSets+', end: undone }),
   'newer-files': situation({ ...files, proves: 'file-copy' }),
   'damaged-files': situation({
     ...files,
@@ -154,7 +154,7 @@ const situations = {
   }),
   'lost-node': lostNode,
   'kasten-claim': situation({ ...kasten, proves: 'k10-restore-point' }),
-  'kasten-claim-cancelled': situation({ ...kasten, cancelledIn: 'waitClaimBound', end: undone }),
+  'kasten-claim-cancelled': situation({ ...kasten, cancelledIn: 'bindVolumeSets+', end: undone }),
 };
 
 const once = (situation: keyof typeof situations) => ({ situation, points: ['effect'] }) as const;
@@ -174,7 +174,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     findMissingStagingRights: [once('lost-node')],
     startStaging: [{ ...once('newer-files'), writes: ['POST .*/pods\\?'] }, once('kasten-claim')],
     watchStaging: [once('damaged-files')],
-    moveStagedVolume: [{ situation: 'kasten-claim' }, { ...once('kasten-claim-cancelled'), call: 2 }],
+    bindVolumeSets: [{ situation: 'kasten-claim' }],
+    revertVolumeSets: [once('kasten-claim-cancelled')],
     removeStaging: [once('kasten-claim')],
   },
 };

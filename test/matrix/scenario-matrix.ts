@@ -19,6 +19,8 @@ export interface BrokenWorld {
   readonly input: object;
   /** What does not hold after the run, one sentence each; nothing when all is well. */
   problems(result: RecoveryResult, recoveryId: string): Promise<string[]>;
+  /** `problems` also judges a run that was cancelled at any point. */
+  readonly mayBeCancelled?: boolean;
   remove(): Promise<void>;
 }
 

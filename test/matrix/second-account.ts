@@ -57,7 +57,7 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
 
 const situations = {
   'second-account': restoring('recovered'),
-  'second-account-cancelled': restoring('cancelled', 'swapPersistentVolume'),
+  'second-account-cancelled': restoring('cancelled', 'createVolumeSets+'),
 };
 
 export const matrix: ScenarioMatrix<keyof typeof situations> = {

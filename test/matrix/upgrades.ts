@@ -1,9 +1,11 @@
 /** The real worker of an earlier release is killed in a recovery, and a worker of this release finishes or cancels it. */
+
 import { execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import type { Slug } from '../../contracts/catalogue.ts';
+import { replacesVolumes } from '../../contracts/migration.ts';
 import { pauseUpdate, reportQuery, resumeUpdate } from '../../contracts/recovery/messages.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
@@ -30,7 +32,7 @@ export const upgraded = 'upgraded';
 /** In place of an activity: the run waits for approval. */
 const approval = 'approval';
 
-/** Runs of later releases continue as they are. */
+/** Of later releases, only the workflows that replace volumes are migrated. */
 const migratedReleases = ['8235c086', '00a51bd0'];
 
 type Points = Partial<Record<Slug, Record<string, readonly string[]>>>;
@@ -61,7 +63,7 @@ const since010: Points = {
   'cross-cluster-restore': {
     lost: [approval, 'createRestore'],
     moved: ['ensureReadOnlyLocation', 'swapPersistentVolume'],
-    'moved-cancelled': ['swapPersistentVolume'],
+    'moved-cancelled': ['createVolumeFromSnapshot'],
   },
 };
 const since020: Points = {
@@ -75,6 +77,14 @@ const since020: Points = {
     'zone-down': [approval, 'fenceZone', 'snapshotZoneVolumes', 'moveZoneVolumes'],
     'zone-cancelled': ['fenceZone'],
   },
+};
+const since030: Points = {
+  'volume-rebind': { 'two-volumes': ['swapPersistentVolume'] },
+  'namespace-restore': {
+    'two-volumes': ['recreateClaim', 'applyObjects'],
+    'two-volumes-cancelled': ['recreateClaim', 'applyObjects'],
+  },
+  'zone-evacuation': { 'two-volumes': ['holdZoneVolumes', 'createVolumeFromSnapshot'] },
 };
 
 /** Drills are left to the recorded histories: earlier releases cannot be pointed at the sandbox's metadata endpoint. */
@@ -97,7 +107,11 @@ export function listUpgrades(matrices: readonly ScenarioMatrix[], filter: CaseFi
           hasKeys: point.situation === 'immutable' || (row + column) % 2 === 1,
         })),
       );
-  return [...list(since010, earlierReleases), ...list(since020, earlierReleases.slice(1))].filter(
+  return [
+    ...list(since010, earlierReleases),
+    ...list(since020, earlierReleases.slice(1)),
+    ...list(since030, earlierReleases.slice(2)),
+  ].filter(
     ({ matrix, situation, activity }) =>
       kept(filter.scenario, matrix.slug) && kept(filter.situation, situation) && kept(filter.activity, activity),
   );
@@ -127,7 +141,7 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
   const { sandbox, temporal } = ground;
   const situation = matrix.situations[upgrade.situation];
   const workflowId = situation.workflowId(name);
-  const isMigrated = migratedReleases.includes(upgrade.release);
+  const isMigrated = migratedReleases.includes(upgrade.release) || replacesVolumes(matrix.workflowType);
   const struck = matrix.slug === 'cluster-recovery' && activity !== approval ? 'volume-rebind/*' : workflowId;
   const startWorker = (diesIn: string, from = repository): Promise<WorkerProcess> => {
     const marker = join(sandbox.dir, `${name}-${diesIn}.died`);
@@ -185,7 +199,8 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
     check('the request', { requestedBy, reason }, request);
     check('migrations', timeline.filter(({ what }) => what.startsWith('Migrated')).length, isMigrated ? 1 : 0);
     check('earlier entries', timeline.filter(({ actor }) => actor === 'sre').length, activity === approval ? 2 : 0);
-    if (!calledAgainByPlan.includes(activity))
+    // A converted run cancels the activity that was running, and repeats it.
+    if (!calledAgainByPlan.includes(activity) && !replacesVolumes(matrix.workflowType))
       check(`calls of ${activity}`, await countCalls(ground, handle, activity), before);
     return problems;
   } finally {

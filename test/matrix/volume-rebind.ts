@@ -26,6 +26,7 @@ import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { lostPrimary } from './situations/helm-releases.ts';
 import { podRolledBack } from './situations/pod-rollback.ts';
 import { afterNodeTerminated } from './situations/terminated-node.ts';
+import { atTransition, twoVolumes } from './situations/two-volumes.ts';
 
 interface SituationShape {
   /** Default: a light workload. */
@@ -198,16 +199,17 @@ function binnedSituation(type: 'EBS_VOLUME' | 'EBS_SNAPSHOT', cancelledIn?: stri
 const situations = {
   'node-terminated': afterNodeTerminated('volume-rebind'),
   'volume-binned': binnedSituation('EBS_VOLUME'),
-  'volume-binned-cancelled': binnedSituation('EBS_VOLUME', 'waitClaimBound'),
+  'volume-binned-cancelled': binnedSituation('EBS_VOLUME', 'bindVolumeSets+'),
   'snapshot-binned': binnedSituation('EBS_SNAPSHOT'),
   member: memberSituation('gp3'),
   'pod-rolled-back': podRolledBack(),
-  'pod-rollback-cancelled': podRolledBack('waitClaimBound'),
+  'pod-rollback-cancelled': podRolledBack('bindVolumeSets+'),
   'member-ceph': memberSituation('ceph'),
-  'member-cancelled': memberSituation('gp3', 'waitClaimBound'),
-  'member-ceph-cancelled': memberSituation('ceph', 'recreateClaim'),
+  'member-cancelled': memberSituation('gp3', 'bindVolumeSets+'),
+  'member-ceph-cancelled': memberSituation('ceph', 'bindVolumeSets+'),
   'redis-primary': lostPrimary('queue', 'data-queue-primary-0'),
   'postgresql-primary': lostPrimary('ledger+replica', 'data-ledger-primary-0'),
+  'two-volumes': twoVolumes('volume-rebind'),
   asked,
   'stale-lease': staleLease,
   'volume-deleted': situation({}),
@@ -223,13 +225,13 @@ const situations = {
     input: { force: true },
   }),
   'zone-changed': situation({ lost: null, input: { force: true }, changesZone: true }),
-  'cancelled-late': situation({ cancelledIn: 'waitClaimBound' }),
-  'claim-deleted-cancelled': situation({ lost: 'claim-deleted', cancelledIn: 'waitClaimBound' }),
+  'cancelled-late': situation({ cancelledIn: 'bindVolumeSets+' }),
+  'claim-deleted-cancelled': situation({ lost: 'claim-deleted', cancelledIn: 'bindVolumeSets+' }),
 };
 
 const everyTime = [{ situation: 'volume-deleted' }] as const;
 const withoutClaim = [{ situation: 'claim-deleted' }] as const;
-const whenCancelled = [{ situation: 'cancelled-late' }] as const;
+const pvDeletion = ['DELETE .+/persistentvolumes/.+'];
 const withDriverSnapshot = [{ situation: 'ceph' }] as const;
 
 export const matrix: ScenarioMatrix<keyof typeof situations> = {
@@ -237,14 +239,13 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   workflowType: 'volumeRebind',
   situations,
   storeLostIn: ['volume-deleted', 'claim-deleted', 'ceph', 'cancelled-late'],
-  steeredIn: { situation: 'volume-deleted', activity: 'holdWorkload' },
+  steeredIn: { situation: 'volume-deleted', activity: 'stopVolumeSets' },
   entries: {
     admitRecovery: everyTime,
     findLostRun: everyTime,
     saveCheckpoint: everyTime,
     sendNotification: [{ situation: 'asked' }],
     planRecovery: everyTime,
-    runSteps: [1, 4].map((call) => ({ situation: 'volume-deleted', call })),
     readClaimFacts: everyTime,
     readDefinitions: withoutClaim,
     listClusterSnapshots: everyTime,
@@ -261,24 +262,26 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     acquireScopes: everyTime,
     endedHolders: [{ situation: 'stale-lease' }],
     saveDefinitions: everyTime,
-    retainVolume: everyTime,
     snapshotZoneVolumes: [{ situation: 'zone-changed' }, { situation: 'redis-primary', points: ['effect'] }],
     readReplica: [{ situation: 'redis-primary', points: ['effect'] }],
     flushReplica: [{ situation: 'redis-primary' }],
     promoteStandby: [{ situation: 'postgresql-primary' }],
-    createVolumeFromSnapshot: everyTime,
-    waitVolumeAvailable: everyTime,
-    holdWorkload: [...everyTime, { situation: 'member' }],
-    waitWorkloadQuiet: [...everyTime, { situation: 'node-terminated' }],
-    recreateClaim: [...withoutClaim, { situation: 'member-ceph' }],
-    swapPersistentVolume: [...everyTime, ...withoutClaim, { situation: 'pod-rolled-back' }],
-    waitClaimBound: everyTime,
-    releaseWorkload: [
+    createVolumeSets: [...everyTime, atTransition('two-volumes')],
+    stopVolumeSets: [
       ...everyTime,
-      ...whenCancelled,
-      { situation: 'pod-rollback-cancelled', points: ['effect'] },
-      { situation: 'member-cancelled' },
+      { situation: 'member' },
+      { situation: 'node-terminated' },
+      atTransition('two-volumes'),
     ],
+    bindVolumeSets: [
+      { situation: 'volume-deleted', writes: pvDeletion },
+      { situation: 'claim-deleted', writes: ['POST .+/persistentvolumeclaims'] },
+      { situation: 'member-ceph', writes: ['DELETE .+/persistentvolumeclaims/'] },
+      { situation: 'pod-rolled-back', points: ['effect'] },
+      atTransition('two-volumes', pvDeletion),
+    ],
+    commitVolumeSets: [...everyTime, atTransition('two-volumes')],
+    startVolumeSets: [...everyTime, atTransition('two-volumes')],
     waitWorkloadReady: everyTime,
     readClaimUse: everyTime,
     locateChecks: [{ situation: 'with-database' }],
@@ -290,9 +293,13 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     importClusterSnapshot: withDriverSnapshot,
     waitClusterSnapshotReady: withDriverSnapshot,
     removeImportedSnapshot: withDriverSnapshot,
-    restorePersistentVolume: [...whenCancelled, { situation: 'volume-binned-cancelled' }],
-    deleteRecoveryVolume: whenCancelled,
-    restoreReclaimPolicy: whenCancelled,
-    restoreClaim: [{ situation: 'claim-deleted-cancelled' }, { situation: 'member-ceph-cancelled' }],
+    revertVolumeSets: [
+      { situation: 'cancelled-late', writes: pvDeletion },
+      { situation: 'pod-rollback-cancelled', points: ['effect'], writes: pvDeletion },
+      { situation: 'member-cancelled' },
+      { situation: 'volume-binned-cancelled' },
+      { situation: 'claim-deleted-cancelled' },
+      { situation: 'member-ceph-cancelled', writes: ['DELETE .+/persistentvolumeclaims/'] },
+    ],
   },
 };

@@ -1,5 +1,8 @@
+import { randomUUID } from 'node:crypto';
 import { ARCZonalShift } from '@aws-sdk/client-arc-zonal-shift';
 import type { V1Node, V1PersistentVolume } from '@kubernetes/client-node';
+import { holdZoneVolumes } from '../../activities/kubernetes/zones/hold-volumes.ts';
+import { ZoneState } from '../../activities/kubernetes/zones/zone-state.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { homeRegion } from '../../sandbox/aws/account.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
@@ -11,18 +14,22 @@ import type { ClusterAccess } from '../../sandbox/seed/cluster-access.ts';
 import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { podsOf } from '../../sandbox/seed/wait-for-workload.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/zone-evacuation/contract.ts';
+import { realPace } from '../adapters/test-pace.ts';
 import { instanceOf } from '../worlds/nodes/node-world.ts';
 import { skipGracePeriod } from '../worlds/nodes/terminated-node.ts';
 import {
   anchorInZone,
+  deployInZone,
   deployZoneWorkloads,
   listEvacuationProblems,
   listZoneNodes,
   waitForZoneNodes,
   type ZoneWorkload,
 } from '../worlds/nodes/zone-workloads.ts';
+import { openPort } from '../worlds/restores/restore-world.ts';
 import { approveWhenAsked } from './approve.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { atTransition, deployTwoVolumes } from './situations/two-volumes.ts';
 
 const cluster = 'prod';
 const zone = 'us-east-1a';
@@ -57,8 +64,10 @@ interface Variant {
   readonly cancelledIn?: string;
   /** The zone works, so the run needs approval. */
   readonly isPlanned?: true;
+  /** One pod with two PVCs, in place of the two workloads. */
+  readonly hasTwoVolumes?: true;
   /** Prepares the workloads further, and returns the input and the checks that differ. */
-  readonly change?: (access: ClusterAccess, workloads: readonly ZoneWorkload[]) => Promise<Change>;
+  readonly change?: (access: ClusterAccess, workloads: readonly ZoneWorkload[], sandbox: Sandbox) => Promise<Change>;
 }
 
 interface Change {
@@ -146,8 +155,30 @@ const strayAttachment: Variant['change'] = async ({ api, cloud }, [{ namespace, 
   };
 };
 
+/** The first PV is still held by an evacuation that was terminated. */
+const leftHeld: Variant['change'] = async ({ api }, [{ namespace, claim: name }], sandbox) => {
+  const port = openPort(sandbox);
+  const state = await ZoneState.read(port, zone, realPace.signal());
+  const { metadata, spec } = state.getVolume(`${namespace}/${name}`);
+  const pv = { metadata: { name: metadata.name, annotations: metadata.annotations }, spec };
+  const pvcs = [{ namespace, name, set: name, claimUid: spec.claimRef.uid, pvUid: metadata.uid, pv }];
+  await holdZoneVolumes(
+    port,
+    { cluster, zone, recoveryId: randomUUID(), workflowId: 'terminated', pvcs },
+    realPace,
+    state,
+  );
+  const isHeld = async () =>
+    JSON.stringify((await api.get(resources.volumes, { name: metadata.name })).spec).includes('rekindle.io/hold');
+  return {
+    input: { end: true },
+    end: 'recovered',
+    problems: async () => ((await isHeld()) ? ['the PV is still held'] : []),
+  };
+};
+
 /** By default the zone becomes unreachable with two StatefulSets in it. Its volumes can still be snapshotted. */
-function situation({ cancelledIn, isPlanned, change }: Variant = {}): Situation {
+function situation({ cancelledIn, isPlanned, hasTwoVolumes, change }: Variant = {}): Situation {
   const idOf = (name: string) => `${workflowId({ cluster, zone })}/${name}`;
   return {
     workflowId: idOf,
@@ -172,8 +203,10 @@ function situation({ cancelledIn, isPlanned, change }: Variant = {}): Situation 
       };
       try {
         await access.front.setEksCluster('Shop_Prod', { zonalShift: true });
-        const workloads = await deployZoneWorkloads(access, name, 2, zone);
-        changed = await change?.(access, workloads);
+        const judge =
+          hasTwoVolumes && (await deployInZone(access, zone, () => deployTwoVolumes(access, openPort(sandbox), name)));
+        const workloads = judge ? [] : await deployZoneWorkloads(access, name, 2, zone);
+        changed = await change?.(access, workloads, sandbox);
         const end = changed?.end ?? (cancelledIn === undefined ? 'recovered' : 'cancelled');
         if (isPlanned) {
           approveWhenAsked(temporal.client.workflow.getHandle(idOf(name)), 900_000, () => isOver).catch(() => {});
@@ -195,7 +228,8 @@ function situation({ cancelledIn, isPlanned, change }: Variant = {}): Situation 
         const addCapacity = (await access.api.list(resources.nodes)).items.length <= seededNodes;
         return {
           input: { cluster, zone, addCapacity, approval: 'automatic', ...changed?.input },
-          problems,
+          problems: judge || problems,
+          mayBeCancelled: hasTwoVolumes,
           remove: () => remove().finally(endTurn),
         };
       } catch (error) {
@@ -211,6 +245,8 @@ const situations = {
   'zone-cancelled': situation({ cancelledIn: 'stopZonePods' }),
   'zone-planned': situation({ isPlanned: true }),
   'zone-planned-cancelled': situation({ isPlanned: true, cancelledIn: 'stopZonePods' }),
+  'two-volumes': situation({ isPlanned: true, hasTwoVolumes: true }),
+  'zone-left-held': situation({ isPlanned: true, change: leftHeld }),
   'zone-slow-snapshot': situation({ change: slowSnapshot }),
   'zone-unschedulable': situation({ change: anchored }),
   'zone-returned': situation({ isPlanned: true, change: strayAttachment }),
@@ -239,17 +275,20 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     startZonalShift: everyTime,
     fenceZone: everyTime,
     rehearseCreateVolume: [{ situation: 'zone-planned', points: ['before'] }],
-    holdZoneVolumes: [{ situation: 'zone-planned', writes: pvDeletion }],
+    stopVolumeSets: [{ situation: 'zone-planned', writes: pvDeletion }, atTransition('two-volumes')],
     stopZonePods: everyTime,
     snapshotZoneVolumes: everyTime,
-    createVolumeFromSnapshot: [{ situation: 'zone-down', points: ['effect'] }],
-    moveZoneVolumes: [
+    createVolumeSets: [{ situation: 'zone-down', points: ['effect'] }, atTransition('two-volumes')],
+    commitVolumeSets: [atTransition('two-volumes')],
+    bindVolumeSets: [
+      atTransition('two-volumes', pvDeletion),
       { situation: 'zone-down', writes: pvDeletion },
       { situation: 'zone-slow-snapshot', call: 2, points: ['effect'] },
     ],
     waitZoneEvacuated: once,
     returnZoneVolumes: [{ situation: 'zone-unschedulable', writes: pvDeletion }],
-    releaseZoneVolumes: [{ situation: 'zone-planned-cancelled', writes: pvDeletion }],
+    releaseZoneVolumes: [{ situation: 'zone-left-held', writes: pvDeletion }],
+    revertVolumeSets: [{ situation: 'zone-planned-cancelled', writes: pvDeletion }],
     detachStrayVolumes: [{ situation: 'zone-returned', writes: ['POST .+/volumeattachments'] }],
     unfenceZone: inRollback,
     cancelZonalShift: inRollback,

@@ -4,7 +4,7 @@ import type { Lineage } from '../../../contracts/restore-points/lineage-record.t
 import type { Code } from '../../../errors/codes.ts';
 import type { VolumeShape } from '../../aws/ec2/contract.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { type FailingObject, failingObjects } from '../../kubernetes/health/contract.ts';
 import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import type { PeerVolume, Reconciler } from '../../kubernetes/workloads/contract.ts';
@@ -12,6 +12,7 @@ import type { RestoredDatabase } from '../../operators/core/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   backupStore,
+  claimName,
   count,
   identity,
   labels,
@@ -404,6 +405,8 @@ export interface RestoreSurvey extends ApplicationPlan {
   readonly unusedOptions?: readonly string[];
   /** At most 20 reasons why a file-system restore would fail or overwrite data. */
   readonly fileObstacles?: readonly string[];
+  /** At most 20 missing PVCs of a file-system backup that a live workload would mount while they are empty. */
+  readonly awaitedClaims?: readonly { readonly namespace: string; readonly claim: string; readonly consumer: string }[];
   /** With `listFiles`: the file-system backups that would be restored. */
   readonly files?: readonly { readonly claim: string; readonly from: KopiaCopy }[];
   /** The number of PVCs and workloads that verification checks. */
@@ -571,6 +574,8 @@ export interface Readiness {
 
 /** These names are Temporal activity types. */
 export interface RestoreActivities {
+  /** Null if the backup lacks the PVC. */
+  readSavedClaim(input: Input<typeof restoreInputs.readSavedClaim>): Promise<KubernetesObject | null>;
   findBackup(input: FindBackupInput): Promise<FoundBackup>;
   surveyRestore(input: SurveyInput): Promise<RestoreSurvey>;
   holdWebhooks(input: HoldWebhooksInput): Promise<string>;
@@ -709,6 +714,7 @@ const direct = {
 const rules = z.strictObject({ ...veleroPlace, ...identity, name: objectName, rules: modifiers });
 
 export const restoreInputs = {
+  readSavedClaim: z.strictObject({ ...veleroPlace, ...identity, backup: objectName, claim: claimName }),
   findBackup: z.strictObject({
     ...veleroPlace,
     ...wanted,

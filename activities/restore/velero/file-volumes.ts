@@ -4,16 +4,18 @@
  */
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { fieldsOf } from '../../../lib/objects.ts';
+import { fieldsOf, groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { readNamespaceContents } from '../../kubernetes/volumes/read-claim-facts.ts';
+import { consumersOf } from '../../kubernetes/workloads/consumers.ts';
 import type { KopiaCopy } from '../../velero/api/contract.ts';
 import { veleroKind } from '../../velero/api/objects.ts';
 import { parseVolumeRecords } from '../../velero/api/volume-infos.ts';
 import { backupKinds } from '../../velero/backup/objects.ts';
-import type { FailedObject, PlannedObject, VerifyRestoreInput } from '../core/contract.ts';
+import type { FailedObject, PlannedObject, RestoreSurvey, VerifyRestoreInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 
 export const podVolumeRestore = veleroKind('PodVolumeRestore', 'podvolumerestores');
@@ -101,6 +103,29 @@ export function findSeparatedClaims(volumes: readonly FileVolume[]): string[] {
       ? []
       : `PVC ${name} would stay empty, because its files are restored through pod ${pod}: select that pod too, and delete its workload if it exists`;
   });
+}
+
+/**
+ * The new PVCs that a live workload waits for. Its pod would start on the empty volume, and stopping it does not help: its controller
+ * would adopt and delete the pod through which Velero writes the files.
+ */
+export async function findAwaitedClaims(
+  port: KubernetesPort,
+  volumes: readonly FileVolume[],
+  signal: AbortSignal,
+): Promise<NonNullable<RestoreSurvey['awaitedClaims']>> {
+  const awaited: { namespace: string; claim: string; consumer: string }[] = [];
+  for (const [namespace, own] of groupBy(
+    volumes.filter(({ newClaim }) => newClaim),
+    (one) => one.namespace,
+  )) {
+    const contents = await readNamespaceContents(port, namespace, signal);
+    for (const claim of new Set(own.map((one) => one.claim))) {
+      const consumer = consumersOf(claim, contents).find(({ means }) => means.kind !== 'none');
+      if (consumer !== undefined) awaited.push({ namespace, claim, consumer: `${consumer.kind} ${consumer.name}` });
+    }
+  }
+  return awaited;
 }
 
 /**

@@ -127,8 +127,9 @@ export class ClaimPlan {
   /** How each PV is restored, without those whose PVC must not get the backup's data from an engine. */
   listMethods(): ReadonlyMap<string, BackupMethod> {
     const all = [...this.#claims.values()];
-    if (!all.some(isSpared)) return this.#sources.methods;
-    const used = new Set(all.filter((one) => !isSpared(one)).map(({ savedVolumeName }) => savedVolumeName));
+    const keepsData = (one: PlannedClaim): boolean => isSpared(one) || one.data.source === 'existing';
+    if (!all.some(keepsData)) return this.#sources.methods;
+    const used = new Set(all.filter((one) => !keepsData(one)).map(({ savedVolumeName }) => savedVolumeName));
     const spared = new Set(all.filter(isSpared).map(({ savedVolumeName }) => savedVolumeName));
     // One file-system backup is enough for all pods to be restored, and they would write files to the spared PVCs.
     const isNeeded = ([name, method]: [string, BackupMethod]) =>

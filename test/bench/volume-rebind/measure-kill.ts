@@ -75,7 +75,7 @@ async function series(ground: BenchGround, rounds: number, withSecond: boolean) 
         'the creation of the volume',
         async () => {
           const running = await runningActivity(handle);
-          return running?.activity === 'runSteps' && running;
+          return running?.activity === 'createVolumeSets' && running;
         },
         { timeoutMs: 60_000, intervalMs: 50 },
       );

@@ -27,10 +27,17 @@ export function crashInterceptor(order: CrashOrder, connect: () => Promise<Clien
           freezer.markStale(context, order.marker);
           return next(input);
         }
-        if (info.activityType === cancelIn && cancellable.add(info.activityId).size >= Number(cancelledCall)) {
+        const cancel = async () => {
           await (await connect()).workflow.getHandle(order.workflowId).cancel();
           await cancelled;
+        };
+        if (`${info.activityType}+` === cancelIn && cancellable.size === 0) {
+          await next(input);
+          cancellable.add(info.activityId);
+          await cancel();
         }
+        if (info.activityType === cancelIn && cancellable.add(info.activityId).size >= Number(cancelledCall))
+          await cancel();
         if (info.activityType !== order.activity) return next(input);
         if (order.point === 'denied' && isFirst(order)) throw new RekindleError('forbidden', 'denied by the matrix');
         calls.add(info.activityId);
@@ -42,6 +49,8 @@ export function crashInterceptor(order: CrashOrder, connect: () => Promise<Clien
         if (order.point === 'before') die(order);
         if (order.point === 'writing') onWrite(new RegExp(order.write ?? ''), () => die(order));
         const result = await next(input);
+        if (order.point === 'cancelled' && isFirst(order)) await cancel();
+        if (order.point === 'aborted' && isFirst(order)) throw new RekindleError('forbidden', 'denied by the matrix');
         if (order.point === 'effect') die(order);
         if (order.point === 'after') void onceRecorded(info, connect).then(() => die(order));
         return result;

@@ -7,7 +7,10 @@
  */
 export const crashPoints = ['before', 'effect', 'after'] as const;
 /** `writing`: in the middle of its body, as the first answer to a write comes that the order names. Only where an entry asks for it. */
-export type CrashPoint = (typeof crashPoints)[number] | 'writing';
+export type CrashPoint = (typeof crashPoints)[number] | 'writing' | (typeof stopPoints)[number];
+
+/** The worker lives. When the activity has had its effect, the run is `cancelled`, or the activity fails and the run is `aborted`. */
+export const stopPoints = ['cancelled', 'aborted'] as const;
 
 /**
  * The worker is stopped with SIGSTOP just before the activity's first change. Another worker ends the run, and then the first gets SIGCONT.
@@ -33,6 +36,6 @@ export interface CrashOrder {
   readonly write?: string;
   /** A file that does not exist. It is made at the moment of the death, so that no process dies by the same order again. */
   readonly marker: string;
-  /** Activity in which the run is cancelled, `name#2` for its second call; null: in none. */
+  /** Activity in which the run is cancelled, `name#2` for its second call, `name+` after its effect; null: in none. */
   readonly cancelIn: string | null;
 }

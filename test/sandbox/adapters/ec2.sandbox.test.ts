@@ -1,12 +1,12 @@
 import { CreateSnapshotCommand, CreateVolumeCommand, waitUntilSnapshotCompleted } from '@aws-sdk/client-ec2';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { createEc2Activities } from '../../../activities/aws/ec2/activities.ts';
 import { awsEc2Regions } from '../../../activities/aws/ec2/client.ts';
 import type { CreateVolumeInput, Ec2Activities } from '../../../activities/aws/ec2/contract.ts';
 import { volumeRequest } from '../../../activities/aws/ec2/creation-request.ts';
 import { accountId, homeRegion, otherAccountId } from '../../../sandbox/aws/account.ts';
 import { ec2Conformance } from '../../adapters/ec2-conformance.ts';
 import { realPace } from '../../adapters/test-pace.ts';
+import { createEc2Operations } from '../../adapters/volume-operations.ts';
 import { type AwsAlone, startAwsAlone } from '../aws-alone.ts';
 
 let aws: AwsAlone;
@@ -20,7 +20,7 @@ beforeAll(async () => {
   vi.stubEnv('AWS_SECRET_ACCESS_KEY', 'sandbox');
   await aws.admin.setTiming({ volumeCreating: 400, snapshotPending: 300 });
   regions = awsEc2Regions();
-  activities = createEc2Activities({ regions, pace: realPace });
+  activities = createEc2Operations({ regions, pace: realPace });
 });
 
 afterAll(async () => {

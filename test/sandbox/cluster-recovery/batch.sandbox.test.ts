@@ -77,7 +77,9 @@ it('one approval covers the batch, and a volume that is stuck or has changed hol
   }
   const { events } = await getChild(others[0]).fetchHistory();
   const activities = events.flatMap((event) => event.activityTaskScheduledEventAttributes?.activityType.name ?? []);
-  expect(activities).toEqual(['runSteps', 'runSteps', 'runSteps', 'saveReport']);
+  expect(activities.filter((name) => /VolumeSets|^plan|Scopes/.test(name))).toEqual(
+    ['create', 'stop', 'bind', 'commit', 'start'].map((verb) => `${verb}VolumeSets`),
+  );
   const report = await getChild(others[0]).query(reportQuery);
   expect(report).toMatchObject({ requestedBy: 'jo', parentWorkflowId: handle.workflowId });
   expect(report.steps.filter(({ state, startedAt, endedAt }) => state !== 'done' || endedAt < startedAt)).toEqual([]);

@@ -121,7 +121,7 @@ async function interruptRebind(input, world, end: 'recovered' | 'cancelled') {
   const { logFile, kill } = ground.worker();
   await kill();
   const order = {
-    ...{ workflowId: workflowId({ cluster: 'prod', ...input }), activity: 'holdWorkload', point: 'effect', call: 1 },
+    ...{ workflowId: workflowId({ cluster: 'prod', ...input }), activity: 'stopVolumeSets', point: 'effect', call: 1 },
     ...{ marker: join(sandbox.dir, `${input.namespace}-${end}.died`), cancelIn: null },
   } as const;
   const doomed = await startWorkerProcess({ ...ground.temporal.env, ...rights }, logFile, order);

@@ -6,7 +6,7 @@ import { sharedSandbox } from '../shared-sandbox.ts';
 
 it('a worker that thaws after a takeover changes nothing in Kubernetes or AWS', { timeout: 900_000 }, async () => {
   const cases = matrixCases(scenarioMatrices, {
-    activity: 'holdWorkload,holdGroups',
+    activity: 'stopVolumeSets,holdGroups',
     situation: 'volume-deleted,node-dead',
     point: 'frozen-cancelled',
   });

@@ -8,7 +8,7 @@ it('a database is recovered although its worker is killed during the PV swap', a
   const cases = matrixCases(scenarioMatrices, {
     scenario: 'volume-rebind',
     situation: 'volume-deleted',
-    activity: 'swapPersistentVolume',
+    activity: 'bindVolumeSets',
     point: 'effect',
   });
   expect(await runMatrix(sharedSandbox(), cases, 1)).toMatchObject([

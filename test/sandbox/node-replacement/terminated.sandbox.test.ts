@@ -15,8 +15,8 @@ beforeAll(async () => {
 afterAll(() => ground?.close());
 
 it.concurrent.for([
-  ['volume-rebind', 1, 'volumeRebind', 'wait-quiet'],
-  ['volume-rebind', 2, 'volumeRebind', 'wait-quiet'],
+  ['volume-rebind', 1, 'volumeRebind', 'hold-'],
+  ['volume-rebind', 2, 'volumeRebind', 'hold-'],
   ['node-replacement', 1, 'nodeReplacement', 'release-terminated'],
 ] as const)(
   '%s releases the volume of a terminated instance without a Node (replicas: %i)',
@@ -30,7 +30,7 @@ it.concurrent.for([
       const handle = await ground.start(type, situation.workflowId(name), world.input);
       expect(await world.problems(await resultOf(handle), handle.firstExecutionRunId)).toEqual([]);
       const { steps } = await handle.query(reportQuery);
-      expect(steps.find(({ id }) => id === step)?.detail).toMatch(/deleted \w+ VolumeAttachment/);
+      expect(steps.find(({ id }) => id.startsWith(step))?.detail).toMatch(/deleted \w+ VolumeAttachment/);
     } finally {
       await world.remove();
     }

@@ -110,14 +110,7 @@ it('both PVCs of a pod go back in one recovery, with one approval and one restar
     });
     expect(report.plan?.approvalBecause).not.toContain('inconsistent');
     const ids = report.steps.map(({ id }) => id);
-    expect(ids.slice(-6)).toEqual([
-      'swap-volume-object',
-      'swap-volume-object-2',
-      'wait-bound',
-      'wait-bound-2',
-      'start-workload',
-      'wait-ready',
-    ]);
+    expect(ids.slice(-3)).toEqual(['swap-volume-object', 'start-workload', 'wait-ready']);
     expect(ids.filter((id) => id.startsWith('hold-'))).toHaveLength(1);
     for (const { volumeName } of database.claims) expect(before).not.toContain(await ground.handleOf(volumeName));
     expect(await ground.rows(database)).toEqual(database.table);

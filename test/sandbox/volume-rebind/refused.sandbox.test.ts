@@ -292,12 +292,9 @@ describe('a dry run', () => {
     expect(result).toMatchObject({ status: 'planned', summary: expect.stringContaining(app.snapshotId) });
     expect(report.plan?.steps.map(({ id }) => id)).toEqual([
       'save-definitions',
-      'retain-old-volume',
       'create-volume',
       'hold-deployment-light-000',
-      'wait-quiet',
       'swap-volume-object',
-      'wait-bound',
       'start-workload',
       'wait-ready',
     ]);

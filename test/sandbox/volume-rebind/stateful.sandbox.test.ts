@@ -103,9 +103,7 @@ describe.concurrent('volume-rebind', () => {
     });
     // The volume stays alive: a failed attach is cleaned up only after a node status update, which sandbox nodes do not send regularly.
     const handle = await ground.start({ namespace, pvc: name.name, force: true });
-    await progressUntil(handle, 'the wait', ({ steps }) =>
-      steps.some(({ id, state }) => id === 'wait-quiet' && state === 'running'),
-    );
+    await expect.poll(async () => (await ground.deployment(namespace, name.name)).spec?.replicas).toBe(0);
 
     await api.patch(resources.deployments, name, { spec: { replicas: 1 } });
     const { operatorRequest } = await progressUntil(

@@ -25,7 +25,7 @@ it.each(schemas)('%s takes nothing that it does not know', (_name, schema) => {
 });
 
 describe('a worker refuses', () => {
-  const { ec2, claims, nodes, s3, restores, backupStores, etcd, volumeSets } = activityInputs;
+  const { ec2, claims, nodes, s3, restores, etcd, volumeSets } = activityInputs;
   const listed = { region: 'us-east-1', bucket: 'lists' };
   const list = { bucket: 'lists', key: 'reports/x/list.json', sha256: 'a'.repeat(64), objects: 1 };
 

@@ -11,20 +11,22 @@ import { createEc2Activities } from '../../../activities/aws/ec2/activities.ts';
 import { createRecycleBinActivities } from '../../../activities/aws/recycle-bin/activities.ts';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { createClaimActivities } from '../../../activities/kubernetes/volumes/activities.ts';
+import { unfenceZone } from '../../../activities/kubernetes/zones/fence.ts';
 import { readZoneVolumes, snapshotZoneVolumes } from '../../../activities/kubernetes/zones/snapshots.ts';
 import { summarizeZone } from '../../../activities/kubernetes/zones/survey.ts';
 import { ZoneState } from '../../../activities/kubernetes/zones/zone-state.ts';
 import { createRestoreActivities } from '../../../activities/restore/activities.ts';
 import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
 import { veleroKinds } from '../../../activities/velero/api/objects.ts';
+import { createVolumeSetActivities } from '../../../activities/volume-sets/activities.ts';
 import { readOnlyContext } from '../../../workflows/engine/scenario.ts';
-import { listRecycleBinSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/recycle-bin.ts';
+import { listSnapshotUndeleteSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
 import * as restore from '../../../workflows/scenarios/namespace-restore/part.ts';
 import { scenario as rebind } from '../../../workflows/scenarios/volume-rebind/part.ts';
 import { assess as assessZone } from '../../../workflows/scenarios/zone-evacuation/assess.ts';
 import { decide as decideZone } from '../../../workflows/scenarios/zone-evacuation/decide.ts';
-import { createVolumeSteps } from '../../../workflows/scenarios/zone-evacuation/volume-steps.ts';
+import { steps as listZoneSteps } from '../../../workflows/scenarios/zone-evacuation/steps.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
@@ -487,11 +489,17 @@ export class FakeWorld implements World {
     const bins = { region: () => bin };
     const files = { open: async (url: string) => Readable.from([this.#download(url)]) };
     const [location] = health.locations;
-    const putVolume = async (cluster: string, desired) => {
-      this.#add(cluster, kinds.volume, desired);
-      await this.#bind(cluster);
-      return { name: desired.metadata.name };
-    };
+    for (const [name, cluster] of Object.entries(this.clusters)) {
+      const create = cluster.create.bind(cluster);
+      cluster.create = async (kind, object) => {
+        const created = await create(kind, {
+          ...object,
+          metadata: { ...object.metadata, creationTimestamp: kubernetesTime() },
+        });
+        if (kind === kinds.claim || kind === kinds.volume) await this.#bind(name);
+        return created;
+      };
+    }
     return {
       ...createEc2Activities({ regions: ec2.regions, pace }),
       ...createRecycleBinActivities({ bins, ec2: ec2.regions, pace }),
@@ -518,13 +526,8 @@ export class FakeWorld implements World {
       endedHolders: async ({ holders }) => holders,
       findFastRestores: async () => [],
       dryRunChanges: async () => ({ asked: 1, refused: [], unanswered: [] }),
-      waitWorkloadQuiet: async () => ({}),
-      swapPersistentVolume: ({ cluster, desired }) => putVolume(cluster, desired),
-      recreateClaim: async ({ cluster, desired }) => {
-        const { metadata } = this.#add(cluster, kinds.claim, desired);
-        await this.#bind(cluster);
-        return { uid: metadata.uid };
-      },
+      ...createVolumeSetActivities({ clusters, regions: ec2.regions, pace }),
+      stopZonePods: async ({ pvcs }) => ({ stopped: pvcs, stopping: [] }),
       findFailingWorkloads: async () => [],
       readZoneStatus: async () => ({ zones: [], zonesUnread: null, zonalShift: { kind: 'enabled', shifts: [] } }),
       surveyZone: async ({ zone }) => {
@@ -540,10 +543,6 @@ export class FakeWorld implements World {
       },
       readZoneVolumes: (input) => readZoneVolumes(ec2, input, pace.signal()),
       snapshotZoneVolumes: (input) => snapshotZoneVolumes(ec2, input, pace),
-      moveZoneVolumes: async ({ moves }) => {
-        for (const { desired } of moves) await putVolume('prod', desired);
-        return [];
-      },
     };
   }
 
@@ -604,15 +603,20 @@ export class FakeWorld implements World {
   async #evacuate(options: object = {}) {
     const { zone } = this.ec2.volumes.get(await this.#volumeId());
     const input = { zone, addCapacity: false, zonalShift: false, ...options };
-    const listSteps = (work, context) => createVolumeSteps(work, { pvcs: {} }, context);
-    return this.#recover({ assess: assessZone, decide: decideZone }, input, listSteps);
+    const listSteps = (work, context) =>
+      listZoneSteps(work, { pvcs: {} }, context).filter(({ id }) =>
+        /^(stop-pods|snapshot-volumes|create-volumes|save-definitions|move-)/.test(id),
+      );
+    const recovery = await this.#recover({ assess: assessZone, decide: decideZone }, input, listSteps);
+    await unfenceZone(this.clusters.prod, { cluster: 'prod', zone, recoveryId: null });
+    return recovery;
   }
 
   /** Follows the command that a refusal prints. */
   async #restore(cluster: string, options: object = {}): Promise<Recovery> {
     const input = { cluster, namespaces: [namespace], backup: 'latest', ...options };
     const recovery = await this.#recover(restore, input, (work, context) => [
-      ...listRecycleBinSteps(work, context),
+      ...listSnapshotUndeleteSteps(work),
       ...listClaimDataSteps(work, restore.scenario.memory(work), context),
       { run: () => this.#restoreWithVelero(cluster, work.backup) },
     ]);

@@ -11,6 +11,7 @@ import {
   listMismatchProblems,
   planClaimData,
   type Restart,
+  refuseAwaitedClaims,
   refuseMismatch,
 } from './claim-data/plan.ts';
 import {
@@ -40,6 +41,7 @@ export function decide(
   if (refusal !== null) return refusal;
   const { velero, survey } = facts;
   if (survey === null) return refuse('backup-not-usable', 'the backup could not be read');
+  if (survey.awaitedClaims !== undefined) return refuseAwaitedClaims(restart, survey);
   if (survey.fileObstacles !== undefined) return refuse('files-not-restorable', survey.fileObstacles.join('; '));
   if (facts.missingRights?.length)
     return refuse(

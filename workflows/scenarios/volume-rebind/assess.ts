@@ -27,7 +27,7 @@ import { findBatchZone, listBatch, toBatchRequest } from './pod-batch.ts';
 import { withRecycleBin } from './recycle-bin/assess.ts';
 import { findLineage, findReplacedPv } from './restore-points/list.ts';
 import { toSiblingRequest } from './restore-points/siblings.ts';
-import { dryRunSource, findCopies, readOptional, withOtherSources } from './sources/assess.ts';
+import { dryRunSource, findCopies, readOptional, withBackedUpClaim, withOtherSources } from './sources/assess.ts';
 import { dropStaleVolume, knownVolumeId, readLiveLineage, savedVolume, storageRoute } from './storage.ts';
 
 /** If a PVC of the batch cannot join it, the plan restores only the requested one, and says so. */
@@ -58,10 +58,12 @@ async function assessPvc(
   batch?: readonly string[],
 ): Promise<RebindFacts> {
   const getCopies = prefetch(() => findCopies(admitted.input));
-  const found = await withSiblings(
+  const sources = await withOtherSources(
     admitted,
-    await withOtherSources(admitted, await withPeers(admitted, await readFacts(admitted, batch)), getCopies),
+    await withPeers(admitted, await readFacts(admitted, batch)),
+    getCopies,
   );
+  const found = await withSiblings(admitted, await withBackedUpClaim(admitted, sources, context));
   const facts = batch === undefined ? found : { ...found, batch };
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed') return facts;

@@ -1,8 +1,4 @@
-import type {
-  KubernetesDefinition,
-  PersistentVolume,
-  PersistentVolumeClaim,
-} from '../../../activities/kubernetes/api/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { buildMinimalClaim, claimFromVolume } from '../../shared/volumes/claim-object.ts';
@@ -38,7 +34,7 @@ export function preparePlan(
   const { claim, consumers } = facts.cluster;
   const stop = quiesce(consumers, claim?.accessModes ?? []);
   if (stop.kind === 'impossible') return refuse('workload-not-quiescable', stop.message);
-  const found = findClaimDefinition(namespace, pvc, facts.cluster, facts.saved, sizeGiB);
+  const found = findClaimDefinition(namespace, pvc, facts, sizeGiB);
   if (found === null)
     return refuse('definition-unknown', `PVC ${namespace}/${pvc}: no definition of the PVC was found`);
   const { workloads } = stop;
@@ -72,11 +68,10 @@ interface FoundDefinition {
 }
 
 /** The most reliable remaining definition of the PVC, or null. Pure. */
-function findClaimDefinition(
+export function findClaimDefinition(
   namespace: string,
   name: string,
-  facts: ClaimFacts,
-  saved: readonly KubernetesDefinition[],
+  { cluster: facts, saved, backedUp }: RebindFacts,
   snapshotSizeGiB: number | null,
 ): FoundDefinition | null {
   if (facts.claim !== null) return { definition: asClaim(facts.claim.definition), basis: 'its current definition' };
@@ -90,6 +85,8 @@ function findClaimDefinition(
     const volume = facts.volume.definition as unknown as PersistentVolume;
     return { definition: claimFromVolume(volume, namespace, name), basis: `PV ${facts.volume.name}` };
   }
+  if (backedUp !== undefined)
+    return { definition: asClaim(backedUp.claim), basis: `its definition in backup ${backedUp.backup}` };
   if (snapshotSizeGiB === null) return null;
   const definition = buildMinimalClaim(namespace, name, {
     accessModes: ['ReadWriteOnce'],

@@ -11,6 +11,7 @@ import type { MirroredPool } from '../../../activities/backup-tools/contract.ts'
 import type { ReplicaState } from '../../../activities/databases/contract.ts';
 import type {
   KubernetesDefinition,
+  KubernetesObject,
   PersistentVolume,
   PersistentVolumeClaim,
 } from '../../../activities/kubernetes/api/objects.ts';
@@ -89,6 +90,8 @@ export interface RebindFacts {
   readonly peers?: readonly SurvivingPeer[];
   /** Copies of the PVC in backup tools; absent for a sibling. */
   readonly tools?: ClaimCopies;
+  /** The PVC in a Velero backup; read only if no other definition remains. */
+  readonly backedUp?: { readonly backup: string; readonly claim: KubernetesObject };
   /** Zones with Fast Snapshot Restore for the chosen snapshot; absent where that is not known. */
   readonly fastZones?: readonly string[];
   /** Permissions that the worker lacks to restore the chosen backup copy. */

@@ -263,3 +263,28 @@ export function refuseMismatch(problems: readonly MismatchProblem[]): Verdict<ne
     ...mergeNextActions(problems),
   };
 }
+
+/** A rebind fills the volume in a scratch namespace, and keeps the workload stopped until then. It reads only the cluster's own backups. */
+export function refuseAwaitedClaims(
+  { slug, input }: Restart,
+  { awaitedClaims = [], backup }: RestoreSurvey,
+): Verdict<never> {
+  const advice = awaitedClaims.map(({ namespace, claim: pvc, consumer }): Advice => {
+    if (slug !== 'namespace-restore' || Object.values(input.namespaceMapping ?? {}).includes(namespace))
+      return { next: `Delete ${consumer} in namespace ${namespace}, then re-run the restore.` };
+    const rebind = { cluster: input.cluster, namespace, pvc, backup: backup.name };
+    return adviseRecovery('volume-rebind', rebind, (command) => `Restore the PVC first: ${command}`);
+  });
+  return {
+    kind: 'refuse',
+    code: 'files-not-restorable',
+    message: awaitedClaims
+      .map(
+        ({ namespace, claim, consumer }) =>
+          `${consumer} would start on PVC ${namespace}/${claim} before Velero has restored its files`,
+      )
+      .join('; '),
+    next: advice.map(({ next }) => next).join('\n'),
+    ...mergeNextActions(advice),
+  };
+}

@@ -1,9 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { createEc2Activities } from '../../../../../activities/aws/ec2/activities.ts';
 import type { CreateVolumeInput, Ec2Activities } from '../../../../../activities/aws/ec2/contract.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { FakeEc2Region } from '../../../../adapters/fake-ec2.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createEc2Operations } from '../../../../adapters/volume-operations.ts';
 
 let ec2: FakeEc2Region;
 let pace: TestPace;
@@ -18,7 +18,7 @@ const recovery = {
 beforeEach(() => {
   ec2 = new FakeEc2Region();
   pace = new TestPace();
-  activities = createEc2Activities({ regions: ec2.regions, pace });
+  activities = createEc2Operations({ regions: ec2.regions, pace });
   const { snapshotId } = ec2.addSnapshot({ volumeId: 'vol-0000000000000dead' });
   input = {
     ...recovery,

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
 
 const pv = {
   metadata: { name: 'pv', creationTimestamp: '2026-01-02T00:00:00Z' },
@@ -16,7 +16,7 @@ function createCluster(status, node = {}, creationTimestamp = '2020-01-01T00:00:
   api.add(kinds.node, { metadata: { name: 'a' }, spec: {}, status: { conditions, ...node } });
   const spec = { nodeName: 'a', source: { persistentVolumeName: 'pv' } };
   api.add(kinds.attachment, { metadata: { name: 'csi-1', creationTimestamp }, spec, status });
-  return { api, pace, activities: createClaimActivities({ clusters: { cluster: () => api }, pace }) };
+  return { api, pace, activities: createClaimOperations({ clusters: { cluster: () => api }, pace }) };
 }
 
 function waitQuiet({ api, activities }) {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../../activities/kubernetes/api/objects.ts';
-import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
 
 const ref = { namespace: 'production', name: 'data' };
 const identity = { cluster: 'prod', recoveryId: 'recovery-1', workflowId: 'volume-rebind/prod/production/data' };
@@ -20,7 +20,7 @@ function world({ finalizers = ['kubernetes.io/pvc-protection'], policy = 'Retain
     spec: { persistentVolumeReclaimPolicy: policy, claimRef: { ...ref, uid: 'gone' } },
   });
   const pace = new TestPace();
-  const activities = createClaimActivities({ clusters: cluster.clusters, pace });
+  const activities = createClaimOperations({ clusters: cluster.clusters, pace });
   const recreate = (replaceUid = old.metadata.uid ?? null) =>
     activities.recreateClaim({ ...identity, desired, replaceUid });
   const now = () => cluster.read<PersistentVolumeClaim>(kinds.claim, ref);

@@ -2,10 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { type Kind, kinds, type ObjectRef } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { KubernetesObject, MergePatch, Precondition } from '../../../../../activities/kubernetes/api/port.ts';
-import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
 
 /** As in a real cluster, an object with finalizers stays, marked as deleted, until they are taken off. */
 class ClusterWithFinalizers extends FakeKubernetes {
@@ -51,7 +51,7 @@ function world({ policy = 'Retain' } = {}) {
   const claim = cluster.add<PersistentVolumeClaim>(kinds.claim, { metadata: claimRef, spec: { volumeName: 'pvc-1' } });
   const old = cluster.add(kinds.volume, object('vol-old', policy));
   const pace = new TestPace();
-  const activities = createClaimActivities({ clusters: cluster.clusters, pace });
+  const activities = createClaimOperations({ clusters: cluster.clusters, pace });
   const { metadata: _metadata, ...rest } = object('vol-new', 'Retain');
   const desired: PersistentVolume = { metadata: { name: 'pvc-1' }, ...rest };
   const swap = () =>

@@ -2,9 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { holdAnnotation } from '../../../../../activities/kubernetes/api/annotations.ts';
 import { type Kind, kinds, type ObjectRef } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject, MergePatch, Precondition } from '../../../../../activities/kubernetes/api/port.ts';
-import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
 
 const namespace = 'production';
 const set = { namespace, name: 'db' };
@@ -29,7 +29,7 @@ function world(spec: Record<string, unknown> = {}) {
     metadata: set,
     spec: { replicas: 3, ...spec },
   });
-  const { holdWorkload, releaseWorkload } = createClaimActivities({
+  const { holdWorkload, releaseWorkload } = createClaimOperations({
     clusters: cluster.clusters,
     pace: new TestPace(),
   });

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import { findRecreatedClaims } from '../../../../../activities/kubernetes/lost-volumes/lost-claims.ts';
-import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import { readClaimFacts } from '../../../../../activities/kubernetes/volumes/read-claim-facts.ts';
 import { claimTags } from '../../../../../contracts/cluster-tags.ts';
 import { listOperators } from '../../../../../contracts/operators/match.ts';
 import { builtInOperators } from '../../../../../contracts/operators/table.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
 
 const { signal } = new AbortController();
 const namespace = 'shop';
@@ -59,7 +59,7 @@ it("an operator of the inventory's stays paused until the last of two recoveries
   const { cluster, read, readResource } = createWorld(example);
   expect((await read(builtInOperators)).consumers[0].means.kind).toBe('impossible');
   const { kind, name, uid, reconcilers } = (await read()).consumers[0];
-  const { holdWorkload, releaseWorkload } = createClaimActivities({ clusters: cluster.clusters, pace: new TestPace() });
+  const { holdWorkload, releaseWorkload } = createClaimOperations({ clusters: cluster.clusters, pace: new TestPace() });
   const by = (id) => ({
     cluster: 'prod',
     recoveryId: id,

@@ -3,7 +3,6 @@
 import { describe, expect, it } from 'vitest';
 import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
-import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import type { Reconciler } from '../../../../../activities/kubernetes/workloads/contract.ts';
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
@@ -11,6 +10,7 @@ import { listGitOpsWarnings } from '../../../../../workflows/scenarios/namespace
 import { listRevertChecks, omitShared, WorkloadHolds } from '../../../../../workflows/shared/volumes/workload-holds.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 import { consumer as plainConsumer, proceeding } from '../../../workflows/scenarios/volume-rebind/rebind-facts.ts';
@@ -44,7 +44,7 @@ async function createWorld(metadata: object, entries: readonly Entry[]) {
   cluster.add(kinds.deployment, { metadata: { ...web, ...metadata }, spec: { replicas: 2, template } });
   for (const [kind, object] of entries) cluster.add(kind, object);
   const pace = new TestPace();
-  const activities = createClaimActivities({ clusters: cluster.clusters, pace });
+  const activities = createClaimOperations({ clusters: cluster.clusters, pace });
   const { consumers } = await activities.readClaimFacts({ cluster: 'prod', namespace: 'shop', claim: 'data' });
   const consumer = consumers[0] ?? expect.unreachable('no workload was found');
   const { kind, uid, reconcilers } = consumer;

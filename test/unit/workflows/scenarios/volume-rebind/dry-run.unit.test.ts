@@ -7,7 +7,6 @@ import type {
 } from '../../../../../activities/kubernetes/api/objects.ts';
 import type { Change } from '../../../../../activities/kubernetes/api/port.ts';
 import { createSnapshotActivities } from '../../../../../activities/kubernetes/csi-snapshots/activities.ts';
-import { createClaimActivities } from '../../../../../activities/kubernetes/volumes/activities.ts';
 import type { DryRunOutcome } from '../../../../../activities/kubernetes/volumes/contract.ts';
 import type { Code } from '../../../../../errors/codes.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
@@ -19,6 +18,7 @@ import {
 } from '../../../../../workflows/scenarios/volume-rebind/effects.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
+import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
 import { ceph, cephSnapshots, claim, consumer, proceeding, volume } from './rebind-facts.ts';
 
 const identity = { recoveryId: 'recovery-1', workflowId: 'volume-rebind/prod/production/data-db-0' };
@@ -51,7 +51,7 @@ function world(plan: 'claim stays' | 'claim gone' | 'claim replaced') {
       ? proceeding({ seen, clusterSnapshots: cephSnapshots, ec2Snapshots: null, ec2Volume: null }, { force: true })
       : proceeding({ seen });
   const made = { clusters: cluster.clusters, pace: new TestPace() };
-  const activities = { ...createClaimActivities(made), ...createSnapshotActivities(made) };
+  const activities = { ...createClaimOperations(made), ...createSnapshotActivities(made) };
   const input = dryRunInput(work, identity);
   return { cluster, activities, work, input, ask: () => activities.dryRunChanges(input) };
 }
