@@ -77,6 +77,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     surveyWriters: [{ situation: 'move', points: ['after'] }],
     // The first call stops the target, and the second one the source.
     stopWriters: [{ situation: 'move', call: 2 }],
+    findRevertedHolds: [{ situation: 'move', points: ['effect'] }],
     promoteNeutralised: [{ situation: 'move', points: ['after'] }],
     // The first call precedes the restore. A rollback releases the target with the second, and the source with the third.
     releaseWriters: [

@@ -124,7 +124,29 @@ const lostNode: Situation = {
   },
 };
 
+/** A Deployment's PVC and PV are deleted, and only a file-system backup has their definition and data. */
+const deletedClaim: Situation = {
+  extras: ['velero'],
+  workflowId: (namespace) => workflowIdOf({ namespace, claim: 'light-000' }),
+  async prepare({ sandbox, access }, namespace) {
+    const app = await changedWorkload(access, namespace);
+    const world = worldOfLight(app);
+    const release = await saveFiles(sandbox, access, app);
+    await access.cloud.deleteSnapshot(app.snapshotId);
+    await lose(sandbox, world, 'claim-deleted');
+    return {
+      input: { ...inputOf(world), backup: namespace },
+      problems: async (result, recoveryId) =>
+        result.status === 'recovered'
+          ? recoveredProblems(access, world, recoveryId, { sameClaim: false, ebs: false })
+          : [`the run ended ${JSON.stringify(result)}`],
+      remove: async () => void (await Promise.all([release(), removeNamespace(access, namespace)])),
+    };
+  },
+};
+
 const situations = {
+  'files-only': deletedClaim,
   'fast-restore': situation({
     save: ({ access }, app) =>
       markedSnapshot(access, app, { fastRestoreZones: ['us-east-1a', 'us-east-1b', 'us-east-1c'] }).then(() => ({})),
@@ -171,6 +193,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     waitSnapshotFetched: [once('archived')],
     deleteSnapshotCopies: [once('copy-cancelled')],
     findClaimCopies: [once('kasten-claim')],
+    readSavedClaim: [once('files-only')],
     findMissingStagingRights: [once('lost-node')],
     startStaging: [{ ...once('newer-files'), writes: ['POST .*/pods\\?'] }, once('kasten-claim')],
     watchStaging: [once('damaged-files')],

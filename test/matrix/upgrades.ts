@@ -35,6 +35,9 @@ const approval = 'approval';
 /** Of later releases, only the workflows that replace volumes are migrated. */
 const migratedReleases = ['8235c086', '00a51bd0'];
 
+/** Only a run that continues another calls it, so the first worker of this release is killed there. */
+export const struckInUpgrade = 'readVolumeSets';
+
 type Points = Partial<Record<Slug, Record<string, readonly string[]>>>;
 
 /** By situation: the activities after whose effect the worker is killed. A situation that expects a cancel gets it during the upgrade. */
@@ -187,6 +190,10 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
     if (death !== 'SIGKILL') return [`no worker was killed: ${JSON.stringify(death)}\n${worker.logTail()}`];
     const before = await countCalls(ground, handle, activity);
     if (situation.cancelledIn !== undefined) await handle.cancel();
+    if (upgrade.situation === 'two-volumes') {
+      worker = await startWorker(struckInUpgrade);
+      check('the end of the first new worker', await within(patienceMs, 'the conversion', worker.ended), 'SIGKILL');
+    }
     worker = await startWorker('none');
     if (activity === approval) {
       check('runs left to migrate', await migrate(temporal.env), []);

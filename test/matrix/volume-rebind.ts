@@ -224,6 +224,12 @@ const situations = {
     // Nobody but the driver could prove that an image is gone.
     input: { force: true },
   }),
+  'ceph-late': situation({
+    make: (access, namespace) => databaseWorld(access, namespace, { storage: 'cephLate' }),
+    claim: 'data-db-0',
+    expectation: { sameClaim: false, ebs: false },
+    input: { force: true },
+  }),
   'zone-changed': situation({ lost: null, input: { force: true }, changesZone: true }),
   'cancelled-late': situation({ cancelledIn: 'bindVolumeSets+' }),
   'claim-deleted-cancelled': situation({ lost: 'claim-deleted', cancelledIn: 'bindVolumeSets+' }),
@@ -231,6 +237,7 @@ const situations = {
 
 const everyTime = [{ situation: 'volume-deleted' }] as const;
 const withoutClaim = [{ situation: 'claim-deleted' }] as const;
+const pvChange = ['PATCH .+/persistentvolumes/.+'];
 const pvDeletion = ['DELETE .+/persistentvolumes/.+'];
 const withDriverSnapshot = [{ situation: 'ceph' }] as const;
 
@@ -266,7 +273,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readReplica: [{ situation: 'redis-primary', points: ['effect'] }],
     flushReplica: [{ situation: 'redis-primary' }],
     promoteStandby: [{ situation: 'postgresql-primary' }],
-    createVolumeSets: [...everyTime, atTransition('two-volumes')],
+    createVolumeSets: [{ situation: 'volume-deleted', writes: pvChange }, atTransition('two-volumes')],
     stopVolumeSets: [
       ...everyTime,
       { situation: 'member' },
@@ -282,6 +289,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     ],
     commitVolumeSets: [...everyTime, atTransition('two-volumes')],
     startVolumeSets: [...everyTime, atTransition('two-volumes')],
+    waitClaimBound: [{ situation: 'ceph-late', points: ['effect'] }],
     waitWorkloadReady: everyTime,
     readClaimUse: everyTime,
     locateChecks: [{ situation: 'with-database' }],
@@ -294,7 +302,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     waitClusterSnapshotReady: withDriverSnapshot,
     removeImportedSnapshot: withDriverSnapshot,
     revertVolumeSets: [
-      { situation: 'cancelled-late', writes: pvDeletion },
+      { situation: 'cancelled-late', writes: [...pvDeletion, ...pvChange] },
       { situation: 'pod-rollback-cancelled', points: ['effect'], writes: pvDeletion },
       { situation: 'member-cancelled' },
       { situation: 'volume-binned-cancelled' },

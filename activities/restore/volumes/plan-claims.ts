@@ -500,6 +500,7 @@ async function planVolumeSettings(
     const old = pv && (await storage.ebs.get(pv));
     const change = changes.get(one.claim);
     const isPlaced = data.volumeName !== undefined && data.handle === undefined;
+    const mappedZone = isPlaced && change === undefined && ownValue(input.zones, snapshot.zone ?? '');
     const placement = isPlaced
       ? `its volume is created in ${change?.zone}, not in the zone of the backup: ${change?.reason}`
       : `its pod may stay Pending, because its volume cannot be created in ${change?.zone} (${change?.reason}): ${obstacle ?? `PV ${data.volumeName} exists already`}`;
@@ -513,7 +514,7 @@ async function planVolumeSettings(
       ...one,
       ...(change && isPlaced && { zone: change.zone }),
       ...(doubts.length > 0 && { doubts: [...(one.doubts ?? []), ...doubts] }),
-      description: one.history?.isOther ? one.description : description,
+      description: `${one.history?.isOther ? one.description : description}${mappedZone ? ` in ${mappedZone}` : ''}`,
       settings: { ...settings, ...(typeof old === 'object' && old?.shape && { replaces: old.shape }) },
       data: { ...data, ...(attributes !== undefined && { attributes }) },
       warnings: [

@@ -169,8 +169,8 @@ describe('the state directory of `rekindle run`', () => {
 it.each([
   [
     'recovery-state',
-    () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 3 } as ContinueAsNewState),
-    3,
+    () => volumeRebind({ cluster: 'prod', namespace: 'shop', pvc: 'data' }, { version: 4 } as ContinueAsNewState),
+    4,
   ],
   ['lease-state', () => clusterLease({ version: 2, cluster: 'prod', holdings: [] }), 2],
 ] as const)('a newer %s is refused by name before any activity runs', async (name, run, version) => {

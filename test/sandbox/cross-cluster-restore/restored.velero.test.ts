@@ -126,7 +126,7 @@ describe('a namespace of prod in dr', () => {
     const { result, progress } = await run({ namespaces: [namespace], zoneMapping, dryRun: true });
     expect(result).toMatchObject({ status: 'planned' });
     const told = progress.plan?.warnings.join('\n');
-    expect(told).toMatch(new RegExp(`PVC ${namespace}/data-db-0 in ${zones.to}, from snap-`));
+    expect(told).toMatch(new RegExp(`PVC ${namespace}/data-db-0 .*snap-.* in ${zones.to}`));
     expect(told).toContain(`another zone: Deployment ${namespace}/near`);
     expect(told).toMatch(/3 objects .*neutralised.*CronJob shop\/mail: suspended/);
     expect(await locations()).toEqual(before);
@@ -134,7 +134,7 @@ describe('a namespace of prod in dr', () => {
 
   it('lives there with its data, in the zone of the mapping, acts on nothing outside, and the bucket of prod is as it was', async () => {
     const before = await bucketContent(sandbox, bucket);
-    const { result } = await run({ namespaces: [namespace], zoneMapping });
+    const { result } = await run({ namespaces: [namespace], zoneMapping, engine: 'velero' });
     expect(result, JSON.stringify(result)).toMatchObject({ status: 'recovered' });
     expect(await bucketContent(sandbox, bucket)).toEqual(before);
     const location = { name: 'rekindle-from-prod', namespace: veleroNamespace };

@@ -8,6 +8,7 @@ import { matrixCases, sampleOf } from '../../matrix/matrix-case.ts';
 import type { ScenarioMatrix } from '../../matrix/scenario-matrix.ts';
 import { scenarioMatrices } from '../../matrix/scenarios.ts';
 import { struckInLab } from '../../matrix/storms/operator-storms.ts';
+import { struckInUpgrade } from '../../matrix/upgrades.ts';
 import { repositoryRoot } from './source-file.ts';
 
 const settings = loadSettings(readEnvironment({ REKINDLE_CONFIG: `${repositoryRoot}/config/rekindle.example.yaml` }));
@@ -18,6 +19,10 @@ function withoutCase(activities: readonly string[], matrices: readonly ScenarioM
   const covered = new Set([
     ...matrixCases(matrices).map(({ activity }) => activity),
     ...Object.values(struckInLab).flat(),
+    struckInUpgrade,
+    // As activities they serve only CloudNativePG. The same functions are struck within createVolumeSets and revertVolumeSets.
+    'retainVolume',
+    'restoreReclaimPolicy',
   ]);
   return activities.filter((name) => !covered.has(name));
 }

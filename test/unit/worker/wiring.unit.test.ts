@@ -18,13 +18,7 @@ describe('the wiring', () => {
       { client },
     );
     expect(Object.keys(activities)).toEqual(
-      expect.arrayContaining([
-        'admitRecovery',
-        'acquireScopes',
-        'readClaimFacts',
-        'createVolumeFromSnapshot',
-        'saveReport',
-      ]),
+      expect.arrayContaining(['admitRecovery', 'acquireScopes', 'readClaimFacts', 'createVolumeSets', 'saveReport']),
     );
   });
 

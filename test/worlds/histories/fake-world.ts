@@ -19,6 +19,7 @@ import { createRestoreActivities } from '../../../activities/restore/activities.
 import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
 import { veleroKinds } from '../../../activities/velero/api/objects.ts';
 import { createVolumeSetActivities } from '../../../activities/volume-sets/activities.ts';
+import { withDryRun } from '../../../workflows/engine/create-plan.ts';
 import { readOnlyContext } from '../../../workflows/engine/scenario.ts';
 import { listSnapshotUndeleteSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
@@ -26,6 +27,7 @@ import * as restore from '../../../workflows/scenarios/namespace-restore/part.ts
 import { scenario as rebind } from '../../../workflows/scenarios/volume-rebind/part.ts';
 import { assess as assessZone } from '../../../workflows/scenarios/zone-evacuation/assess.ts';
 import { decide as decideZone } from '../../../workflows/scenarios/zone-evacuation/decide.ts';
+import { dryRunVolumes } from '../../../workflows/scenarios/zone-evacuation/guard-steps.ts';
 import { steps as listZoneSteps } from '../../../workflows/scenarios/zone-evacuation/steps.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
@@ -77,9 +79,17 @@ export class FakeWorld implements World {
   #omitsLineage = false;
   readonly #activities;
 
-  /** `hasWal`: the database writes each row to two PVCs. */
-  static async create({ hasWal = false } = {}) {
-    const world = new FakeWorld(hasWal ? [pvc, wal] : [pvc]);
+  /** Replaces the execution of a recovery's steps. */
+  runSteps = null;
+  /** Added to the context of each recovery. */
+  context = {};
+  /** The names of the activities that were called. */
+  readonly calls: string[] = [];
+
+  /** `hasWal`: the database writes each row to two PVCs. `members`: so many pods have each row. */
+  static async create({ hasWal = false, members = 1 } = {}) {
+    const others = Array.from({ length: members - 1 }, (_, index) => ({ namespace, name: `data-db-${index + 1}` }));
+    const world = new FakeWorld(hasWal ? [pvc, wal, ...others] : [pvc, ...others]);
     await world.install();
     return world;
   }
@@ -132,7 +142,7 @@ export class FakeWorld implements World {
       }[tool];
       return { claim, volume, live, snapshotId: this.#snapshotVolume(live.volumeId, tags).snapshotId };
     });
-    if (tool === 'velero') this.#addBackup(backup, source, saved);
+    if (tool === 'velero') await this.#addBackup(backup, source, saved);
     if (tool === 'velero' && source === 'prod') {
       vi.setSystemTime(Date.now() + 2_000);
       for (const [name, id] of this.#clones)
@@ -250,6 +260,10 @@ export class FakeWorld implements World {
 
   recover(by: Scenario, options: object = {}) {
     return by === 'volume-rebind' ? this.#rebind(options) : this.#restore('prod', options);
+  }
+
+  restoreInto(cluster: string, options: object) {
+    return this.#restore(cluster, options);
   }
 
   async rollBack(by: Scenario, asOf: number, isUnrecorded = false) {
@@ -407,13 +421,14 @@ export class FakeWorld implements World {
     return snapshot;
   }
 
-  #addBackup(name: string, source: string, saved) {
+  async #addBackup(name: string, source: string, saved) {
+    const workload = await this.clusters[source].read(kinds.statefulSet, statefulSet.metadata);
     const files = [
       [
         'resources/namespaces/cluster/shop.json',
         { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
       ],
-      ...(saved.length > 1 ? [['resources/statefulsets.apps/namespaces/shop/db.json', statefulSet]] : []),
+      ...(saved.length > 1 ? [['resources/statefulsets.apps/namespaces/shop/db.json', workload]] : []),
       ...saved.flatMap(({ claim, volume }) => [
         [`resources/persistentvolumeclaims/namespaces/shop/${claim.metadata.name}.json`, claim],
         [`resources/persistentvolumes/cluster/${volume.metadata.name}.json`, volume],
@@ -533,10 +548,15 @@ export class FakeWorld implements World {
       surveyZone: async ({ zone }) => {
         const bound = await Promise.all(this.#pvcs.map((one) => this.#bound('prod', one)));
         const [claims, volumes] = ['claim', 'volume'].map((field) => bound.map((one) => one[field]));
-        const objects = { nodes: await open('prod').list(kinds.node), pods: [], claims, volumes };
+        const objects = {
+          nodes: await open('prod').list(kinds.node),
+          pods: await open('prod').list(kinds.pod, { namespace }),
+          claims,
+          volumes,
+        };
         const rest = {
           workloads: await open('prod').list(kinds.statefulSet),
-          storageClasses: [],
+          storageClasses: await open('prod').list(kinds.storageClass),
           attributesClasses: { parameters: {} },
         };
         return summarizeZone(new ZoneState(zone, objects), rest);
@@ -547,17 +567,30 @@ export class FakeWorld implements World {
   }
 
   /** Plans, approves, and runs the steps that `listSteps` returns. */
-  #recover({ assess, decide }, given: object, listSteps, ending = 'recovered'): Promise<Recovery & { verdict }> {
+  #recover(
+    { assess, decide, scenario, dryRun = scenario?.dryRun },
+    given: object,
+    listSteps,
+    ending = 'recovered',
+  ): Promise<Recovery & { verdict }> {
     tick();
     const admitted = { input: { cluster: 'prod', dryRun: false, approval: 'automatic', ...given }, settings };
-    const context = { ...readOnlyContext, recoveryId: randomUUID(), workflowId: 'w', settings, report() {} };
+    const context = {
+      ...readOnlyContext,
+      recoveryId: randomUUID(),
+      workflowId: 'w',
+      settings,
+      report() {},
+      ...this.context,
+    };
     const answer = async (name: string, [input]) => {
       if (this.#activities[name] === undefined) throw new Error(`the fake world has no activity ${name}`);
+      this.calls.push(name);
       return JSON.parse(JSON.stringify((await this.#activities[name](input)) ?? null));
     };
     return withActivities({ answer }, async () => {
       const facts = await assess(admitted, context);
-      const verdict = decide(admitted, facts, Date.now());
+      const verdict = await withDryRun({ dryRun }, decide(admitted, facts, Date.now()), context);
       const status = { proceed: 'recovered', refuse: JSON.stringify(verdict) }[verdict.kind] ?? verdict.kind;
       if (verdict.kind !== 'proceed') return { status, approval: verdict.message, dataAt: null, verdict };
       const { approvalBecause: approval = '', recoveryPoint, preconditions } = verdict.draft;
@@ -566,7 +599,9 @@ export class FakeWorld implements World {
       const dataAt = recoveryPoint.seconds === null ? null : Date.now() - recoveryPoint.seconds * 1000;
       if (this.#omitsLineage) for (const volume of verdict.work.claimData.newVolumes) delete volume.lineage;
       const swapStep = assess === assessZone ? /^save-definitions/ : /^(swap-volume|replace-pvc)/;
-      for (const step of listSteps(verdict.work, context, facts)) {
+      const steps = listSteps(verdict.work, context, facts);
+      await this.runSteps?.(steps);
+      for (const step of this.runSteps ? [] : steps) {
         if (this.#isTerminating && swapStep.test(step.id ?? ''))
           return { status: 'terminated', approval, dataAt, verdict };
         if (swapStep.test(step.id ?? '')) await this.beforeSwap?.();
@@ -607,7 +642,11 @@ export class FakeWorld implements World {
       listZoneSteps(work, { pvcs: {} }, context).filter(({ id }) =>
         /^(stop-pods|snapshot-volumes|create-volumes|save-definitions|move-)/.test(id),
       );
-    const recovery = await this.#recover({ assess: assessZone, decide: decideZone }, input, listSteps);
+    const recovery = await this.#recover(
+      { assess: assessZone, decide: decideZone, dryRun: dryRunVolumes },
+      input,
+      listSteps,
+    );
     await unfenceZone(this.clusters.prod, { cluster: 'prod', zone, recoveryId: null });
     return recovery;
   }

@@ -62,7 +62,11 @@ function createDryRunStep(work: EvacuationPlanData, memory: ZoneStepState, conte
 export async function dryRunVolumes(work: ZonePlanData, context: ScenarioContext): Promise<Precondition[]> {
   if (work.kind === 'end') return [];
   const result = await dryRunSets(planSets(work, createMemory()), work.region, context);
-  return checkDryRun(result).map((one) => ({ ...one, blocking: false }));
+  return checkDryRun(result).map((one) => ({
+    ...one,
+    blocking: false,
+    fix: 'Correct the IAM permission, quota or parameter that EC2 reports, or these PVCs stay in the zone.',
+  }));
 }
 
 /** The one way back after a commit: the API server confirms that the new volumes were never attached. */

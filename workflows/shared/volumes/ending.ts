@@ -4,7 +4,16 @@ import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { formatList } from '../../../lib/text.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import { describePvcs, type VolumeMachine } from './machine.ts';
-import type { VolumeStepOptions } from './steps.ts';
+
+/** What a scenario changes together with the volumes. */
+export interface TiedChanges {
+  /** Changes that the pods must get together with their new volumes. Without `revert` they follow the commit, and a cancel finishes them. */
+  readonly objects?:
+    | { readonly steps: readonly Step[]; readonly revert?: (() => Promise<string>) | undefined }
+    | undefined;
+  /** The started pods do not work without these steps, so a cancel finishes them too. */
+  readonly afterStart?: readonly Step[];
+}
 
 export class VolumeEnding {
   /** The scenario's steps that a cancel after the commit finishes, before and after the start. */
@@ -14,11 +23,7 @@ export class VolumeEnding {
   readonly #context: ScenarioContext;
   readonly #revertObjects: (() => Promise<string>) | undefined;
 
-  constructor(
-    machine: VolumeMachine,
-    context: ScenarioContext,
-    { objects, afterStart = [] }: Pick<VolumeStepOptions, 'objects' | 'afterStart'>,
-  ) {
+  constructor(machine: VolumeMachine, context: ScenarioContext, { objects, afterStart = [] }: TiedChanges) {
     this.#machine = machine;
     this.#context = context;
     this.#revertObjects = objects?.revert;

@@ -6,11 +6,12 @@ import type { Code } from '../../../errors/codes.ts';
 import { formatList } from '../../../lib/text.ts';
 import type { ObservedStep, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeHeld, describeTransition } from './describe.ts';
+import type { TiedChanges } from './ending.ts';
 import { VolumeEnding } from './ending.ts';
 import type { Transition } from './machine.ts';
 import { describePvcs, hasSources, type VolumeMachine } from './machine.ts';
 
-export interface VolumeStepOptions {
+export interface VolumeStepOptions extends TiedChanges {
   /** The ids that the scenario's steps have always had. */
   readonly ids: Readonly<Record<'created' | 'stopped' | 'bound' | 'started', string>> & { readonly late?: string };
   /** The creation needs nothing of the step before it. */
@@ -20,12 +21,6 @@ export interface VolumeStepOptions {
   readonly afterStop?: readonly Step[];
   readonly beforeBind?: readonly Step[];
   readonly afterBind?: readonly Step[];
-  /** Changes that the pods must get together with their new volumes. Without `revert` they follow the commit, and a cancel finishes them. */
-  readonly objects?:
-    | { readonly steps: readonly Step[]; readonly revert?: (() => Promise<string>) | undefined }
-    | undefined;
-  /** The started pods do not work without these steps, so a cancel finishes them too. */
-  readonly afterStart?: readonly Step[];
   /** Steps that the other workloads need, and that must not wait for a late set. */
   readonly beforeLateSets?: readonly Step[];
   /** Whether the later steps can run without this set. Default: yes. */
@@ -110,7 +105,8 @@ class VolumeSteps {
     const [first, last = first] = transitions;
     const { undoTitle, ...line } = describeTransition(last === 'started' ? last : first, sets);
     const isFinal = sets.some(
-      (set) => first === machine.getPointOfNoReturn(set) && (set.zone !== undefined || set.holds.length > 0),
+      (set) =>
+        first === machine.getPointOfNoReturn(set) && (set.holds.length > 0 || set.pvcs.some(({ oldPv }) => oldPv)),
     );
     return [
       {

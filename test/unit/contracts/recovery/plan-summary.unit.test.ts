@@ -116,8 +116,8 @@ it('a zone evacuation names the outage, the replaced PVs and its point of no ret
   const { problem, dataLoss, deletions, irreversible } = summarize(planZoneEvacuation(['data-0']));
   expect(problem.text).toContain('us-east-1a is impaired');
   expect(dataLoss.text).toMatch(/^40 min/);
-  expect(deletions.text).toMatch(/recreate the PVs.*Delete the pods/);
-  expect(irreversible.text).toContain('written to the new volumes');
+  expect(deletions.text).toMatch(/Force-delete the old pods.*recreate the PVs/);
+  expect(irreversible.text).toContain('writes to the recovered volume');
 });
 
 describe('a namespace restore', () => {

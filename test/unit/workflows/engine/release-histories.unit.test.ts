@@ -62,7 +62,10 @@ describe.each(listReleases())('the recordings of release %s', (release) => {
   });
 
   it('schedule only activities that exist today, with inputs that their schemas accept', () => {
-    const scheduled = runs.flatMap(listScheduledActivities);
+    // A run that replaces volumes is converted, and its running activities are cancelled.
+    const converted =
+      /^(runSteps|createVolumeFromSnapshot|waitVolumeAvailable|deleteRecoveryVolume|(hold|release)Workload|waitWorkloadQuiet|swapPersistentVolume|(hold|move)ZoneVolumes)$/;
+    const scheduled = runs.flatMap(listScheduledActivities).filter(({ activityType }) => !converted.test(activityType));
     const refused = scheduled.flatMap(({ activityType, input }) => {
       const schema = schemas.get(activityType);
       const error = plainInput.safeParse(input).error ?? schema?.safeParse(input).error;

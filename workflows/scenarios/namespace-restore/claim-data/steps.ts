@@ -1,7 +1,7 @@
 /** Runs the steps that restore objects in their place among those of the shared state machine. */
 
 import type { KubernetesDefinition } from '../../../../activities/kubernetes/api/objects.ts';
-import type { RecordedPv } from '../../../../activities/restore/core/volume-data-contract.ts';
+import type { RecordedPv } from '../../../../activities/restore/core/contract.ts';
 import type { SetPvc, VolumeSet } from '../../../../activities/volume-sets/contract.ts';
 import { marks } from '../../../../contracts/marks.ts';
 import { getPvcKey } from '../../../../contracts/volume-sets.ts';

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { createNewPv } from '../../../../../activities/volume-sets/new-pv.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
@@ -24,11 +25,15 @@ function waitQuiet({ api, activities }) {
   return activities.waitWorkloadQuiet({ namespace: 'shop', claim: 'data', volumeName: 'pv', limitSeconds: 10 });
 }
 
-const createPv = ({ activities }) =>
-  activities.swapPersistentVolume({
-    ...{ recoveryId: 'r', workflowId: 'w' },
-    ...{ oldUid: null, claim: null, desired: pv, formerPolicy: null },
-  });
+async function createPv({ api, pace }) {
+  const pvc = {
+    bind: 'reserve',
+    source: { kind: 'ebs-volume', volumeId: 'vol-01' },
+    newPv: { definition: pv, formerPolicy: null },
+  };
+  await createNewPv({ port: api, pace, holder: { recoveryId: 'r', workflowId: 'w' } }, {}, pvc, undefined);
+  return (await api.read(kinds.volume, { name: 'pv' })).metadata;
+}
 
 it('deletes a failed attachment that no pod needs', async () => {
   expect(await waitQuiet(createCluster(failed))).toContain('its volume is detached');
@@ -48,7 +53,7 @@ it('waits for the attachment of a deleted PV once its name has a new volume, als
   await expect(createPv(cluster)).rejects.toThrow('the deleted PV pv is still attached to a');
   await expect(createPv(cluster)).rejects.toThrow('the deleted PV pv is still attached to a');
   cluster.pace.onSleep = () => cluster.api.remove(kinds.attachment, { name: 'csi-1' });
-  expect(await createPv(cluster)).toMatchObject({ alreadyThere: true });
+  expect(await createPv(cluster)).toMatchObject({ name: 'pv' });
 });
 
 it('does not wait for the attachment of the new PV', async () => {

@@ -6,12 +6,12 @@ import type { KubernetesObject } from '../../../../../activities/kubernetes/api/
 import type { Reconciler } from '../../../../../activities/kubernetes/workloads/contract.ts';
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { surveyRestore } from '../../../../../activities/restore/survey.ts';
+import { startSet } from '../../../../../activities/volume-sets/holds.ts';
 import { listGitOpsWarnings } from '../../../../../workflows/scenarios/namespace-restore/pause-gitops.ts';
-import { listRevertChecks, omitShared, WorkloadHolds } from '../../../../../workflows/shared/volumes/workload-holds.ts';
+import { listRevertChecks } from '../../../../../workflows/shared/volumes/reverted-holds.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
-import { withActivities } from '../../../../adapters/workflow-context.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 import { consumer as plainConsumer, proceeding } from '../../../workflows/scenarios/volume-rebind/rebind-facts.ts';
 
@@ -152,7 +152,7 @@ describe('the ownership chain', () => {
     expect(paused.map((effect) => effect.split(' ')[1])).toEqual(
       [...hold.reconcilers, hold.workload].map(({ kind }) => kind),
     );
-    await activities.releaseWorkload({ ...hold, unlessReverted: true });
+    await activities.releaseWorkload(hold);
 
     expect(takeEffects()).toEqual(paused.toReversed());
     expect(await readAll()).toEqual(original);
@@ -236,19 +236,12 @@ describe('a pause', () => {
     const wait = { cluster: 'prod', namespace: 'shop', claim: 'data', volumeName: null, completedPodsCount: false };
     await expect(activities.waitWorkloadQuiet({ ...wait, limitSeconds: 600, workloads })).rejects.toThrow(named);
 
-    const { reverted = '' } = await activities.releaseWorkload({ ...hold, unlessReverted: true });
+    const [reverted] = await activities.findRevertedHolds({ workloads: [hold] });
     expect(await cluster.read(kinds.deployment, web)).toMatchObject({ spec: { replicas: 0 } });
     expect(await listRevertChecks({ reverted: [reverted] })[0]?.run()).toMatchObject({
       outcome: 'disproved',
       detail: named,
     });
-  });
-
-  it('is not taken for reverted when its release is repeated', async () => {
-    const { activities, hold } = await createWorld(argo('shop'), fleet);
-    await activities.holdWorkload(hold);
-    await activities.releaseWorkload(hold);
-    expect((await activities.releaseWorkload({ ...hold, unlessReverted: true })).reverted).toBeUndefined();
   });
 
   it('of KEDA is confirmed before the workload is scaled', async () => {
@@ -262,10 +255,14 @@ describe('a pause', () => {
     expect(cluster.effects.map((effect) => effect.split(' ')[1])).toEqual(['ScaledObject', 'confirms', 'Deployment']);
   });
 
-  it('that two workloads share is resumed with the one that is released last', () => {
-    const [root, own] = ['root', 'own'].map((name) => ({ kind: 'Application', namespace: 'gitops', name }) as const);
-    const held = { reconcilers: [root, own].flatMap((one) => one ?? []) };
-    expect(omitShared(held, [{ reconcilers: held.reconcilers.slice(0, 1) }]).reconcilers).toEqual([own]);
+  it('that two workloads share is resumed with the one that is released last', async () => {
+    const { cluster, pace, activities, hold } = await createWorld(argo('shop'), [application('shop')]);
+    const { metadata } = cluster.add(kinds.deployment, { metadata: { ...web, name: 'api' }, spec: { replicas: 1 } });
+    const holds = [hold, { ...hold, workload: { kind: 'Deployment', ...metadata } }];
+    for (const one of holds) await activities.holdWorkload(one);
+    cluster.effects.length = 0;
+    await startSet({ port: cluster, pace, holder: identity }, { holds });
+    expect(cluster.effects.map((effect) => effect.split(' ')[1])).toEqual(['Deployment', 'Deployment', 'Application']);
   });
 });
 
@@ -346,16 +343,4 @@ it('an Application that RollingSync syncs is not taken to be paused, and needs a
   });
 
   expect(draft.approvalBecause).toContain('ApplicationSet all syncs Argo CD Application gitops/shop with RollingSync');
-});
-
-it('a restore whose stop was reverted under release 0.2.0 stops the workload again', async () => {
-  const calls: string[] = [];
-  const activities = { answer: async (name: string) => calls.push(name) };
-  const holds = new WorkloadHolds(identity, [{ workload: { kind: 'Deployment', ...web, uid: 'u' }, reconcilers: [] }], {
-    isStopReverted: true,
-  });
-
-  await withActivities(activities, () => holds.waitUnused({ namespace: 'shop', claim: 'data' }));
-
-  expect(calls).toEqual(['holdWorkload', 'waitWorkloadQuiet']);
 });

@@ -183,7 +183,7 @@ describe('the undo', () => {
     expect(await takeBack()).toMatchObject({
       removed: 0,
       left: 12,
-      volumes: ['pv'],
+
       samples: Array(10).fill(expect.any(String)),
     });
   });

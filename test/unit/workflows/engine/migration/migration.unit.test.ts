@@ -40,11 +40,11 @@ it('repeats a successful result once, and only where the earlier release went on
   const migration = createMigration([hold], [], [call('swapPersistentVolume')]);
   const first = migration.takeDue(hold);
   migration.advance(2);
-  expect(migration.takeAgain(hold, () => true)).toBeUndefined();
+  const takeAgain = (hasSucceeded) => {
+    migration.noteOutcome(first.seq, hasSucceeded);
+    return migration.takeAgain(hold);
+  };
+  expect(takeAgain(true)).toBeUndefined();
   migration.advance(3);
-  expect([false, true, true].map((succeeded) => migration.takeAgain(hold, () => succeeded))).toEqual([
-    undefined,
-    first,
-    undefined,
-  ]);
+  expect([false, true, true].map(takeAgain)).toEqual([undefined, first, undefined]);
 });

@@ -5,7 +5,6 @@ import type { SnapshotVolume } from '../../../../../activities/restore/core/cont
 import type { StoredSurvey } from '../../../../../activities/restore/cross-cluster/contract.ts';
 import { withMeasuredDuration } from '../../../../../workflows/engine/eta.ts';
 import type { ScenarioContext, Step } from '../../../../../workflows/engine/scenario.ts';
-import { batchVolumeSteps } from '../../../../../workflows/scenarios/cross-cluster-restore/batch-steps.ts';
 import { workflowId } from '../../../../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/cross-cluster-restore/decide.ts';
 import { inputSchema } from '../../../../../workflows/scenarios/cross-cluster-restore/input-schema.ts';
@@ -389,22 +388,6 @@ describe('from off-site copies', () => {
     const damage = ['snapshot snap-1 of blog/data is missing', 'file a.gz is missing'];
     expect(listRelevantDamage({ damage, volumes }, ['shop'])).toEqual(damage.slice(1));
     expect(listRelevantDamage({ damage, volumes }, undefined)).toEqual(damage);
-  });
-
-  it('creates volumes in batches, and waits for a whole batch before it fails', async () => {
-    const ended: number[] = [];
-    const steps = Array.from({ length: 30 }, (_, index) => ({
-      id: `create-volume-${index + 1}`,
-      run: async () => {
-        if (index === 0) throw new Error('no capacity');
-        await new Promise((resolve) => setImmediate(resolve));
-        return String(ended.push(index));
-      },
-    })) as unknown as Step[];
-    const batches = batchVolumeSteps([...steps, { id: 'reserve-volumes' } as Step]);
-    expect(batches.map(({ id }) => id)).toEqual(['create-volumes-1', 'create-volumes-2', 'reserve-volumes']);
-    await expect(batches[0]?.run()).rejects.toThrow('no capacity');
-    expect(ended).toHaveLength(24);
   });
 });
 

@@ -15,7 +15,7 @@ import {
   dryRunInput,
   recreateClaimInput,
   swapInput,
-} from '../../../../../workflows/scenarios/volume-rebind/effects.ts';
+} from '../../../../../workflows/scenarios/volume-rebind/dry-run.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { createClaimOperations } from '../../../../adapters/volume-operations.ts';

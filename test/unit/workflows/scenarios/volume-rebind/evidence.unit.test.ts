@@ -133,9 +133,12 @@ describe('ready is', () => {
   it.each([
     ['proved by a pod that is ready', { missing: null, pods: ['db-0'], detail: '1 of 1' }, 1, 'proved', '1 of 1'],
     ['disproved by one that is not', { missing: '0 of 1', pods: [], detail: '' }, 1, 'disproved', '0 of 1'],
-    ['not checked at 0 replicas', { missing: null, pods: [], detail: 'none' }, 1, 'unknown', 'no desired pods'],
     ['not checked without a workload', { missing: null, pods: [], detail: 'none' }, 0, 'unknown', 'no workload uses'],
   ])('%s', (_title, readiness, workloads, outcome, detail) => {
     expect(evaluateReadiness(readiness, workloads)).toMatchObject({ outcome, detail: expect.stringContaining(detail) });
   });
+});
+
+it('a workload at 0 replicas gives no readiness check', () => {
+  expect(evaluateReadiness({ missing: null, pods: [], detail: 'none' }, 1)).toBeNull();
 });

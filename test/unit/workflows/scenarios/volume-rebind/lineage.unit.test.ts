@@ -5,14 +5,10 @@ import type { ClaimBinding } from '../../../../../activities/kubernetes/volumes/
 import { marks } from '../../../../../contracts/marks.ts';
 import { toLineageTags, withLineage } from '../../../../../contracts/restore-points/lineage-record.ts';
 import type { VolumeRebindInput } from '../../../../../workflows/scenarios/volume-rebind/contract.ts';
-import { recreateClaimInput, swapInput } from '../../../../../workflows/scenarios/volume-rebind/effects.ts';
 import { evaluateSibling } from '../../../../../workflows/scenarios/volume-rebind/evaluate-evidence.ts';
 import { identifyPlan } from '../../../../../workflows/scenarios/volume-rebind/identify-plan.ts';
-import type {
-  EbsPlanData,
-  RebindFacts,
-  RebindPlanData,
-} from '../../../../../workflows/scenarios/volume-rebind/model.ts';
+import type { RebindFacts, RebindPlanData } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
+import { planSet } from '../../../../../workflows/scenarios/volume-rebind/sets.ts';
 import { withOtherSources } from '../../../../../workflows/scenarios/volume-rebind/sources/assess.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
 import {
@@ -34,7 +30,6 @@ import {
   volume,
 } from './rebind-facts.ts';
 
-const identity = { recoveryId: 'recovery-1', workflowId: 'workflow-1' };
 const at = (seconds: number) => new Date(Date.parse('2026-01-01T00:00:00Z') + seconds * 1000).toISOString();
 
 function taken(snapshotId: string, seconds: number, change: Partial<SnapshotCandidate> = {}): SnapshotCandidate {
@@ -61,7 +56,8 @@ function onEbs(volumeId: string, candidates: readonly SnapshotCandidate[], previ
 
 function onCeph(handle: string, times: Readonly<Record<string, number>>, previous?: RebindPlanData): RebindFacts {
   const snapshots = Object.entries(times).map(([id, seconds]) => clusterSnapshot(id, { createdAt: at(seconds) }));
-  const definition = (previous && recreateClaimInput(previous, identity, 'imported')?.desired) ?? claim.definition;
+  const definition =
+    (previous && planSet(previous, { snapshotName: 'imported' }).pvcs[0].newPvc?.desired) ?? claim.definition;
   const source = { kind: 'csi', driver: 'rbd.csi.ceph.com', handle } as const;
   return {
     ...usual,
@@ -156,7 +152,7 @@ describe('after a rollback', () => {
   });
 
   it('the PV gets the record', () => {
-    const { desired } = swapInput(rollback as EbsPlanData, identity, { volumeId: 'vol-02', claimUid: 'uid' });
+    const desired = planSet(rollback, {}).pvcs[0].newPv.definition;
     expect(JSON.parse(desired.metadata.annotations?.[marks.lineage] ?? '')).toMatchObject({
       version: 1,
       abandoned: [{ volume: 'vol-01', after: at(0), until: at(3_600) }],

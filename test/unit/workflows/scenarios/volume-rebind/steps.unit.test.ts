@@ -11,15 +11,15 @@ function stepsOf(work: RebindPlanData) {
   return steps(work, { ...learnt, definitionsUri: null }, context);
 }
 
-const exchange = ['swap-volume-object', 'wait-bound', 'start-workload', 'wait-ready'];
-const imported = ['import-snapshot', 'wait-snapshot', 'replace-claim'];
-const stop = ['hold-statefulset-db', 'wait-quiet'];
+const exchange = ['swap-volume-object', 'start-workload', 'wait-ready'];
+const imported = ['import-snapshot', 'wait-snapshot'];
+const stop = ['hold-statefulset-db'];
 const other = { clusterSnapshots: cephSnapshots, ec2Snapshots: null, ec2Volume: null };
 const atOnce = { ...cluster.storageClass, bindingMode: 'Immediate' } as typeof cluster.storageClass;
 
 describe('the steps of a recovery', () => {
   it.each<[string, Parameters<typeof proceeding>, readonly string[]]>([
-    ['a lost volume', [], ['save-definitions', 'retain-old-volume', 'create-volume', ...stop, ...exchange]],
+    ['a lost volume', [], ['save-definitions', 'create-volume', ...stop, ...exchange]],
     [
       'a lost volume that was Retain',
       [{ seen: { volume: { ...volume, reclaimPolicy: 'Retain' } } }],
@@ -28,32 +28,49 @@ describe('the steps of a recovery', () => {
     [
       'a lost volume that nothing uses',
       [{ seen: { consumers: [] } }],
-      ['save-definitions', 'retain-old-volume', 'create-volume', 'wait-quiet', 'swap-volume-object', 'wait-bound'],
+      ['save-definitions', 'create-volume', 'wait-quiet', 'swap-volume-object', 'commit-volumes'],
     ],
     [
       'a claim of which nothing is left but a snapshot',
       [{ seen: gone }],
-      ['create-volume', 'wait-quiet', 'recreate-claim', 'swap-volume-object', 'wait-bound'],
+      ['create-volume', 'wait-quiet', 'swap-volume-object', 'commit-volumes'],
     ],
     [
       'a volume that is there without its claim',
       [{ seen: { claim: null }, ec2Volume: alive }],
-      ['save-definitions', 'retain-old-volume', ...stop, 'recreate-claim', ...exchange],
+      ['save-definitions', 'retain-old-volume', ...stop, ...exchange],
     ],
     [
       'another driver’s volume, bound by its first pod',
       [{ ...other, seen: { volume: ceph } }, { force: true }],
-      ['save-definitions', 'retain-old-volume', ...stop, ...imported, 'start-workload', 'wait-bound', 'wait-ready'],
+      [
+        ...imported,
+        'save-definitions',
+        'retain-old-volume',
+        ...stop,
+        'replace-claim',
+        'start-workload',
+        'wait-bound',
+        'wait-ready',
+      ],
     ],
     [
       'another driver’s volume, bound at once',
       [{ ...other, seen: { volume: ceph, storageClass: atOnce } }, { force: true }],
-      ['save-definitions', 'retain-old-volume', ...stop, ...imported, 'wait-bound', 'start-workload', 'wait-ready'],
+      [...imported, 'save-definitions', 'retain-old-volume', ...stop, 'replace-claim', 'start-workload', 'wait-ready'],
     ],
     [
       'another driver’s volume that nothing uses',
       [{ ...other, seen: { volume: ceph, consumers: [] } }, { force: true }],
-      ['save-definitions', 'retain-old-volume', 'wait-quiet', ...imported, 'wait-bound'],
+      [
+        ...imported,
+        'save-definitions',
+        'retain-old-volume',
+        'wait-quiet',
+        'replace-claim',
+        'commit-volumes',
+        'wait-bound',
+      ],
     ],
   ])('of %s, in their order', (_title, plan, expected) => {
     expect(stepsOf(proceeding(...plan).work).map(({ id }) => id)).toEqual(expected);
@@ -72,22 +89,41 @@ describe('the steps of a recovery', () => {
       const first = list.findIndex(({ effect }) => effect === 'delete');
       const before = list.slice(0, Math.max(first, 0)).map(({ id }) => id);
       if (first >= 0)
-        expect(before).toEqual(expect.arrayContaining(['save-definitions', 'retain-old-volume', 'wait-quiet']));
+        expect(before).toEqual(
+          expect.arrayContaining([
+            'save-definitions',
+            expect.stringMatching(/^(retain-old|create)-volume/),
+            'hold-statefulset-db',
+          ]),
+        );
       const start = list.findIndex(({ pointOfNoReturn }) => pointOfNoReturn !== undefined);
       const until = start < 0 ? list : list.slice(0, start);
       const lasting = until.filter(({ effect, undo }) => effect !== 'read' && undo === null);
-      expect(lasting.map(({ id }) => id).filter((id) => id !== 'save-definitions')).toEqual([]);
+      expect(lasting.map(({ id }) => id).filter((id) => id !== 'save-definitions' && id !== 'commit-volumes')).toEqual(
+        [],
+      );
     },
   );
 
   it('name each workload that they stop, and say how', () => {
-    const job = { ...consumer, kind: 'CronJob', name: 'Nightly', means: { kind: 'suspend' }, replicas: null } as const;
+    const job = {
+      ...consumer,
+      uid: 'job',
+      kind: 'CronJob',
+      name: 'Nightly',
+      means: { kind: 'suspend' },
+      replicas: null,
+    } as const;
     const held = stepsOf(proceeding({ seen: { consumers: [consumer, job] } }).work).filter(({ id }) =>
       /^hold/.test(id),
     );
     expect(held.map(({ id, title, target, undo }) => [id, title, target, undo?.kind])).toEqual([
-      ['hold-statefulset-db', 'Scale the workload to 0', 'StatefulSet production/db', 'put-back'],
-      ['hold-cronjob-nightly', 'Suspend the workload', 'CronJob production/Nightly', 'put-back'],
+      [
+        'hold-statefulset-db',
+        expect.stringMatching(/^Stop the workloads/),
+        'StatefulSet production/db, CronJob production/Nightly',
+        'revert-or-finish',
+      ],
     ]);
   });
 });

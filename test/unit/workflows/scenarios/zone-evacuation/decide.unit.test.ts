@@ -6,10 +6,7 @@ import type { ZoneEvacuationInput } from '../../../../../workflows/scenarios/zon
 import { decide } from '../../../../../workflows/scenarios/zone-evacuation/decide.ts';
 import { stateOf, type ZoneFacts } from '../../../../../workflows/scenarios/zone-evacuation/model.ts';
 import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/part.ts';
-import {
-  listRestorableSets,
-  planReplacement,
-} from '../../../../../workflows/scenarios/zone-evacuation/volume-steps.ts';
+import { listRestorableSets, planReplacement } from '../../../../../workflows/scenarios/zone-evacuation/sets.ts';
 import { admit, createFacts, createObjects, now, zone, zoneLabel } from './zone-facts.ts';
 
 function plan(facts: ZoneFacts, options: Partial<ZoneEvacuationInput> = {}) {

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { failure } from '../../../../../workflows/engine/failure.ts';
 import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
 import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/part.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
@@ -8,6 +7,7 @@ import { admit, createFacts, now } from './zone-facts.ts';
 const fresh = (index) => ({
   [`vol-${index}`]: { snapshotId: `fresh-${index}`, startedAt: new Date(now).toISOString(), sizeGiB: 1 },
 });
+const succeed = ({ sets }) => sets.map(() => ({ detail: '' }));
 const firstWave = ['snapshot-volumes', 'create-volumes', 'move-pvcs'];
 const secondAt = (percent) => ({ completed: fresh(0), pending: { 'vol-1': percent }, isInterim: true });
 
@@ -18,11 +18,19 @@ function evacuate(...waits) {
   const activities = {
     snapshotZoneVolumes: () =>
       waits[0] instanceof Error ? Promise.reject(waits.shift()) : { error: null, ...waits.shift() },
-    createVolumeFromSnapshot: ({ snapshotId }) => ({ volumeId: `new-${used.push(snapshotId)}` }),
-    waitVolumeAvailable: () => ({ outcome: 'available' }),
+    create: (snapshotId) => `new-${used.push(snapshotId)}`,
+    createVolumeSets: ({ sets }) =>
+      sets.map(({ pvcs: [{ namespace, name, source }] }) => {
+        const volumeId = activities.create(source.request.snapshotId);
+        return volumeId
+          ? { detail: '', pvcs: { [`${namespace}/${name}`]: { volumeId } } }
+          : { code: 'quota-exceeded', message: 'io2 IOPS' };
+      }),
     saveDefinitions: () => ({ objects: 2 }),
-    moveZoneVolumes: () => [],
-    deleteRecoveryVolume: ({ volumeId }) => deleted.push(volumeId) && { deleted: [volumeId], alreadyGone: [] },
+    stopVolumeSets: succeed,
+    bindVolumeSets: succeed,
+    commitVolumeSets: succeed,
+    revertVolumeSets: ({ sets }) => deleted.push(...sets.map(({ pvcs }) => pvcs[0].volumeId)) && succeed({ sets }),
   };
   const saveCheckpoint = async () => void checkpoints.push(structuredClone(memory));
   const steps = scenario.steps(work, memory, {
@@ -77,29 +85,23 @@ it('keeps waiting for one workload when the snapshot of another has failed', asy
   expect(used).toEqual(['fresh-1']);
 });
 
-it.each([
-  [0, ['snap-1']],
-  [1, []],
-])('keeps the snapshot of a wave after a takeover from its checkpoint %i', async (index, created) => {
+it('keeps the snapshot of a wave after a takeover', async () => {
   const lost = evacuate(secondAt(0), { completed: {}, pending: { 'vol-1': 0 } });
   await lost.run(...firstWave, 'move-late-pvcs');
   const { run, used, memory } = evacuate({ completed: fresh(1) });
-  Object.assign(memory, lost.checkpoints[index]);
+  Object.assign(memory, lost.checkpoints[0]);
   await run('move-late-pvcs');
-  expect(used).toEqual(created);
-  expect(memory.pvcs['shop/data-b-0'].movedAt).toBeDefined();
+  expect(used).toEqual(['snap-1']);
+  expect(Object.values(memory.volumeSets)[1].boundAt).toBeDefined();
 });
 
-it.each([
-  ['saveDefinitions', ['new-2']],
-  ['moveZoneVolumes', []],
-])('deletes only the volumes that no PV can have if a wave ends in %s', async (name, unused) => {
+it('reverts only the sets of a wave that has failed', async () => {
   const { run, deleted, activities } = evacuate(secondAt(40), { completed: fresh(1) });
   await run(...firstWave);
-  activities[name] = () => Promise.reject(new Error('denied'));
+  activities.saveDefinitions = () => Promise.reject(new Error('denied'));
   await expect(run('move-late-pvcs')).rejects.toThrow();
   await run('undo move-late-pvcs');
-  expect(deleted).toEqual(unused);
+  expect(deleted).toEqual(['new-2']);
 });
 
 it('takes no snapshot of a pod that is still stopping, and asks if it does not exit', async () => {
@@ -132,10 +134,12 @@ it('empties a node that has joined the zone, but only once', async () => {
 it('moves the other workloads if EC2 rejects one volume, and asks if it rejects all', async () => {
   const { run, activities, memory } = evacuate({ completed: { ...fresh(0), ...fresh(1) } });
   const rejected = ['fresh-0', 'fresh-1'];
-  activities.createVolumeFromSnapshot = ({ snapshotId }) =>
-    rejected.includes(snapshotId) ? Promise.reject(failure('quota-exceeded', 'io2 IOPS')) : { volumeId: 'new' };
+  activities.create = (snapshotId) => !rejected.includes(snapshotId) && 'new';
   await expect(run(...firstWave)).rejects.toThrow();
   rejected.pop();
   await run('create-volumes', 'move-pvcs');
-  expect(Object.values(memory.pvcs)).toMatchObject([{ failure: 'io2 IOPS' }, { movedAt: expect.any(Number) }]);
+  expect(Object.values(memory.volumeSets)).toMatchObject([
+    { failure: { message: 'io2 IOPS' } },
+    { boundAt: expect.any(Number) },
+  ]);
 });

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { VolumeFacts, VolumeShape, VolumeState } from '../../../../../../activities/aws/ec2/contract.ts';
 import type { Consumer } from '../../../../../../activities/kubernetes/workloads/contract.ts';
 import { classifyLoss } from '../../../../../../workflows/scenarios/volume-rebind/ebs/source-choice.ts';
-import { quiesce } from '../../../../../../workflows/scenarios/volume-rebind/quiesce.ts';
+import { quiesce } from '../../../../../../workflows/shared/volumes/quiesce.ts';
 import { planVolumeShape } from '../../../../../../workflows/shared/volumes/volume-shape.ts';
 
 function volume(state: VolumeState): VolumeFacts {

@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
-import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { moveZoneVolumes } from '../../../../../activities/kubernetes/zones/pods.ts';
-import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
-import { TestPace } from '../../../../adapters/test-pace.ts';
+import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
+import { createVolumeSetActivities } from '../../../../activities/volume-sets/activities.ts';
+import { FakeKubernetes } from '../../../adapters/fake-kubernetes.ts';
+import { TestPace } from '../../../adapters/test-pace.ts';
 
 const namespace = 'shop';
 /** Each PVC with its pod. */
@@ -26,13 +26,37 @@ beforeEach(() => {
       },
     });
     const oldUid = cluster.add(kinds.volume, volumeOn(`old-${name}`)).metadata.uid;
-    return { namespace, name, set, claimUid, oldUid, formerPolicy: 'Delete', desired: volumeOn(`new-${name}`) };
+    return {
+      namespace,
+      name,
+      set,
+      claimUid,
+      bind: 'swap-pv',
+      source: { kind: 'ebs-snapshot' },
+      volumeId: `new-${name}`,
+      oldPv: { name, uid: oldUid },
+      newPv: {
+        definition: { ...volumeOn(''), spec: { ...volumeOn('').spec, persistentVolumeReclaimPolicy: 'Retain' } },
+        formerPolicy: 'Delete',
+      },
+    };
   });
 });
 
-function move() {
-  const input = { cluster: 'prod', zone: 'us-east-1a', recoveryId: 'r1', workflowId: 'w1', moves };
-  return moveZoneVolumes(cluster, input, new TestPace());
+async function move() {
+  const sets = ['db-0', 'web-0'].map((id) => ({
+    id,
+    zone: 'us-east-1a',
+    holds: [],
+    pvcs: moves.filter(({ set }) => set === id),
+  }));
+  const { bindVolumeSets } = createVolumeSetActivities({
+    clusters: cluster.clusters,
+    regions: { region() {} },
+    pace: new TestPace(),
+  });
+  const outcomes = await bindVolumeSets({ cluster: 'prod', recoveryId: 'r1', workflowId: 'w1', sets });
+  return outcomes.flatMap(({ message }, index) => (message ? { set: sets[index].id, cause: message } : []));
 }
 
 function listHandles() {

@@ -1,0 +1,44 @@
+import { expect, it } from 'vitest';
+import { poll } from '../../../../activities/runtime/polling.ts';
+import { runEachSet } from '../../../../activities/volume-sets/each-set.ts';
+import { RekindleError } from '../../../../errors/rekindle-error.ts';
+
+/** Each set behaves as its id says. `earlierMs`: the time that earlier attempts have taken. */
+function run(ids, { earlierMs = 0, hasWaitingSets = false } = {}) {
+  let time = earlierMs;
+  const sleep = async (ms) => {
+    time += ms;
+  };
+  const pace = { now: () => time, began: () => 0, sleep, report() {} };
+  return runEachSet({ sets: ids.map((id) => ({ id })), hasWaitingSets }, pace, async ({ id }, own) => {
+    if (id === 'stuck') await poll(own, 600, 'workload-not-quiet', async () => ({ missing: 'its pod still runs' }));
+    if (id !== 'done') throw new RekindleError(id, id);
+    return { detail: id };
+  });
+}
+
+it('leaves a set that waits behind, once others have waited for it', async () => {
+  const unfinished = { message: 'its pod still runs', isUnfinished: true };
+  expect(await run(['stuck', 'done'])).toMatchObject([unfinished, { detail: 'done' }]);
+  expect(await run(['stuck'], { hasWaitingSets: true })).toMatchObject([unfinished]);
+});
+
+it('waits until the limit if no other set could go on', async () => {
+  await expect(run(['stuck', 'forbidden'])).rejects.toThrow('waited 10 min');
+});
+
+it('lets Temporal retry a transient error, until the others have waited long enough', async () => {
+  await expect(run(['throttled', 'done'])).rejects.toMatchObject({ code: 'throttled' });
+  expect(await run(['throttled', 'done'], { earlierMs: 60_000 })).toMatchObject([
+    { isUnfinished: true },
+    { detail: 'done' },
+  ]);
+});
+
+it('fails only the set that has a permanent error', async () => {
+  expect(await run(['forbidden', 'done'])).toMatchObject([
+    { code: 'forbidden', isUnfinished: false },
+    { detail: 'done' },
+  ]);
+  await expect(run(['forbidden'])).rejects.toMatchObject({ code: 'forbidden' });
+});

@@ -1,0 +1,307 @@
+/** Every rule of replacing a volume, in every scenario. A scenario may differ only where `differs` gives the reason. */
+
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { readLineage } from '../../../../../contracts/restore-points/lineage-record.ts';
+import { RekindleError } from '../../../../../errors/rekindle-error.ts';
+import { FakeWorld } from '../../../../worlds/histories/fake-world.ts';
+
+beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-01-01T00:00:00.250Z') }));
+afterAll(() => void vi.useRealTimers());
+
+const namespace = 'shop';
+const db = { namespace, name: 'db' };
+const now = () => new Date().toISOString();
+
+/** `loss`: the disaster that it recovers from. `replace`: it gives PVCs that exist their saved data, or only those of the first pod. */
+const rebind = {
+  cluster: 'prod',
+  loss: 'lose-volume',
+  replace: (world) => world.rollBack('volume-rebind', Date.now()),
+};
+const restoreInto = (cluster) => (world, isFirstOnly) =>
+  world.restoreInto(cluster, { asOf: now(), ...(isFirstOnly && { selector: 'pod=db-0' }) });
+const scenarios = {
+  rebind,
+  batch: { ...rebind, context: { isPart: true, isConfirmation: true } },
+  restore: { cluster: 'prod', loss: 'lose-namespace', replace: restoreInto('prod') },
+  'cross-cluster': { cluster: 'standby', loss: 'restore-standby', replace: restoreInto('standby') },
+  evacuation: { cluster: 'prod', loss: 'lose-zone', replace: (world) => world.survive('lose-zone') },
+};
+
+async function editAll(cluster, kind, change) {
+  for (const { metadata } of await cluster.list(kind))
+    if (metadata.name !== 'other') cluster.edit(kind, metadata, change(metadata));
+}
+
+async function listBoundPvs(cluster) {
+  return (await cluster.list(kinds.volume)).filter(({ status }) => status?.phase === 'Bound');
+}
+
+/** A backup with row 1, and a newer snapshot that also has row 2. */
+async function backUp(world) {
+  await world.write(1);
+  await world.snapshot('velero');
+  await world.write(2);
+  await world.snapshot('dlm');
+}
+
+/** Runs two Ready pods, backs them up, and plans to replace the data of the first. Returns the plan and its steps. */
+async function planMember(
+  world,
+  { cluster: name, replace },
+  { image = 'db', cpu = '0', change = async () => {} } = {},
+) {
+  const cluster = world.clusters[name];
+  const containers = [
+    { name: 'db', image, volumeMounts: [{ name: 'data', mountPath: '/data' }], resources: { requests: { cpu } } },
+  ];
+  for (const one of Object.values(world.clusters))
+    one.edit(kinds.statefulSet, db, { spec: { replicas: 2, template: { spec: { containers } } } });
+  await editAll(world.clusters.prod, kinds.claim, (claim) => ({ metadata: { labels: { pod: claim.name.slice(-4) } } }));
+  await world.snapshot('velero');
+  if (name === 'standby') await world.survive('restore-standby');
+  const { uid } = (await cluster.read(kinds.statefulSet, db)).metadata;
+  for (const pod of ['db-0', 'db-1']) {
+    cluster.add(kinds.pod, {
+      metadata: {
+        namespace,
+        name: pod,
+        labels: { app: 'db' },
+        ownerReferences: [{ apiVersion: 'apps/v1', kind: 'StatefulSet', name: 'db', uid, controller: true }],
+      },
+      spec: {
+        nodeName: 'us-east-1a',
+        containers,
+        volumes: [{ name: 'data', persistentVolumeClaim: { claimName: `data-${pod}` } }],
+      },
+      status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+    });
+  }
+  await change(cluster);
+  const steps = [];
+  world.runSteps = (planned) => steps.push(...planned);
+  const { status, verdict } = await replace(world, true);
+  expect(status).toBe('recovered');
+  return { ...verdict.draft, steps };
+}
+
+/** As the engine does: each rollback once, the latest first. */
+async function runAndCancel(steps, lastId) {
+  const begun = steps.slice(0, steps.findIndex(({ id }) => lastId.test(id)) + 1);
+  for (const step of begun) await step.run().catch(() => {});
+  const isPastNoReturn = begun.some(({ pointOfNoReturn }) => pointOfNoReturn);
+  for (const run of new Set(begun.toReversed().flatMap(({ undo }) => undo?.run ?? []))) await run(isPastNoReturn);
+}
+
+/** Cancels when `data` has its new volume and `wal` has not. Returns the rows of both. */
+async function cancelDuringSwap(world, { cluster: name, replace }) {
+  const cluster = world.clusters[name];
+  await world.write(1);
+  await world.snapshot('velero');
+  if (name === 'standby') await world.survive('restore-standby');
+  await world.write(2, name);
+  const remove = cluster.remove.bind(cluster);
+  let isInterrupted = false;
+  cluster.remove = async (kind, ref, when) => {
+    const object = await cluster.read(kind, ref);
+    if (isInterrupted || (object?.spec?.claimRef ?? ref).name !== 'wal-db-0') return remove(kind, ref, when);
+    isInterrupted = true;
+    throw new RekindleError('forbidden', 'interrupted');
+  };
+  world.runSteps = (steps) => runAndCancel(steps, /^(swap-volume|replace-pvc|move-pvcs)/);
+  await replace(world);
+  expect(isInterrupted).toBe(true);
+  expect(JSON.stringify(await cluster.read(kinds.statefulSet, db))).not.toContain('rekindle.io/hold');
+  return world.read(name);
+}
+
+const ownWorkflow = 'each PVC has a workflow of its own';
+
+/** `observe` returns what the scenario did, which must equal `expected`, or else the second entry of its line in `differs`. */
+const rules = {
+  "a pod's snapshots are of one round": {
+    world: { hasWal: true },
+    async observe(world, { loss, cluster }) {
+      await backUp(world);
+      await world.write(3);
+      await world.snapshotWal();
+      await world.survive(loss);
+      return world.read(cluster);
+    },
+    expected: [1, 2],
+  },
+  'abandoned data stays abandoned': {
+    async observe(world, { loss, cluster }) {
+      await backUp(world);
+      const before = Date.now();
+      await world.write(666);
+      await world.snapshot('velero');
+      await world.rollBack('volume-rebind', before);
+      await world.survive(loss);
+      return world.read(cluster);
+    },
+    expected: [1, 2],
+  },
+  ...Object.fromEntries(
+    [1, 51].map((members) => [
+      `${members} volumes get the newest snapshot, their lineage and the encryption of their class`,
+      {
+        world: { members },
+        async observe(world, { loss, cluster }) {
+          for (const one of Object.values(world.clusters)) {
+            one.add(kinds.storageClass, {
+              metadata: { name: 'gp3' },
+              provisioner: 'ebs.csi.aws.com',
+              parameters: { encrypted: 'true' },
+            });
+            for (const kind of [kinds.claim, kinds.volume])
+              await editAll(one, kind, () => ({ spec: { storageClassName: 'gp3' } }));
+          }
+          await backUp(world);
+          await world.survive(loss);
+          const pvs = await listBoundPvs(world.clusters[cluster]);
+          return {
+            rows: await world.read(cluster),
+            withLineage: pvs.filter((pv) => readLineage([pv]).lineage?.restoredFrom).length,
+            committed: pvs.filter(({ metadata }) => metadata.annotations['rekindle.io/committed-by']).length,
+            encrypted: pvs.filter(({ spec }) => world.ec2.volumes.get(spec.csi.volumeHandle).shape.encrypted).length,
+          };
+        },
+        expected: { rows: [1, 2], withLineage: members, committed: members, encrypted: members },
+      },
+    ]),
+  ),
+  'a deleted volume comes back from the Recycle Bin': {
+    async observe(world, { loss, cluster }) {
+      await backUp(world);
+      await world.write(3);
+      await world.survive(loss, true);
+      return world.read(cluster);
+    },
+    expected: [1, 2, 3],
+    differs: {
+      'cross-cluster': ["the volume is the source's, which a restore into another cluster never takes", [1, 2]],
+      evacuation: ['a volume comes back in its own zone, which is the one to leave', [1, 2]],
+    },
+  },
+  'the plan shows that EC2 would refuse the volume': {
+    async observe(world, { loss }) {
+      await backUp(world);
+      world.ec2.rehearseCreateVolume = () => Promise.reject(new RekindleError('forbidden', 'UnauthorizedOperation'));
+      world.runSteps = () => {};
+      const { verdict } = await world.survive(loss);
+      return verdict.draft.preconditions.some(({ met, detail }) => !met && detail.includes('UnauthorizedOperation'));
+    },
+    expected: true,
+    differs: {
+      batch: [
+        'it only confirms a plan that had the dry run, and a second one would use up the rate of CreateVolume',
+        false,
+      ],
+    },
+  },
+  'a member of a quorum gets older data than its peers only if asked': {
+    world: { members: 2 },
+    async observe(world, scenario) {
+      const { approvalBecause, summary } = await planMember(world, scenario, { image: 'apache/kafka:4' });
+      return approvalBecause.includes('older data than its peers') ? 'asks' : summary.split('; ')[1];
+    },
+    expected: 'asks',
+    differs: {
+      evacuation: [
+        'one question must not delay the whole zone, so `movePvcs` is the answer',
+        'leave 2 PVCs in the zone',
+      ],
+    },
+  },
+  'only the affected pod is stopped': {
+    world: { members: 2 },
+    observe: async (world, scenario) =>
+      (await planMember(world, scenario)).steps.find(({ id }) => /^(hold|stop)-/.test(id)).target,
+    expected: 'Pod shop/db-0',
+    differs: { evacuation: ['every pod of the zone is affected', 'zone us-east-1a'] },
+  },
+  'a PodDisruptionBudget that forbids the stop needs approval': {
+    world: { members: 2 },
+    async observe(world, scenario) {
+      const budget = {
+        metadata: db,
+        spec: { maxUnavailable: 0, selector: { matchLabels: { app: 'db' } } },
+        status: { disruptionsAllowed: 0 },
+      };
+      const { approvalBecause, steps } = await planMember(world, scenario, {
+        change: (cluster) => cluster.add(kinds.budget, budget),
+      });
+      return approvalBecause.includes('PodDisruptionBudget') ? 'asks' : steps[0].title;
+    },
+    expected: 'asks',
+    differs: {
+      evacuation: ['the pods of a lost zone cannot be evicted', 'Delete the pods, bypassing PodDisruptionBudgets'],
+    },
+  },
+  'a pod that has no room in the other zones needs approval': {
+    world: { members: 2 },
+    async observe(world, scenario) {
+      const change = (cluster) =>
+        editAll(cluster, kinds.node, ({ name }) => ({
+          spec: { unschedulable: name === 'us-east-1a' },
+          status: { allocatable: { cpu: '1', pods: '10' } },
+        }));
+      const { approvalBecause, summary } = await planMember(world, scenario, { cpu: '8', change });
+      return /Pending|cpu/i.test(approvalBecause) ? 'asks' : summary.split('; ')[1];
+    },
+    expected: 'asks',
+    differs: { evacuation: ['it adds nodes, and leaves the PVC where it cannot', 'leave 2 PVCs in the zone'] },
+  },
+  'a cancel during the swap gives the pod all its old volumes back': {
+    world: { hasWal: true },
+    observe: cancelDuringSwap,
+    expected: [1, 2],
+    differs: {
+      evacuation: ['the old pod has been force-deleted and its zone is fenced, so the swap is finished', [1]],
+    },
+  },
+  'a volume that cannot be created holds up no other pod': {
+    world: { members: 3 },
+    async observe(world, { loss, cluster }) {
+      await backUp(world);
+      const create = world.ec2.createVolume;
+      world.ec2.createVolume = (request) =>
+        Object.values(request.tags).includes('data-db-0')
+          ? Promise.reject(new RekindleError('key-unusable', 'disabled'))
+          : create(request);
+      // A step that fails waits for an operator.
+      world.runSteps = async (steps) => {
+        for (const step of steps) if ((await step.run().catch(() => null)) === null) return;
+      };
+      await world.survive(loss);
+      const pvs = await listBoundPvs(world.clusters[cluster]);
+      return pvs
+        .flatMap(({ metadata, spec }) => (metadata.annotations?.['rekindle.io/committed-by'] ? spec.claimRef.name : []))
+        .sort();
+    },
+    expected: ['data-db-1', 'data-db-2'],
+  },
+  'one activity creates the volumes of all pods': {
+    world: { members: 3 },
+    async observe(world, { loss }) {
+      await backUp(world);
+      await world.survive(loss);
+      return world.calls.filter((name) => name === 'createVolumeSets').length;
+    },
+    expected: 1,
+    differs: { rebind: [ownWorkflow, 3], batch: [ownWorkflow, 3] },
+  },
+};
+
+describe.each(Object.entries(rules))('%s', (_title, { world: options, observe, expected, differs = {} }) => {
+  for (const [name, scenario] of Object.entries(scenarios)) {
+    const [reason, wanted = expected] = differs[name] ?? [];
+    it(reason === undefined ? name : `${name} differs, because ${reason}`, async () => {
+      const world = await FakeWorld.create(options);
+      world.context = scenario.context;
+      expect(await observe(world, scenario)).toEqual(wanted);
+    });
+  }
+});
