@@ -1,5 +1,6 @@
 /** The PV that a PVC of a set gets. */
 
+import { withVolumeSpec } from '../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import { replacePv, waitForEarlierAttachments } from '../kubernetes/volumes/swap-volume.ts';
@@ -49,13 +50,10 @@ export async function createNewPv(
 /** An in-tree handle keeps its zone. */
 function withVolume(pv: PersistentVolume, volumeId: string, uid: string | undefined): PersistentVolume {
   const { csi, awsElasticBlockStore: inTree, claimRef } = pv.spec;
-  return {
-    ...pv,
-    spec: {
-      ...pv.spec,
-      ...(csi && { csi: { ...csi, volumeHandle: volumeId } }),
-      ...(inTree && { awsElasticBlockStore: { ...inTree, volumeID: inTree.volumeID.replace(/[^/]*$/, volumeId) } }),
-      claimRef: { ...claimRef, ...(uid !== undefined && { uid }) },
-    },
-  };
+  return withVolumeSpec(pv, {
+    ...pv.spec,
+    ...(csi && { csi: { ...csi, volumeHandle: volumeId } }),
+    ...(inTree && { awsElasticBlockStore: { ...inTree, volumeID: inTree.volumeID.replace(/[^/]*$/, volumeId) } }),
+    claimRef: { ...claimRef, ...(uid !== undefined && { uid }) },
+  });
 }

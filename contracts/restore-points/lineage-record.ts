@@ -161,6 +161,12 @@ export function withLineage<T extends { readonly metadata: object; readonly spec
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
+/** Gives a planned PV its final `spec`. The record must name the new volume, or it would count as a copy of another PV's. */
+export function withVolumeSpec<T extends Annotated>(pv: T, spec: T['spec']): T {
+  const text = pv.metadata.annotations?.[marks.lineage];
+  return withLineage({ ...pv, spec }, text === undefined ? undefined : JSON.parse(text));
+}
+
 const tagPrefix = 'rekindle.io/abandoned/';
 const packedPrefix = `${tagPrefix}earlier-`;
 /** EC2 allows 50 tags, and the volume's own tags need room. */

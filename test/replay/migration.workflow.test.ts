@@ -48,17 +48,17 @@ it('an approved run that has changed nothing plans again', async () => {
   expect(listSent(await replayOne(cutBefore(rebind, 'acquireScopes')))).toEqual(['planRecovery']);
 });
 
-it('a half-done run sends only its next change', async () => {
+it('a half-done run reads the progress of its volumes before it changes anything', async () => {
   const result = await replayOne(cutBefore(rebind, 'swapPersistentVolume'));
-  expect(listSent(result)).toEqual(['swapPersistentVolume']);
+  expect(listSent(result)).toEqual(['readVolumeSets']);
 });
 
 describe('if the current planner would choose another snapshot,', () => {
   it('a half-done run executes the plan in its checkpoint', async () => {
     const result = await replayOne(cutBefore(editResults(rebind, anotherSnapshot), 'swapPersistentVolume'));
-    expect(listSent(result)).toEqual(['swapPersistentVolume']);
-    const created = result.events.find(({ activityType }) => activityType === 'createVolumeFromSnapshot');
-    expect(created.input.snapshotId).toMatch(/^snap-0/);
+    expect(listSent(result)).toEqual(['readVolumeSets']);
+    const read = result.events.find(({ activityType }) => activityType === 'readVolumeSets');
+    expect(read.input.sets[0].pvcs[0].source.request.snapshotId).toMatch(/^snap-0/);
   });
 
   it.each([first, second].map((runs) => getReleaseRun(runs, 'volume-rebind-approved')))(

@@ -6,7 +6,7 @@ import { getReleaseRun, listScheduledActivities, readReleaseRuns } from './relea
 import { replay } from './replay.ts';
 
 const runs = readReleaseRuns('0.3.0');
-const getRebind = () => getReleaseRun(readReleaseRuns('0.3.0'), 'volume-rebind-approved');
+const getRun = () => getReleaseRun(readReleaseRuns('0.3.0'), 'node-replacement-approved');
 
 let code: string;
 beforeAll(async () => {
@@ -29,14 +29,14 @@ it('a new read and a new rule in a planner need no patch', async () => {
 }, 120_000);
 
 it('a plan in a newer format is not executed', async () => {
-  const newer = editResults(getRebind(), (json) => json.replace('{"version":1,"value"', '{"version":2,"value"'));
+  const newer = editResults(getRun(), (json) => json.replace('{"version":1,"value"', '{"version":2,"value"'));
   const [{ events }] = await replayProbed(code, [newer]);
   expect(events.map(({ activityType }) => activityType)).toEqual(['admitRecovery', 'findLostRun', 'planRecovery']);
 });
 
 it('a step that calls another activity than the recorded one fails the replay', async () => {
-  const run = getRebind();
+  const run = getRun();
   const types = run.history.events.map((event) => event.activityTaskScheduledEventAttributes?.activityType);
-  types.find((type) => type?.name === 'swapPersistentVolume').name = 'anotherActivity';
+  types.find((type) => type?.name === 'acquireScopes').name = 'anotherActivity';
   expect(await replay([run])).toEqual([expect.any(DeterminismViolationError)]);
 });

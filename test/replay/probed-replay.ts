@@ -79,7 +79,9 @@ export async function replayProbed(code: string, runs: readonly Run[]): Promise<
   const sinks = { probe: { record: { fn: record, callDuringReplay: true } } };
   const errors = await replay(marked, { workflowBundle: { code }, sinks });
   return events.map((own, index) => {
-    const report = findReport(own.filter((event) => event.kind === 'activity'));
+    const report =
+      findReport(own.filter((event) => event.kind === 'activity')) ??
+      own.find((event) => event.kind === 'report')?.report;
     return { error: errors[index], events: own, report, plan: report?.plan ?? undefined };
   });
 }

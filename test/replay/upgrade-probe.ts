@@ -1,11 +1,14 @@
 /** A workflow interceptor that reports what a replayed run does. */
 import { proxySinks, type Sinks, type WorkflowInterceptors, workflowInfo } from '@temporalio/workflow';
+import { reportQuery } from '../../contracts/recovery/messages.ts';
 
 export type ProbeEvent =
   /** The workflow called an activity, which the history may answer. */
   | { readonly kind: 'activity'; readonly activityType: string; readonly input: unknown }
   /** An activity, child or signal that a worker would send to Temporal after the end of the history. */
-  | { readonly kind: 'sent'; readonly name: string };
+  | { readonly kind: 'sent'; readonly name: string }
+  /** The answer to the report query, once the state of a finished run has been converted. */
+  | { readonly kind: 'report'; readonly report: unknown };
 
 interface ProbeSinks extends Sinks {
   readonly probe: { record(index: number, event: ProbeEvent): void };
@@ -14,11 +17,20 @@ interface ProbeSinks extends Sinks {
 export function interceptors(): WorkflowInterceptors {
   const record = (event: ProbeEvent) =>
     proxySinks<ProbeSinks>().probe.record(Number(workflowInfo().memo?.probe), event);
+  let hasReported = false;
   return {
     internals: [
       {
         concludeActivation(input, next) {
           const output = next(input);
+          const migration = globalThis.rekindleMigration;
+          if (!hasReported && migration?.isConverted && migration.recording.hasEnded) {
+            hasReported = true;
+            record({
+              kind: 'report',
+              report: globalThis.__TEMPORAL_ACTIVATOR__.queryHandlers.get(reportQuery.name).handler(),
+            });
+          }
           for (const command of workflowInfo().unsafe.isReplaying ? [] : output.commands) {
             const name =
               command.scheduleActivity?.activityType ??

@@ -1,7 +1,6 @@
 /** A child recovery that asks through its parent. Like 0.1.0, the earlier release has no history marker and other plan hashes. */
 import { Worker } from '@temporalio/worker';
 import { afterEach, beforeEach, expect, inject, it, vi } from 'vitest';
-import { getHistoryMarker } from '../../../contracts/migration.ts';
 import { approveUpdate, decideUpdate } from '../../../contracts/recovery/messages.ts';
 import { requestMigration } from '../../../temporal/earlier-runs.ts';
 import { createEventLister, defineMigratingWorker } from '../../../worker/migration/migrating-worker.ts';
@@ -20,7 +19,7 @@ async function startParent(mend) {
     workflows: '../cluster-recovery/layers-workflows.ts',
     activities: { admitRecovery, mend, inspect: async () => 1 },
   };
-  const toEarlier = (code) => code.replace(getHistoryMarker('test'), 'earlier').replace('hasUndo:', 'undo:');
+  const toEarlier = (code) => code.replaceAll(/history-version-\d+/g, 'earlier').replace('hasUndo:', 'undo:');
   await world.startWorker(undefined, {
     ...choices,
     create: (options) =>

@@ -1,7 +1,6 @@
 /** `rekindle migrate`, and the migration at a worker's start. The earlier release is the test scenario without its history marker. */
 import { Worker } from '@temporalio/worker';
 import { afterEach, beforeEach, expect, inject, it } from 'vitest';
-import { getHistoryMarker } from '../../../contracts/migration.ts';
 import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import {
   createEventLister,
@@ -27,7 +26,7 @@ async function migrate(...args) {
 async function upgradeWaitingRun(marker) {
   await world.startWorker(undefined, {
     create: ({ workflowBundle: { code }, ...options }) =>
-      Worker.create({ ...options, workflowBundle: { code: code.replace(getHistoryMarker('test'), marker) } }),
+      Worker.create({ ...options, workflowBundle: { code: code.replaceAll(/history-version-\d+/g, marker) } }),
   });
   await world.start('--approval', 'required');
   const progress = await progressUntil(world.handle, 'the plan', awaitsApproval);

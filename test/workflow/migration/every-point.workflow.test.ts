@@ -4,7 +4,7 @@ import { bundleWithProbe, replayProbed } from '../../replay/probed-replay.ts';
 import { readReleaseRuns } from '../../replay/release-histories.ts';
 import { listSent, listUpgradePoints } from '../../replay/upgrade-points.ts';
 
-const runs = ['8235c086', '00a51bd0']
+const runs = ['8235c086', '00a51bd0', '18aa85b8']
   .flatMap(readReleaseRuns)
   .filter(({ name }) => /-(approved|each-layer)$/.test(name));
 
@@ -13,8 +13,6 @@ const newReads =
   /^(planRecovery|previewLayer|checkOutcome|probeKubelets|waitSnapshotsSettled|(read|find|list)[A-Z].*)$/;
 /** Release 0.1.0 ran these steps in sequence. */
 const startedWith = {
-  saveDefinitions: ['retainVolume', 'createVolumeFromSnapshot'],
-  retainVolume: ['createVolumeFromSnapshot'],
   raiseCapacity: ['fenceNodes'],
 };
 

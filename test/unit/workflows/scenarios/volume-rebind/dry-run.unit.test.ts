@@ -11,11 +11,7 @@ import type { DryRunOutcome } from '../../../../../activities/kubernetes/volumes
 import type { Code } from '../../../../../errors/codes.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { dryRunConditions } from '../../../../../workflows/scenarios/volume-rebind/draft.ts';
-import {
-  dryRunInput,
-  recreateClaimInput,
-  swapInput,
-} from '../../../../../workflows/scenarios/volume-rebind/dry-run.ts';
+import { dryRunInput } from '../../../../../workflows/scenarios/volume-rebind/dry-run.ts';
 import { FakeKubernetes } from '../../../../adapters/fake-kubernetes.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { createClaimOperations } from '../../../../adapters/volume-operations.ts';
@@ -74,9 +70,7 @@ describe('the dry run of a plan', () => {
       if (importSnapshot !== null) await activities.importClusterSnapshot(importSnapshot);
       const made = recreateClaim === null ? null : await activities.recreateClaim(recreateClaim);
       const claimUid = made?.uid ?? work.claimUid ?? '';
-      const real =
-        swap === null || work.volumeObject === null ? null : swapInput(work, identity, { volumeId: 'vol-2', claimUid });
-      if (real !== null) await activities.swapPersistentVolume(real);
+      if (swap !== null) await activities.swapPersistentVolume({ ...swap, claim: { ...ref, uid: claimUid } });
       if (restoreVolume !== null) await activities.restorePersistentVolume(restoreVolume);
       if (restoreClaim !== null) await activities.restoreClaim(restoreClaim);
 
@@ -98,10 +92,9 @@ describe('the dry run of a plan', () => {
     expect(world('claim stays').input.restoreClaim).toBeNull();
   });
 
-  it('fills the new claim from the snapshot by the name under which it was imported', () => {
-    const { work } = world('claim replaced');
-    expect(recreateClaimInput(work, identity, 'imported-1')?.desired.spec).toMatchObject({
-      dataSource: { kind: 'VolumeSnapshot', name: 'imported-1' },
+  it('fills the new PVC from a snapshot', () => {
+    expect(world('claim replaced').input.recreateClaim?.desired.spec).toMatchObject({
+      dataSource: { kind: 'VolumeSnapshot' },
       resources: { requests: { storage: '10Gi' } },
     });
   });

@@ -30,6 +30,7 @@ import {
   volume,
 } from './rebind-facts.ts';
 
+const identity = { recoveryId: 'recovery-1', workflowId: 'workflow-1' };
 const at = (seconds: number) => new Date(Date.parse('2026-01-01T00:00:00Z') + seconds * 1000).toISOString();
 
 function taken(snapshotId: string, seconds: number, change: Partial<SnapshotCandidate> = {}): SnapshotCandidate {

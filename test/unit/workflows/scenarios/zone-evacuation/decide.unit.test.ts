@@ -98,8 +98,11 @@ it('ends an evacuation without waiting for a volume on a node that is still down
 it('reports no loss only for a stopped pod with a fresh snapshot, and names a PVC without a snapshot', () => {
   const { work } = plan(createFacts([{ name: 'a' }, { name: 'b' }, { name: 'c' }], { unsaved: ['data-c-0'] }));
   const memory = scenario.memory(work);
-  memory.pvcs['shop/data-a-0'] = { fresh, isStopped: true, volumeId: 'vol-a', movedAt: now + 9_000 };
-  memory.pvcs['shop/data-b-0'] = { fresh, isStopped: false, volumeId: 'vol-b', movedAt: now + 9_000 };
+  memory.pvcs['shop/data-a-0'] = { fresh, isStopped: true };
+  memory.pvcs['shop/data-b-0'] = { fresh, isStopped: false };
+  memory.volumeSets = Object.fromEntries(
+    work.moves.slice(0, 2).map(({ set }) => [set, { phase: 'committed', boundAt: now + 9_000 }]),
+  );
   const points = scenario.report?.(work, memory, now).recoveryPoints?.map(({ name, seconds }) => [name, seconds]);
   expect(points).toEqual([
     ['shop/data-c-0', null],

@@ -169,6 +169,12 @@ const rules = {
           };
         },
         expected: { rows: [1, 2], withLineage: members, committed: members, encrypted: members },
+        differs: {
+          evacuation: [
+            'its old volume still exists, and the new one is encrypted like it',
+            { rows: [1, 2], withLineage: members, committed: members, encrypted: 0 },
+          ],
+        },
       },
     ]),
   ),
@@ -231,7 +237,7 @@ const rules = {
         status: { disruptionsAllowed: 0 },
       };
       const { approvalBecause, steps } = await planMember(world, scenario, {
-        change: (cluster) => cluster.add(kinds.budget, budget),
+        change: (cluster) => cluster.add(kinds.disruptionBudget, budget),
       });
       return approvalBecause.includes('PodDisruptionBudget') ? 'asks' : steps[0].title;
     },
@@ -248,11 +254,11 @@ const rules = {
           spec: { unschedulable: name === 'us-east-1a' },
           status: { allocatable: { cpu: '1', pods: '10' } },
         }));
-      const { approvalBecause, summary } = await planMember(world, scenario, { cpu: '8', change });
-      return /Pending|cpu/i.test(approvalBecause) ? 'asks' : summary.split('; ')[1];
+      const { approvalBecause } = await planMember(world, scenario, { cpu: '8', change });
+      return /Pending|cpu/i.test(approvalBecause);
     },
-    expected: 'asks',
-    differs: { evacuation: ['it adds nodes, and leaves the PVC where it cannot', 'leave 2 PVCs in the zone'] },
+    expected: true,
+    differs: { evacuation: ['it plans with new nodes, and a pod that stays Pending gets its old volume back', false] },
   },
   'a cancel during the swap gives the pod all its old volumes back': {
     world: { hasWal: true },
@@ -276,7 +282,7 @@ const rules = {
         for (const step of steps) if ((await step.run().catch(() => null)) === null) return;
       };
       await world.survive(loss);
-      const pvs = await listBoundPvs(world.clusters[cluster]);
+      const pvs = await world.clusters[cluster].list(kinds.volume);
       return pvs
         .flatMap(({ metadata, spec }) => (metadata.annotations?.['rekindle.io/committed-by'] ? spec.claimRef.name : []))
         .sort();
