@@ -171,7 +171,7 @@ export const backupStoreInputs = {
     isRehearsal: z.exactOptional(z.literal(true)),
     /** Requests `neededSnapshots`. */
     listSnapshots: z.exactOptional(z.literal(true)),
-    /** Allows reserved PVs in place of `movedVolumes`, which are at most 50 and keep their namespace. */
+    /** Requests reserved PVs in place of `movedVolumes`. */
     mayReserve: z.exactOptional(z.literal(true)),
     /** The store holds off-site copies. */
     offsite: z.exactOptional(z.object({ sourceRegion: region, snapshots: z.array(copiedSnapshot) })),
