@@ -28,7 +28,12 @@ describe.each([
     const runs = listApproved(second);
     const results = await replayProbed(code, runs.map(prepare));
     expect(runs.length).toBeGreaterThan(12);
-    expect(results.map(({ report }) => report)).toEqual(runs.map(getRecordedReport));
+    // The history of a cluster recovery lacks the plans of its children, so their hashes cover the current volume steps.
+    const comparable = (report) =>
+      report.slug === 'cluster-recovery'
+        ? JSON.parse(JSON.stringify(report).replaceAll(/(Plan |"hash":")[0-9a-f]{12,}/g, '$1'))
+        : report;
+    expect(results.map(({ report }) => comparable(report))).toEqual(runs.map(getRecordedReport).map(comparable));
   }, 120_000);
 
   it('a run of 0.1.0 keeps its result, checks, requester and actors, however the workflows are worded', async () => {

@@ -6,7 +6,9 @@ import { listSent, listUpgradePoints } from '../../replay/upgrade-points.ts';
 
 const runs = ['8235c086', '00a51bd0', '18aa85b8']
   .flatMap(readReleaseRuns)
-  .filter(({ name }) => /-(approved|each-layer)$/.test(name));
+  .filter(({ name }) => /-(approved|each-layer)$/.test(name))
+  // The other runs of 0.3.0 replay unchanged.
+  .filter(({ name, release }) => release !== '18aa85b8' || /^(volume|namespace|cross|zone)-/.test(name));
 
 /** What the current workflows may send in place of, or before, the recorded calls. */
 const newReads =
