@@ -12,9 +12,13 @@ import type { SetContext } from './each-set.ts';
 import { isReplaced } from './new-pv.ts';
 
 export async function stopSet(context: SetContext, set: VolumeSet): Promise<SetResult> {
-  const { port, pace, holder, cleaner } = context;
   // A terminating PVC is deleted as soon as its pod has stopped.
   for (const pvc of set.pvcs) await retainOldPv(context, pvc);
+  return stopPods(context, set);
+}
+
+export async function stopPods(context: SetContext, set: VolumeSet): Promise<SetResult> {
+  const { port, pace, holder, cleaner } = context;
   const held = await holdAll(context, set.holds);
   const details = new Set(held.detail === '' ? [] : [held.detail]);
   for (const pvc of set.pvcs.filter(isReplaced)) {
@@ -59,7 +63,7 @@ function toWaitInput({ holder }: SetContext, holds: readonly SetHold[], { namesp
 /** A PVC from a volumeClaimTemplate has the name of its pod at its end. */
 export function findHeldPod({ holds }: VolumeSet, { name }: SetPvc): string | undefined {
   const pods = holds.flatMap(({ pod }) => pod?.name ?? []);
-  return pods.find((pod) => name.endsWith(pod)) ?? pods[0];
+  return pods.find((pod) => name.endsWith(`-${pod}`)) ?? pods[0];
 }
 
 async function holdAll({ port, pace, holder, cleaner }: SetContext, holds: readonly SetHold[]): Promise<SetResult> {

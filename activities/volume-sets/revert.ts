@@ -19,7 +19,7 @@ import type { SetPvc, SetResult, VolumeSet } from './contract.ts';
 import type { SetContext } from './each-set.ts';
 import { runEachPvc } from './each-set.ts';
 import type { FencedZone } from './fenced-zone.ts';
-import { findHeldPod, startSet, stopSet } from './holds.ts';
+import { findHeldPod, startSet, stopPods } from './holds.ts';
 import { getNewPvName, isReplaced } from './new-pv.ts';
 import type { PvcProgress } from './read.ts';
 import { isFromEbsSnapshot, readPvcProgress, readSet } from './read.ts';
@@ -32,7 +32,7 @@ export async function revertSet(context: SetContext, set: VolumeSet, zone: Fence
   if (state !== null && state.phase !== 'bound') return { ...state, isKept: true };
   const details: string[] = [];
   if (zone === null) {
-    if (set.pvcs.length > 1 && progress.some(({ isBound }) => isBound)) await stopSet(context, set);
+    if (set.pvcs.length > 1 && progress.some(({ isBound }) => isBound)) await stopPods(context, set);
     const start = (): Promise<SetResult> =>
       startSet(context, { holds: set.holds.map((hold) => ({ ...hold, deletesJob: false })) });
     try {

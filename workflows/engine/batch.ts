@@ -23,7 +23,7 @@ export interface BatchRequest {
 /** Each state is stored in the parent's history, of which Temporal allows 50 MiB in all and 4 MiB for the children that start together. */
 const limits = { historyBytes: 25 * 1024 ** 2, stateLength: 32_000 } as const;
 
-/** A run that began without batches plans each child by itself. Histories have the patch under this name. */
+/** A run that began without batches plans each child separately. Histories have the patch under this name. */
 export function mayBatch(): boolean {
   return !isMigrated() && patched('direct-steps');
 }

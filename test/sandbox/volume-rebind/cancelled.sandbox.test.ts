@@ -39,7 +39,7 @@ const standing = (handle: StartedRecovery) =>
 /** The steps that last a moment only, and how many steps they come after the stop, which lasts seconds. */
 const brief: Readonly<Record<string, number>> = { 'swap-volume-object': 1 };
 
-/** Lets the recovery go on by one step at a time, to the start of a brief one. The handle is in the stop. */
+/** Advances the recovery by one step at a time, to the start of a brief one. The handle is in the stop. */
 async function leadTo(handle: StartedRecovery, steps: number): Promise<void> {
   await pause(handle);
   await standing(handle);

@@ -86,7 +86,7 @@ export class FakeWorld implements World {
   /** The names of the activities that were called. */
   readonly calls: string[] = [];
 
-  /** `hasWal`: the database writes each row to two PVCs. `members`: so many pods have each row. */
+  /** `hasWal`: the database writes each row to two PVCs. `members`: the number of pods, each with all rows. */
   static async create({ hasWal = false, members = 1 } = {}) {
     const others = Array.from({ length: members - 1 }, (_, index) => ({ namespace, name: `data-db-${index + 1}` }));
     const world = new FakeWorld(hasWal ? [pvc, wal, ...others] : [pvc, ...others]);

@@ -141,7 +141,7 @@ class VolumeSteps {
     return this.#options.mayBeLate?.(set) ?? true;
   }
 
-  /** Asks an operator only if the recovery cannot go on without the sets that have failed. */
+  /** Asks an operator only if the recovery cannot continue without the sets that have failed. */
   async #run(own: readonly (Transition | undefined)[], last: Transition): Promise<string> {
     const machine = this.#machine;
     const all = machine.listSets();

@@ -23,7 +23,7 @@ it('leaves a set that waits behind, once others have waited for it', async () =>
   expect(await run(['stuck'], { hasWaitingSets: true })).toMatchObject([unfinished]);
 });
 
-it('waits until the limit if no other set could go on', async () => {
+it('waits until the limit if no other set could continue', async () => {
   await expect(run(['stuck', 'forbidden'])).rejects.toThrow('waited 10 min');
 });
 

@@ -123,7 +123,7 @@ function planHolds(consumers: readonly Consumer[], isWhole: boolean): SetHold[] 
   return isWhole ? holds.map((hold) => toWholeWorkload(hold, consumers)) : holds;
 }
 
-/** The PVC, its workloads and its peers. A member must not start on restored data beside one that still has newer data. */
+/** The PVC, its workloads and its peers. A member must not start on restored data while another still has newer data. */
 function listLinked({ namespace, name }: ClaimReplacement, facts: ClaimFacts | undefined): string[] {
   const peers = facts?.replication?.peers.flatMap(({ claims }) => claims) ?? [];
   const stopped = facts?.consumers.filter(({ means }) => means.kind !== 'none') ?? [];

@@ -86,32 +86,34 @@ async function planMember(
   return { ...verdict.draft, steps };
 }
 
-/** As the engine does: each rollback once, the latest first. */
+/** As the engine does: each rollback once, the latest first. An operator retries one that fails. */
 async function runAndCancel(steps, lastId) {
   const begun = steps.slice(0, steps.findIndex(({ id }) => lastId.test(id)) + 1);
   for (const step of begun) await step.run().catch(() => {});
   const isPastNoReturn = begun.some(({ pointOfNoReturn }) => pointOfNoReturn);
-  for (const run of new Set(begun.toReversed().flatMap(({ undo }) => undo?.run ?? []))) await run(isPastNoReturn);
+  for (const run of new Set(begun.toReversed().flatMap(({ undo }) => undo?.run ?? [])))
+    await run(isPastNoReturn).catch(() => run(isPastNoReturn));
 }
 
-/** Cancels when `data` has its new volume and `wal` has not. Returns the rows of both. */
-async function cancelDuringSwap(world, { cluster: name, replace }) {
+/** Cancels after the swap, and fails one deletion of `wal`: the first is the swap's, the second the revert's. Returns the rows. */
+async function cancelDuringSwap(world, { cluster: name, replace }, failingDeletion = 1) {
   const cluster = world.clusters[name];
   await world.write(1);
   await world.snapshot('velero');
   if (name === 'standby') await world.survive('restore-standby');
   await world.write(2, name);
   const remove = cluster.remove.bind(cluster);
-  let isInterrupted = false;
+  let deletions = 0;
   cluster.remove = async (kind, ref, when) => {
     const object = await cluster.read(kind, ref);
-    if (isInterrupted || (object?.spec?.claimRef ?? ref).name !== 'wal-db-0') return remove(kind, ref, when);
-    isInterrupted = true;
+    if ((object?.spec?.claimRef ?? ref).name !== 'wal-db-0') return remove(kind, ref, when);
+    deletions += 1;
+    if (deletions !== failingDeletion) return remove(kind, ref, when);
     throw new RekindleError('forbidden', 'interrupted');
   };
   world.runSteps = (steps) => runAndCancel(steps, /^(swap-volume|replace-pvc|move-pvcs)/);
   await replace(world);
-  expect(isInterrupted).toBe(true);
+  expect(deletions).toBeGreaterThan(0);
   expect(JSON.stringify(await cluster.read(kinds.statefulSet, db))).not.toContain('rekindle.io/hold');
   return world.read(name);
 }
@@ -267,6 +269,12 @@ const rules = {
     differs: {
       evacuation: ['the old pod has been force-deleted and its zone is fenced, so the swap is finished', [1]],
     },
+  },
+  'a revert that was interrupted between two PVCs can be repeated': {
+    world: { hasWal: true },
+    observe: (world, scenario) => cancelDuringSwap(world, scenario, 2),
+    expected: [1, 2],
+    differs: { evacuation: ['its swap is the point of no return', [1]] },
   },
   'a volume that cannot be created holds up no other pod': {
     world: { members: 3 },
