@@ -77,6 +77,8 @@ export interface Recording<Command = unknown> {
   readonly hasEnded: boolean;
   /** The JSON of the report that it wrote, if the workflow replaces volumes. */
   readonly report: string | null;
+  /** If the run was terminated: the title of each step that called an activity, with its start in epoch milliseconds. */
+  readonly begunSteps: Readonly<Record<string, number>>;
   readonly lastStatus: 'running' | 'needs-operator' | 'rolling-back';
 }
 

@@ -1,4 +1,5 @@
 /** Migrates the recorded runs of earlier releases. `test/workflow/migration/` cuts them at every workflow task. */
+import proto from '@temporalio/proto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { hashJson } from '../../lib/canonical-json.ts';
 import { bundleWithProbe, editInputs, editResults, findReport, replayProbed, rewordBundle } from './probed-replay.ts';
@@ -56,6 +57,23 @@ it('an approved run that has changed nothing plans again', async () => {
 it('a half-done run reads the progress of its volumes before it changes anything', async () => {
   const result = await replayOne(cutBefore(rebind, 'swapPersistentVolume'));
   expect(listSent(result)).toEqual(['readVolumeSets']);
+});
+
+it.each(['8235c086', '00a51bd0', '18aa85b8'])('a terminated run of %s shows how far it came', async (release) => {
+  const run = getReleaseRun(readReleaseRuns(release), 'volume-rebind-approved');
+  const length = run.states['half-done'];
+  const { eventId, eventTime } = run.history.events[length];
+  const eventType = proto.temporal.api.enums.v1.EventType.EVENT_TYPE_WORKFLOW_EXECUTION_TERMINATED;
+  const events = [
+    ...run.history.events.slice(0, length),
+    { eventId, eventTime, eventType, workflowExecutionTerminatedEventAttributes: {} },
+  ];
+  const { report } = await replayOne({ ...run, history: { events } });
+  expect(Object.fromEntries(report.steps.map(({ id, state }) => [id, state]))).toMatchObject({
+    'wait-quiet': 'done',
+    'swap-volume-object': 'running',
+    'start-workload': 'pending',
+  });
 });
 
 describe('if the current planner would choose another snapshot,', () => {

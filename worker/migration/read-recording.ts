@@ -36,7 +36,7 @@ export async function readRecording(run: RecordedRun, codecs: PayloadCodec[]): P
   const end = Number(marker?.markerRecordedEventAttributes?.workflowTaskCompletedEventId ?? Infinity);
   const reader = new HistoryReader(run, codecs);
   for (const event of events) if (Number(event.eventId) < end) await reader.read(event);
-  const { tasks, calls, milestones, patches, isExecutionProven, basis, report, lastStatus } = reader;
+  const { tasks, calls, milestones, patches, isExecutionProven, basis, report, begunSteps, lastStatus } = reader;
   const isClosed = isClosing(events.at(-1) ?? {});
   return {
     tasks,
@@ -46,6 +46,7 @@ export async function readRecording(run: RecordedRun, codecs: PayloadCodec[]): P
     isExecutionProven,
     basis,
     report,
+    begunSteps,
     lastStatus,
     isClosed,
     hasEnded: isClosed && marker === undefined,
@@ -64,6 +65,7 @@ class HistoryReader {
   isExecutionProven = false;
   basis: string | null = null;
   report: string | null = null;
+  readonly begunSteps: Record<string, number> = {};
   lastStatus: Recording['lastStatus'] = 'running';
   readonly #run: RecordedRun;
   readonly #codecs: PayloadCodec[];
@@ -120,6 +122,10 @@ class HistoryReader {
     }
     if (activityType === 'saveReport' && replacesVolumes(getWorkflowType(this.#run)) && isAuthentic())
       this.report = input.json;
+    if (event.userMetadata?.summary && isClosedByServer(events.at(-1) ?? {})) {
+      const [title] = await decode(this.#codecs, [event.userMetadata.summary], context);
+      this.begunSteps[String(parsePayload(title))] ??= optionalTsToMs(event.eventTime) ?? 0;
+    }
     const cancellationType = ActivityCancellationType.WAIT_CANCELLATION_COMPLETED;
     return { scheduleActivity: { seq, activityId, activityType, taskQueue, cancellationType } };
   }
@@ -225,8 +231,11 @@ function toClosingCommand(event: HistoryEvent): Command | null {
 }
 
 function isClosing(event: HistoryEvent): boolean {
-  const byServer = event.workflowExecutionTerminatedEventAttributes ?? event.workflowExecutionTimedOutEventAttributes;
-  return Boolean(byServer ?? toClosingCommand(event));
+  return isClosedByServer(event) || Boolean(toClosingCommand(event));
+}
+
+function isClosedByServer(event: HistoryEvent): boolean {
+  return Boolean(event.workflowExecutionTerminatedEventAttributes ?? event.workflowExecutionTimedOutEventAttributes);
 }
 
 function findPatchId({ markerRecordedEventAttributes: marker }: HistoryEvent): string | undefined {

@@ -122,16 +122,17 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
     const refused = await acquireLease(scenario.scopes(work), run);
     if (refused !== null) return refused;
   }
+  const migration = findMigration();
+  const hasVolumes = steps.some(({ observed }) => observed !== undefined);
+  const keepsEarlierSteps = hasVolumes && migration?.recording.hasEnded;
+  const isConverted = !keepsEarlierSteps && convertSteps(run.journal, steps);
   // A lost run's changes may be rolled back only after this run has acquired the scopes.
-  const isConverted = convertSteps(run.journal, steps);
   run.undo = undo;
   if (run.journal.state.checkpoints !== undefined) {
     const isFirstRun = workflowInfo().continuedFromExecutionRunId === undefined;
     const opening = executing === null || isFirstRun || isConverted ? openingOf(run, admitted.input, work, taken) : {};
     run.checkpoints = new Checkpoints(run, admitted.settings, { memory, undo: undo.record }, opening);
   }
-  const migration = findMigration();
-  const hasVolumes = steps.some(({ observed }) => observed !== undefined);
   if (migration !== null && (hasVolumes || migration.hasCalled('runSteps'))) {
     migration.convert(work);
     run.journal.enter('executing');

@@ -92,8 +92,8 @@ describe('a lost volume', () => {
     const ended = await ground.recover({ namespace, pvc: claim.name });
 
     expect(ended.result.status).toBe('recovered');
-    const held = ended.report.steps.filter(({ id }) => id.startsWith('hold-')).map(({ id }) => id);
-    expect(held).toEqual(['hold-deployment-db', 'hold-deployment-reader']);
+    const held = ended.report.steps.filter(({ id }) => id.startsWith('hold-'));
+    expect(held).toMatchObject([{ id: 'hold-deployment-db', target: expect.stringMatching(/\/db.*\/reader/) }]);
     for (const name of ['db', 'reader']) {
       const deployment = await ground.deployment(namespace, name);
       expect(deployment.spec?.replicas).toBe(1);

@@ -80,7 +80,7 @@ export class FakeWorld implements World {
   readonly #activities;
 
   /** Replaces the execution of a recovery's steps. */
-  runSteps = null;
+  execute = null;
   /** Added to the context of each recovery. */
   context = {};
   /** The names of the activities that were called. */
@@ -600,8 +600,8 @@ export class FakeWorld implements World {
       if (this.#omitsLineage) for (const volume of verdict.work.claimData.newVolumes) delete volume.lineage;
       const swapStep = assess === assessZone ? /^save-definitions/ : /^(swap-volume|replace-pvc)/;
       const steps = listSteps(verdict.work, context, facts);
-      await this.runSteps?.(steps);
-      for (const step of this.runSteps ? [] : steps) {
+      await this.execute?.(steps);
+      for (const step of this.execute ? [] : steps) {
         if (this.#isTerminating && swapStep.test(step.id ?? ''))
           return { status: 'terminated', approval, dataAt, verdict };
         if (swapStep.test(step.id ?? '')) await this.beforeSwap?.();

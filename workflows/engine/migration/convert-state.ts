@@ -4,6 +4,7 @@
  */
 
 import { CancellationScope, proxyActivities } from '@temporalio/workflow';
+import type { Recording } from '../../../contracts/migration.ts';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
@@ -70,6 +71,7 @@ export async function convertRun(
   if (migration.hasCalled(notificationsWorkflowType)) journal.state.notices ??= 1;
   const recorded: Report | null = JSON.parse(report ?? 'null');
   if (recorded !== null) run.adoptReport(recorded);
+  else if (hasEnded) showBegunSteps(journal, migration.recording);
   if (recorded !== null && hasEnded) journal.enter('done');
   await CancellationScope.nonCancellable(async () => {
     await migration.waitUntilLive();
@@ -94,6 +96,16 @@ export async function convertRun(
     await run.gate.park(next.id, next.title, waiting, ['retry', 'abort']);
   }
   return null;
+}
+
+/** A terminated run can read nothing, so it keeps its own steps, and the summaries of its activities show how far it came. */
+function showBegunSteps({ state: { steps } }: Journal, { begunSteps }: Recording): void {
+  // Steps for different PVCs share a title, which only shows that the first of them has begun.
+  const last = Math.max(-1, ...Object.keys(begunSteps).map((title) => steps.findIndex((step) => step.title === title)));
+  for (const [index, step] of steps.slice(0, last + 1).entries()) {
+    step.state = index === last ? 'running' : 'done';
+    step.startedAt = begunSteps[step.title] ?? null;
+  }
 }
 
 /** This release may not have their types, and what is unfinished is repeated. */

@@ -80,7 +80,7 @@ async function planMember(
   }
   await change(cluster);
   const steps = [];
-  world.runSteps = (planned) => steps.push(...planned);
+  world.execute = (planned) => steps.push(...planned);
   const { status, verdict } = await replace(world, true);
   expect(status).toBe('recovered');
   return { ...verdict.draft, steps };
@@ -111,7 +111,7 @@ async function cancelDuringSwap(world, { cluster: name, replace }, failingDeleti
     if (deletions !== failingDeletion) return remove(kind, ref, when);
     throw new RekindleError('forbidden', 'interrupted');
   };
-  world.runSteps = (steps) => runAndCancel(steps, /^(swap-volume|replace-pvc|move-pvcs)/);
+  world.execute = (steps) => runAndCancel(steps, /^(swap-volume|replace-pvc|move-pvcs)/);
   await replace(world);
   expect(deletions).toBeGreaterThan(0);
   expect(JSON.stringify(await cluster.read(kinds.statefulSet, db))).not.toContain('rekindle.io/hold');
@@ -197,7 +197,7 @@ const rules = {
     async observe(world, { loss }) {
       await backUp(world);
       world.ec2.rehearseCreateVolume = () => Promise.reject(new RekindleError('forbidden', 'UnauthorizedOperation'));
-      world.runSteps = () => {};
+      world.execute = () => {};
       const { verdict } = await world.survive(loss);
       return verdict.draft.preconditions.some(({ met, detail }) => !met && detail.includes('UnauthorizedOperation'));
     },
@@ -286,7 +286,7 @@ const rules = {
           ? Promise.reject(new RekindleError('key-unusable', 'disabled'))
           : create(request);
       // A step that fails waits for an operator.
-      world.runSteps = async (steps) => {
+      world.execute = async (steps) => {
         for (const step of steps) if ((await step.run().catch(() => null)) === null) return;
       };
       await world.survive(loss);
