@@ -61,7 +61,9 @@ it('a half-done run reads the progress of its volumes before it changes anything
 
 it.each(['8235c086', '00a51bd0', '18aa85b8'])('a terminated run of %s shows how far it came', async (release) => {
   const run = getReleaseRun(readReleaseRuns(release), 'volume-rebind-approved');
-  const length = run.states['half-done'];
+  const isSwap = ({ userMetadata }) =>
+    /^"(Replace|Delete) the P/.test(Buffer.from(userMetadata?.summary?.data ?? []).toString());
+  const length = run.history.events.findIndex(isSwap) + 1;
   const { eventId, eventTime } = run.history.events[length];
   const eventType = proto.temporal.api.enums.v1.EventType.EVENT_TYPE_WORKFLOW_EXECUTION_TERMINATED;
   const events = [
