@@ -245,7 +245,9 @@ it('counts the loss since the older of two terminated recoveries', async () => {
     { kind: 'write' },
     ...['namespace-restore', 'evacuate'].map((during) => ({ kind: 'terminate', during })),
   ];
-  expect(await runHistory(await FakeWorld.create(), [...events, { kind: 'delete-pvc' }])).toEqual([0]);
+  expect(await runHistory(await FakeWorld.create(), [...events, { kind: 'lose-pvc' }])).toEqual([0]);
+  // The restore has retained the PV, so the volume survives its PVC.
+  expect(await runHistory(await FakeWorld.create(), [...events, { kind: 'delete-pvc' }])).toEqual([0, 1]);
 });
 
 it('returns to data from after a terminated rollback', async () => {

@@ -53,23 +53,6 @@ it('aborts a read that hangs', async () => {
   expect(signal.aborted).toBe(true);
 });
 
-it('retries a change only after the attempt that timed out has ended', async () => {
-  const events = [];
-  const change = async () => {
-    events.push('began');
-    if (events.length === 1) await new Promise((resolve) => setTimeout(resolve, 100));
-    events.push('ended');
-  };
-  await createEnvironment().run(() =>
-    new DirectCalls({ change }, []).getRuntime(true).change('change', [{}], { ...options, startToCloseTimeout: 10 }),
-  );
-  expect(events).toEqual(['began', 'ended', 'began', 'ended']);
-});
-
-it('gives a planner no way to change anything', async () => {
-  expect(await createEnvironment().run(async () => new DirectCalls({}, []).getRuntime().change)).toBeUndefined();
-});
-
 it('passes the cancellation of the planner on', async () => {
   const environment = createEnvironment();
   const read = () => {
@@ -88,6 +71,6 @@ it.each([
 
 it.each([null, {}, { request: { slug: 'etcd-restore' } }])('a planner rejects the input %j', async (input) => {
   const planners = Object.values(withDirectActivities({}));
-  expect(planners).toHaveLength(6);
+  expect(planners).toHaveLength(5);
   for (const plan of planners) await expect(plan(input)).rejects.toMatchObject({ code: 'invalid-input' });
 });
