@@ -23,7 +23,13 @@ export async function runProgram(
   const child = spawn(program, args, { detached: true, signal });
   // A program that exits early reports the cause itself.
   child.stdin.on('error', () => {}).end(input);
-  const [[code], stdout, stderr] = await Promise.all([once(child, 'close'), text(child.stdout), text(child.stderr)]);
+  const [[code, endedBy], stdout, stderr] = await Promise.all([
+    once(child, 'close'),
+    text(child.stdout),
+    text(child.stderr),
+  ]);
+  // Ctrl-C can reach the child only before it has its own session, and so before the program has begun.
+  if (endedBy === 'SIGINT') return runProgram([program, ...args], { input, signal });
   return { code, stdout, stderr };
 }
 
