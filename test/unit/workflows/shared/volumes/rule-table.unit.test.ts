@@ -95,7 +95,7 @@ async function runAndCancel(steps, lastId) {
     await run(isPastNoReturn).catch(() => run(isPastNoReturn));
 }
 
-/** Cancels after the swap, and fails one deletion of `wal`: the first is the swap's, the second the revert's. Returns the rows. */
+/** Cancels after the swap, and fails one deletion of `wal`: the first is the swap's, the second the revert's. */
 async function cancelDuringSwap(world, { cluster: name, replace }, failingDeletion = 1) {
   const cluster = world.clusters[name];
   await world.write(1);
@@ -113,9 +113,8 @@ async function cancelDuringSwap(world, { cluster: name, replace }, failingDeleti
   };
   world.execute = (steps) => runAndCancel(steps, /^(swap-volume|replace-pvc|move-pvcs)/);
   await replace(world);
-  expect(deletions).toBeGreaterThan(0);
   expect(JSON.stringify(await cluster.read(kinds.statefulSet, db))).not.toContain('rekindle.io/hold');
-  return world.read(name);
+  return { rows: await world.read(name), isInterrupted: deletions >= failingDeletion };
 }
 
 const ownWorkflow = 'each PVC has a workflow of its own';
@@ -265,16 +264,19 @@ const rules = {
   'a cancel during the swap gives the pod all its old volumes back': {
     world: { hasWal: true },
     observe: cancelDuringSwap,
-    expected: [1, 2],
+    expected: { rows: [1, 2], isInterrupted: true },
     differs: {
-      evacuation: ['the old pod has been force-deleted and its zone is fenced, so the swap is finished', [1]],
+      evacuation: [
+        'the old pod has been force-deleted and its zone is fenced, so the swap is finished',
+        { rows: [1], isInterrupted: true },
+      ],
     },
   },
   'a revert that was interrupted between two PVCs can be repeated': {
     world: { hasWal: true },
     observe: (world, scenario) => cancelDuringSwap(world, scenario, 2),
-    expected: [1, 2],
-    differs: { evacuation: ['its swap is the point of no return', [1]] },
+    expected: { rows: [1, 2], isInterrupted: true },
+    differs: { evacuation: ['its swap is the point of no return', { rows: [1], isInterrupted: false }] },
   },
   'a volume that cannot be created holds up no other pod': {
     world: { members: 3 },
