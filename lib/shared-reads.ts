@@ -8,6 +8,11 @@
  */
 export class SharedReads {
   readonly #batches = new Map<string, BatchedReads<unknown>>();
+  readonly #rest: Rest | undefined;
+
+  constructor(rest?: Rest) {
+    this.#rest = rest;
+  }
 
   /**
    * The first caller's `run` serves all, so it must be equivalent for the same key. Do not mutate the shared result.
@@ -18,6 +23,7 @@ export class SharedReads {
       batches = new BatchedReads<unknown>(
         async () => new Map([[key, await run()]]),
         () => this.#batches.delete(key),
+        this.#rest,
       );
       this.#batches.set(key, batches);
     }
@@ -25,15 +31,25 @@ export class SharedReads {
   }
 }
 
+/** Called after a read with the number of its callers. The next read waits for the promise, so that more callers share it. */
+export type Rest = (callers: number) => Promise<unknown> | undefined;
+
 /** Like `SharedReads`, for an API that reads many keys per call. `run` must return a value for each key. */
 export class BatchedReads<Answer> {
   readonly #run: (keys: readonly string[]) => Promise<ReadonlyMap<string, Answer>>;
   readonly #idle: () => void;
+  readonly #rest: Rest | undefined;
   #underWay = false;
+  #callers = 0;
   #next: { readonly keys: Set<string>; readonly answers: Promise<ReadonlyMap<string, Answer>>; begin(): void } | null =
     null;
 
-  constructor(run: (keys: readonly string[]) => Promise<ReadonlyMap<string, Answer>>, idle: () => void = () => {}) {
+  constructor(
+    run: (keys: readonly string[]) => Promise<ReadonlyMap<string, Answer>>,
+    idle: () => void = () => {},
+    rest?: Rest,
+  ) {
+    this.#rest = rest;
     this.#run = run;
     this.#idle = idle;
   }
@@ -41,6 +57,7 @@ export class BatchedReads<Answer> {
   async read(key: string, signal?: AbortSignal): Promise<Answer> {
     this.#next ??= this.#gather();
     this.#next.keys.add(key);
+    this.#callers += 1;
     const { answers } = this.#next;
     if (!this.#underWay) this.#begin();
     const found = await untilAborted(answers, signal);
@@ -64,6 +81,8 @@ export class BatchedReads<Answer> {
       this.#idle();
       return;
     }
+    const callers = this.#callers;
+    this.#callers = 0;
     this.#next = null;
     this.#underWay = true;
     batch.begin();
@@ -71,7 +90,7 @@ export class BatchedReads<Answer> {
       this.#underWay = false;
       this.#begin();
     };
-    batch.answers.then(end, end);
+    batch.answers.then(() => this.#rest?.(callers)?.then(end) ?? end(), end);
   }
 }
 

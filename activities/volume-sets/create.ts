@@ -33,7 +33,7 @@ export async function retainOldPv({ port, holder, pace }: SetContext, { oldPv }:
   if (oldPv === undefined) return '';
   const live = await port.read<PersistentVolume>(kinds.volume, { name: oldPv.name }, pace.signal());
   if (live === null) return '';
-  if (!isRetained(live)) await retainVolume(port, { ...holder, name: oldPv.name, uid: oldPv.uid });
+  if (!isRetained(live)) await retainVolume(port, { ...holder, name: oldPv.name, uid: oldPv.uid }, live);
   return `PV ${oldPv.name} has the reclaim policy Retain`;
 }
 

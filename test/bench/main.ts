@@ -16,7 +16,7 @@ import { benchRestorePoints } from './restore-points/bench.ts';
 import { benchRto } from './rto/bench.ts';
 import { rtoCases } from './rto/cases.ts';
 import { benchScale } from './scale/bench.ts';
-import { replaceSection } from './sections.ts';
+import { keepOtherRows, replaceSection } from './sections.ts';
 import { benchServer } from './server/bench.ts';
 import { benchSoak } from './soak/bench.ts';
 import { benchVolumeRebind } from './volume-rebind/bench.ts';
@@ -154,7 +154,8 @@ const whatItNeeds: Readonly<Record<string, UpOptions>> = {
 async function main(): Promise<number> {
   const [slug = ''] = positionals;
   if (slug === 'rto') {
-    publish(slug, await benchRto(values.cases.split(','), values.tools.split(','), Number(values.runs)));
+    const section = await benchRto(values.cases.split(','), values.tools.split(','), Number(values.runs));
+    publish(slug, keepOtherRows(readFileSync(benchmarks, 'utf8'), slug, section));
     return 0;
   }
   if (slug === 'readiness') {

@@ -32,3 +32,12 @@ export function replaceSection(document: string, title: string, section: string)
   const rest = next < 0 ? [] : ['', ...lines.slice(next)];
   return `${[...lines.slice(0, start), section.trimEnd(), ...rest].join('\n')}\n`;
 }
+
+/** The section, which ends with a table, and after it the rows of the document's table that were not measured again. */
+export function keepOtherRows(document: string, title: string, section: string): string {
+  const [earlier = ''] = document.split(`\n## ${title}\n`)[1]?.split('\n##') ?? [];
+  const getLabel = (row: string) => row.split('|')[1];
+  const measured = new Set(section.split('\n').map(getLabel));
+  const kept = earlier.split('\n').filter((row) => row.startsWith('|') && !measured.has(getLabel(row)));
+  return [section, ...kept].join('\n');
+}

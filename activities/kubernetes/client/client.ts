@@ -66,6 +66,8 @@ interface KubeconfigAddress {
 const clientLimitMs = 20_000;
 const serverLimit = '15s';
 const pageSize = '500';
+/** Many recoveries at different steps would otherwise list the same collection without a pause. */
+const busyList = { callers: 3, restMs: 500 } as const;
 
 export interface ClusterLogins {
   /** Finds the cluster's endpoint and obtains credentials, without a request to the API server. */
@@ -332,7 +334,7 @@ function connectCluster(cluster: string, api: Api, userAgent: string, wait: type
     }
   }
 
-  const shared = new SharedReads();
+  const shared = new SharedReads((callers) => (callers >= busyList.callers ? rest(busyList.restMs) : undefined));
 
   /** Concurrent identical lists share one read, which no single caller can abort. */
   async function list<T extends KubernetesObject>(kind: Kind, selection: ListSelection, signal?: AbortSignal) {

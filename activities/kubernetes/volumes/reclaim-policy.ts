@@ -14,9 +14,13 @@ import type { PersistentVolume } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { RestoreReclaimPolicyInput, RetainVolumeInput } from './contract.ts';
 
-/** Returns the reclaim policy from before this recovery. */
-export async function retainVolume(port: KubernetesPort, input: RetainVolumeInput): Promise<{ former: string }> {
-  const volume = await port.read<PersistentVolume>(kinds.volume, input);
+/** Returns the reclaim policy from before this recovery. `known`: the PV, if the caller has just read it. */
+export async function retainVolume(
+  port: KubernetesPort,
+  input: RetainVolumeInput,
+  known?: PersistentVolume,
+): Promise<{ former: string }> {
+  const volume = known ?? (await port.read<PersistentVolume>(kinds.volume, input));
   const ours = volume !== null && getRecoveryId(volume) === input.recoveryId;
   if (volume === null || (volume.metadata.uid !== input.uid && !ours)) {
     throw new RekindleError('drifted', `PV ${input.name} was deleted or recreated after planning`);
