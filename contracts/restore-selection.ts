@@ -9,6 +9,8 @@ export interface ClaimDataOptions {
   readonly volumeSource?: 'newest' | 'backup';
   /** Existing PVCs, as `namespace/name` in the cluster, that get the saved data instead of their volume. */
   readonly replaceVolumes?: readonly string[];
+  /** PVCs that need a snapshot get the newest one up to this time, also from a named backup. */
+  readonly snapshotsUntil?: string;
   /** RFC 3339. Restores the newest restore point at or before this time, and replaces the data of existing PVCs. */
   readonly asOf?: string;
 }

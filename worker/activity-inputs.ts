@@ -21,6 +21,7 @@ import { zoneInputs } from '../activities/kubernetes/zones/contract.ts';
 import { notificationInputs } from '../activities/notifications/contract.ts';
 import { offsiteInputs } from '../activities/offsite/contract.ts';
 import { operatorInputs } from '../activities/operators/core/contract.ts';
+import { changeInputs } from '../activities/restore/changes/contract.ts';
 import { restoreInputs } from '../activities/restore/core/contract.ts';
 import { backupStoreInputs } from '../activities/restore/cross-cluster/contract.ts';
 import { finishInputs } from '../activities/restore/finish/contract.ts';
@@ -67,7 +68,7 @@ export const activityInputs = {
   backups: backupInputs,
   backupStores: backupStoreInputs,
   velero: veleroInputs,
-  restores: { ...restoreInputs, ...finishInputs },
+  restores: { ...restoreInputs, ...finishInputs, ...changeInputs },
   runbooks: runbookInputs,
   s3: s3Inputs,
 } as const;

@@ -2,7 +2,7 @@ import { getAwsAccess } from '../../config/aws-access.ts';
 import { type CopyDestination, listCopyDestinations } from '../../config/copy-destinations.ts';
 import type { Inventory } from '../../config/schema.ts';
 import { isCompleteCopy } from '../../contracts/offsite-copies.ts';
-import { RekindleError } from '../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
 import { newestOfEach } from '../../lib/newest-of-each.ts';
 import { formatList } from '../../lib/text.ts';
 import { findCluster } from '../admission/admission.ts';
@@ -15,6 +15,8 @@ import type { OffsiteActivities, OffsiteCopy, OffsiteCopySummary, OffsiteTarget,
 import { copySnapshots, listUnshareablePvcs, type Route, releaseSource, requireOffsite } from './copy-snapshots.ts';
 import { discardCopies, expireCopies } from './expire-copies.ts';
 import { finishCopy } from './finish-copy.ts';
+import type { LineageMark } from './lineage-marks.ts';
+import { listMarks, readCopiedHistories, writeMarks } from './lineage-marks.ts';
 import type { SiteOpener } from './port.ts';
 import { getFinishedBackup, listFinishedBackups, readContent, type SourceCluster } from './source-backup.ts';
 import {
@@ -132,6 +134,11 @@ export function createOffsiteActivities({
     throw new RekindleError('invalid-input', message);
   }
 
+  async function readMarks(cluster: string, recoveryId?: string): Promise<LineageMark[]> {
+    const pvs = await clusters.cluster(cluster).list<PersistentVolume>(kinds.volume, {}, pace.signal());
+    return listMarks(pvs, pace.now(), recoveryId);
+  }
+
   async function readTarget(settings: CopyDestination, namespaces?: readonly string[]): Promise<OffsiteTarget> {
     const { id: destination, region, accountId, ttlHours, lockDays } = settings;
     const target = { destination, region, accountId, ttlHours, lockDays };
@@ -167,7 +174,24 @@ export function createOffsiteActivities({
           throw error;
         return to.bucket.create();
       });
+      // For a recovery that could not mark the copies itself.
+      await writeMarks(to, await readMarks(input.cluster));
       return { uncopied: await listUncopied(to) };
+    },
+
+    /** Safe to retry: skips the records that are stored. */
+    async markOffsiteCopies({ cluster, recoveryId }) {
+      const all = listDestinations(cluster);
+      const wanted = await readMarks(cluster, recoveryId);
+      const mark = async (settings: CopyDestination): Promise<string[]> => {
+        const error = await catchFailure(openDestination(openSite, settings).then((to) => writeMarks(to, wanted)));
+        // The default bucket is created with the first copy.
+        return error instanceof RekindleError && error.code !== 'bucket-missing'
+          ? [`${settings.id}: ${error.message}`]
+          : [];
+      };
+      const failures = await Promise.all([...new Map(all.map((one) => [one.id, one])).values()].map(mark));
+      return { policies: [...new Set(all.map(({ policy }) => policy))], failures: failures.flat() };
     },
 
     /** Safe to retry: finds earlier copies by their tags. */
@@ -226,8 +250,10 @@ export function createOffsiteActivities({
 
     /** Safe to retry: reads only. */
     async readOffsiteCopy(input) {
-      const [copy] = (await readCopies(await open(input), input.backup)).copies;
-      if (copy !== undefined) return copy;
+      const to = await open(input);
+      const [copy] = (await readCopies(to, input.backup)).copies;
+      if (copy !== undefined)
+        return input.withHistories ? { ...copy, histories: await readCopiedHistories(to, copy) } : copy;
       throw new RekindleError('not-found', `${input.destination} has no finished copy of backup ${input.backup}`);
     },
   };

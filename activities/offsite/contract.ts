@@ -2,7 +2,10 @@
  * Copies Velero backups and their EBS snapshots to other regions and accounts, and lists and expires those copies.
  * Destinations come from the inventory, so no input can send data to another account.
  */
+
 import { z } from 'zod';
+import type { SavedRecord } from '../../contracts/restore-points/lineage-record.ts';
+import type { Candidate } from '../../contracts/restore-points/select.ts';
 import type { Input } from '../runtime/checked-inputs.ts';
 import {
   anyNamespace,
@@ -27,6 +30,8 @@ const copiedVolume = z.object({
   method: z.enum(['native-snapshot', 'csi-snapshot']),
   /** The ID in Velero's files. */
   sourceSnapshotId: awsId,
+  /** The volume that it was taken of. Manifests of release 0.3.0 lack it. */
+  sourceVolumeId: awsId.optional(),
   /** The copy in the destination. */
   snapshotId: awsId,
   /** When the source snapshot started: the time of the data. */
@@ -79,6 +84,13 @@ export interface OffsiteCopy extends OffsiteManifest {
   readonly location: OffsiteLocation;
   /** Files and snapshots of the manifest that are missing or unusable now. Empty if the copy is intact. */
   readonly damage: readonly string[];
+}
+
+/** What a destination knows of a PVC, as `namespace/name`. */
+export interface CopiedHistory {
+  readonly pvc: string;
+  readonly record: SavedRecord;
+  readonly points: readonly Candidate[];
 }
 
 export interface OffsiteCopySummary
@@ -165,7 +177,13 @@ export interface OffsiteActivities {
   /** Calls only the destinations, with their own credentials. `cluster` is the source. */
   listOffsiteCopies(input: InputOf<'listOffsiteCopies'>): Promise<OffsiteListing>;
   /** Calls only the destination. Throws `not-found`. */
-  readOffsiteCopy(input: InputOf<'readOffsiteCopy'>): Promise<OffsiteCopy>;
+  readOffsiteCopy(
+    input: InputOf<'readOffsiteCopy'>,
+  ): Promise<OffsiteCopy & { readonly histories?: readonly CopiedHistory[] }>;
+  /** Tells every destination which data the cluster's recoveries have abandoned. Returns the policies that have copies. */
+  markOffsiteCopies(
+    input: InputOf<'markOffsiteCopies'>,
+  ): Promise<{ readonly policies: readonly string[]; readonly failures: readonly string[] }>;
 }
 
 const place = { ...ofCluster, policy: name, destination: text } as const;
@@ -191,5 +209,11 @@ export const offsiteInputs = {
     /** Only these destinations, by ID. A restore must not wait for one in a lost region. */
     destinations: z.exactOptional(z.array(text)),
   }),
-  readOffsiteCopy: z.strictObject({ ...ofCluster, destination: text, backup: objectName }),
+  readOffsiteCopy: z.strictObject({
+    ...ofCluster,
+    destination: text,
+    backup: objectName,
+    withHistories: z.exactOptional(z.literal(true)),
+  }),
+  markOffsiteCopies: z.strictObject({ ...ofCluster, recoveryId }),
 };

@@ -64,6 +64,7 @@ async function describeContent(route: Route, source: SourceCluster, backup: Fini
         volumeType: original.shape.type,
         iops: original.shape.iops,
       }),
+      ...(snapshot.volumeId && { sourceVolumeId: snapshot.volumeId }),
       snapshotId: copy.snapshotId,
       takenAt: snapshot.startedAt ?? backup.takenAt,
       sizeGiB: copy.sizeGiB,

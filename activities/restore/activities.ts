@@ -14,6 +14,9 @@ import { putBackReplaced, removeReplaced, revertUpdated, saveReplaced } from './
 import { takeBackCreated } from './apply/rollback.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
 import { openSaved } from './archive/open-saved.ts';
+import type { ChangeActivities } from './changes/contract.ts';
+import { listBackupChanges } from './changes/list-changes.ts';
+import { findInEarlierBackups } from './changes/search-earlier.ts';
 import type { RestoreActivities } from './core/contract.ts';
 import type { FinishActivities } from './finish/contract.ts';
 import { restoreFieldManagers } from './finish/field-managers.ts';
@@ -43,7 +46,8 @@ export function createRestoreActivities({
   pace = activityRuntime,
   ...rest
 }: Omit<RestoreDependencies, 'pace'> & Partial<Pick<RestoreDependencies, 'pace'>>): RestoreActivities &
-  FinishActivities {
+  FinishActivities &
+  ChangeActivities {
   const deps: RestoreDependencies = { ...rest, pace };
   const open = ({ cluster }: { readonly cluster: string }) => deps.clusters.cluster(cluster);
   return {
@@ -66,6 +70,12 @@ export function createRestoreActivities({
      * `velero-file-damaged`
      */
     surveyRestore: (input) => surveyRestore(deps, input),
+
+    /** Safe to retry: reads only. */
+    listBackupChanges: (input) => listBackupChanges(deps, input),
+
+    /** Safe to retry: reads only. */
+    findInEarlierBackups: (input) => findInEarlierBackups(deps, input),
 
     /** Safe to retry: skips configurations that this recovery has already changed. */
     holdWebhooks: (input) => holdWebhooks(open(input), input.webhooks, input),

@@ -14,6 +14,7 @@ import { assignEngines } from './apply/choose-engines.ts';
 import { dryRunCreations } from './apply/dry-run.ts';
 import type { RestoreDependencies } from './archive/dependencies.ts';
 import { openSaved, type SavedBackup } from './archive/open-saved.ts';
+import { findNeededObjects } from './changes/find-gaps.ts';
 import type { PlannedObject, Requirement, RestoreSurvey, SurveyInput } from './core/contract.ts';
 import { LiveKinds } from './core/live-kinds.ts';
 import { indexSavedObjects, isCustomResource, nameOf, type SavedObject, summarize } from './core/saved-objects.ts';
@@ -53,6 +54,7 @@ import {
   kopiaCopies,
   movedVolumes,
 } from './velero/file-volumes.ts';
+import { getSyncSource } from './velero/find-backup.ts';
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
 import { countExpected, findMissingPods } from './verify/readiness.ts';
 import { readSinceBackup } from './volumes/deleted-database.ts';
@@ -82,7 +84,11 @@ export interface CrossClusterPlan {
 }
 
 /** The objects that the input selects, and its filters with full names. */
-export function resolveSelection(input: SurveyInput, saved: readonly SavedObject[], live: LiveKinds) {
+export function resolveSelection(
+  input: Pick<SurveyInput, 'namespaces' | 'resources' | 'selector'>,
+  saved: readonly SavedObject[],
+  live: LiveKinds,
+) {
   const labelSelector = input.selector === null ? null : parseSelector(input.selector);
   if (input.selector !== null && labelSelector === null) {
     throw new RekindleError(
@@ -109,8 +115,7 @@ export async function planSaved(
   const cluster = clusters.cluster(request.cluster);
   const live = crossing?.live ?? (await LiveKinds.of(cluster, signal));
   const { labelSelector, includedResources, chosen } = resolveSelection(request, saved, live);
-  // A cross-cluster restore or a drill syncs another cluster's backups through such a location.
-  const syncedFrom = /^rekindle-from-(.*)/.exec(location ?? '')?.[1];
+  const syncedFrom = location === null ? undefined : getSyncSource(backup);
   const isOwnBackup = location !== null && syncedFrom === undefined;
   const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${request.backup}`);
   const rows = deps.operatorsOf?.(request.cluster) ?? builtInOperators;
@@ -299,6 +304,12 @@ export async function planSaved(
   const requirements = sortRequirements([...operators.requirements, ...application.requirements]);
   const survey: RestoreSurvey = {
     ...application.plan,
+    ...(input.findsGaps && {
+      gaps: {
+        needed: await findNeededObjects({ saved, selected: restored }, live, input.namespaceMapping),
+        blankPvcs: claims.listBlank(),
+      },
+    }),
     ...(ownRules.length > 0 && { releaseRules: ownRules }),
     ...(copy.summary.count > 0 && { neutralisedCopy: copy.summary }),
     ...(application.manualSteps.length > 0 && { manualSteps: application.manualSteps }),

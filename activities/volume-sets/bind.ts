@@ -2,11 +2,15 @@
 
 import { marks } from '../../contracts/marks.ts';
 import { setLimits } from '../../contracts/volume-sets.ts';
+import { RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
+import type { PersistentVolume } from '../kubernetes/api/objects.ts';
+import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { recreateClaim } from '../kubernetes/volumes/recreate-claim.ts';
 import { waitClaimBound } from '../kubernetes/volumes/waits.ts';
 import { findRevertedHolds } from '../kubernetes/workloads/hold-pod.ts';
 import { ensureNamespace } from '../restore/core/ensure-namespace.ts';
+import { isRetained } from '../restore/volumes/lineage.ts';
 import { moveVolume } from '../volume-staging/finish.ts';
 import type { PvcFacts, SetPvc, SetResult, VolumeSet } from './contract.ts';
 import type { SetContext } from './each-set.ts';
@@ -62,10 +66,23 @@ export async function commitSet({ port, pace, holder }: SetContext, set: VolumeS
   const revertedHolds = await findRevertedHolds(port, workloads, pace.signal());
   const patch = { metadata: { annotations: { [marks.committed]: holder.recoveryId } } };
   for (const pvc of set.pvcs) {
+    for (const released of pvc.releasedPvs ?? []) await deleteReleasedPv(port, released);
     const name = getNewPvName(pvc);
     // A driver that restores a VolumeSnapshot may not have created the PV yet.
     if (name === undefined) await port.patch(kinds.claim, { namespace: pvc.namespace, name: pvc.name }, patch);
     else await port.patch(kinds.volume, { name }, patch);
   }
   return { revertedHolds, detail: revertedHolds.join('; ') };
+}
+
+/** A second PV of a volume could be bound to another PVC, or delete the volume. With Retain, its deletion keeps the volume. */
+async function deleteReleasedPv(
+  port: KubernetesPort,
+  { name, uid }: Readonly<Record<'name' | 'uid', string>>,
+): Promise<void> {
+  const pv = await port.read<PersistentVolume>(kinds.volume, { name });
+  if (pv?.metadata.uid !== uid) return;
+  if (pv.status?.phase !== 'Released' || !isRetained(pv))
+    throw new RekindleError('drifted', `PV ${name} refers to the same volume, and is no longer Released and retained`);
+  await port.remove(kinds.volume, { name }, { uid, resourceVersion: pv.metadata.resourceVersion ?? '' });
 }

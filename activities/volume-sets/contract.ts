@@ -59,6 +59,8 @@ const setPvc = z.strictObject({
   newPv: z.strictObject({ definition: pv, formerPolicy: text.nullable() }).optional(),
   /** With its definition if it is swapped, so that a crash after its deletion loses nothing. */
   oldPv: z.strictObject({ name: objectName, uid: text, definition: pv.optional() }).optional(),
+  /** Other PVs of the new volume, which the commit deletes. */
+  releasedPvs: z.array(z.strictObject({ name: objectName, uid: text })).optional(),
   /** Of the PVC that is kept. */
   claimUid: text.optional(),
   /** `original` is what a revert creates. */

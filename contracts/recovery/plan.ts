@@ -134,5 +134,12 @@ export type Verdict<Work> =
       /** Advice for this state; absent if the code's general advice applies. */
       readonly next?: string;
       readonly nextActions?: readonly NextAction[];
+      readonly notes?: readonly string[];
     }
-  | { readonly kind: 'nothing-to-do'; readonly code: NothingToDoCode; readonly message: string };
+  | {
+      readonly kind: 'nothing-to-do';
+      readonly code: NothingToDoCode;
+      readonly message: string;
+      readonly nextActions?: readonly NextAction[];
+      readonly notes?: readonly string[];
+    };

@@ -81,9 +81,8 @@ export interface SavedRecord extends ParsedLineage {
   readonly endedAt?: string | undefined;
 }
 
-export function parseLineage(text: string | undefined, owner: string): ParsedLineage {
+export function parseLineage(text: string | undefined, location: string): ParsedLineage {
   if (text === undefined) return {};
-  const location = `annotation ${marks.lineage} of ${owner}`;
   try {
     const value: unknown = JSON.parse(text);
     checkFormat('lineage', location, value);
@@ -114,7 +113,10 @@ function findRecord(objects: readonly (Annotated | undefined)[]): ParsedLineage 
   const object = objects.find((one) => one?.metadata.annotations?.[marks.lineage] !== undefined);
   if (object === undefined) return {};
   const { name, annotations } = object.metadata;
-  return { object, ...parseLineage(annotations?.[marks.lineage], `${object.kind} ${name}`) };
+  return {
+    object,
+    ...parseLineage(annotations?.[marks.lineage], `annotation ${marks.lineage} of ${object.kind} ${name}`),
+  };
 }
 
 /** A recovery saves the objects that it replaces with the record that their successors get. Only that of a PV names a volume. */

@@ -1,15 +1,8 @@
 /** Which data belongs to a PVC's current line of history, and which a recovery gave up. Pure. */
 import { formatList, formatTime } from '../../lib/text.ts';
-import { unrelatedVolume } from '../backup-tools.ts';
 import { marks } from '../marks.ts';
 import { isAtOrBefore } from './as-of.ts';
-import {
-  type AbandonedData,
-  type Lineage,
-  parseLineageTags,
-  type RestorePoint,
-  type SavedRecord,
-} from './lineage-record.ts';
+import type { AbandonedData, Lineage, RestorePoint } from './lineage-record.ts';
 
 /** Used for an unknown time, so that it sorts as oldest. */
 export const epoch = new Date(0).toISOString();
@@ -45,114 +38,12 @@ export function listAbandonedAt(
   return asOf === undefined ? abandoned : abandoned.filter(({ until }) => isAtOrBefore(until, asOf));
 }
 
-function getLastChange(record: readonly AbandonedData[]): number {
-  return Math.max(0, ...record.map(({ until }) => Date.parse(until)));
-}
-
-/** Each recovery carries the earlier record forward, so the newest is the complete one. Of equal ones, the first wins. */
-export function findNewestRecord(records: readonly (readonly AbandonedData[])[]): readonly AbandonedData[] {
-  return records.reduce(
-    (newest, record) => (getLastChange(record) > getLastChange(newest) ? record : newest),
-    records[0] ?? [],
-  );
-}
-
 export interface KnownLineage {
   readonly abandoned: readonly AbandonedData[];
   /** The entries of a recovery that may not have been completed. */
   readonly unconfirmed?: readonly AbandonedData[] | undefined;
   /** The volumes that a recovery has restored, although the PVC kept its old one. */
   readonly unused?: readonly AbandonedData[];
-}
-
-/** An EBS volume of the PVC, or a snapshot. */
-interface Tagged {
-  readonly volumeId: string | null;
-  readonly state: string;
-  readonly createdAt?: string | null;
-  readonly startedAt?: string | null;
-  readonly tags: Readonly<Record<string, string>>;
-}
-
-export interface LineageRecords {
-  readonly onObjects: readonly Lineage[];
-  /** On Available PVs, which an interrupted restore may have reserved and never bound. */
-  readonly onReserved?: readonly Lineage[];
-  readonly tagged?: readonly Tagged[];
-  readonly saved?: SavedRecord | undefined;
-  /** The volume that the PVC is bound to. */
-  readonly boundVolume?: string | null | undefined;
-  /** The PVC's volumes in the Recycle Bin. */
-  readonly binned?: readonly { readonly volumeId: string; readonly deletedAt: string }[] | undefined;
-  /** The volume that the PVC had when a backup was taken. */
-  readonly backedUp?: Pick<RestorePoint, 'volume' | 'time'>;
-}
-
-/** A recovery writes tags and saved definitions before it replaces the PV, so a terminated one leaves both behind. */
-export function resolveLineage(records: LineageRecords): KnownLineage {
-  const { onObjects, onReserved = [], tagged = [], saved = {}, boundVolume, backedUp } = records;
-  const confirmed = [onObjects, (saved.isConfirmed && saved.lineage) || []].flat();
-  const confirmedAt = getLastChange(confirmed.flatMap((one) => one.abandoned));
-  const listOpenEntries = (record: readonly AbandonedData[]): AbandonedData[] => {
-    const time = getLastChange(record);
-    return time > confirmedAt ? record.filter(({ until }) => Date.parse(until) === time) : [];
-  };
-  const lastUses = findLastUses(records, confirmed);
-  const isVoid = (record: readonly AbandonedData[]): boolean =>
-    listOpenEntries(record).some(({ volume, until }) => (lastUses.get(volume) ?? 0) > Date.parse(until));
-  const inTags = tagged.map((one) => ({ ...one, abandoned: parseLineageTags(one.tags) }));
-  const all = [confirmed, onReserved, inTags, saved.lineage ?? []].flat().map((one) => one.abandoned);
-  const valid = all.filter((one) => !isVoid(one));
-  const abandoned = findNewestRecord(valid);
-  const used = new Set([boundVolume, backedUp?.volume, ...[...confirmed, ...abandoned].map(({ volume }) => volume)]);
-  const others = inTags.filter(
-    (one) => one.abandoned.length > 0 && isRestoredByRekindle(one) && !used.has(one.volumeId),
-  );
-  const unused = abandonWhole(others.filter((one) => isVoid(one.abandoned)));
-  // Of two interrupted recoveries, the second need not have known the first.
-  const rivals = valid.flatMap(listOpenEntries).filter((one) => !abandoned.some(({ until }) => until === one.until));
-  const unconfirmed = [
-    ...listOpenEntries(abandoned),
-    ...new Map(rivals.map((one) => [JSON.stringify(one), one])).values(),
-  ];
-  if (unconfirmed.length > 0) return { abandoned, unused, unconfirmed };
-
-  // The record of a new volume lists all that the PVC has used. Any other was created by a recovery that was interrupted.
-  const isLast = (one: Pick<Lineage, 'abandoned'>): boolean => getLastChange(one.abandoned) === confirmedAt;
-  const last = confirmed.findLast((one) => isLast(one) && (one.restoredFrom || one === saved.lineage));
-  const isOfNewVolume = last ? last.restoredFrom !== null : inTags.some(isLast);
-  // A later volume has only copied these tags.
-  const earlier = others.filter(
-    (one) => !isLast(one) && Date.parse(one.createdAt ?? one.startedAt ?? '') < confirmedAt,
-  );
-  const completed = [...abandoned, ...abandonWhole(isOfNewVolume ? earlier : [])];
-  return { abandoned: completed.length < maxEntries ? completed : abandoned, unused };
-}
-
-/** These volumes never held the PVC's data, so each entry is as old as its volume. */
-function abandonWhole(restored: readonly (Tagged & Pick<Lineage, 'abandoned'>)[]): AbandonedData[] {
-  const times = new Map(restored.map(({ volumeId, abandoned }) => [volumeId, getLastChange(abandoned)]));
-  return [...times].flatMap(([volume, time]) =>
-    volume === null || volume === unrelatedVolume ? [] : { volume, after: epoch, until: new Date(time).toISOString() },
-  );
-}
-
-/**
- * The last time at which the PVC certainly had each volume. A PV counts only for as long as its volume existed, because an etcd
- * restore brings back the PV of a lost one.
- */
-function findLastUses(
-  { tagged = [], binned = [], boundVolume, backedUp }: LineageRecords,
-  confirmed: readonly Lineage[],
-): ReadonlyMap<unknown, number> {
-  const uses = new Map<unknown, number>(backedUp ? [[backedUp.volume, timeOf(backedUp)]] : []);
-  const add = (volume: unknown, time: number): unknown => uses.set(volume, Math.max(time, uses.get(volume) ?? 0));
-  for (const { volume, abandoned, recordedAt } of confirmed)
-    if (!abandoned.some((one) => one.volume === volume)) add(volume, Date.parse(recordedAt));
-  for (const { state, startedAt } of tagged.filter(({ volumeId }) => volumeId === boundVolume))
-    add(boundVolume, /^(available|in-use)$/.test(state) ? Infinity : Date.parse(startedAt ?? epoch));
-  for (const { volumeId, deletedAt } of binned) if (volumeId === boundVolume) add(volumeId, Date.parse(deletedAt));
-  return uses;
 }
 
 /** The PVC may have used it after all: before an etcd restore, or after a backup that ran during that recovery. */
@@ -234,49 +125,6 @@ export function recordRebind(
 /** Whether a volume, or that of a snapshot, was restored for the PVC in its tags. Velero leaves the tags of the original on a copy. */
 export function isRestoredByRekindle({ tags }: { readonly tags: Readonly<Record<string, string>> }): boolean {
   return tags[marks.recovery] !== undefined && tags['velero.io/pv'] === undefined;
-}
-
-/** The volume that a PVC's PV names. */
-export interface CurrentVolume {
-  readonly id: string;
-  /** A time at which the PVC certainly had this volume, such as the creation of its PV. */
-  readonly boundAt: string | null;
-  /** What EC2 reports of an existing volume, or of one in the Recycle Bin. */
-  readonly createdAt?: string | null | undefined;
-  readonly sourceSnapshotId?: string | null | undefined;
-}
-
-export interface InferredLineage {
-  /** EC2 shows that the current volume was created from an earlier point of this volume. */
-  readonly certain: readonly AbandonedData[];
-  /** These volumes were snapshotted while the PVC had the current one. An operator must confirm that they are outdated. */
-  readonly presumed: readonly AbandonedData[];
-}
-
-/** Completes the record for volumes that an earlier release, Velero or an operator has replaced. */
-export function inferLineage(
-  current: CurrentVolume,
-  points: readonly RestorePoint[],
-  recorded: readonly AbandonedData[],
-): InferredLineage {
-  const known = new Set(recorded.map(({ volume }) => volume));
-  // A PV that an etcd restore has brought back may name a volume that was replaced since.
-  if (known.has(current.id)) return { certain: [], presumed: [] };
-  known.add(current.id);
-  const source = points.find(({ id }) => id === current.sourceSnapshotId);
-  const certain =
-    source?.volume && current.createdAt && !known.has(source.volume)
-      ? [{ volume: source.volume, after: source.time, until: current.createdAt }]
-      : [];
-  for (const { volume } of certain) known.add(volume);
-  const own = points.filter(({ volume, time }) => volume === current.id && time !== epoch);
-  // Kubernetes truncates its times to seconds.
-  const since = Math.min(...own.map(timeOf), current.boundAt === null ? Infinity : Date.parse(current.boundAt) + 1000);
-  const later = points.flatMap((point) => (point.volume && timeOf(point) > since ? point.volume : []));
-  const presumed = [...new Set(later)]
-    .filter((volume) => !known.has(volume))
-    .map((volume) => ({ volume, after: new Date(since).toISOString(), until: new Date(since).toISOString() }));
-  return { certain, presumed };
 }
 
 /** The current or last PVC of a name, which may have been used before for other data. */

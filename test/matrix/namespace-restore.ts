@@ -14,6 +14,7 @@ import {
   veleroNamespace,
   webNamespace,
 } from '../worlds/restores/restore-world.ts';
+import { takeLaterBackup } from './backup-changes.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { badRelease } from './situations/bad-release.ts';
 import { restoredDirectly } from './situations/direct-restore.ts';
@@ -39,11 +40,12 @@ interface Variant {
   readonly lose: (port: KubernetesPort, namespace: string) => Promise<void>;
   readonly input?: object;
   readonly end?: RecoveryStatus;
+  readonly note?: RegExp;
   readonly cancelledIn?: string;
   readonly problems?: (port: KubernetesPort, namespace: string) => Promise<string[]>;
 }
 
-function situation({ lose, input = {}, end = 'recovered', cancelledIn, problems }: Variant): Situation {
+function situation({ lose, input = {}, end = 'recovered', note, cancelledIn, problems }: Variant): Situation {
   return {
     workflowId: (name) => workflowId({ cluster, namespaces: [name] }),
     ...(cancelledIn !== undefined && { cancelledIn }),
@@ -57,6 +59,7 @@ function situation({ lose, input = {}, end = 'recovered', cancelledIn, problems 
         input: { cluster, backup: namespace, namespaces: [namespace], approval: 'automatic', ...input },
         problems: async (result, recoveryId) => [
           ...wrongEnd(result, end),
+          ...(note === undefined || note.test(String(result.notes)) ? [] : [`no note matches ${note}`]),
           ...(await traces(port, namespace, recoveryId)),
           ...((await problems?.(port, namespace)) ?? []),
         ],
@@ -168,6 +171,15 @@ const situations = {
     end: 'partial',
     problems: whole,
   }),
+  'noticed-late': situation({
+    lose: async (port, namespace) => {
+      await port.remove(kinds.deployment, { namespace, name: 'web' });
+      await takeLaterBackup(port, namespace);
+    },
+    input: { backup: 'latest', resources: ['deployments', 'configmaps'] },
+    end: 'nothing-to-do',
+    note: /Deleted between .*Deployment/,
+  }),
   immutable: situation({ lose: otherSelector, input: { existing: 'recreate' }, problems: whole }),
   cancelled: situation({
     lose: (port, namespace) => deleteNamespace(port, namespace),
@@ -223,6 +235,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readVeleroSettings: gone,
     readVeleroHealth: gone,
     findBackup: gone,
+    findInEarlierBackups: [{ situation: 'noticed-late' }],
     surveyRestore: [...gone, { situation: 'tampered-repository', points: ['effect'] }],
     holdWebhooks: gone,
     putResourceModifiers: byVelero,

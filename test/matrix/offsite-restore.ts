@@ -14,7 +14,19 @@ import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };
 
-const inventory = (name: string) => ({ policies: { backups: { [name]: { namespaces: [name], copies: [offsite] } } } });
+export const inventory = (name: string) => ({
+  policies: { backups: { [name]: { namespaces: [name], copies: [offsite] } } },
+});
+
+export async function copyOffsite(sandbox, namespace: string) {
+  const input = { cluster: 'prod', policy: namespace };
+  // The lane's worker has only the permissions of its scenario.
+  const { REKINDLE_CONFIG = '' } = withAdditions(sandbox.env, [inventory(namespace)]);
+  const ground = await openRecoveryGround(sandbox, `${namespace}-backup`, { REKINDLE_CONFIG });
+  const started = ground.start(backup.workflowType, backup.workflowId(input), input);
+  const copied = await started.then(resultOf).finally(() => ground.close());
+  if (copied.status !== 'recovered') throw new Error(`the backup ended ${JSON.stringify(copied)}`);
+}
 
 function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
   return {
@@ -24,13 +36,7 @@ function restoring(end: RecoveryStatus, cancelledIn?: string): Situation {
     async prepare({ sandbox, access }, namespace) {
       // Two volumes make a batch.
       const workloads = await deployLightWorkloads(access, namespace, 2);
-      const input = { cluster: 'prod', policy: namespace };
-      // The lane's worker has only the permissions of the restore.
-      const { REKINDLE_CONFIG = '' } = withAdditions(sandbox.env, [inventory(namespace)]);
-      const ground = await openRecoveryGround(sandbox, `${namespace}-backup`, { REKINDLE_CONFIG });
-      const started = ground.start(backup.workflowType, backup.workflowId(input), input);
-      const copied = await started.then(resultOf).finally(() => ground.close());
-      if (copied.status !== 'recovered') throw new Error(`the backup ended ${JSON.stringify(copied)}`);
+      await copyOffsite(sandbox, namespace);
       return {
         input: { ...clusters, backup: 'latest', namespaces: [namespace], approval: 'automatic' },
         async problems(result, recoveryId) {

@@ -1,4 +1,5 @@
 import { slugs } from '../../contracts/catalogue.ts';
+import { matrix as backupChanges } from './backup-changes.ts';
 import { matrix as backupPolicies } from './backup-policies.ts';
 import { matrix as chaosDrills } from './chaos-drills.ts';
 import { matrix as etcdWhole } from './etcd-whole.ts';
@@ -7,6 +8,7 @@ import { matrix as move } from './move.ts';
 import { matrix as movedData } from './moved-data.ts';
 import { matrix as offsiteCopies } from './offsite-copies.ts';
 import { matrix as offsiteRestore } from './offsite-restore.ts';
+import { matrix as offsiteRollback } from './offsite-rollback.ts';
 import { matrix as readiness } from './readiness.ts';
 import { matrix as rebindSources } from './rebind-sources.ts';
 import { matrix as runbook } from './runbook.ts';
@@ -28,6 +30,8 @@ export const scenarioMatrices: readonly ScenarioMatrix[] = [
   offsiteRestore,
   move,
   karpenter,
+  backupChanges,
+  offsiteRollback,
 ];
 
 async function load(slug: string): Promise<ScenarioMatrix> {

@@ -33,7 +33,6 @@ const restoreChanges: Edits = {
   'an older backup': makeOlder('startedAt'),
   'an error in the backup': setList('backupErrors', 'a volume was skipped'),
   'an incomplete backup': [/"lacks":null/g, '"lacks":"only some kinds"'],
-  'a newer backup that is skipped': setList('others', 'nightly: Failed'),
   'a webhook to disable': setList('webhooks', webhook('no endpoint')),
   'a node port that changes': [/"taken":\[\]}/g, '"taken":["Service a/b: 30080"]}'],
 };
@@ -72,7 +71,7 @@ const materialChanges: Readonly<Record<string, Edits>> = {
   'cross-cluster-restore': { ...restoreChanges, 'another source bucket': [/"rekindle-velero"/g, '"another"'] },
   'recovery-drill': { ...restoreChanges, 'an earlier drill to delete': setList('leftovers', { recoveryId: 'a' }) },
   'consistency-check': {
-    'another pod': changeFirstCharacter('pod'),
+    'another container': changeFirstCharacter('container'),
     'a PVC that is not checked': setList('unchecked', { claim: 'a/b', why: 'no database' }),
   },
 };
@@ -102,6 +101,17 @@ const cosmeticChanges: Readonly<Partial<Record<Slug, Pairs>>> = {
   'consistency-check': { 'why a PVC is not checked': reword((why) => setList('unchecked', { claim: 'a/b', why })) },
 };
 
+const busyRestore: Edits = {
+  'a backup that is still running': setList('others', 'hourly: InProgress'),
+  'a restart of the metrics server': setList('silences', 'metrics.k8s.io/v1beta1'),
+};
+const unrelatedChanges: Readonly<Partial<Record<Slug, Edits>>> = {
+  'namespace-restore': busyRestore,
+  'cross-cluster-restore': busyRestore,
+  'recovery-drill': busyRestore,
+  'consistency-check': { 'a replaced pod': changeFirstCharacter('pod') },
+};
+
 const recorded = readReleaseRuns('8235c086');
 const slugs = listRecordedSlugs(recorded);
 const listPairs = (slug: Slug) => Object.entries(cosmeticChanges[slug] ?? {});
@@ -129,7 +139,7 @@ beforeAll(async () => {
     code,
     slugs.flatMap((slug) => [
       [slug, getDryRun(slug)] as const,
-      ...Object.entries(materialChanges[slug]).map(
+      ...Object.entries({ ...materialChanges[slug], ...unrelatedChanges[slug] }).map(
         ([name, edit]) => [`${slug}: ${name}`, getDryRun(slug, edit)] as const,
       ),
       ...listPairs(slug).flatMap(([name, pair]) =>
@@ -154,6 +164,13 @@ describe.each(slugs)('the plan hash of %s', (slug) => {
   it.each(Object.keys(materialChanges[slug]))('changes with %s', (name) => {
     expect(getPlan(`${slug}: ${name}`).hash).not.toBe(getPlan(slug).hash);
   });
+
+  for (const [name, edit] of Object.entries(unrelatedChanges[slug] ?? {})) {
+    it(`stays with ${name}`, () => {
+      expect(getDryRun(slug, edit)).not.toEqual(getDryRun(slug));
+      expect(getPlan(`${slug}: ${name}`).hash).toBe(getPlan(slug).hash);
+    });
+  }
 
   for (const [name] of listPairs(slug)) {
     it(`stays when an activity rewords ${name}`, () => {

@@ -5,6 +5,7 @@ import type { Slug } from '../../contracts/catalogue.ts';
 import type { Advice } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../contracts/recovery/plan.ts';
+import type { Remarks } from '../../contracts/recovery/result.ts';
 import type { Code } from '../../errors/codes.ts';
 import { formatList } from '../../lib/text.ts';
 import { buildScenarioPlan, type Planned } from './build-plan.ts';
@@ -25,8 +26,8 @@ export interface PlanRequest<Input extends RecoveryInput, Facts> {
 
 /** Everything that the workflow needs from one assessment. JSON only. */
 export type PlanOutcome<Facts, Work> = { readonly outcomeScope?: OutcomeScope | null | undefined } & (
-  | ({ readonly kind: 'refuse'; readonly code: Code; readonly message: string } & Partial<Advice>)
-  | { readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string }
+  | ({ readonly kind: 'refuse'; readonly code: Code; readonly message: string } & Partial<Advice> & Remarks)
+  | ({ readonly kind: 'nothing-to-do'; readonly code: Code; readonly message: string } & Remarks)
   | (Planned & {
       readonly kind: 'proceed';
       readonly reason: string;

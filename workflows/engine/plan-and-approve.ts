@@ -1,5 +1,4 @@
 import { isCancellation } from '@temporalio/workflow';
-import { mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan, PlanDraft } from '../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
@@ -110,10 +109,8 @@ export async function endWithoutPlan(
   run: RecoveryRun,
 ): Promise<RecoveryResult> {
   const { code, message } = outcome;
-  if (outcome.kind === 'refuse') {
-    run.remark(mergeNextActions([outcome]));
-    return run.ending(code, message, outcome.next);
-  }
+  run.remark(outcome);
+  if (outcome.kind === 'refuse') return run.ending(code, message, outcome.next);
   await verifyOutcome(run, 'unchanged', []);
   const { problems } = run.journal.state;
   if (problems.length === 0) return run.ending(code, message);

@@ -53,7 +53,7 @@ export async function previewWithFacts<Input extends RecoveryInput, Facts, Work,
   try {
     const request = { slug: scenario.slug, input: input as unknown as Record<string, unknown> };
     const admitted = (await admitRecovery(request)) as Admitted<Input>;
-    const own = { ...context, settings: admitted.settings };
+    const own = { ...context, settings: admitted.settings, isPreview: true } as const;
     const facts = await scenario.assess(admitted, own);
     look(facts);
     const decided = scenario.decide(admitted, facts, Date.now());

@@ -6,7 +6,7 @@ import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recov
 import type { Plan, PlanStep, Precondition, RecoveryPoint, Verdict } from '../../contracts/recovery/plan.ts';
 import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
-import type { Claim, Evidence, Finding } from '../../contracts/recovery/result.ts';
+import type { Claim, Evidence, Finding, Remarks } from '../../contracts/recovery/result.ts';
 import type { Code, RefusalCode } from '../../errors/codes.ts';
 import { type BucketOutage, noBucketOutage } from './bucket-outage.ts';
 
@@ -21,6 +21,8 @@ export interface ScenarioContext extends RecoveryIdentity {
   readonly isPart: boolean;
   /** Whether the assessment only confirms an approved plan. If the plan has changed, a full assessment follows. */
   readonly isConfirmation?: true;
+  /** Whether another workflow asks what this recovery would do. */
+  readonly isPreview?: true;
   /** Whether an operator has paused the recovery. Steps forward this to their child recoveries. */
   paused(): boolean;
   /** Call at the start and end of a child recovery. In between, its questions are shown here. */
@@ -106,10 +108,10 @@ export interface Check {
   run(): Promise<Finding & Pick<Evidence, 'claim' | 'target' | 'source'>>;
 }
 
-/** Adds notes to the result without checking anything. */
-export function listNoteChecks(notes: readonly string[] = []): Check[] {
+/** Adds notes and advised recoveries to the result without checking anything. */
+export function listNoteChecks(notes: readonly string[] = [], advice: Remarks = {}): Check[] {
   const about = { claim: 'restored', target: '', source: 'none' } as const;
-  return notes.length === 0 ? [] : [{ ...about, run: async () => ({ ...about, notes }) }];
+  return notes.length === 0 ? [] : [{ ...about, run: async () => ({ ...about, ...advice, notes }) }];
 }
 
 /**

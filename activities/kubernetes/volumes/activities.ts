@@ -1,9 +1,10 @@
 import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import { readableMembers } from '../../../lib/readable-members.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
+import { cleanDefinition } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, type Node } from '../api/node-objects.ts';
-import type { PersistentVolume } from '../api/objects.ts';
+import type { KubernetesDefinition, PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
 import { findRevertedHolds } from '../workloads/hold-pod.ts';
 import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } from '../workloads/pause-reconcilers.ts';
@@ -112,7 +113,9 @@ export async function readVolumeUsers(
   };
 }
 
-function userOf({ metadata, spec, status }: PersistentVolume, volumeId: string): VolumeUser {
+function userOf(pv: PersistentVolume, volumeId: string): VolumeUser {
+  const { metadata, spec, status } = pv;
+  const isReleased = status?.phase === 'Released' && spec.persistentVolumeReclaimPolicy === 'Retain';
   const { namespace, name } = spec.claimRef ?? {};
   return {
     volumeId,
@@ -120,5 +123,8 @@ function userOf({ metadata, spec, status }: PersistentVolume, volumeId: string):
     phase: status?.phase ?? 'Unknown',
     reclaimPolicy: spec.persistentVolumeReclaimPolicy ?? 'Retain',
     claim: namespace === undefined || name === undefined ? null : { namespace, name },
+    ...(isReleased && {
+      released: { uid: metadata.uid ?? '', definition: cleanDefinition(pv) as KubernetesDefinition },
+    }),
   };
 }

@@ -25,7 +25,12 @@ import {
   seconds,
   text,
 } from '../../runtime/input-fields.ts';
-import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '../api/objects.ts';
+import type {
+  KubernetesDefinition,
+  KubernetesObject,
+  PersistentVolume,
+  PersistentVolumeClaim,
+} from '../api/objects.ts';
 import { importSnapshot } from '../csi-snapshots/contract.ts';
 import type {
   BoundPeer,
@@ -156,6 +161,8 @@ export interface ClaimUse {
 
 /** A PV that references one of the EBS volumes. */
 export interface VolumeUser {
+  /** Only for a Released PV that is retained. */
+  readonly released?: { readonly uid: string; readonly definition: KubernetesDefinition };
   readonly volumeId: string;
   readonly name: string;
   readonly phase: string;

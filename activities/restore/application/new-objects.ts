@@ -22,7 +22,7 @@ const kindsAtOnce = 6;
 const maxNamed = 20;
 
 /** Live measurements, and the records of backup tools. */
-const ignoredGroups = /(^|\.)(metrics\.k8s\.io|velero\.io|kasten\.io|snapshot\.storage\.k8s\.io)$/;
+export const toolGroups = /(^|\.)(metrics\.k8s\.io|velero\.io|kasten\.io|snapshot\.storage\.k8s\.io)$/;
 
 interface NewObject extends ReleaseObject {
   /** Why `prune` keeps it. */
@@ -70,7 +70,7 @@ async function listInNamespaces(
   await forEachLimited(live.all(), kindsAtOnce, async (kind) => {
     const resource = resourceOf(kind);
     if (!kind.namespaced || resources?.includes(resource) === false) return;
-    if (clusterManaged.test(resource) || ignoredGroups.test(getGroup(resource))) return;
+    if (clusterManaged.test(resource) || toolGroups.test(getGroup(resource))) return;
     // An object that the backup leaves out may only have been recreated.
     const gap =
       describeMissingContent(scope, { resources: [resource], namespaces }) ?? describeUnreadPolicy(backup.spec);

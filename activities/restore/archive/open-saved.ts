@@ -61,11 +61,17 @@ export async function openFound(
   ]);
   if (results === null) throw buildMissingFileError(files, name, 'BackupResults');
   const infos = written ?? (await deriveVolumeInfos(read.objects, name, (kind) => textOf(files, name, kind)));
-  const list = backup.status?.phase === 'PartiallyFailed' ? await textOf(files, name, 'BackupResourceList') : null;
-  const listed = list === null ? [] : parseBackupList(list, `BackupResourceList of ${name}`);
+  const listed = (backup.status?.phase === 'PartiallyFailed' && (await readObjectList({ backup, files }))) || [];
   const saved = { ...read, backup, results, infos, listed };
   opened.set(read, saved);
   return saved;
+}
+
+/** The items that Velero tried to save; null if the backup lacks that file. */
+export async function readObjectList({ backup, files }: FoundFiles): Promise<readonly BackedUpItem[] | null> {
+  const { name } = backup.metadata;
+  const list = await textOf(files, name, 'BackupResourceList');
+  return list === null ? null : parseBackupList(list, `BackupResourceList of ${name}`);
 }
 
 async function textOf(files: BackupFiles, name: string, kind: BackupFileKind): Promise<string | null> {
@@ -96,7 +102,7 @@ export interface FoundFiles {
  * cluster has no such Backup, for example after Velero was deleted, only the inventory locates the bucket.
  * @throws RekindleError `not-found`
  */
-async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promise<FoundFiles> {
+export async function findFiles(deps: RestoreDependencies, input: WantedBackup): Promise<FoundFiles> {
   const { cluster, veleroNamespace, backup: name } = input;
   if (input.store !== undefined) {
     const backup = await getStoredBackup(deps.regions, input.store, name, deps.pace.signal());

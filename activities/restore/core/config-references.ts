@@ -1,10 +1,12 @@
 /** Which Secrets and ConfigMaps a pod reads, and which of them a restore reverts. */
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
-import type { Pod } from '../../kubernetes/api/objects.ts';
 import type { PlannedObject } from './contract.ts';
 
 /** The Secrets and ConfigMaps in its environment and volumes, as `Secret name`. Pure. */
-export function listConfigReferences({ spec }: Pick<Pod, 'spec'>): ReadonlySet<string> {
+export function listConfigReferences(
+  { spec }: { readonly spec: unknown },
+  which: 'all' | 'required' = 'all',
+): ReadonlySet<string> {
   const { containers, initContainers, volumes } = fieldsOf(spec);
   const all = [...objectsOf(containers), ...objectsOf(initContainers)];
   const sources = [
@@ -17,9 +19,11 @@ export function listConfigReferences({ spec }: Pick<Pod, 'spec'>): ReadonlySet<s
   return new Set(
     sources.flatMap((source) => {
       const secret = fieldsOf(source.secretKeyRef ?? source.secretRef ?? source.secret);
+      const configMap = fieldsOf(source.configMapKeyRef ?? source.configMapRef ?? source.configMap);
+      if (which === 'required' && (secret.optional || configMap.optional)) return [];
       const names = {
         Secret: secret.name ?? secret.secretName,
-        ConfigMap: fieldsOf(source.configMapKeyRef ?? source.configMapRef ?? source.configMap).name,
+        ConfigMap: configMap.name,
       };
       return Object.entries(names).flatMap(([kind, name]) => (typeof name === 'string' ? `${kind} ${name}` : []));
     }),

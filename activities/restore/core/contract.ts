@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
+import type { DatedBackup } from '../../../contracts/restore-points/changes.ts';
 import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Code } from '../../../errors/codes.ts';
 import type { VolumeShape } from '../../aws/ec2/contract.ts';
@@ -8,6 +9,7 @@ import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '
 import { type FailingObject, failingObjects } from '../../kubernetes/health/contract.ts';
 import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import type { PeerVolume, Reconciler } from '../../kubernetes/workloads/contract.ts';
+import type { CopiedHistory } from '../../offsite/contract.ts';
 import type { RestoredDatabase } from '../../operators/core/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
@@ -27,6 +29,7 @@ import {
   veleroPlace,
 } from '../../runtime/input-fields.ts';
 import type { BackupSummary, KopiaCopy, RestoreSummary } from '../../velero/api/contract.ts';
+import type { BackupGaps } from '../changes/contract.ts';
 import type { ClaimData, ClaimDataCheck, ClaimDataSurvey } from './volume-data-contract.ts';
 
 export type { ClaimDataOptions } from '../../../contracts/restore-selection.ts';
@@ -362,6 +365,7 @@ export interface NeutralisedCopy {
 
 /** The plan of a restore. Its size is bounded, and the objects are in `list`. */
 export interface RestoreSurvey extends ApplicationPlan {
+  readonly gaps?: BackupGaps;
   readonly backup: BackupSummary;
   /** SHA-256 of the planned tarball. Absent in results of earlier releases. */
   readonly content?: string;
@@ -458,6 +462,8 @@ export interface FoundBackup {
   readonly olderHoldsMore?: boolean;
   /** At most ten newer backups that were skipped, with the reason. For an unknown name, the existing names. */
   readonly others: readonly string[];
+  /** For `latest` without `asOf`: the usable backups before it, newest first; absent: none. */
+  readonly earlier?: readonly DatedBackup[];
   /** With `asOf`: the first usable backup after that time, and the one before the chosen backup. */
   readonly neighbours?: readonly { readonly name: string; readonly dataAt: string }[];
 }
@@ -615,6 +621,13 @@ const modifiers = z.array(
   z.looseObject({ conditions: z.looseObject({ groupResource: text }) }) as unknown as z.ZodType<ModifierRule>,
 );
 
+/** `readOffsiteCopy` has validated the rest. */
+const copiedHistory = z.looseObject({
+  pvc: text,
+  record: z.looseObject({}),
+  points: z.array(z.looseObject({ id: text })),
+}) as unknown as z.ZodType<CopiedHistory>;
+
 /** What is restored from a backup, and how. */
 export const selection = {
   backup: text,
@@ -633,12 +646,17 @@ export const selection = {
   validate: z.exactOptional(z.literal('server')),
   volumeSource: z.exactOptional(z.enum(['newest', 'backup'])),
   replaceVolumes: z.exactOptional(texts),
+  snapshotsUntil: z.exactOptional(z.iso.datetime()),
   /** Every selected PVC gets the backup's data, and the result has `dataAt`. */
   asOf: z.exactOptional(z.iso.datetime()),
   /** The operator named no backup, so a newer snapshot may replace its data. */
   isLatest: z.exactOptional(z.literal(true)),
+  /** Whether the result has `gaps`. */
+  findsGaps: z.exactOptional(z.literal(true)),
   /** The snapshots are off-site copies. */
   isOffsite: z.exactOptional(z.boolean()),
+  /** What their destination knows of the PVCs. */
+  offsiteHistories: z.exactOptional(z.array(copiedHistory)),
   /** Source zone to target zone. */
   zones: z.exactOptional(labels),
   lists: z.object(store),

@@ -83,7 +83,7 @@ export function getGroup(resource: string): string {
 
 const maxSamples = 10;
 
-/** Counts the objects by action, with samples and a digest of all. */
+/** Counts the objects by action, with samples and a digest of those that change or cannot be restored. */
 export function summarize(objects: readonly PlannedObject[]) {
   const counts = Object.fromEntries(plannedActions.map((action) => [action, 0])) as Record<PlannedAction, number>;
   const samples = Object.fromEntries(plannedActions.map((action) => [action, [] as string[]])) as Record<
@@ -93,7 +93,9 @@ export function summarize(objects: readonly PlannedObject[]) {
   const digest = createHash('sha256');
   for (const object of objects) {
     const { resource, from, namespace, name, action, differs = [], engine = null } = object;
-    digest.update(JSON.stringify([resource, from, namespace, name, action, differs, engine]));
+    // An object that stays as it is may change while the plan waits, as when an autoscaler scales it.
+    if (!['same', 'keep', 'leave'].includes(action))
+      digest.update(JSON.stringify([resource, from, namespace, name, action, differs, engine]));
     counts[object.action] += 1;
     if (samples[object.action].length < maxSamples) samples[object.action].push(describeObject(object));
   }

@@ -70,6 +70,8 @@ export interface RecordedPv {
 
 /** The data of all selected PVCs. Every list is bounded; the stored plan has each PVC. */
 export interface ClaimDataSurvey<NewVolume> {
+  /** A PVC gives up data that later restores must not bring back. */
+  readonly abandonsData?: true;
   /** One sentence for each PVC. */
   readonly sources: readonly string[];
   readonly mismatched: readonly MismatchedClaim[];

@@ -174,7 +174,9 @@ export const backupStoreInputs = {
     /** Requests reserved PVs in place of `movedVolumes`. */
     mayReserve: z.exactOptional(z.literal(true)),
     /** The store holds off-site copies. */
-    offsite: z.exactOptional(z.object({ sourceRegion: region, snapshots: z.array(copiedSnapshot) })),
+    offsite: z.exactOptional(
+      z.object({ sourceRegion: region, snapshots: z.array(copiedSnapshot), histories: selection.offsiteHistories }),
+    ),
   }),
   readTarget: z.strictObject({ ...veleroPlace, backup: text }),
   ensureReadOnlyLocation: location,

@@ -131,6 +131,7 @@ export async function surveyStoredBackup(
       ),
       isOtherAccount: input.listSnapshots ?? false,
       isOffsite: offsite !== undefined,
+      offsiteHistories: offsite?.histories ?? [],
     },
     opened,
     null,

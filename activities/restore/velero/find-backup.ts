@@ -6,6 +6,7 @@ import {
   describeUnreadPolicy,
   type ResourcePolicies,
 } from '../../../contracts/backup-scope.ts';
+import { searchBounds } from '../../../contracts/restore-points/changes.ts';
 import { epoch } from '../../../contracts/restore-points/lineage.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import { listEligible, rankRestorePoints, sortNewestFirst } from '../../../contracts/restore-points/select.ts';
@@ -23,19 +24,26 @@ const maxOthers = 10;
 type BackupQuery = Pick<
   FindBackupInput,
   'backup' | 'namespaces' | 'resources' | 'empty' | 'flawed' | 'unreadable' | 'asOf' | 'tooNew'
-> & { readonly policies?: ResourcePolicies };
+> & { readonly policies?: ResourcePolicies | undefined };
 
-/**
- * Finds the named backup, or the newest completed one that covers the selection. If Velero is unavailable, reads the
- * bucket, because the cluster's Backup objects may be stale or deleted.
- */
-export async function findBackup(
+/** Finds the named backup, or the newest completed one that covers the selection. */
+export async function findBackup(deps: RestoreDependencies, input: FindBackupInput): Promise<FoundBackup> {
+  const { backups, policies } = await listBackups(deps, input);
+  return chooseBackup(backups, { ...input, policies });
+}
+
+/** If Velero is unavailable, reads the bucket, because the cluster's Backup objects may be stale or deleted. */
+export async function listBackups(
   { clusters, regions, stores, pace }: RestoreDependencies,
-  { cluster, veleroNamespace: namespace, fromBucket = false, ...wanted }: FindBackupInput,
-): Promise<FoundBackup> {
+  {
+    cluster,
+    veleroNamespace: namespace,
+    fromBucket,
+  }: Pick<FindBackupInput, 'cluster' | 'veleroNamespace' | 'fromBucket'>,
+): Promise<{ readonly backups: readonly BackupObject[]; readonly policies?: ResourcePolicies }> {
   if (fromBucket) {
     const store = stores(cluster);
-    return chooseBackup(store === null ? [] : await listStoredBackups(regions, store, pace.signal()), wanted);
+    return { backups: store === null ? [] : await listStoredBackups(regions, store, pace.signal()) };
   }
   const port = clusters.cluster(cluster);
   const backups = await port.list<BackupObject>(veleroKinds.backup, { namespace }, pace.signal());
@@ -45,7 +53,12 @@ export async function findBackup(
     backups.map(({ spec }) => spec),
     pace.signal(),
   );
-  return chooseBackup(backups, { ...wanted, policies });
+  return { backups, policies };
+}
+
+/** The other cluster whose backup a cross-cluster restore or a drill has synced into this one. */
+export function getSyncSource({ spec }: BackupObject): string | undefined {
+  return /^rekindle-from-(.*)/.exec(spec.storageLocation ?? '')?.[1];
 }
 
 /** `obstacle` is its phase, or a missing namespace. */
@@ -53,6 +66,13 @@ interface BackupPoint extends Candidate {
   readonly object: BackupObject;
   /** What it lacks of the selection, or null. */
   readonly lacks: string | null;
+  /** It covers none of the selected namespaces. */
+  readonly isUnrelated: boolean;
+}
+
+/** Newest first. */
+export function listBackupPoints(backups: readonly BackupObject[], wanted: BackupQuery): BackupPoint[] {
+  return sortNewestFirst(backups.map((object) => toBackupPoint(object, wanted)));
 }
 
 /**
@@ -60,7 +80,7 @@ interface BackupPoint extends Candidate {
  * `olderHoldsMore` is set if an older one covers something else.
  */
 export function chooseBackup(backups: readonly BackupObject[], wanted: BackupQuery): FoundBackup {
-  const candidates = sortNewestFirst(backups.map((object) => toBackupPoint(object, wanted)));
+  const candidates = listBackupPoints(backups, wanted);
   const { asOf, tooNew = {}, policies } = wanted;
   const describe = ({ object, lacks }: BackupPoint): Pick<FoundBackup, 'backup' | 'lacks'> => ({
     backup: backupSummary(object),
@@ -79,14 +99,21 @@ export function chooseBackup(backups: readonly BackupObject[], wanted: BackupQue
   const index = chosen === undefined ? started.length : started.indexOf(chosen);
   const usable = (points: readonly BackupPoint[]): BackupPoint[] => points.filter(({ obstacle }) => !obstacle);
   const next = usable(candidates).findLast((one) => !one.isUndated && !started.includes(one));
-  const [previous] = usable(started.slice(index + 1));
+  const older = usable(started.slice(index + 1));
+  const [previous] = older;
+  const earlier = older
+    .filter(({ object }) => chosen !== undefined && getSyncSource(object) === getSyncSource(chosen.object))
+    .slice(0, searchBounds.backups)
+    .map(({ id, time }) => ({ name: id, startedAt: time }));
+  const skipped = started.slice(0, index).filter(({ isUnrelated }) => chosen === undefined || !isUnrelated);
   const neighbours = [
     ...(next === undefined ? [] : [{ name: next.id, dataAt: ownValue(tooNew, next.id) ?? getEndTime(next.object) }]),
     ...(previous === undefined ? [] : [{ name: previous.id, dataAt: previous.time }]),
   ];
   return {
     backup: null,
-    others: started.slice(0, Math.min(index, maxOthers)).map(describeSkipped),
+    others: skipped.slice(0, maxOthers).map(describeSkipped),
+    ...(asOf === undefined && earlier.length > 0 && { earlier }),
     ...(chosen && {
       ...describe(chosen),
       olderHoldsMore: chosen.lacks !== null && usable(started).some(({ lacks }) => lacks !== chosen.lacks),
@@ -119,7 +146,22 @@ function toBackupPoint(object: BackupObject, wanted: BackupQuery): BackupPoint {
   const lacks = describeMissingScope(scope, wanted);
   const grade = lacks !== null ? 2 : Number(!scope.volumes && wantsClaims(wanted));
   const [id, time] = [object.metadata.name, getStartTime(object)];
-  return { id, volume: null, backup: id, time: time || epoch, isUndated: !time, object, obstacle, lacks, grade };
+  const isUnrelated =
+    wanted.namespaces?.every(
+      (name) => describeMissingNamespaces(scope, { namespaces: [name], resources: null }) !== null,
+    ) ?? false;
+  return {
+    id,
+    volume: null,
+    backup: id,
+    time: time || epoch,
+    isUndated: !time,
+    object,
+    obstacle,
+    lacks,
+    grade,
+    isUnrelated,
+  };
 }
 
 function wantsClaims({ resources = null }: BackupQuery): boolean {

@@ -114,8 +114,7 @@ function chooseForSet(
       const lines = prefersNewest
         ? describePassedOver(passedOver)
         : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
-      const isGivenUp = point !== null && isAbandoned(point, history.abandoned);
-      const givenUp = isGivenUp ? ['the backup holds data that an earlier recovery abandoned'] : [];
+      const givenUp = point === null ? [] : describeGivenUp(point, history.abandoned);
       const open = listAbandonedAt(unconfirmed ?? [], asOf);
       const recordDoubts = [
         ...describeUnconfirmed({ abandoned, unconfirmed: open }, history.candidates),
@@ -167,6 +166,13 @@ function chooseForSet(
       ];
     },
   );
+}
+
+function describeGivenUp(point: RestorePoint, abandoned: readonly AbandonedData[]): string[] {
+  if (!isAbandoned(point, abandoned)) return [];
+  const [since = epoch] = abandoned.flatMap((entry) => (isAbandoned(point, [entry]) ? entry.after : [])).sort();
+  const advice = since === epoch ? '' : `; to leave it out, re-run with asOf ${since}`;
+  return [`the backup holds data that an earlier recovery abandoned${advice}`];
 }
 
 function describeUnused({ id, time }: RestorePoint): string {

@@ -5,6 +5,7 @@ import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
 import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import { findWrittenSets } from '../../kubernetes/workloads/pvc-sets.ts';
+import type { CopiedHistory } from '../../offsite/contract.ts';
 import { readSource } from '../../runtime/optional-source.ts';
 import { SavedHistory } from '../../storage/reports/saved-history.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
@@ -27,19 +28,29 @@ export async function compareSnapshots(
   wanted: readonly WantedClaim[],
   live: StorageWithBin,
 ): Promise<readonly WantedClaim[]> {
-  const { cluster, asOf, backup } = input;
+  const { cluster, snapshotsUntil, asOf = snapshotsUntil, backup } = input;
   const savedClaims = wanted.map((one) => one.saved);
   const targetNames = [deps.awsClusterName?.(cluster) ?? [], cluster].flat();
-  // The snapshots of another account or region are out of reach.
-  const reachable = input.isOtherAccount || input.isOffsite ? [] : savedClaims;
-  const records = await readSavedRecords(deps, input, isOwnBackup ? cluster : fromCluster, reachable);
+  const offsite = new Map(input.offsiteHistories?.map((one) => [one.pvc, one]));
+  const findCopied = ({ claim: { metadata } }: SavedClaim): CopiedHistory | undefined =>
+    offsite.get(`${metadata.namespace}/${metadata.name}`);
+  const records = input.isOffsite
+    ? savedClaims.map((saved) => [saved, findCopied(saved)?.record ?? {}] as const)
+    : await readSavedRecords(deps, input, isOwnBackup ? cluster : fromCluster, savedClaims);
+  const copies =
+    input.isOtherAccount || input.isOffsite
+      ? new Map(savedClaims.map((saved) => [saved, findCopied(saved)?.points ?? []]))
+      : undefined;
   const savedRecords = new Map(records);
   const savedIds = new Set([...infos.values()].flatMap((info) => findEbsSnapshotId(info) ?? []));
-  const origin = { targetNames, isTarget: isOwnBackup, asOf, savedIds, savedRecords };
-  const histories = await readVolumeHistories(reachable, live, origin);
+  const origin = { targetNames, isTarget: isOwnBackup, asOf, savedIds, savedRecords, copies };
+  const histories = await readVolumeHistories(savedClaims, live, origin);
   const hasOthers = histories.some(({ candidates }) => candidates.some((one) => one.backup !== backup));
   const onEbs = savedClaims.filter((_one, index) => histories[index]?.candidates.length);
-  const obstacle = hasOthers ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs) : undefined;
+  const obstacle =
+    hasOthers && !input.reserveAll
+      ? await findReservationObstacle(deps.clusters.cluster(cluster), input, onEbs)
+      : undefined;
   const unlisted = savedClaims.flatMap(({ claim }, index) => {
     const id = findEbsSnapshotId(infos.get(claim.spec.volumeName ?? ''));
     const { candidates = [] } = histories[index] ?? {};
@@ -75,7 +86,7 @@ export async function compareSnapshots(
       obstacle: why === undefined ? null : `${why}; ${useAnyway}`,
     };
   });
-  const prefersNewest = input.isLatest === true && input.volumeSource !== 'backup';
+  const prefersNewest = (input.isLatest === true || snapshotsUntil !== undefined) && input.volumeSource !== 'backup';
   const choices = chooseSnapshots(pvcs, { prefersNewest, asOf });
   return wanted.map((one, index) => {
     const history = choices.get(pvcs[index]?.path ?? '');
@@ -98,14 +109,14 @@ async function readSavedRecords(
   const isOwn = cluster === input.cluster;
   if (cluster === undefined || (!isOwn && input.volumeSource === 'backup')) return [];
   const store = isOwn ? input.lists : deps.artefactsOf?.(cluster);
-  if (store?.region !== input.lists.region) return [];
+  if (store?.region !== input.lists.region) return undefined;
   const read = (signal: AbortSignal): Promise<(readonly [SavedClaim, SavedRecord])[]> => {
     const saves = new SavedHistory(deps.regions, deps.sealing(), { ...store, cluster }, signal);
     const reads = claims.map(async (saved) => {
       const { namespace = '', name } = saved.claim.metadata;
       const record = await saves.findRecord({ namespace, name });
-      // A standby's worker may lack the source's keys.
-      return [saved, isOwn || record.problem === undefined ? record : {}] as const;
+      // A standby's worker may lack the source's keys. In the same account, tags still show a rollback.
+      return [saved, isOwn || input.isOtherAccount || record.problem === undefined ? record : {}] as const;
     });
     return Promise.all(reads);
   };

@@ -12,9 +12,11 @@ import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { readOccupants } from '../../kubernetes/scheduler/occupancy.ts';
-import { isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
+import { getHandle, isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
+import { isBlankPvc, isRestoredPvc } from '../changes/compare-backups.ts';
+import type { BackupGaps } from '../changes/contract.ts';
 import type { PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
 import type { BinnedClaimVolume, ClaimReplacement } from '../core/volume-data-contract.ts';
 import { updatePlannedObject } from '../plan/plan-objects.ts';
@@ -116,6 +118,17 @@ export class ClaimPlan {
       const { namespace, name } = one.claim.metadata;
       const { data, settings } = this.#claims.get(`${namespace}/${name}`) ?? {};
       return data?.volumeName === undefined ? applySettings(one, settings) : [];
+    });
+  }
+
+  /** The saved PVCs that started with an empty volume, unless a recovery has chosen their data since. */
+  listBlank(): BackupGaps['blankPvcs'] {
+    return [...this.#claims.values()].flatMap(({ saved, current, history, savedVolumeName: volume }) => {
+      const { namespace = '', name, creationTimestamp: createdAt } = saved.claim.metadata;
+      const handle = saved.volume && getHandle(saved.volume);
+      const isSettled =
+        (current !== null && isRestoredPvc(current)) || history?.abandoned.some((one) => one.volume === handle);
+      return createdAt && !isSettled && isBlankPvc(saved.claim) ? { namespace, name, createdAt, volume } : [];
     });
   }
 
@@ -233,6 +246,7 @@ export class ClaimPlan {
       ...(recordedPvs.length > 0 && { recordedPvs: recordedPvs.slice(0, maxVolumes) }),
       ...(binnedSnapshots.length > 0 && { binnedSnapshots }),
       ...(podSets.length > 0 && { podSets }),
+      ...(reserved.some(abandonsData) && { abandonsData: true }),
       ...(leaving.length > 0 && { leaving }),
       ...(this.#input.existing !== 'keep' && reserved.some(({ data }) => data.replacesUid) && { revertsObjects: true }),
       obstacles: obstacles.slice(0, maxListed),
@@ -344,6 +358,12 @@ export class ClaimPlan {
     const isNew = planned.data.handle === undefined;
     return { namespace, name, uid, volumeName, storageClassName, capacity: isNew ? null : (capacity?.storage ?? null) };
   }
+}
+
+/** Whether the PVC gives up a volume or snapshots with other data than it gets. */
+function abandonsData({ data, history, isInPlace, unusedVolumes = [] }: PlannedClaim): boolean {
+  const newer = data.source === 'snapshot' ? (history?.newerVolumes ?? []) : [];
+  return data.replacesUid !== undefined || (isInPlace && newer.length + unusedVolumes.length > 0);
 }
 
 type PlannedEntry = readonly [savedPath: string, PlannedClaim];

@@ -2,24 +2,15 @@
 
 import { unrelatedVolume } from '../../../contracts/backup-tools.ts';
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
-import type { CurrentVolume } from '../../../contracts/restore-points/lineage.ts';
+import { type History, readPvcHistory } from '../../../contracts/restore-points/history/read-history.ts';
+import type { HistorySources } from '../../../contracts/restore-points/history/sources.ts';
 import {
   epoch,
-  inferLineage,
   isAbandoned,
   isRestoredByRekindle,
   type KnownLineage,
-  type LineageRecords,
-  listAncestors,
-  resolveLineage,
 } from '../../../contracts/restore-points/lineage.ts';
-import {
-  type AbandonedData,
-  type Lineage,
-  readLineage,
-  readMemberRemoval,
-  type SavedRecord,
-} from '../../../contracts/restore-points/lineage-record.ts';
+import { readLineage, readMemberRemoval, type SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import { classifyOwner, listClones, listPossibleClones } from '../../../contracts/restore-points/ownership.ts';
 import {
   type Candidate,
@@ -64,6 +55,8 @@ export interface BackupOrigin {
   /** The backup's own snapshots, which always count. */
   readonly savedIds: ReadonlySet<string>;
   readonly savedRecords: ReadonlyMap<SavedClaim, SavedRecord>;
+  /** Set if the snapshots of its account or region are out of reach: the copies of them that are not. */
+  readonly copies?: ReadonlyMap<SavedClaim, readonly Candidate[]> | undefined;
 }
 
 type Tags = Readonly<Record<string, string>>;
@@ -80,129 +73,120 @@ export async function readVolumeHistories(
   return histories;
 }
 
+/** What EC2 lists for a batch, by `namespace/name` in the tags or by volume ID. */
+interface Listing {
+  readonly volumesOfPvc: ReadonlyMap<string, readonly Ec2Volume[]>;
+  readonly snapshotsOfPvc: ReadonlyMap<string, readonly Ec2Snapshot[]>;
+  readonly snapshotsOfVolume: ReadonlyMap<string | null, readonly Ec2Snapshot[]>;
+}
+
 async function readBatch(
   claims: readonly SavedClaim[],
   live: LiveStorage,
   origin: BackupOrigin,
 ): Promise<VolumeHistory[]> {
   const known = claims.map((saved) => readObjects(saved, live, origin));
-  const onEbs = claims.filter(({ volume }) => volume !== undefined && getEbsVolumeId(volume) !== null);
+  const onEbs = origin.copies
+    ? []
+    : claims.filter(({ volume }) => volume !== undefined && getEbsVolumeId(volume) !== null);
   const list = (pick: (saved: SavedClaim) => string): string[] => [...new Set(onEbs.map(pick))];
   const byPvc = {
     [`tag:${claimTags.namespace}`]: list(({ claim }) => claim.metadata.namespace ?? ''),
     [`tag:${claimTags.name}`]: list(({ claim }) => claim.metadata.name),
   };
   const volumes = onEbs.length === 0 ? [] : await live.ebs.findVolumes(byPvc);
-  const taggedVolumes = groupBy(volumes ?? [], ({ tags }) => getTaggedPvc(tags));
-  const volumeIds = [
-    ...known.flatMap(({ volumeIds }) => volumeIds),
-    ...(volumes ?? []).map(({ volumeId }) => volumeId),
-  ];
+  const volumeIds = [...known.flatMap((one) => one.volumeIds), ...(volumes ?? []).map(({ volumeId }) => volumeId)];
   const snapshots = onEbs.length === 0 ? [] : await live.ebs.findSnapshots(volumeIds, byPvc);
-  const ofVolume = groupBy(snapshots ?? [], ({ volumeId }) => volumeId);
-  const ofPvc = groupBy(snapshots ?? [], ({ tags }) => getTaggedPvc(tags));
-
-  return claims.map((saved, index): VolumeHistory => {
-    const {
-      volumeIds: own = [],
-      usedIds = [],
-      records = { onObjects: [] },
-      removals = [],
-      record,
-      problem,
-      boundVolume,
-    } = known[index] ?? {};
-    if (!onEbs.includes(saved)) return { candidates: [], ...resolveLineage({ ...records, saved: record }), problem };
-    const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
-    const ofOwn = own.flatMap((id) => ofVolume.get(id) ?? []);
-    // An earlier volume of the PVC may be in another cluster, whose other volumes have a history of their own.
-    const ofSaved = ofVolume.get(saved.volume ? getEbsVolumeId(saved.volume) : null) ?? ofOwn;
-    const names = new Set(ofSaved.flatMap(({ tags }) => clustersOf(tags)));
-    const isOfOtherPvc = (id: string): boolean =>
-      (live.volumesByHandle.get(id) ?? []).some(
-        ({ spec: { claimRef } }) => claimRef && `${claimRef.namespace}/${claimRef.name}` !== path,
-      );
-    const clones = listClones(taggedVolumes.get(path) ?? [], isOfOtherPvc);
-    const isOurs = ({ volumeId, tags }: Ec2Volume | Ec2Snapshot): boolean =>
-      !clones.has(volumeId ?? '') && isOfOrigin(clustersOf(tags), names, origin);
-    const others = (taggedVolumes.get(path) ?? []).filter(isOurs);
-    const ours = (ofPvc.get(path) ?? []).filter(isOurs);
-    const all = new Set([
-      ...ofOwn,
-      ...others.flatMap(({ volumeId }) => ofVolume.get(volumeId) ?? []),
-      ...ours,
-      ...[...new Set(ours.map(({ volumeId }) => volumeId))].flatMap((id) =>
-        id === unrelatedVolume ? [] : (ofVolume.get(id) ?? []),
-      ),
-    ]);
-    const {
-      abandoned: resolved,
-      unconfirmed,
-      unused = [],
-    } = resolveLineage({
-      ...records,
-      tagged: [...others, ...all],
-      saved: record,
-      boundVolume,
-      backedUp: { volume: saved.volume ? getHandle(saved.volume) : null, time: live.savedAt ?? epoch },
-    });
-    const recorded = [...resolved, ...unused];
-    // After a move, the record names a volume that has another cluster's tags.
-    for (const snapshot of recorded.flatMap(({ volume }) => ofVolume.get(volume) ?? [])) all.add(snapshot);
-    const restored = [...others, ...all].filter(isRestoredByRekindle);
-    const certain = new Set([
-      ...own,
-      ...recorded.map(({ volume }) => volume),
-      ...restored.map(({ volumeId }) => volumeId),
-    ]);
-    for (const id of listPossibleClones([...all], saved.claim.spec.volumeName))
-      if (!usedIds.includes(id)) certain.delete(id);
-    const found = [...all]
-      .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
-      .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
-    // The fresh snapshot of a replaced volume has the recovery's tag too.
-    const unreplaced = restored.filter(({ volumeId }) => !recorded.some(({ volume }) => volume === volumeId));
-    const current = findUnrecordedVolume(unreplaced, found, live.volumesByHandle);
-    const { certain: inferred = [], presumed = [] } = current ? inferLineage(current, found, recorded) : {};
-    const abandoned = [...recorded, ...inferred, ...removals];
-    const doubt = `it was taken of another volume while the PVC had ${current?.id}; ${useAnyway}`;
-    const candidates = found.map((one) => (isAbandoned(one, presumed) ? { ...one, doubt } : one));
-    const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
-    const later = candidates.flatMap((one) => (isLater(one) && one.volume) || []);
+  const listing: Listing = {
+    volumesOfPvc: groupBy(volumes ?? [], ({ tags }) => getTaggedPvc(tags)),
+    snapshotsOfPvc: groupBy(snapshots ?? [], ({ tags }) => getTaggedPvc(tags)),
+    snapshotsOfVolume: groupBy(snapshots ?? [], ({ volumeId }) => volumeId),
+  };
+  return known.map((objects): VolumeHistory => {
+    const { saved, sources } = objects;
+    if (!onEbs.includes(saved))
+      return summarize(readPvcHistory({ ...sources, listPoints: () => origin.copies?.get(saved) ?? [] }), origin);
+    const { own, ...inEc2 } = findInEc2(objects, listing, live, origin);
+    const wasBound = (id: string): boolean =>
+      live.volumesByHandle.get(id)?.some(({ spec }) => spec.claimRef?.uid) ?? false;
     return {
-      candidates: limitCandidates(
-        { candidates: candidates.filter((one) => !isLater(one)), abandoned },
-        origin,
-        origin.savedIds,
-      ),
-      unbound: others.filter((one) => isUnbound(one, live)).map(toUnboundCandidate),
-      recordedIds: [record?.lineage?.restoredFrom?.id ?? [], record?.lineage?.volume ?? []].flat(),
-      laterVolumes: [...new Set(later)],
-      ...{ abandoned, unconfirmed, unused, problem },
+      ...summarize(readPvcHistory({ ...sources, ...inEc2, wasBound }), origin),
+      unbound: own.filter((one) => isUnbound(one, live)).map(toUnboundCandidate),
       ...((volumes === undefined || snapshots === undefined) && { isUnread: true }),
     };
   });
 }
 
-/**
- * The last volume that a recovery restored for the PVC. Release 0.2.0 left no record of that. Its source counts only if a
- * PV shows that it was used, because a recovery that was terminated leaves an unused volume behind.
- */
-function findUnrecordedVolume(
-  restored: readonly (Ec2Volume | Ec2Snapshot)[],
-  points: readonly Candidate[],
-  pvs: LiveStorage['volumesByHandle'],
-): CurrentVolume | undefined {
-  const since = (one: Ec2Volume | Ec2Snapshot): string => ('snapshotId' in one ? one.startedAt : one.createdAt) ?? '';
-  const firstSeen = [...groupBy(restored, ({ volumeId }) => volumeId ?? '').values()].flatMap((seen) =>
-    seen.toSorted((one, other) => since(one).localeCompare(since(other))).slice(0, 1),
-  );
-  const last = firstSeen.sort((one, other) => since(one).localeCompare(since(other))).at(-1);
-  const id = last?.volumeId;
-  if (last === undefined || !id) return undefined;
-  if ('snapshotId' in last || !pvs.get(id)?.some(({ spec }) => spec.claimRef?.uid))
-    return points.some(({ volume }) => volume === id) ? { id, boundAt: null } : undefined;
-  return { id, boundAt: last.createdAt, createdAt: last.createdAt, sourceSnapshotId: last.sourceSnapshotId };
+/** The PVC's part of the listing, without that of its copies and of PVCs of the same name in other clusters. */
+function findInEc2(
+  { saved, volumeIds, usedIds }: KnownObjects,
+  { volumesOfPvc, snapshotsOfPvc, snapshotsOfVolume }: Listing,
+  live: LiveStorage,
+  origin: BackupOrigin,
+): Pick<HistorySources, 'tagged' | 'listPoints'> & { readonly own: readonly Ec2Volume[] } {
+  const path = `${saved.claim.metadata.namespace}/${saved.claim.metadata.name}`;
+  const listSnapshots = (ids: readonly (string | null)[]): Ec2Snapshot[] =>
+    [...new Set(ids)].flatMap((id) => (id === unrelatedVolume ? [] : (snapshotsOfVolume.get(id) ?? [])));
+  // An earlier volume of the PVC may be in another cluster, whose other volumes have a history of their own.
+  const ofSaved = snapshotsOfVolume.get(saved.volume ? getEbsVolumeId(saved.volume) : null) ?? listSnapshots(volumeIds);
+  const names = new Set(ofSaved.flatMap(({ tags }) => clustersOf(tags)));
+  const isOfOtherPvc = (id: string): boolean =>
+    (live.volumesByHandle.get(id) ?? []).some(
+      ({ spec: { claimRef } }) => claimRef && `${claimRef.namespace}/${claimRef.name}` !== path,
+    );
+  const clones = listClones(volumesOfPvc.get(path) ?? [], isOfOtherPvc);
+  const isOwn = ({ volumeId, tags }: Ec2Volume | Ec2Snapshot): boolean =>
+    !clones.has(volumeId ?? '') && isOfOrigin(clustersOf(tags), names, origin);
+  const own = (volumesOfPvc.get(path) ?? []).filter(isOwn);
+  const byTags = (snapshotsOfPvc.get(path) ?? []).filter(isOwn);
+  const linked = new Set([
+    ...listSnapshots([...volumeIds, ...[...own, ...byTags].map(({ volumeId }) => volumeId)]),
+    ...byTags,
+  ]);
+  const tagged = [...own, ...linked];
+  const listPoints = (recorded: readonly string[]): Candidate[] => {
+    // After a move, the record names a volume that has another cluster's tags.
+    const all = [...new Set([...linked, ...listSnapshots(recorded)])];
+    const certain = new Set([
+      ...volumeIds,
+      ...recorded,
+      ...tagged.filter(isRestoredByRekindle).map(({ volumeId }) => volumeId),
+    ]);
+    for (const id of listPossibleClones(all, saved.claim.spec.volumeName))
+      if (!usedIds.includes(id)) certain.delete(id);
+    return all
+      .filter(({ volumeId, state }) => volumeId !== unrelatedVolume && state !== 'error')
+      .map((snapshot) => toCandidate(snapshot, certain.has(snapshot.volumeId)));
+  };
+  return { own, tagged, listPoints };
+}
+
+/** Keeps only what the choice needs, because a restore holds the histories of all its PVCs. */
+function summarize(history: History<Candidate>, origin: BackupOrigin): VolumeHistory {
+  const { points, head, abandoned, presumed, unconfirmed, unused = [], saved, problems } = history;
+  const doubt = `it was taken of another volume while the PVC had ${head}; ${useAnyway}`;
+  const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
+  const candidates = points
+    .filter((one) => !isLater(one))
+    .map((one) => (isAbandoned(one, presumed) ? { ...one, doubt } : one));
+  return {
+    candidates: limitCandidates({ candidates, abandoned }, origin, origin.savedIds),
+    recordedIds: [saved.lineage?.restoredFrom?.id ?? [], saved.lineage?.volume ?? []].flat(),
+    laterVolumes: [...new Set(points.flatMap((one) => (isLater(one) && one.volume) || []))],
+    abandoned,
+    unconfirmed,
+    unused,
+    problem: problems[0],
+  };
+}
+
+/** What is known of a PVC before EC2 is searched. */
+interface KnownObjects {
+  readonly saved: SavedClaim;
+  readonly sources: HistorySources;
+  readonly volumeIds: readonly string[];
+  /** The volumes that the PVC certainly had. A record also names those whose snapshots were only passed over. */
+  readonly usedIds: readonly (string | null)[];
 }
 
 /** The records on the saved objects, and on the PVs that the PVC has had in its own cluster. */
@@ -210,50 +194,27 @@ function readObjects(
   saved: SavedClaim,
   { volumesByClaim, savedAt }: LiveStorage,
   { isTarget, savedRecords }: BackupOrigin,
-): {
-  readonly volumeIds: readonly string[];
-  /** The volumes that the PVC certainly had. A record also names those whose snapshots were only passed over. */
-  readonly usedIds: readonly (string | null | undefined)[];
-  readonly records: Pick<LineageRecords, 'onObjects' | 'onReserved'>;
-  readonly removals: readonly AbandonedData[];
-  readonly record: SavedRecord;
-  readonly boundVolume: string | undefined;
-  readonly problem: string | undefined;
-} {
+): KnownObjects {
   const { claim, volume } = saved;
-  const { namespace, name } = claim.metadata;
-  const pvs = isTarget ? (volumesByClaim.get(`${namespace}/${name}`) ?? []) : [];
-  const parsed = [...pvs.map((pv) => readLineage([pv])), readLineage([volume, claim])];
-  const lineages = parsed.map(({ lineage }) => lineage);
-  const restoredPvs = pvs.filter(
-    (pv, index) => lineages[index]?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
-  );
-  const found = savedRecords.get(saved) ?? {};
-  const isBeforeBackup = Date.parse(found.endedAt ?? found.lineage?.recordedAt ?? '') < Date.parse(savedAt ?? '');
-  const [boundVolume] = pvs.filter(({ status }) => status?.phase === 'Bound').map(getHandle);
-  // A later backup of a volume shows that it was not replaced after all. So does its PV, if that recovery left no report.
-  const used = [isBeforeBackup && volume && getHandle(volume), !found.isConfirmed && boundVolume];
-  const record = found.lineage?.abandoned.some((one) => used.includes(one.volume)) ? {} : found;
-  const listRecords = (isReserved: boolean): Lineage[] =>
-    lineages
-      .filter((_one, index) => (pvs[index]?.status?.phase === 'Available') === isReserved)
-      .flatMap((one) => one ?? []);
-  const ids = [
-    ...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId),
-    ...lineages.flatMap(listAncestors),
-    ...(isBeforeBackup ? [] : listAncestors(record.lineage)),
-  ];
-  return {
-    volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],
-    usedIds: [
-      ...[volume ?? [], pvs].flat().map(getHandle),
-      ...[...lineages, record.lineage].map((one) => one?.restoredFrom?.volume),
-    ],
-    records: { onObjects: listRecords(false), onReserved: listRecords(true) },
+  const pvs = isTarget ? (volumesByClaim.get(`${claim.metadata.namespace}/${claim.metadata.name}`) ?? []) : [];
+  const onPvs = pvs.map((pv) => ({ ...readLineage([pv]), isReserved: pv.status?.phase === 'Available' }));
+  const sources: HistorySources = {
+    onObjects: [...onPvs, readLineage([volume, claim])],
+    saved: savedRecords.get(saved),
+    boundVolume: pvs.filter(({ status }) => status?.phase === 'Bound').map(getHandle)[0],
+    backedUp: { volume: volume ? getHandle(volume) : null, time: savedAt ?? epoch },
     removals: pvs.flatMap((pv) => readMemberRemoval(pv, pv.spec.claimRef?.uid)),
-    record,
-    boundVolume,
-    problem: [...parsed, found].find(({ problem }) => problem)?.problem,
+  };
+  const { volumes, origins } = readPvcHistory(sources);
+  const restoredPvs = pvs.filter(
+    (pv, index) => onPvs[index]?.lineage?.restoredFrom || pv.metadata.name === claim.spec.volumeName,
+  );
+  const ids = [...[volume ?? [], restoredPvs].flat().map(getEbsVolumeId), ...volumes];
+  return {
+    saved,
+    sources,
+    volumeIds: [...new Set(ids.filter((id): id is string => /^vol-[0-9a-f]+$/.test(id ?? '')))],
+    usedIds: [...[volume ?? [], pvs].flat().map(getHandle), ...origins.map((one) => one.volume)],
   };
 }
 

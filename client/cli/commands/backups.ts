@@ -10,6 +10,7 @@ import {
   styleOf,
   UsageError,
 } from '../output.ts';
+import { renderBackupChanges } from '../render/backup-changes.ts';
 import { renderBackups } from '../render/backups.ts';
 import { printable } from '../render/format.ts';
 
@@ -17,6 +18,7 @@ interface BackupsOptions extends OutputOptions, CheckOptions {
   readonly namespace?: string;
   readonly claim?: string;
   readonly pvc?: string;
+  readonly changes?: true;
 }
 
 export function backupsCommand(): Command {
@@ -29,12 +31,17 @@ export function backupsCommand(): Command {
     .option('-n, --namespace <name>', 'Only this namespace, even if it was deleted')
     .option('--claim <name>', 'Only this PVC: <name> with --namespace, or <namespace>/<name>')
     .option('--pvc <name>', 'Alias of --claim')
+    .option('--changes', 'Show what changed between the Velero backups of a namespace, to choose --as-of')
     .addOption(outputOption())
     .action(show);
 }
 
 async function show({ output, ...options }: BackupsOptions): Promise<void> {
-  const scope = parseScope(options);
+  const { changes } = options;
+  const scope = { ...parseScope(options), ...(changes && { changes }) };
+  if (changes && (scope.namespace === null || scope.claim !== null))
+    throw new UsageError('--changes compares a whole namespace. Pass --namespace, without --pvc.');
+  const render = changes ? renderBackupChanges : renderBackups;
   await withCheckSession(options, async ({ client, recoveries, history, settings, names }) => {
     const looks = new BackupsClient(client, settings.inventory.temporal, recoveries, history);
     const answers = await Promise.all(
@@ -44,7 +51,7 @@ async function show({ output, ...options }: BackupsOptions): Promise<void> {
     );
     const found = answers.filter((one) => one !== null);
     if (output === 'json') printJson({ clusters: found });
-    else printText(found.map((one) => renderBackups(printable(one), styleOf(process.stdout)).join('\n')).join('\n\n'));
+    else printText(found.map((one) => render(printable(one), styleOf(process.stdout)).join('\n')).join('\n\n'));
   });
 }
 

@@ -16,6 +16,8 @@ import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import * as backup from '../../../workflows/scenarios/cluster-backup/contract.ts';
 import * as crossCluster from '../../../workflows/scenarios/cross-cluster-restore/contract.ts';
 import * as drill from '../../../workflows/scenarios/recovery-drill/contract.ts';
+import * as rebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
+import { approveWhenAsked } from '../../matrix/approve.ts';
 import { startFailoverClusters } from '../../worlds/failover-stacks.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
 import { openRecoveryGround, type RecoveryGround, resultOf } from '../../worlds/recovery-in-namespace.ts';
@@ -28,6 +30,7 @@ const own = ownSandbox();
 const { sandbox } = own;
 const suffix = Date.now().toString(36);
 const [database, files] = [`till-${suffix}`, `files-${suffix}`];
+const rolledBack = `undone-${suffix}`;
 const fileVolumes = 3;
 const assumeOnly = { AWS_ACCESS_KEY_ID: assumeOnlyKeyId };
 const clusters = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr' };
@@ -38,6 +41,7 @@ let workloads: LightWorkload[];
 let older: TableState;
 let newer: TableState;
 let betweenBackups: string;
+let beforeMistake: TableState;
 let outage: number;
 
 async function run(workflowType: string, workflowId: string, input: object) {
@@ -70,6 +74,22 @@ async function listSourceCalls() {
   );
 }
 
+async function copyMistakeAndRollBack(prod: ClusterAccess) {
+  ({ table: beforeMistake } = await deployDatabase(prod, { namespace: rolledBack, rows: 20, snapshot: 'none' }));
+  await copyBackup(rolledBack);
+  const input = { cluster: 'prod', namespace: rolledBack, pvc: 'data-db-0', asOf: new Date().toISOString() };
+  await writeOrders(connect('prod', rolledBack), 66);
+  await copyBackup(rolledBack);
+  const handle = await ground.start(rebind.workflowType, rebind.workflowId(input), input);
+  await approveWhenAsked(handle, 200_000);
+  const result = await resultOf(handle);
+  expect(result).toMatchObject({ status: 'recovered' });
+  expect(result.nextActions).toContainEqual({
+    scenario: 'cluster-backup',
+    input: { cluster: 'prod', policy: rolledBack },
+  });
+}
+
 beforeAll(async () => {
   await startFailoverClusters(sandbox);
   await sandbox.heal('region-down');
@@ -77,6 +97,7 @@ beforeAll(async () => {
   dr = await openCluster(sandbox.context, 'dr');
   const backups = {
     [database]: { namespaces: [database], copies: [offsite] },
+    [rolledBack]: { namespaces: [rolledBack], copies: [offsite] },
     [files]: { namespaces: [files], copies: [offsite] },
   };
   const configured = withInventory(sandbox, 'offsite', (inventory) => ({
@@ -97,6 +118,7 @@ beforeAll(async () => {
   workloads = await deployLightWorkloads(prod, files, fileVolumes);
   await Promise.all([copyBackup(database), copyBackup(files)]);
   await writeOrders(connect('prod', database), 90);
+  await copyMistakeAndRollBack(prod);
   await sandbox.break('region-down', { delete: 'true' });
   outage = await dr.front.journalMark();
 }, 900_000);
@@ -136,6 +158,13 @@ describe('with the source region down and its backups deleted', { timeout: 600_0
       ({ accessKeyId, action }) => accessKeyId !== standbyVeleroKeyId || !/^(Put|Delete)Object$/.test(action),
     );
     expect(calls.filter(({ denied }) => denied !== undefined)).toEqual([]);
+  });
+
+  it('rows that a rollback discarded do not come back with the newest copy', async () => {
+    const { result, log } = await restore(rolledBack);
+    expect(result, log).toMatchObject({ status: 'recovered' });
+    expect(await readOrders(connect('dr', rolledBack))).toEqual(beforeMistake);
+    expect(await listSourceCalls()).toEqual([]);
   });
 
   it('asOf restores the older copy under another name, also through Velero', async () => {

@@ -16,28 +16,34 @@ import { readZoneVolumes, snapshotZoneVolumes } from '../../../activities/kubern
 import { summarizeZone } from '../../../activities/kubernetes/zones/survey.ts';
 import { ZoneState } from '../../../activities/kubernetes/zones/zone-state.ts';
 import { createRestoreActivities } from '../../../activities/restore/activities.ts';
+import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
 import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
 import { veleroKinds } from '../../../activities/velero/api/objects.ts';
 import { createVolumeSetActivities } from '../../../activities/volume-sets/activities.ts';
+import { buildScenarioPlan } from '../../../workflows/engine/build-plan.ts';
 import { withDryRun } from '../../../workflows/engine/create-plan.ts';
 import { readOnlyContext } from '../../../workflows/engine/scenario.ts';
 import { listSnapshotUndeleteSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
 import * as restore from '../../../workflows/scenarios/namespace-restore/part.ts';
-import { scenario as rebind } from '../../../workflows/scenarios/volume-rebind/part.ts';
+import { scenario as rebind, scenario as rebindScenario } from '../../../workflows/scenarios/volume-rebind/part.ts';
 import { assess as assessZone } from '../../../workflows/scenarios/zone-evacuation/assess.ts';
 import { decide as decideZone } from '../../../workflows/scenarios/zone-evacuation/decide.ts';
 import { dryRunVolumes } from '../../../workflows/scenarios/zone-evacuation/guard-steps.ts';
+import { scenario as evacuation } from '../../../workflows/scenarios/zone-evacuation/part.ts';
 import { steps as listZoneSteps } from '../../../workflows/scenarios/zone-evacuation/steps.ts';
+import { listMarkSteps } from '../../../workflows/shared/volumes/mark-copies.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
 import { health } from '../../unit/workflows/scenarios/cluster-backup/facts.ts';
 import { SavedBackup } from '../restores/saved-backup.ts';
 import { tarballOf } from '../restores/tarball.ts';
-import { runSettings as settings } from '../run-settings.ts';
+import { runSettings } from '../run-settings.ts';
+import { FakeDestination } from './fake-destination.ts';
 import type { Recovery, Scenario, Tool, World } from './oracle.ts';
 
+const settings = { ...runSettings, hasOffsiteCopies: true };
 const namespace = 'shop';
 const pvc = { namespace, name: 'data-db-0' };
 const wal = { namespace, name: 'wal-db-0' };
@@ -62,7 +68,12 @@ const tick = () => vi.setSystemTime(Date.now() + 600_000);
 
 export class FakeWorld implements World {
   readonly ec2 = new FakeEc2Region();
-  readonly clusters = { prod: new FakeKubernetes(), standby: new FakeKubernetes() };
+  readonly clusters = { prod: new FakeKubernetes(), standby: new FakeKubernetes(), remote: new FakeKubernetes() };
+  readonly destination = new FakeDestination(this.clusters.prod);
+  /** Files that every later backup has too, by path. */
+  readonly #otherFiles = new Map();
+  /** How the cluster `remote` reaches the backups. */
+  #remoteAccess = 'offsite';
   /** By volume or snapshot ID. */
   readonly #rows = new Map<string, readonly number[]>();
   readonly #backups = new Map<string, { saved: { claim; volume; snapshotId: string }[]; tarball: Buffer }>();
@@ -75,6 +86,7 @@ export class FakeWorld implements World {
   /** Runs in each recovery, before the PVC changes its volume. */
   beforeSwap = null;
   hasSourceBucket = true;
+  #ending = 'recovered';
   #isTerminating = false;
   #omitsLineage = false;
   readonly #activities;
@@ -85,6 +97,8 @@ export class FakeWorld implements World {
   context = {};
   /** The names of the activities that were called. */
   readonly calls: string[] = [];
+  /** `BackupContents/nightly-0` */
+  readonly downloads: string[] = [];
 
   /** `hasWal`: the database writes each row to two PVCs. `members`: the number of pods, each with all rows. */
   static async create({ hasWal = false, members = 1 } = {}) {
@@ -144,6 +158,7 @@ export class FakeWorld implements World {
     });
     if (tool === 'velero') await this.#addBackup(backup, source, saved);
     if (tool === 'velero' && source === 'prod') {
+      await this.destination.copy(backup, saved);
       vi.setSystemTime(Date.now() + 2_000);
       for (const [name, id] of this.#clones)
         this.#snapshotVolume(id, {
@@ -198,6 +213,7 @@ export class FakeWorld implements World {
   async expire(snapshotId: string) {
     const { ids, backup } = this.#rounds.get(snapshotId);
     for (const id of ids) this.ec2.known.delete(id);
+    this.destination.expire(backup);
     for (const cluster of backup ? Object.values(this.clusters) : [])
       await cluster.remove(veleroKinds.backup, { namespace: 'velero', name: backup });
   }
@@ -260,6 +276,87 @@ export class FakeWorld implements World {
 
   recover(by: Scenario, options: object = {}) {
     return by === 'volume-rebind' ? this.#rebind(options) : this.#restore('prod', options);
+  }
+
+  /** Plans a restore into an empty cluster that cannot list the source's snapshots. `rows`: what it would get. */
+  async planFailover(access: 'offsite' | 'other-account' = 'offsite', options: object = {}) {
+    this.#remoteAccess = access;
+    const recovery = await this.plan('namespace-restore', { cluster: 'remote', ...options });
+    const volumes = recovery.verdict.work?.claimData.newVolumes ?? [];
+    const [rows, ...others] = volumes.map(({ volume }) => this.#rows.get(volume.snapshotId));
+    for (const other of others) expect(other, 'the PVCs of the pod have different rows').toEqual(rows);
+    return { ...recovery, rows };
+  }
+
+  async getPlanHash(by: Scenario | 'zone-evacuation', input: object) {
+    const scenario = {
+      'volume-rebind': rebindScenario,
+      'namespace-restore': restore.scenario,
+      'zone-evacuation': evacuation,
+    }[by];
+    let assessed = null;
+    const keepFacts = (_work, context, facts) => {
+      assessed = { context, facts };
+      return [];
+    };
+    const { verdict, status } = await this.#recover(scenario, input, keepFacts, null);
+    expect(status).toBe('recovered');
+    return buildScenarioPlan(scenario, verdict, { input, facts: assessed.facts }, assessed.context).plan.hash;
+  }
+
+  /** Creates or replaces an object, in the cluster and in later backups. Null deletes it. */
+  async apply(kind, name: string, fields: object | null) {
+    const { prod } = this.clusters;
+    const path = `resources/${resourceOf(kind)}/namespaces/${namespace}/${name}.json`;
+    // Discovery lists only the kinds that have an object.
+    prod.add(kind, { ...(fields ?? this.#otherFiles.get(path)), metadata: { namespace: 'other', name: 'other' } });
+    this.#otherFiles.delete(path);
+    if (fields === null) await prod.remove(kind, { namespace, name });
+    else this.#otherFiles.set(path, prod.add(kind, { ...fields, metadata: { ...fields.metadata, namespace, name } }));
+  }
+
+  listChanges() {
+    const place = { cluster: 'prod', veleroNamespace: 'velero', recoveryId: 'r', workflowId: 'w' };
+    return this.#activities.listBackupChanges({ ...place, namespace, fromBucket: false });
+  }
+
+  /** Deletes the PVCs with their PVs and volumes. */
+  async deleteData() {
+    tick();
+    for (const one of this.#pvcs) {
+      const { volume } = await this.#bound('prod', one);
+      this.ec2.volumes.delete(volume.spec.csi.volumeHandle);
+      await this.clusters.prod.remove(kinds.claim, one);
+      await this.clusters.prod.remove(kinds.volume, volume.metadata);
+    }
+    await this.#bind();
+  }
+
+  /** The application is installed again and backed up before the loss is noticed. Follows the advice of a restore. */
+  async noticeLate() {
+    await this.deleteData();
+    await this.install();
+    const snapshotId = await this.snapshot('velero');
+    const { verdict } = await this.plan('namespace-restore');
+    expect(verdict).toMatchObject({ code: 'claim-perhaps-emptied' });
+    return { ...(await this.#restore('prod', verdict.nextActions[0].input)), snapshotId };
+  }
+
+  /** Cancels a rollback once its PVCs have their new volumes, and reverts it as the engine does. */
+  async cancelSwap(by: Scenario, asOf: number) {
+    const volumeId = await this.#volumeId();
+    this.execute = async (steps) => {
+      const begun = steps.slice(0, steps.findIndex(({ id }) => /^(swap-volume|replace-pvc)/.test(id)) + 1);
+      for (const step of begun) await step.run();
+      expect(await this.#volumeId()).not.toBe(volumeId);
+      for (const run of new Set(begun.toReversed().flatMap(({ undo }) => undo?.run ?? []))) await run(false);
+    };
+    this.#ending = 'cancelled';
+    await this.rollBack(by, asOf);
+    this.#ending = 'recovered';
+    this.execute = null;
+    await this.#bind();
+    expect(await this.#volumeId()).toBe(volumeId);
   }
 
   restoreInto(cluster: string, options: object) {
@@ -339,8 +436,8 @@ export class FakeWorld implements World {
     const backup = `nightly-${this.#backups.size}`;
     const snapshotId = await this.snapshot('velero', source);
     const recovery = await this.#restore(target, { backup, asOf: iso() });
-    if (!to) await this.clusters.prod.remove(veleroKinds.backup, { namespace: 'velero', name: backup });
-    if (!to) await this.clusters.standby.remove(veleroKinds.backup, { namespace: 'velero', name: backup });
+    for (const cluster of to ? [] : Object.values(this.clusters))
+      await cluster.remove(veleroKinds.backup, { namespace: 'velero', name: backup });
     return { ...recovery, snapshotId };
   }
 
@@ -361,7 +458,8 @@ export class FakeWorld implements World {
   }
 
   #provision(pvc) {
-    const name = `pvc-${randomUUID()}`;
+    const uid = randomUUID();
+    const name = `pvc-${uid}`;
     const { volumeId, zone } = this.ec2.addVolume({
       createdAt: iso(),
       tags: { ...this.#provisionerTags(pvc, name), CSIVolumeName: name },
@@ -379,6 +477,7 @@ export class FakeWorld implements World {
     });
     const resources = { requests: { storage: '1Gi' } };
     this.#add('prod', kinds.claim, { metadata: pvc, spec: { ...shared, resources, volumeName: name } });
+    this.clusters.prod.edit(kinds.claim, pvc, { metadata: { uid } });
   }
 
   #add(cluster: string, kind, object) {
@@ -424,6 +523,7 @@ export class FakeWorld implements World {
   async #addBackup(name: string, source: string, saved) {
     const workload = await this.clusters[source].read(kinds.statefulSet, statefulSet.metadata);
     const files = [
+      ...this.#otherFiles,
       [
         'resources/namespaces/cluster/shop.json',
         { apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace } },
@@ -435,7 +535,12 @@ export class FakeWorld implements World {
       ]),
     ];
     const tarball = tarballOf(files.map(([path, object]) => ({ path, content: JSON.stringify(object) })));
-    this.#backups.set(name, { saved, tarball });
+    const listed = {};
+    for (const [, { apiVersion, kind, metadata }] of files) {
+      listed[`${apiVersion}/${kind}`] ??= [];
+      listed[`${apiVersion}/${kind}`].push([metadata.namespace ?? [], metadata.name].flat().join('/'));
+    }
+    this.#backups.set(name, { saved, tarball, listed });
     const status = { phase: 'Completed', startTimestamp: kubernetesTime(), completionTimestamp: kubernetesTime() };
     for (const cluster of Object.keys(this.clusters)) {
       const storageLocation = cluster === source ? 'default' : `rekindle-from-${source}`;
@@ -446,7 +551,9 @@ export class FakeWorld implements World {
 
   #download(url: string): Buffer {
     const [kind, name] = url.split('/');
-    const { tarball, saved } = this.#backups.get(name);
+    const { tarball, saved, listed } = this.#backups.get(name);
+    this.downloads.push(url);
+    if (kind === 'BackupResourceList') return gzipSync(JSON.stringify(listed));
     if (kind === 'BackupContents') return tarball;
     const infos = saved.map(({ claim, volume, snapshotId }) => ({
       ...{ pvName: volume.metadata.name, pvcNamespace: namespace, pvcName: claim.metadata.name },
@@ -538,6 +645,7 @@ export class FakeWorld implements World {
       }),
       listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
       findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
+      markOffsiteCopies: ({ recoveryId }) => this.destination.mark(recoveryId),
       endedHolders: async ({ holders }) => holders,
       findFastRestores: async () => [],
       dryRunChanges: async () => ({ asked: 1, refused: [], unanswered: [] }),
@@ -566,12 +674,18 @@ export class FakeWorld implements World {
     };
   }
 
+  /** What cross-cluster-restore adds to the survey. */
+  async #describeRemote({ backup }) {
+    if (this.#remoteAccess === 'other-account') return { reserveAll: true, isOtherAccount: true };
+    return { reserveAll: true, isOffsite: true, offsiteHistories: await this.destination.readHistories(backup) };
+  }
+
   /** Plans, approves, and runs the steps that `listSteps` returns. */
   #recover(
     { assess, decide, scenario, dryRun = scenario?.dryRun },
     given: object,
     listSteps,
-    ending = 'recovered',
+    ending = this.#ending,
   ): Promise<Recovery & { verdict }> {
     tick();
     const admitted = { input: { cluster: 'prod', dryRun: false, approval: 'automatic', ...given }, settings };
@@ -586,7 +700,8 @@ export class FakeWorld implements World {
     const answer = async (name: string, [input]) => {
       if (this.#activities[name] === undefined) throw new Error(`the fake world has no activity ${name}`);
       this.calls.push(name);
-      return JSON.parse(JSON.stringify((await this.#activities[name](input)) ?? null));
+      const remote = name === 'surveyRestore' && input.cluster === 'remote' && (await this.#describeRemote(input));
+      return JSON.parse(JSON.stringify((await this.#activities[name]({ ...input, ...remote })) ?? null));
     };
     return withActivities({ answer }, async () => {
       const facts = await assess(admitted, context);
@@ -658,6 +773,7 @@ export class FakeWorld implements World {
       ...listSnapshotUndeleteSteps(work),
       ...listClaimDataSteps(work, restore.scenario.memory(work), context),
       { run: () => this.#restoreWithVelero(cluster, work.backup) },
+      ...listMarkSteps(work, {}, context),
     ]);
     const { code, next } = recovery.verdict;
     if (code !== 'pvc-holds-other-data' || 'replaceVolumes' in options) return recovery;

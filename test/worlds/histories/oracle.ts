@@ -30,6 +30,12 @@ export type Event =
   | { readonly kind: 'snapshot-wal' }
   /** Velero restores the last backup into another namespace, where it gets other writes. */
   | { readonly kind: 'clone' | 'delete-clones' }
+  /** A rollback is cancelled after its PVCs have got their new volumes. */
+  | { readonly kind: 'cancel-swap'; readonly by: Scenario }
+  /** Another region restores the off-site copies, of which each Velero backup has one. */
+  | { readonly kind: 'restore-offsite' }
+  /** An empty reinstall is backed up before the loss is noticed. */
+  | { readonly kind: 'notice-late' }
   /** A planned move to the standby, a write there, and a move back. */
   | { readonly kind: 'move' }
   /** The PVC and its volume are deleted, and a new, empty one takes the name. */
@@ -42,6 +48,8 @@ export interface Recovery {
   readonly approval: string;
   /** The time of the data according to the plan; null if it states none. */
   readonly dataAt: number | null;
+  /** Of a plan that was not run: what it would restore. */
+  readonly rows?: readonly number[];
   /** Of a move: its final snapshot. */
   readonly snapshotId?: string;
 }
@@ -76,6 +84,9 @@ export interface World {
   clone?(): Promise<void>;
   deleteClones?(): Promise<void>;
   listSnapshots?(volumeId: string): readonly string[];
+  cancelSwap?(by: Scenario, asOf: number): Promise<void>;
+  planFailover?(): Promise<Recovery>;
+  noticeLate?(): Promise<Recovery>;
   isRetained?(): Promise<boolean>;
   getVolumeId(): Promise<string>;
   move(to?: 'standby'): Promise<Recovery>;
@@ -115,6 +126,8 @@ const terminated = fc.constantFrom('volume-rebind', 'namespace-restore', 'evacua
 const anyEvent = fc.oneof(
   { weight: 1, arbitrary: terminated.map((during) => ({ kind: 'terminate' as const, during })) },
   { weight: 12, arbitrary: event },
+  { weight: 1, arbitrary: scenarios.map((by) => ({ kind: 'cancel-swap' as const, by })) },
+  { weight: 2, arbitrary: fc.constantFrom('restore-offsite', 'notice-late').map((kind) => ({ kind })) },
   { weight: 1, arbitrary: fc.nat(3).map((back) => ({ kind: 'expire' as const, back })) },
   { weight: 3, arbitrary: onlyOnFakes.map((kind) => ({ kind })) },
 );
@@ -147,7 +160,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       expect(recovery.approval, 'it doubts a completed recovery').not.toMatch(
         /it was completed|still had its old volume/,
       );
-    const found = await world.read(cluster);
+    const found = recovery.rows ?? (await world.read(cluster));
     expect(wanted.slice(0, found.length), 'discarded writes returned').toEqual(found);
     const isNewer = (copy: Copy) => copy.rows.length > found.length && isPrefix(copy.rows, wanted);
     const newer = sources.filter((copy) => isNewer(copy) && !optional.has(copy));
@@ -200,6 +213,16 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
     } else if (one.kind === 'cancel-rollback' || one.kind === 'terminate-rollback') {
       await world.interruptRollback(copies[0].doneAt, one.kind === 'terminate-rollback');
+    } else if (one.kind === 'cancel-swap') {
+      await world.cancelSwap(one.by, copies[0].doneAt);
+    } else if (one.kind === 'restore-offsite') {
+      await check(
+        await world.planFailover(),
+        rows,
+        copies.filter(({ tool }) => tool === 'velero'),
+      );
+    } else if (one.kind === 'notice-late') {
+      rows = await check(await world.noticeLate(), rows, tagged);
     } else if (one.kind === 'terminate') {
       const { during } = one;
       const isMove = during === 'evacuate' || during === 'change-zone';
@@ -244,6 +267,7 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
   ['the CSI driver has one', [write, snapshot('dlm'), write, snapshot('csi')], [0, 1, 2]],
   ...(['volume-rebind', 'namespace-restore'] as const).flatMap((by): [string, Event[], number[]][] => [
     [`${by} discarded data that has a backup`, [write, snapshot('velero'), rollback(by, 1)], [0]],
+    [`${by} was cancelled during its swap`, [write, snapshot('dlm'), { kind: 'cancel-swap', by }], [0, 1]],
     [`DLM still snapshots the volume that ${by} replaced`, [write, rollback(by, 0), write, snapshot('dlm')], [0, 2]],
   ]),
   [
@@ -299,6 +323,7 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
     [0, 1],
   ],
   ['a rebind changed its zone', [write, { kind: 'change-zone' }], [0, 1]],
+  ['an empty reinstall was backed up', [write, snapshot('dlm'), { kind: 'notice-late' }], [0, 1]],
   ['a rollback was cancelled', [write, snapshot('dlm'), { kind: 'cancel-rollback' }], [0, 1]],
   [
     'the zone was lost while DLM snapshotted the volume of a terminated rollback',

@@ -33,6 +33,10 @@ export function openDestination(sandbox: Sandbox, accessKeyId: string = secondAc
       return found;
     },
     /** Every version of the backup's files and manifest. */
+    async listMarks(namespace: string) {
+      const Prefix = `manifests/prod/lineage/${namespace}/`;
+      return (await s3.send(new ListObjectVersionsCommand({ Bucket: offsiteBucket, Prefix }))).Versions ?? [];
+    },
     async listFiles(backup: string) {
       const list = (Prefix: string) => s3.send(new ListObjectVersionsCommand({ Bucket: offsiteBucket, Prefix }));
       const pages = await Promise.all([`velero/prod/backups/${backup}/`, `manifests/prod/${backup}.json`].map(list));

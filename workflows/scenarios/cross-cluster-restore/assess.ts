@@ -19,7 +19,7 @@ import {
 } from '../../shared/velero/proxies.ts';
 import { chooseEngineOptions, pickDataOptions } from '../../shared/velero/selection.ts';
 import { findSnapshots } from '../../shared/volumes/proxies.ts';
-import { assessClaimData } from '../namespace-restore/part.ts';
+import { assessClaimData, findEarlierState } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { decide } from './decide.ts';
 import { type CrossFacts, getStore } from './model.ts';
@@ -99,6 +99,7 @@ export async function assessRestore(
         ...(copied ? { offsite: copied } : source.foreignClusters?.includes(cluster) && { listSnapshots: true }),
         ...(input.zoneMapping !== undefined && { mayReserve: true }),
         ...pickDataOptions(input),
+        ...(found.earlier && purpose === 'restore' && { findsGaps: true }),
         ...chooseEngineOptions(input, veleroHealth),
       });
     return surveyUntilSettled(runSurvey, context);
@@ -116,12 +117,15 @@ export async function assessRestore(
     return { ...known, found, target: null, survey };
   }
   const target = await readTarget({ ...place, backup: found.backup.name });
+  const included = input.excludeNamespaces && { namespaces: survey.namespaces.map(({ from }) => from) };
+  const earlier = await findEarlierState({ ...place, store }, { ...input, ...included }, { found, survey }, context);
   if (offsite !== undefined) {
     const { newVolumeSnapshots = [], ...claims } = await assessClaimData(cluster, settings.region, survey);
     return {
       ...known,
       ...claims,
       ...skippedBackups,
+      ...earlier,
       found,
       target,
       survey,
@@ -135,6 +139,7 @@ export async function assessRestore(
   const claims = await assessClaimData(cluster, settings.region, survey);
   const sharing = await assessSharing({ cluster, fromCluster: input.fromCluster }, survey);
   const facts = {
+    ...earlier,
     ...{ ...claims, ...skippedBackups, velero, health, source, found, target, survey, snapshots, neutralised: null },
     ...(sharing !== undefined && {
       sharing,

@@ -211,7 +211,7 @@ function checkWorkloadZones(unplaced: readonly string[]): Precondition {
 const restoreOnlyOptions = [
   ...['resources', 'selector', 'existing', 'modifiers', 'restoreStatus', 'engine', 'validate', 'onCancel'],
   ...['volumeSource', 'replaceVolumes', 'neutralise', 'replicas', 'storageClassMapping', 'zoneMapping'],
-  ...['asOf', 'backupSource'],
+  ...['asOf', 'snapshotsUntil', 'backupSource'],
 ];
 
 function listIgnoredByPromotion(input: CrossClusterRestoreInput): string[] {
@@ -268,7 +268,7 @@ function decidePromotion(
 /** What the plan hash covers. Neutralised and moved workloads are covered by the modifier rules of the restore. Pure. */
 export function identifyPlan(work: CrossPlanData, { found, survey }: CrossFacts): unknown {
   if (work.kind === 'promote') return { ...work, fromCluster: undefined };
-  if (work.kind === 'move') return { ...work, failingBefore: undefined };
+  if (work.kind === 'move') return { ...work, failingBefore: undefined, running: undefined };
   const { rehearsed: _estimates, restore, ...rest } = work;
   return { ...rest, restore: identifyVeleroRestore(restore, found, survey), neutralised: survey?.neutralisedCount };
 }

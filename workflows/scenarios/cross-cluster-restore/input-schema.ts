@@ -10,7 +10,7 @@ const className = subdomain('the name of a StorageClass');
 
 const notInMove = [
   ...(['asOf', 'promote', 'neutralise', 'replicas', 'excludeNamespaces', 'resources', 'selector'] as const),
-  ...(['namespaceMapping', 'volumeSource', 'replaceVolumes'] as const),
+  ...(['namespaceMapping', 'volumeSource', 'replaceVolumes', 'snapshotsUntil'] as const),
 ] as const;
 
 export const inputSchema = z

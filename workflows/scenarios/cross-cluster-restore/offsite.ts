@@ -10,6 +10,7 @@ import { isAtOrBefore } from '../../../contracts/restore-points/as-of.ts';
 import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatTime } from '../../../lib/text.ts';
+import { findMigration } from '../../engine/migration/migration.ts';
 import { refuse } from '../../engine/scenario.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import type { CrossFacts, OffsiteFacts } from './model.ts';
@@ -77,11 +78,15 @@ export async function readCopiedSnapshots(
   { destination }: NonNullable<OffsiteFacts['location']>,
   backup: string,
 ): Promise<NonNullable<SurveyStoredInput['offsite']>> {
-  const { source, volumes } = await readOffsiteCopy({ cluster, destination, backup });
+  const {
+    source,
+    volumes,
+    histories = [],
+  } = await readOffsiteCopy({ cluster, destination, backup, ...(findMigration() === null && { withHistories: true }) });
   const snapshots = volumes
     .filter(({ namespace }) => namespaces?.includes(namespace) ?? true)
     .map(({ volume, snapshotId, zone, volumeType, iops }) => ({ volume, snapshotId, zone, volumeType, iops }));
-  return { sourceRegion: source.region, snapshots };
+  return { sourceRegion: source.region, snapshots, ...(histories.length > 0 && { histories }) };
 }
 
 /** A volume inherits the tags of its snapshot, and passes them on to its own snapshots, which are not copies. Pure. */

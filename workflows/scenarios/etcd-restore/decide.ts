@@ -191,11 +191,10 @@ export function identifyPlan(work: RestorePlanData, { hosts, snapshot, backups }
     const { isLatest: _isLatest, ...identity } = work;
     return {
       ...identity,
-      backups: backups.map(({ found: { backup, lacks, others } }) => ({
+      backups: backups.map(({ found: { backup, lacks } }) => ({
         uid: backup?.uid,
         startedAt: backup?.startedAt,
         isIncomplete: Boolean(lacks),
-        skippedBackups: backup === null ? 0 : others.length,
       })),
     };
   }

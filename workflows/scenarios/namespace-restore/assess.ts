@@ -16,6 +16,7 @@ import { chooseEngineOptions, defaultEngine, pickDataOptions } from '../../share
 import { findMissingStagingRights, findSnapshots } from '../../shared/volumes/proxies.ts';
 import { includeBinned } from './claim-data/recycle-bin.ts';
 import { assessClaimData } from './claim-data/verify.ts';
+import { findEarlierState } from './earlier-state.ts';
 import type { RestoreFacts } from './model.ts';
 
 export type RestoringInput = RecoveryInput &
@@ -67,6 +68,7 @@ export async function assess(
         ...(input.prune && { prune: true }),
         lists: { region: settings.region, bucket: settings.artefactBucket },
         ...pickDataOptions(input),
+        ...(found.earlier && { findsGaps: true }),
         ...chooseEngineOptions(input, health),
         ...((isWithoutVelero || engine === 'direct') && { ownVolumes: true }),
       });
@@ -85,7 +87,8 @@ export async function assess(
     ? { missingRights: await findMissingStagingRights({ cluster, kind: 'files' }) }
     : {};
   const claims = await assessClaimData(cluster, settings.region, survey);
-  const facts = { velero, ...permissions, ...claims, health: verdictOn(found), found, survey, ...broken };
+  const earlier = await findEarlierState({ cluster, veleroNamespace }, input, { found, survey }, context);
+  const facts = { velero, ...permissions, ...earlier, ...claims, health: verdictOn(found), found, survey, ...broken };
   const { volumes = [] } = survey ?? {};
   if (volumes.length === 0) return facts;
   const { region } = settings;

@@ -22,6 +22,7 @@ import {
   getDataTime,
   planVolumes,
 } from './draft.ts';
+import { withEarlierState } from './earlier-state.ts';
 import { listRestartApprovals } from './finish-steps.ts';
 import { adviseAllowing, describeHeldBack } from './held-back.ts';
 import { listIgnoredOptions } from './ignored-options.ts';
@@ -32,10 +33,19 @@ import { planWaves, prependCrdWave, separateClusterScoped, separateVolumes, spli
 
 /** Plans which objects are restored, and in which order. Pure. */
 export function decide(
+  admitted: Admitted<RestoringInput>,
+  facts: RestoreFacts,
+  now: number,
+  restart: Restart = { slug: 'namespace-restore', input: admitted.input },
+): Verdict<RestorePlanData> {
+  return withEarlierState(planRestore(admitted, facts, now, restart), facts, restart);
+}
+
+function planRestore(
   { input, settings }: Admitted<RestoringInput>,
   facts: RestoreFacts,
   now: number,
-  restart: Restart = { slug: 'namespace-restore', input },
+  restart: Restart,
 ): Verdict<RestorePlanData> {
   const refusal = findRefusal(input, facts);
   if (refusal !== null) return refusal;
@@ -180,6 +190,7 @@ export function decide(
     ...(survey.replayedPvcs && { replayedPvcs: survey.replayedPvcs }),
     ...(survey.claimData?.binnedSnapshots && { binnedSnapshots: survey.claimData.binnedSnapshots }),
     ...(claimPlan.work !== undefined && { claimData: claimPlan.work }),
+    ...(settings.hasOffsiteCopies && survey.claimData?.abandonsData && { marksCopies: true }),
     ...(mismatchedClaims.length > 0 && { mismatchedClaims }),
     dataFrom: claimPlan.isAllRetained ? 'now' : (getDataTime(survey) ?? 'unknown'),
     expected: survey.expected,

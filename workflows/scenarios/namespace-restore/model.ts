@@ -4,6 +4,7 @@ import type { ActionState, ChosenPoint, KastenSurvey } from '../../../activities
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Reconciler } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { RestoredDatabase } from '../../../activities/operators/core/contract.ts';
+import type { EarlierState } from '../../../activities/restore/changes/contract.ts';
 import type {
   ApplicationPlan,
   ConfigReader,
@@ -18,10 +19,12 @@ import type {
 } from '../../../activities/restore/core/contract.ts';
 import type { HookPod } from '../../../activities/restore/finish/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
+import type { Remarks } from '../../../contracts/recovery/result.ts';
 import type { TimedPoint } from '../../../contracts/restore-points/as-of.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { VolumeStepState } from '../../shared/volumes/machine.ts';
+import type { MarkStepState } from '../../shared/volumes/mark-copies.ts';
 import type { PeerSnapshotState } from '../../shared/volumes/peer-snapshots.ts';
 import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import type { ClaimVolumesPlanData, MismatchProblem } from './claim-data/model.ts';
@@ -45,6 +48,8 @@ export interface RestoreFacts extends ClaimDataFacts {
   readonly flawed?: readonly string[];
   /** Null when there is nothing to survey: no server, no backup, no usable location. */
   readonly survey: RestoreSurvey | null;
+  /** Absent if there was no reason to search the earlier backups. */
+  readonly earlierState?: EarlierState;
   /** With `asOf`: the other tool's restore points around that time. */
   readonly otherPoints?: readonly TimedPoint[];
   /** Permissions that the worker lacks for `verifyFiles`. */
@@ -97,6 +102,10 @@ export interface DirectPlanData {
 
 /** The JSON input of the steps. It must not change while the plan waits for approval. */
 export interface RestorePlanData extends ApplicationPlan {
+  /** For the result: what earlier backups have. */
+  readonly remarks?: Remarks;
+  /** It gives up data of which off-site copies may exist. */
+  readonly marksCopies?: true;
   readonly cluster: string;
   readonly region: string;
   readonly artefactBucket: string;
@@ -204,7 +213,7 @@ export interface KastenPlanData extends CommonRestorePlanData {
 }
 
 /** State that the steps record. */
-export interface RestoreStepState extends VolumeStepState, PeerSnapshotState {
+export interface RestoreStepState extends VolumeStepState, PeerSnapshotState, MarkStepState {
   /** The current attempt of each wave, from 1. */
   attempts: number[];
   /** Restore names, in order of creation. */

@@ -18,6 +18,7 @@ export { describeReplacedData } from './claim-data/plan.ts';
 export { assessClaimData, dryRunVolumes } from './claim-data/verify.ts';
 export { decide } from './decide.ts';
 export { noCancelWarning } from './draft.ts';
+export { findEarlierState } from './earlier-state.ts';
 export type { ClaimDataFacts, RestoreFacts, RestorePlanData, RestoreStepState } from './model.ts';
 export { createIngressClassStep } from './neutralised.ts';
 export { identifyVeleroRestore, restoredFromVelero } from './plan-identity.ts';

@@ -39,6 +39,9 @@ export function identifyVeleroRestore(
     expectations: _expectations,
     failingBefore: _failing,
     neutralisedCopy: _copy,
+    remarks: _remarks,
+    expected: _expected,
+    excludedResources: _excluded,
     requirements = [],
     ...identity
   } = work;
@@ -68,8 +71,6 @@ export function identifyVeleroRestore(
     backupErrors: work.backupErrors.length,
     backupPhase: survey?.backup.phase,
     isBackupIncomplete: Boolean(found?.lacks),
-    skippedBackups: found?.others.length,
-    unreachableApis: survey?.silences.length,
     changedNodePorts: survey?.nodePorts.taken.length,
   };
 }

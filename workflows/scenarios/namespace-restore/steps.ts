@@ -12,6 +12,7 @@ import {
   settleRestores,
   waitRestoredReady,
 } from '../../shared/velero/proxies.ts';
+import { listMarkSteps } from '../../shared/volumes/mark-copies.ts';
 import { listPeerSnapshotSteps } from '../../shared/volumes/peer-snapshots.ts';
 import { listSnapshotUndeleteSteps } from './claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from './claim-data/steps.ts';
@@ -49,6 +50,7 @@ export function steps(
     ...listBackendSteps(work),
     ...listOutsideSteps('dependents', work, memory, context),
     ...listManagerSteps(work, context),
+    ...listMarkSteps(work, memory, context),
     ...(work.webhooks.some(({ blocksControllers }) => blocksControllers) ? [waitForPodsStep(work)] : []),
   ];
 }

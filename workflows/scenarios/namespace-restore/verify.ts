@@ -24,6 +24,7 @@ export function checks(work: RestorePlanData, memory: RestoreStepState, context:
   const patience = memory.judgement?.filesMissing ? shortTimeouts : limits;
   return [
     createRestoredCheck(work, memory),
+    ...listNoteChecks(work.remarks?.notes, work.remarks),
     ...listFailedObjectChecks(memory),
     ...listNoteChecks(memory.judgement?.kept),
     ...listFinishChecks(work, memory),
@@ -34,6 +35,7 @@ export function checks(work: RestorePlanData, memory: RestoreStepState, context:
     ...listRevertChecks(memory),
     ...listDependentChecks(work),
     ...runningChecks(work, memory, context, patience),
+    ...listNoteChecks(memory.copyRemarks?.notes, memory.copyRemarks),
   ];
 }
 

@@ -7,7 +7,7 @@ import { getClaimLifecycle } from './claim-plan.ts';
 import { planCsi } from './csi/plan.ts';
 import { amendPlan } from './draft.ts';
 import { chooseExistingVolume } from './ebs/choose-source.ts';
-import { explainIfRecreatedEmpty, listClusterTagNames, suggestOtherVolumes } from './ebs/other-volumes.ts';
+import { findEarlierData, listClusterTagNames, suggestOtherVolumes } from './ebs/other-volumes.ts';
 import { describeInitialization, planEbs } from './ebs/plan.ts';
 import { toSnapshotSource } from './ebs/snapshot-source.ts';
 import type { SourceChoice } from './ebs/source-choice.ts';
@@ -148,12 +148,10 @@ function refusePvc(admitted: RebindRequest, facts: RebindFacts): Refusal | null 
     );
   }
   if (lifecycle === 'never-bound' && !force && volumeId === undefined) {
-    const where =
-      suggestOtherVolumes(facts, null) || explainIfRecreatedEmpty(facts, listClusterTagNames(admitted, facts));
-    return refuse(
-      'claim-never-bound',
-      `PVC ${namespace}/${pvc} is ${observed.claim?.phase} and was never bound to a volume${where}`,
-    );
+    const earlier = findEarlierData(facts, listClusterTagNames(admitted, facts));
+    const where = suggestOtherVolumes(facts, null) || earlier.detail;
+    const message = `PVC ${namespace}/${pvc} is ${observed.claim?.phase} and was never bound to a volume${where}`;
+    return refuse('claim-never-bound', message);
   }
   const owner = findOtherOwner(observed, namespace, pvc);
   if (owner !== null) {

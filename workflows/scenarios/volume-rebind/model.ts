@@ -37,6 +37,7 @@ import type {
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import type { VolumeStepState } from '../../shared/volumes/machine.ts';
+import type { MarkStepState } from '../../shared/volumes/mark-copies.ts';
 import type { PeerSnapshotState } from '../../shared/volumes/peer-snapshots.ts';
 import type { HeldWorkloadPlan } from '../../shared/volumes/quiesce.ts';
 import type { VolumeReplacement } from '../../shared/volumes/replacement.ts';
@@ -214,6 +215,8 @@ interface CommonPlanData {
     readonly volume: string | null;
     readonly snapshot: string | null;
   }[];
+  /** It gives up data of which off-site copies may exist. */
+  readonly marksCopies?: true;
   /** Set if the PVC becomes the only member of its database. */
   readonly onlyMember?: OnlyMember;
   /** The volumes of a peer with newer data, which are snapshotted before the PVC's pod starts. */
@@ -237,6 +240,8 @@ export interface EbsPlanData extends CommonPlanData {
   /** Null if the PVC is kept. */
   readonly newClaim: NewClaim | null;
   readonly volumeObject: VolumeObjectPlan;
+  /** Earlier PVs of this PVC that refer to the bound volume, and that the new PV supersedes. */
+  readonly releasedPvs?: readonly { readonly name: string; readonly uid: string }[];
   /** The nodes that a volume which replaces the PVC's current one is still attached to. */
   readonly attachedTo?: readonly string[];
   /** Changes the plan hash if the target zone loses its room for the pods before the approval. */
@@ -270,7 +275,7 @@ export function isCopyPlan(work: RebindPlanData): work is CopyPlanData {
 export type RebindPlanData = EbsPlanData | CsiPlanData | CopyPlanData;
 
 /** State that the steps record. */
-export interface RebindStepState extends VolumeStepState, PeerSnapshotState {
+export interface RebindStepState extends VolumeStepState, PeerSnapshotState, MarkStepState {
   /** The CSI handle of a volume that is provisioned only when its pod starts. Other volumes are in `newVolumes`. */
   volumeId: string | null;
   snapshotName: string | null;

@@ -52,6 +52,7 @@ function planPvc(work: RebindPlanData, memory: RebindStepState): SetPvc {
     return {
       ...swapped,
       source: { kind, volumeId },
+      releasedPvs: work.releasedPvs,
       newPv: { definition: toPv({ object, lineage }, volumeId), formerPolicy },
     };
   }

@@ -6,6 +6,7 @@ import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import type { Transition } from '../../shared/volumes/machine.ts';
 import { VolumeMachine } from '../../shared/volumes/machine.ts';
+import { listMarkSteps } from '../../shared/volumes/mark-copies.ts';
 import { listPeerSnapshotSteps } from '../../shared/volumes/peer-snapshots.ts';
 import { saveDefinitions } from '../../shared/volumes/proxies.ts';
 import type { HeldWorkloadPlan } from '../../shared/volumes/quiesce.ts';
@@ -73,6 +74,7 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
       afterStart: [...listPromotionSteps(work), ...member.after],
     }),
     ...listProvisioningSteps(work, memory),
+    ...listMarkSteps(work, memory, context),
     ...listReadySteps({ ...work, workloads }, machine, context),
     ...member.ready,
   ];

@@ -36,6 +36,7 @@ export function checks(work: RebindPlanData, memory: RebindStepState, context: S
     ...checkSiblings(work, context),
     ...listRevertChecks(memory),
     ...listNoteChecks(memory.peerSnapshots),
+    ...listNoteChecks(memory.copyRemarks?.notes, memory.copyRemarks),
   ];
 }
 

@@ -1,5 +1,6 @@
 import { volumeId } from '../../../contracts/names.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
+import { readPvcHistory } from '../../../contracts/restore-points/history/read-history.ts';
 import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { findFailingWorkloads } from '../../engine/outcome.ts';
 import { tryRead } from '../../engine/retries.ts';
@@ -19,9 +20,9 @@ export async function assess({ input, settings: { region } }: Admitted<ZoneEvacu
   if (input.end === true) return { survey, status, volumes: [], groups: [] };
   const wanted = survey.pvcs.flatMap(({ volume }) => {
     if (volume === undefined) return [];
-    const { lineage } = readLineage([volume.pv]);
-    const source = lineage?.restoredFrom?.id ?? '';
-    const abandoned = (lineage?.abandoned ?? []).flatMap(({ volume: id, after, until }) =>
+    const history = readPvcHistory({ onObjects: [readLineage([volume.pv])] });
+    const source = history.origins[0]?.id ?? '';
+    const abandoned = history.abandoned.flatMap(({ volume: id, after, until }) =>
       volumeId.accepts(id) ? { volume: id, after, until } : [],
     );
     return {

@@ -6,9 +6,10 @@ import { clustersOf } from '../../../contracts/cluster-tags.ts';
 import { autoModeClusterTag, ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
-import { findNewestRecord, recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { readPvcHistory } from '../../../contracts/restore-points/history/read-history.ts';
+import { recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
-import { parseLineageTags, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { VolumeReplacement } from '../../shared/volumes/replacement.ts';
 import { toNewVolume } from '../../shared/volumes/replacement.ts';
@@ -105,9 +106,13 @@ export function planReplacement(
 
 /** Marks the old volume's later writes as abandoned, so that no later recovery prefers them to the new volume's. */
 export function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Restore): Lineage {
-  const tagged = parseLineageTags(move.tags).filter(({ volume }) => volume !== move.volumeId);
-  const { lineage } = readLineage([move.pv]);
-  const earlier = findNewestRecord([lineage?.abandoned ?? [], tagged]);
+  const { pv, volumeId, tags } = move;
+  const { abandoned } = readPvcHistory({
+    onObjects: [readLineage([pv])],
+    tagged: [{ volumeId, tags, state: 'unknown' }],
+    boundVolume: volumeId,
+  });
+  const earlier = abandoned.filter(({ volume }) => volume !== volumeId);
   const point = toRestorePoint(snapshot.earlierVolumeId ?? move.volumeId, snapshot);
   return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }

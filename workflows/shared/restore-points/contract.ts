@@ -8,6 +8,7 @@ import type { OffsiteListing } from '../../../activities/offsite/contract.ts';
 import type { SnapshotMaker } from '../../../contracts/backup-tools.ts';
 import type { WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import { boundedId } from '../../../contracts/recovery/identity.ts';
+import type { BackupChanges } from '../../../contracts/restore-points/changes.ts';
 
 export interface BackupsInput {
   readonly cluster: string;
@@ -17,6 +18,8 @@ export interface BackupsInput {
   readonly claim: string | null;
   /** Lists up to `completeDepth` points per volume instead of the newest five. */
   readonly complete?: true;
+  /** Also compares the Velero backups of `namespace`. */
+  readonly changes?: true;
   /** Successful recoveries as listed by Temporal; null if they were not looked up. */
   readonly proofs: readonly RestoreProof[] | null;
 }
@@ -130,14 +133,17 @@ export interface ClusterBackups {
   readonly offsite?: OffsiteStanding;
   /** The WAL archives of CloudNativePG, with their recovery windows; absent if there are none. */
   readonly archives?: readonly WalArchive[];
+  /** Only if they were requested. */
+  readonly changes?: BackupChanges;
 }
 
 export const workflowType = 'clusterBackups';
 
 /** One listing per scope at a time. Concurrent callers share its result. */
-export function workflowId({ cluster, namespace, claim, complete }: Omit<BackupsInput, 'proofs'>): string {
+export function workflowId({ cluster, namespace, claim, complete, changes }: Omit<BackupsInput, 'proofs'>): string {
+  const listing = complete === true ? 'all-backups' : 'backups';
   return boundedId(
-    [complete === true ? 'all-backups' : 'backups', cluster, namespace, claim]
+    [changes === true ? `${listing}-changes` : listing, cluster, namespace, claim]
       .filter((part) => part !== null)
       .join('/'),
   );

@@ -5,8 +5,10 @@ import type { CsiSnapshotSummaries } from '../../../activities/kubernetes/csi-sn
 import type { OffsiteSurvey } from '../../../activities/offsite/contract.ts';
 import type { StorageLocationSummary } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
-import { epoch, explainEarlierPvc, isAbandoned, listAncestors } from '../../../contracts/restore-points/lineage.ts';
+import { type History, readPvcHistory } from '../../../contracts/restore-points/history/read-history.ts';
+import { epoch, explainEarlierPvc, isAbandoned } from '../../../contracts/restore-points/lineage.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
+import { groupBy } from '../../../lib/objects.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import type { RestorePoint, RestoreProof } from './contract.ts';
@@ -45,19 +47,42 @@ export function toCandidate({ name, volume = null, takenAt, isCopy, usable, cert
   };
 }
 
-/** Applies the rules by which a recovery ignores a copy: a rollback abandoned it, or it is of an earlier PVC of that name. */
-export function flagOtherLineage(claims: readonly ScopeClaim[]): (point: FoundPoint) => FoundPoint {
-  const byPath = new Map(claims.map((claim) => [pathOf(claim), claim]));
-  return (point) => {
-    const { claim, takenAt: time, ofVolume = false, volume = null, because } = point;
-    if (ofVolume || time === null || claim === null) return point;
-    const { createdAt = null, lineage } = byPath.get(claim) ?? {};
-    const identity = { claimCreatedAt: createdAt, pvName: null, volumeId: null, ancestors: listAncestors(lineage) };
-    const why = isAbandoned(toCandidate(point), lineage?.abandoned ?? [])
-      ? 'an earlier recovery abandoned its data, so it is restored only by name'
-      : explainEarlierPvc({ id: 'it', time, volume }, identity);
-    return why === null ? point : { ...point, certain: false, because: because === null ? why : `${because}. ${why}` };
-  };
+/** Applies the rules by which a recovery passes over a copy: its data was given up, or it is of an earlier PVC of that name. */
+export function flagOtherLineage(points: readonly FoundPoint[], claims: readonly ScopeClaim[]): FoundPoint[] {
+  const byClaim = groupBy(points, ({ claim }) => claim);
+  const reasons = new Map<FoundPoint, string | null>();
+  for (const claim of claims) {
+    const all = byClaim.get(pathOf(claim)) ?? [];
+    const others = all.filter(({ ofVolume, takenAt }) => !ofVolume && takenAt !== null);
+    if (others.length === 0) continue;
+    const id = all.find(({ ofVolume }) => ofVolume)?.volume;
+    const history = readPvcHistory({
+      onObjects: claim.lineage ? [{ lineage: { ...claim.lineage, recordedAt: epoch, pending: [] } }] : [],
+      ...(id && { current: { id, boundAt: null } }),
+      listPoints: () => all.filter(({ isCopy }) => !isCopy).map(toCandidate),
+    });
+    for (const point of others) reasons.set(point, explainPassedOver(toCandidate(point), claim, history));
+  }
+  return points.map((point) => {
+    const why = reasons.get(point);
+    return why
+      ? { ...point, certain: false, because: point.because === null ? why : `${point.because}. ${why}` }
+      : point;
+  });
+}
+
+function explainPassedOver(
+  point: Candidate,
+  { createdAt = null }: ScopeClaim,
+  { abandoned, presumed, head, volumes }: History<Candidate>,
+): string | null {
+  if (isAbandoned(point, abandoned)) return 'an earlier recovery abandoned its data, so it is restored only by name';
+  if (isAbandoned(point, presumed))
+    return `it was taken of another volume while the PVC had ${head}, so it is restored only by name`;
+  return explainEarlierPvc(
+    { ...point, id: 'it' },
+    { claimCreatedAt: createdAt, pvName: null, volumeId: null, ancestors: volumes },
+  );
 }
 
 /** The CSI driver of a PVC, or null. */

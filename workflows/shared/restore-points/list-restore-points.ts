@@ -2,6 +2,7 @@ import type { VeleroHealth, VeleroTarget } from '../../../activities/velero/api/
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
 import { ownIdentity } from '../../engine/read-only-workflow.ts';
 import { type ReadResult, tryRead } from '../../engine/retries.ts';
+import { listBackupChanges } from '../velero/proxies.ts';
 import { type BackupsInput, type ClusterBackups, completeDepth, type RestoreProof } from './contract.ts';
 import type { PointFacts, VeleroFacts } from './found-point.ts';
 import { listVolumeCopies, readBackupVolumeInfo } from './list-volume-copies.ts';
@@ -35,7 +36,11 @@ export async function listRestorePoints(input: BackupsInput, report: (what: stri
   const facts: PointFacts = { ...velero, ...copies };
   // Allows for clock skew between Temporal and the client that listed them.
   const proofs = parseRestoreProofs(input.proofs, Date.now() + 60_000);
-  return summarizeRestorePoints({ cluster, namespace, claim }, { facts, health, proofs }, Date.now());
+  const listing = summarizeRestorePoints({ cluster, namespace, claim }, { facts, health, proofs }, Date.now());
+  if (input.changes !== true || namespace === null) return listing;
+  report('changes between backups');
+  const changes = await listBackupChanges({ ...place, ...ownIdentity(), namespace, fromBucket: isAbsent(health) });
+  return { ...listing, changes };
 }
 
 /**

@@ -25,8 +25,7 @@ export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): re
   const byVelero = Object.entries(saved).flatMap(([backup, volumes]) =>
     (volumes ?? []).flatMap((volume) => savedPoint(volume, backup, known, facts)),
   );
-  return [...points, ...byVelero]
-    .map(flagOtherLineage(standing.claims))
+  return flagOtherLineage([...points, ...byVelero], standing.claims)
     .map(provedBy(proofs, facts))
     .toSorted(newestFirst);
 }

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { label, subdomain } from '../../../contracts/name-schemas.ts';
 
 const namespace = label('the name of a namespace');
@@ -45,6 +46,11 @@ export const restoreSelectionFields = {
     .optional()
     .describe(
       '`newest` prefers a retained PV, and with `backup: latest` a newer EBS snapshot; `backup` uses the backup’s data. Default: `newest`.',
+    ),
+  snapshotsUntil: asOfSchema
+    .optional()
+    .describe(
+      'PVCs that need a snapshot get the newest one up to this time, even if `backup` names an older one. `asOf` and `volumeSource: backup` take precedence. Default: none.',
     ),
   replaceVolumes: z
     .array(

@@ -5,6 +5,7 @@
 
 import { proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
+import type { ChangeActivities } from '../../../activities/restore/changes/contract.ts';
 import type { RestoreActivities, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { FinishActivities } from '../../../activities/restore/finish/contract.ts';
@@ -43,6 +44,7 @@ const margin = 30;
 export const { readVeleroSettings } = proxyReads<InventoryActivities>(reading);
 export const { readVeleroHealth } = proxyReads<VeleroActivities>(waiting(limits.health + margin));
 export const { findBackup } = proxyReads<RestoreActivities>(reading);
+export const { listBackupChanges, findInEarlierBackups } = proxyReads<ChangeActivities>(surveying);
 export const { surveyRestore, judgeRestored, readSavedClaim } = proxyReads<RestoreActivities>(surveying);
 export const { createRestore } = proxyActivities<VeleroActivities>(changing);
 export const { holdWebhooks, saveReplaced, removeReplaced, putResourceModifiers } =

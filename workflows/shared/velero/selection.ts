@@ -10,12 +10,14 @@ export function pickDataOptions({
   backup = 'latest',
   volumeSource,
   replaceVolumes,
+  snapshotsUntil,
   asOf,
 }: RestoreSelection & { readonly backup?: string }): ClaimDataOptions & Pick<SurveyInput, 'isLatest'> {
   return {
     ...(backup === 'latest' && { isLatest: true }),
     ...(volumeSource !== undefined && { volumeSource }),
     ...(replaceVolumes !== undefined && { replaceVolumes }),
+    ...(snapshotsUntil !== undefined && asOf === undefined && { snapshotsUntil: normalizeAsOf(snapshotsUntil) }),
     ...(asOf !== undefined && { asOf: normalizeAsOf(asOf) }),
   };
 }

@@ -1,7 +1,7 @@
 /** An interrupted recovery leaves a volume or PV with a record that never came true, and DLM snapshots that volume too. */
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
-import { resolveLineage } from '../../../../contracts/restore-points/lineage.ts';
+import { readPvcHistory } from '../../../../contracts/restore-points/history/read-history.ts';
 import { toLineageTags } from '../../../../contracts/restore-points/lineage-record.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 
@@ -100,7 +100,9 @@ it.each([
     { volumeId: 'vol-3', createdAt: day(3), tags: tags(3) },
   ];
   expect(
-    resolveLineage({ onObjects: [{ abandoned: record(3) }], tagged }).abandoned.map(({ volume }) => volume),
+    readPvcHistory({ onObjects: [{ lineage: { abandoned: record(3) } }], tagged }).abandoned.map(
+      ({ volume }) => volume,
+    ),
   ).toEqual(expected);
 });
 

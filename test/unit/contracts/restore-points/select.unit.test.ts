@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { inferLineage, recordRestore } from '../../../../contracts/restore-points/lineage.ts';
+import { readPvcHistory } from '../../../../contracts/restore-points/history/read-history.ts';
+import { recordRestore } from '../../../../contracts/restore-points/lineage.ts';
 import { readLineage, withLineage } from '../../../../contracts/restore-points/lineage-record.ts';
 import {
   describePassedOver,
@@ -66,7 +67,10 @@ describe('lineage', () => {
   it("is inferred from EC2 for an earlier release's restore", () => {
     const current = { id: 'new', boundAt: at('10:00'), createdAt: at('10:00'), sourceSnapshotId: 'old@09:00' };
     const points = [point('old', '09:00'), point('old', '11:00'), point('unknown', '12:00')];
-    expect(inferLineage(current, points, [])).toMatchObject({ certain: abandoned, presumed: [{ volume: 'unknown' }] });
+    expect(readPvcHistory({ onObjects: [], current, listPoints: () => points })).toMatchObject({
+      abandoned,
+      presumed: [{ volume: 'unknown' }],
+    });
   });
 
   it('makes abandoned data current again when it is restored', () => {

@@ -215,6 +215,10 @@ const runFields: ReadonlySet<string> = new Set([
   ...['asOf', 'planHash', 'discardCheckpoint', 'requestedBy', 'requestProof', 'requesterAccount'],
 ]);
 
+export function omitRunFields(input: Restart['input']): Record<string, unknown> {
+  return Object.fromEntries(Object.entries(input).filter(([name]) => !runFields.has(name)));
+}
+
 export function listMismatchProblems(
   restart: Restart,
   found: Pick<ClaimDataSurvey<unknown>, 'mismatched' | 'mismatchedCount'> | undefined,
@@ -232,8 +236,7 @@ export function listMismatchProblems(
         { cluster: input.cluster, ...fields },
         (command) => `To restore the saved data and keep the current PV, run: ${command}`,
       );
-    const selection = Object.fromEntries(Object.entries(input).filter(([name]) => !runFields.has(name)));
-    if (remedy === 'replace') return start(slug, { ...selection, backup, replaceVolumes });
+    if (remedy === 'replace') return start(slug, { ...omitRunFields(input), backup, replaceVolumes });
     const isInPlace = slug === 'namespace-restore' && !Object.values(input.namespaceMapping ?? {}).includes(namespace);
     if (remedy === 'rebind' && isInPlace) return start('volume-rebind', { namespace, pvc, backup, force: true });
     const recreate = `set the reclaim policy of the current PV to Retain, delete the PVC and its workload, and restore`;

@@ -116,7 +116,7 @@ function mergeRefusals(velero: ReturnType<typeof refuse>, kasten: ReturnType<typ
     velero.code === 'velero-not-installed' ||
     (noBackupCodes.includes(velero.code) && !noBackupCodes.includes(kasten.code));
   const [first, second] = kastenFirst ? [kasten, velero] : [velero, kasten];
-  return refuse(first.code, `${first.message}; also, ${second.message}`);
+  return { ...first, message: `${first.message}; also, ${second.message}` };
 }
 
 function noteKastenUnreachable(kasten: KastenSurvey): Note[] {
@@ -212,6 +212,7 @@ export function findVeleroOnlyOptions(input: NamespaceRestoreInput): string | nu
     '`holdBackCustomResources`': input.holdBackCustomResources === true,
     '`neutralise`': input.neutralise === true,
     '`replaceVolumes`': input.replaceVolumes !== undefined,
+    '`snapshotsUntil`': input.snapshotsUntil !== undefined,
     '`validate`': input.validate !== undefined,
     '`modifiers`': modifiers.length > 0,
     '`restoreStatus`': input.restoreStatus !== undefined,

@@ -7,6 +7,7 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { selectVolumes, toVolumeCandidate } from '../../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../../lib/text.ts';
+import { refuse } from '../../../engine/scenario.ts';
 import { getClaimLifecycle } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
@@ -14,7 +15,7 @@ import { type BinnedChoice, chooseBinnedVolume, toBinnedCandidate } from '../rec
 import { chooseVolume } from './choose-volume.ts';
 import { describeHealth, refuseImpaired } from './impaired.ts';
 import { chooseFreshSnapshot } from './move-zone.ts';
-import { explainIfRecreatedEmpty, isLinkedToPvc, listClusterTagNames } from './other-volumes.ts';
+import { adviseEarlierData, findEarlierData, isLinkedToPvc, listClusterTagNames } from './other-volumes.ts';
 import { classifyLoss, type SourceChoice, stopWithRefusal } from './source-choice.ts';
 
 /**
@@ -35,11 +36,15 @@ export function chooseExistingVolume(admitted: Admitted<VolumeRebindInput>, fact
     if (impaired) return impaired;
     const health = facts.ec2Volume && describeHealth(facts.ec2Volume);
     const [emptied, held] = [
-      explainIfRecreatedEmpty(facts, listClusterTagNames(admitted, facts)),
+      findEarlierData(facts, listClusterTagNames(admitted, facts)),
       describeHeldWorkloads(consumers),
     ];
-    const message = `${current.basis}${health ? `, but ${health}` : ''}${emptied}${held}`;
-    if (emptied !== '') return stopWithRefusal('claim-perhaps-emptied', message);
+    const message = `${current.basis}${health ? `, but ${health}` : ''}${emptied.detail}${held}`;
+    if (emptied.detail !== '')
+      return {
+        kind: 'stop',
+        verdict: { ...refuse('claim-perhaps-emptied', message), ...adviseEarlierData(input, emptied) },
+      };
     if (held !== '') return stopWithRefusal('workload-still-held', message);
     if (facts.ec2Volume?.health?.status === 'unreadable') return stopWithRefusal('volume-state-unknown', message);
     return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
@@ -109,7 +114,10 @@ function rebindVolume(
   const { volumeId, sourceSnapshotId, tags } = own;
   const impaired = facts.ec2Volume?.volumeId === volumeId && refuseImpaired(facts.ec2Volume, input);
   if (impaired) return impaired;
-  const use = checkExclusivity(own, facts.volumeUsers, facts.cluster.volume?.name ?? null);
+  const released = listOwnReleasedPvs(input, facts, volumeId);
+  const { volumeUsers: users } = facts;
+  const others = users && { ...users, objects: users.objects.filter((one) => !released.includes(one)) };
+  const use = checkExclusivity(own, others, facts.cluster.volume?.name ?? null);
   if (use.kind === 'taken')
     return stopWithRefusal('volume-shared', `${volumeId} has the PVC's data, but is used by ${use.by}`);
   const { clusters = [] } = facts.volumes?.candidates.find((candidate) => candidate.volumeId === volumeId) ?? {};
@@ -140,6 +148,22 @@ function rebindVolume(
         : [`${snapshotId} is not used, because ${volumeId} exists; to restore it regardless, re-run with force`]),
     ],
   };
+}
+
+/** The PVs that the PVC has released, other than the one that the plan replaces. They hold its data, and use nothing. */
+export function listOwnReleasedPvs(
+  { namespace, pvc }: VolumeRebindInput,
+  { volumeUsers, cluster }: RebindFacts,
+  volumeId: string,
+): VolumeUser[] {
+  return (volumeUsers?.objects ?? []).filter(
+    (one) =>
+      one.volumeId === volumeId &&
+      one.released !== undefined &&
+      one.name !== cluster.volume?.name &&
+      one.claim?.namespace === namespace &&
+      one.claim.name === pvc,
+  );
 }
 
 function describeSearchScope({ volumes }: RebindFacts): string {

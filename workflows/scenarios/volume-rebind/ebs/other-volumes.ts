@@ -1,11 +1,13 @@
 import type { SnapshotCandidate, SnapshotMatch, VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
 import { clustersOf, inferClusterName, listOwnNames } from '../../../../contracts/cluster-tags.ts';
+import type { Advice } from '../../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts } from '../model.ts';
+import { adviseRebind } from '../options.ts';
 import { describeVolume, listExistingVolumes } from './choose-volume.ts';
 
 /** Up to five existing volumes, other than the current one, that are tagged with the PVC's name. */
@@ -44,29 +46,49 @@ export function suggestOtherVolumes(facts: RebindFacts, ownId: string | null): s
   return `. However, ${others.join(', ')} ${verb} linked to a PVC of this name. To bind one, re-run with volumeId`;
 }
 
+export interface EarlierData {
+  /** A suffix for a refusal; empty if nothing was found. */
+  readonly detail: string;
+  /** Absent for a guess. */
+  readonly source?: Pick<VolumeRebindInput, 'volumeId' | 'snapshotId'>;
+}
+
+/** It replaces a volume that may be in use, so it asks whatever the policy is. */
+export function adviseEarlierData(
+  { cluster, namespace, pvc }: VolumeRebindInput,
+  { source }: EarlierData,
+): Partial<Advice> {
+  if (source === undefined) return {};
+  const input = { cluster, namespace, pvc, force: true, ...source, approval: 'required' } as const;
+  return adviseRebind('To give the PVC its earlier data and keep the current volume, run', input);
+}
+
 /**
  * A PVC that its StatefulSet recreated is bound to an empty volume and looks healthy. A previous volume or snapshot
  * that is older than the PVC reveals this. `ours`: this cluster's names in tags.
  */
-export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly string[]): string {
+export function findEarlierData(facts: RebindFacts, ours: readonly string[]): EarlierData {
   const { cluster, ec2Snapshots } = facts;
   // For an unbound PVC, the facts have the volume of the earlier PVC.
   const ec2Volume = cluster.claim?.volumeName === null ? null : facts.ec2Volume;
   const created = cluster.claim?.createdAt ?? null;
   // A volume created from a snapshot is not empty.
-  if (created === null || typeof ec2Volume?.sourceSnapshotId === 'string') return '';
+  if (created === null || typeof ec2Volume?.sourceSnapshotId === 'string') return { detail: '' };
   const before = (time: string | null) => time !== null && Date.parse(time) < Date.parse(created);
   const again = 'if the PVC was deleted and recreated empty, re-run with force and';
   const volume = listOtherVolumes(facts, ec2Volume?.volumeId ?? null).find(({ createdAt }) => before(createdAt));
   if (volume !== undefined) {
-    return `. The PVC (created ${formatTime(created)}) is newer than ${describeVolume(volume)}, which is linked to a PVC of this name: ${again} volumeId ${volume.volumeId}`;
+    const detail = `. The PVC (created ${formatTime(created)}) is newer than ${describeVolume(volume)}, which is linked to a PVC of this name: ${again} volumeId ${volume.volumeId}`;
+    return { detail, source: { volumeId: volume.volumeId } };
   }
   const binned = (facts.recycleBin?.volumes ?? [])
     .filter(({ createdAt, deletedAt }) => before(createdAt ?? deletedAt))
     .toSorted((one, other) => other.deletedAt.localeCompare(one.deletedAt));
   const linked = binned.find((one) => isLinkedToPvc(one, facts));
-  if (linked !== undefined)
-    return `. The PVC (created ${formatTime(created)}) is newer than ${describeBinnedVolume(linked)}, whose snapshots link it to a PVC of this name: ${again} volumeId ${linked.volumeId}`;
+  if (linked !== undefined) {
+    const detail = `. The PVC (created ${formatTime(created)}) is newer than ${describeBinnedVolume(linked)}, whose snapshots link it to a PVC of this name: ${again} volumeId ${linked.volumeId}`;
+    return { detail, source: { volumeId: linked.volumeId } };
+  }
   const older = ec2Snapshots?.candidates.find(
     (one) => before(one.startedAt) && one.volumeId !== ec2Volume?.volumeId && !isForeign(one, ours),
   );
@@ -76,11 +98,11 @@ export function explainIfRecreatedEmpty(facts: RebindFacts, ours: readonly strin
       ? ''
       : `. The PVC (created ${formatTime(created)}) may have had a deleted volume before, but only size and time suggest which: ${guesses.slice(0, maxGuesses).join('; ')}${guesses.length > maxGuesses ? `; ${guesses.length - maxGuesses} more` : ''}. ` +
         `Such a volume may belong to another application, so check its CreateVolume event in CloudTrail. Then, ${again} ${binned.length === 1 ? `volumeId ${binned[0]?.volumeId}` : 'its volumeId'}`;
-  if (older === undefined) return guess;
-  return (
+  if (older === undefined) return { detail: guess };
+  const detail =
     `. The PVC (created ${formatTime(created)}) is newer than snapshot ${older.snapshotId} of another volume (${formatTime(older.startedAt ?? 'age unknown')}): ` +
-    `${again} snapshotId ${older.snapshotId}${guess}`
-  );
+    `${again} snapshotId ${older.snapshotId}${guess}`;
+  return { detail, source: { snapshotId: older.snapshotId } };
 }
 
 /**

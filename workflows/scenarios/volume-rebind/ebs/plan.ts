@@ -12,6 +12,7 @@ import type { DataSource, EbsPlanData, RebindFacts, RebindPlanData, RebindReques
 import { nameOverride } from '../options.ts';
 import { savedVolume } from '../storage.ts';
 import { assembleVolume } from './assemble-volume.ts';
+import { listOwnReleasedPvs } from './choose-source.ts';
 import { listTaggedPvNames } from './choose-volume.ts';
 import { describeHealth } from './impaired.ts';
 import { listClusterTagNames } from './other-volumes.ts';
@@ -75,8 +76,13 @@ export function planEbs(
   const isFull = zone !== originalZone && zones.some((one) => one.zone === zone && one.shortage);
   const mayStrand = snapshot !== null && (isFull || (isCurrent && placed.moved));
   const zoneDoubt = mayStrand ? placed.warning : null;
+  const released = (source.kind === 'ebs-volume' ? listOwnReleasedPvs(input, facts, source.volumeId) : []).flatMap(
+    (one) => (one.released ? { ...one.released, name: one.name } : []),
+  );
   const work: EbsPlanData = {
     ...found.work,
+    save: [...found.work.save, ...released.map(({ definition }) => definition)],
+    ...(released.length > 0 && { releasedPvs: released.map((one) => ({ name: one.name, uid: one.uid })) }),
     claimUid: keeps ? (claim?.uid ?? null) : null,
     newClaim: keeps
       ? null
@@ -119,6 +125,7 @@ export function planEbs(
         ? `${nameOverride(input)} is set, so the current data is treated as lost; ${loss.basis}; that volume is not changed or deleted`
         : null,
       own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
+      ...released.map((one) => `Released PV ${one.name} is deleted once PV ${name} has its volume`),
       ...assembled.warnings,
       ...unreadWarnings(facts),
     ],

@@ -103,6 +103,7 @@ export function explainLineage(
   const givenUp = (chosen?.time === epoch && source.kind === 'ebs-snapshot' ? [] : points).filter(
     (point) => isAbandoned(point, lineage.abandoned) && !isAbandoned(point, choice.abandoned),
   );
+  const isRollback = givenUp.length > 0 || (input.force && !('fresh' in source));
   const lostSiblings = lost.map(({ claim, volume }) => ({
     claim,
     volume,
@@ -118,6 +119,7 @@ export function explainLineage(
       },
       ...(risks.length > 0 && { dataRisks: risks.map(({ key }) => key) }),
       ...(lost.length > 0 && { lostSiblings }),
+      ...(request.settings.hasOffsiteCopies && isRollback && { marksCopies: true }),
     },
     warnings: [
       ...doubts,

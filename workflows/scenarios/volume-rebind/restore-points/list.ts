@@ -1,13 +1,8 @@
 /** The restore points of every source as one list. Pure. */
 
-import type { CurrentVolume, KnownLineage } from '../../../../contracts/restore-points/lineage.ts';
-import {
-  inferLineage,
-  isAbandoned,
-  isRestoredByRekindle,
-  resolveLineage,
-  timeOf,
-} from '../../../../contracts/restore-points/lineage.ts';
+import { type History, readPvcHistory } from '../../../../contracts/restore-points/history/read-history.ts';
+import type { CurrentVolume } from '../../../../contracts/restore-points/history/sources.ts';
+import { isAbandoned } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { readLineage, readMemberRemoval } from '../../../../contracts/restore-points/lineage-record.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
@@ -33,83 +28,44 @@ function listPoints(request: RebindRequest, facts: RebindFacts): RebindPoint[] {
   return [...snapshots, ...listCopyPoints(request, facts)];
 }
 
-export interface PvcLineage extends KnownLineage {
-  /** The PVC's own restore points, and those that may be another cluster's. */
+/** `points` are only the PVC's own, and `abandoned` includes `presumed`. */
+export interface PvcLineage extends History<RebindPoint> {
+  /** Also the restore points that may be another cluster's. */
   readonly candidates: readonly RebindPoint[];
-  /** Only the PVC's own. */
-  readonly points: readonly RebindPoint[];
-  /** The part of `abandoned` that no record confirms. */
-  readonly presumed: readonly AbandonedData[];
-  readonly problems: readonly string[];
 }
 
 /** The restore points, and the data that earlier recoveries gave up. */
 export function findLineage(request: RebindRequest, facts: RebindFacts): PvcLineage {
   const candidates = listPoints(request, facts);
   const points = candidates.filter(({ isForeign }) => !isForeign);
-  const [live, saved] = [readLiveLineage(facts), getSavedRecord(facts)];
   const names = listClusterTagNames(request, facts);
   const volumes = (facts.volumes?.candidates ?? []).filter(
     ({ clusters }) => classifyOwner(clusters, names) !== 'foreign',
   );
   const snapshots = points.flatMap((one) => (one.kind === 'ebs-snapshot' ? one.snapshot : []));
-  const tagged = [facts.ec2Volume ?? [], volumes, snapshots].flat();
-  const onPv = live.lineage ? [live.lineage] : [];
-  const {
-    abandoned: known,
-    unconfirmed,
-    unused = [],
-  } = resolveLineage({
-    ...(facts.cluster.volume?.phase === 'Available' ? { onObjects: [], onReserved: onPv } : { onObjects: onPv }),
-    ...{ saved, tagged, binned: facts.recycleBin?.volumes },
-    boundVolume: facts.cluster.claim && facts.cluster.volume && findCurrentVolume(facts),
+  const { claim, volume: pv } = facts.cluster;
+  const released = facts.replacedPv ?? (claim === null ? pv : null);
+  const releasedId = knownVolumeId(released, [])?.volumeId;
+  const savedId = pv === null ? knownVolumeId(null, facts.saved)?.volumeId : undefined;
+  const history = readPvcHistory({
+    onObjects: [{ ...readLiveLineage(facts), isReserved: pv?.phase === 'Available' }],
+    saved: getSavedRecord(facts),
+    ...(savedId && { savedPv: { volume: savedId, savedAt: facts.savedAt ?? '' } }),
+    tagged: [facts.ec2Volume ?? [], volumes, snapshots].flat(),
+    binned: facts.recycleBin?.volumes,
+    boundVolume: claim && pv && findCurrentVolume(facts),
+    removals: released === null ? [] : readMemberRemoval(released.definition, released.claimUid),
+    current: findBoundVolume(facts) ?? undefined,
+    ...(releasedId && {
+      released: {
+        volume: releasedId,
+        createdAt: released?.createdAt,
+        hasRecord: 'lineage' in readLineage([released?.definition]),
+      },
+    }),
+    listPoints: () => points,
   });
-  const pv = facts.replacedPv ?? (facts.cluster.claim === null ? facts.cluster.volume : null);
-  const recorded = [
-    ...known,
-    ...unused,
-    ...listOutdatedSave(facts, known),
-    ...(pv === null ? [] : readMemberRemoval(pv.definition, pv.claimUid)),
-  ];
-  const succeeded = presumeReplacement(pv, points, recorded);
-  const current = succeeded.length === 0 ? findBoundVolume(facts) : null;
-  const { certain = [], presumed = succeeded } = current ? inferLineage(current, points, recorded) : {};
-  return {
-    ...{ candidates, points, presumed, abandoned: [...recorded, ...certain, ...presumed] },
-    ...{ unconfirmed, unused },
-    problems: [live.problem, saved.problem].filter((problem) => problem !== undefined),
-  };
-}
-
-/** The most complete saved definitions may be older than the last restore, which need not have known their volume. */
-function listOutdatedSave(
-  { cluster, saved, savedAt, savedRecord }: RebindFacts,
-  known: readonly AbandonedData[],
-): AbandonedData[] {
-  const { restoredFrom, recordedAt: until = '' } = savedRecord?.lineage ?? {};
-  const volume = cluster.volume === null && savedRecord?.isConfirmed ? knownVolumeId(null, saved)?.volumeId : undefined;
-  if (!volume || !restoredFrom || known.some((entry) => entry.volume === volume)) return [];
-  return Date.parse(savedAt ?? '') < Date.parse(until) ? [{ volume, after: restoredFrom.time, until }] : [];
-}
-
-/** Release 0.2.0 left no record of replacing a PV, but the snapshots of the volume that it restored show that. */
-function presumeReplacement(
-  pv: RebindFacts['cluster']['volume'],
-  points: readonly RebindPoint[],
-  recorded: readonly AbandonedData[],
-): AbandonedData[] {
-  const volume = knownVolumeId(pv, [])?.volumeId;
-  const known = recorded.map((entry) => entry.volume);
-  if (volume === undefined || known.includes(volume) || readLineage([pv?.definition]).lineage) return [];
-  const [time] = points
-    .filter((one) => one.kind === 'ebs-snapshot' && !one.isUndated && isRestoredByRekindle(one.snapshot))
-    .filter(
-      (one) =>
-        one.volume !== volume && !known.includes(one.volume ?? '') && timeOf(one) > Date.parse(pv?.createdAt ?? ''),
-    )
-    .map((one) => one.time)
-    .sort();
-  return time === undefined ? [] : [{ volume, after: time, until: time }];
+  return { ...history, candidates, abandoned: [...history.abandoned, ...history.presumed] };
 }
 
 /** Only a PV shows which volume the PVC has. A saved definition or a snapshot may name one that was replaced since. */

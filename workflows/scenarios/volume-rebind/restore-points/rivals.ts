@@ -1,4 +1,4 @@
-/** The last volume of a deleted PVC may be the empty one of a reinstall. These are the earlier ones that could be restored instead. Pure. */
+/** The last volume of a PVC may be the empty one of a reinstall. These are the earlier ones that could be restored instead. Pure. */
 
 import type { VolumeCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
@@ -29,8 +29,12 @@ export function listRivals(
   }: { readonly work: RebindPlanData; readonly chosen: RebindPoint | null; readonly now: number },
 ): readonly Candidate[] {
   const { claim, otherPvs = [] } = facts.cluster;
-  if (claim !== null) return [];
   const used = source.kind === 'ebs-volume' ? source.volumeId : (chosen?.volume ?? findCurrentVolume(facts));
+  const planned = toVolumeCandidate(used ?? 'unknown', new Date(now).toISOString());
+  const select = (candidates: readonly Candidate[]): Candidate[] =>
+    selectVolumes({ candidates, abandoned }, [planned]).rivals.slice(0, 5);
+  if (claim !== null)
+    return chosen === null || chosen.isNamed ? [] : select(findSnapshotOfEarlierPv(facts, points, used));
   const names = listClusterTagNames(request, facts);
   // An earlier recovery has kept this volume in preference to the older ones.
   const isSettled = facts.cluster.volume === null && knownVolumeId(null, facts.saved)?.volumeId === used;
@@ -55,11 +59,10 @@ export function listRivals(
   const snapshots = (isSettled || request.input.volumeId ? [] : findSnapshotOfEarlierPv(facts, points, used)).filter(
     (one) => !volumes.some(({ volume }) => volume === one.volume),
   );
-  const planned = toVolumeCandidate(used ?? 'unknown', new Date(now).toISOString());
-  return selectVolumes({ candidates: [...volumes, ...snapshots], abandoned }, [planned]).rivals.slice(0, 5);
+  return select([...volumes, ...snapshots]);
 }
 
-/** Another generated PV name shows that the `used` volume was provisioned again. As in a restore, a backup of it settles the question. */
+/** Another generated PV name shows that the `used` volume was provisioned again. */
 function findSnapshotOfEarlierPv(facts: RebindFacts, points: readonly RebindPoint[], used: string | null): Candidate[] {
   const snapshots = points.flatMap((one) =>
     one.kind === 'ebs-snapshot' && !one.obstacle && !one.isUndated ? one : [],
@@ -67,8 +70,7 @@ function findSnapshotOfEarlierPv(facts: RebindFacts, points: readonly RebindPoin
   const own = snapshots.filter(({ volume }) => volume === used);
   const existing = facts.volumes?.candidates.find(({ volumeId }) => volumeId === used);
   const names = [existing ?? [], own.map(({ snapshot }) => snapshot)].flat().flatMap(listTaggedPvNames);
-  if (existing?.sourceSnapshotId || own.some(({ backup }) => backup !== null) || !names.some(isGeneratedName))
-    return [];
+  if (existing?.sourceSnapshotId || !names.some(isGeneratedName)) return [];
   const earlier = snapshots.filter((point) => {
     const theirs = listTaggedPvNames(point.snapshot);
     return (

@@ -7,7 +7,7 @@ import {
   describeHeldWorkloads,
 } from '../../../../../../workflows/scenarios/volume-rebind/ebs/choose-source.ts';
 import {
-  explainIfRecreatedEmpty,
+  findEarlierData,
   listOtherVolumes,
   suggestOtherVolumes,
 } from '../../../../../../workflows/scenarios/volume-rebind/ebs/other-volumes.ts';
@@ -117,9 +117,8 @@ describe('a claim came back empty', () => {
   const created = { ...cluster, claim: { ...claim, createdAt: '2026-01-01T00:00:00Z' } };
   const taken = (startedAt: string, volumeId: string): SnapshotCandidate => ({ ...snapshot, startedAt, volumeId });
   const told = (...candidates: SnapshotCandidate[]) =>
-    explainIfRecreatedEmpty({ ...usual, cluster: created, ec2Volume: alive, ec2Snapshots: { ...none, candidates } }, [
-      'prod',
-    ]);
+    findEarlierData({ ...usual, cluster: created, ec2Volume: alive, ec2Snapshots: { ...none, candidates } }, ['prod'])
+      .detail;
 
   it('where a snapshot of another volume is older than the claim', () => {
     expect(told(taken('2025-12-31T00:00:00Z', 'vol-09'))).toMatch(/with force and snapshotId snap-1$/);
