@@ -1,9 +1,7 @@
 import { maxBackupErrors } from '../../contracts/backup-scope.ts';
 import { builtInOperators } from '../../contracts/operators/table.ts';
-import { RekindleError } from '../../errors/rekindle-error.ts';
 import { createYielder } from '../../lib/concurrency.ts';
 import { ownValue } from '../../lib/objects.ts';
-import { parseSelector } from '../kubernetes/api/label-selector.ts';
 import { maxFailingObjects } from '../kubernetes/health/contract.ts';
 import { parseResults } from '../velero/api/results.ts';
 import { backupSummary } from '../velero/api/translate.ts';
@@ -37,7 +35,8 @@ import { changingActions, findEmptyNamespaces, readNamespaceStates } from './pla
 import { databaseResource, planOperators } from './plan/operators.ts';
 import { getsData, OwnerIndex } from './plan/owner-index.ts';
 import { planObjects } from './plan/plan-objects.ts';
-import { buildExclusionRules, selectObjects } from './plan/select-objects.ts';
+import { resolveResourceNames, resolveSelection, statusKinds } from './plan/resolve-selection.ts';
+import { buildExclusionRules } from './plan/select-objects.ts';
 import { findUnreachableWebhooks } from './plan/webhooks.ts';
 import { readModifiers } from './transform/modifiers.ts';
 import { mergeRules, releaseHolds } from './transform/patches.ts';
@@ -81,24 +80,6 @@ export interface CrossClusterPlan {
   readonly withoutData: ReadonlySet<SavedObject>;
   readonly isDrill?: boolean;
   readonly fromCluster?: string | undefined;
-}
-
-/** The objects that the input selects, and its filters with full names. */
-export function resolveSelection(
-  input: Pick<SurveyInput, 'namespaces' | 'resources' | 'selector'>,
-  saved: readonly SavedObject[],
-  live: LiveKinds,
-) {
-  const labelSelector = input.selector === null ? null : parseSelector(input.selector);
-  if (input.selector !== null && labelSelector === null) {
-    throw new RekindleError(
-      'invalid-input',
-      `selector: expected a label selector such as tier=frontend, got ${JSON.stringify(input.selector)}`,
-    );
-  }
-  const includedResources = input.resources === null ? null : resolveSelectedKinds(input.resources, live, saved);
-  const chosen = selectObjects(saved, { namespaces: input.namespaces, resources: includedResources, labelSelector });
-  return { labelSelector, includedResources, chosen };
 }
 
 /** The survey, and the plan of its PVCs. */
@@ -417,37 +398,4 @@ function listVolumesToCreate(
     .completeVolumes(snapshotVolumes(selected, snapshots))
     .filter(({ volume }) => created.has(volume.metadata.name));
   return { volumes: all.slice(0, maxVolumes), volumeCount: all.length };
-}
-
-function resolveSelectedKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): string[] {
-  const names = resolveResourceNames('resources', words, live, saved);
-  // A PVC without its PV would stay Pending forever.
-  if (names.has('persistentvolumeclaims')) names.add('persistentvolumes');
-  return [...names].sort();
-}
-
-function statusKinds(words: readonly string[], live: LiveKinds, saved: readonly SavedObject[]): readonly string[] {
-  return words.includes('*') ? ['*'] : [...resolveResourceNames('restoreStatus', words, live, saved)].sort();
-}
-
-/** A name can also refer to a kind in the backup that the cluster does not serve. */
-function resolveResourceNames(
-  field: string,
-  words: readonly string[],
-  live: LiveKinds,
-  saved: readonly SavedObject[],
-): Set<string> {
-  const inBackup = new Set(saved.map(({ resource }) => resource));
-  return new Set(
-    words.flatMap((word) => {
-      const served = live.namesOf(word);
-      const known =
-        served.length > 0 ? served : [...inBackup].filter((one) => one === word || one.split('.')[0] === word);
-      if (known.length > 0) return known;
-      throw new RekindleError(
-        'invalid-input',
-        `${field}: ${JSON.stringify(word)} is not a resource type in the cluster or the backup; expected a name such as deployments or statefulsets.apps`,
-      );
-    }),
-  );
 }

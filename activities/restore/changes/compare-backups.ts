@@ -2,8 +2,7 @@
 
 import type { ObjectChanges } from '../../../contracts/restore-points/changes.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
-import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
-import { reboundAnnotation, workflowAnnotation } from '../../kubernetes/api/annotations.ts';
+import { objectsOf } from '../../../lib/objects.ts';
 import { comparable, differences } from '../../kubernetes/api/compare-objects.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { getHandle, isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
@@ -11,8 +10,9 @@ import { parseRecordName } from '../application/helm-records.ts';
 import { toolGroups } from '../application/new-objects.ts';
 import { clusterManaged } from '../apply/rollback.ts';
 import type { SavedObject, SavedOf } from '../core/saved-objects.ts';
-import { backupLabel, findPodSpec, getGroup, indexSavedObjects, keyOf } from '../core/saved-objects.ts';
+import { findPodSpec, getGroup, indexSavedObjects, keyOf } from '../core/saved-objects.ts';
 import { getRunState } from '../transform/skipped-objects.ts';
+import { isBlankPvc } from '../volumes/lineage.ts';
 
 /** Of each kind of change. The lists of 30 backups must fit into one Temporal payload. */
 const maxListed = 40;
@@ -26,18 +26,6 @@ export function isDeployed(saved: SavedObject): boolean {
   const { object } = saved;
   if (resource === 'persistentvolumeclaims') return !isEphemeral(object as PersistentVolumeClaim);
   return !object.metadata.ownerReferences?.length && getRunState(saved) !== 'finished';
-}
-
-/** Whether a restore or a recovery has given the PVC its volume. */
-export function isRestoredPvc({ metadata: { labels = {}, annotations = {} } }: PersistentVolumeClaim): boolean {
-  return backupLabel in labels || workflowAnnotation in annotations || reboundAnnotation in annotations;
-}
-
-/** Whether the PVC started with a new, empty volume. A driver names such a PV after the PVC's uid. */
-export function isBlankPvc(pvc: PersistentVolumeClaim): boolean {
-  const { metadata, spec } = pvc;
-  const hasSource = Boolean(spec.dataSource ?? fieldsOf(spec).dataSourceRef);
-  return !hasSource && !isRestoredPvc(pvc) && Boolean(spec.volumeName?.endsWith(`-${metadata.uid}`));
 }
 
 /** The handle of a saved PVC's volume, or else the name of its PV. Null if it is unbound. */

@@ -14,16 +14,7 @@ import {
   texts,
   veleroPlace,
 } from '../../runtime/input-fields.ts';
-
-const savedName = { namespace: anyNamespace, name: text } as const;
-
-/** The signs that a backup was taken after a loss. */
-const gaps = z.object({
-  /** What its workloads refer to, and neither it nor the cluster has. */
-  needed: z.array(z.object({ ...savedName, kind: text, user: text, userResource: text })),
-  /** Its PVCs whose volumes were provisioned empty. `volume` is the name of the PV. */
-  blankPvcs: z.array(z.object({ ...savedName, createdAt: text, volume: text })),
-});
+import { backupGaps } from '../core/contract.ts';
 
 const datedBackup = z.object({ name: text, startedAt: text });
 
@@ -41,13 +32,12 @@ export const changeInputs = {
     resources: texts.nullable(),
     selector: text.nullable(),
     namespaceMapping: labels,
-    gaps,
+    gaps: backupGaps,
     /** Searches for any deleted object, because the latest backup has nothing to restore. */
     wantsAny: z.boolean(),
   }),
 };
 
-export type BackupGaps = Input<typeof gaps>;
 export type ListChangesInput = Input<typeof changeInputs.listBackupChanges>;
 export type SearchEarlierInput = Input<typeof changeInputs.findInEarlierBackups>;
 

@@ -4,11 +4,11 @@ import { createYielder } from '../../../lib/concurrency.ts';
 import { fieldsOf, objectsOf, ownValue } from '../../../lib/objects.ts';
 import { clusterManaged } from '../apply/rollback.ts';
 import { listConfigReferences } from '../core/config-references.ts';
+import type { BackupGaps } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { describeSaved, findPodSpec, indexSavedObjects, nameOf } from '../core/saved-objects.ts';
 import { getSkipReason } from '../transform/skipped-objects.ts';
-import type { BackupGaps } from './contract.ts';
 
 const maxNeeded = 50;
 

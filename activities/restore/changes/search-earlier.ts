@@ -10,12 +10,13 @@ import { parseVolumeInfos } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { SavedBackup } from '../archive/open-saved.ts';
 import { findFiles, openFound, openSaved, readObjectList } from '../archive/open-saved.ts';
+import type { BackupGaps } from '../core/contract.ts';
 import { LiveKinds } from '../core/live-kinds.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
 import { indexSavedObjects, nameOf } from '../core/saved-objects.ts';
-import { resolveSelection } from '../survey.ts';
+import { resolveSelection } from '../plan/resolve-selection.ts';
 import { isDeployed } from './compare-backups.ts';
-import type { BackupGaps, Disappearance, EarlierState, SearchEarlierInput } from './contract.ts';
+import type { Disappearance, EarlierState, SearchEarlierInput } from './contract.ts';
 
 const maxNamed = 20;
 const maxDisappearances = 5;

@@ -13,6 +13,7 @@ import type { CopiedHistory } from '../../offsite/contract.ts';
 import type { RestoredDatabase } from '../../operators/core/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
+  anyNamespace,
   backupStore,
   claimName,
   count,
@@ -29,7 +30,6 @@ import {
   veleroPlace,
 } from '../../runtime/input-fields.ts';
 import type { BackupSummary, KopiaCopy, RestoreSummary } from '../../velero/api/contract.ts';
-import type { BackupGaps } from '../changes/contract.ts';
 import type { ClaimData, ClaimDataCheck, ClaimDataSurvey } from './volume-data-contract.ts';
 
 export type { ClaimDataOptions } from '../../../contracts/restore-selection.ts';
@@ -685,6 +685,18 @@ export const selection = {
   /** Every PVC that gets a volume from a snapshot gets a reserved PV, because no engine could create it. */
   reserveAll: z.exactOptional(z.boolean()),
 } as const;
+
+const savedName = { namespace: anyNamespace, name: text } as const;
+
+/** The signs that a backup was taken after a loss. */
+export const backupGaps = z.object({
+  /** What its workloads refer to, and neither it nor the cluster has. */
+  needed: z.array(z.object({ ...savedName, kind: text, user: text, userResource: text })),
+  /** Its PVCs whose volumes were provisioned empty. `volume` is the name of the PV. */
+  blankPvcs: z.array(z.object({ ...savedName, createdAt: text, volume: text })),
+});
+
+export type BackupGaps = Input<typeof backupGaps>;
 
 export const wanted = {
   /** `latest` or a name. */

@@ -6,9 +6,10 @@ import { timeOf } from '../../../contracts/restore-points/lineage.ts';
 import { type RestorePoint, readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { toEbsCandidate } from '../../../contracts/restore-points/select.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { fieldsOf } from '../../../lib/objects.ts';
 import type { Ec2Region, Ec2Snapshot, Ec2Volume, VolumeQuery } from '../../aws/ec2/port.ts';
 import { chunks } from '../../aws/ec2/snapshot-search.ts';
-import { workflowAnnotation } from '../../kubernetes/api/annotations.ts';
+import { reboundAnnotation, workflowAnnotation } from '../../kubernetes/api/annotations.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { getEbsVolumeId, getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
@@ -191,4 +192,16 @@ export async function isFromOtherPv(volume: PersistentVolume, saved: SavedClaim,
   if (saved.snapshotId === undefined || (await descendsFrom(volume, saved, ebs))) return false;
   const [source] = await ebs.listSources(volume);
   return pvNameTags.some((tag) => isGeneratedName(source?.snapshot?.tags[tag] ?? ''));
+}
+
+/** Whether a restore or a recovery has given the PVC its volume. */
+export function isRestoredPvc({ metadata: { labels = {}, annotations = {} } }: PersistentVolumeClaim): boolean {
+  return backupLabel in labels || workflowAnnotation in annotations || reboundAnnotation in annotations;
+}
+
+/** Whether the PVC started with a new, empty volume. A driver names such a PV after the PVC's uid. */
+export function isBlankPvc(pvc: PersistentVolumeClaim): boolean {
+  const { metadata, spec } = pvc;
+  const hasSource = Boolean(spec.dataSource ?? fieldsOf(spec).dataSourceRef);
+  return !hasSource && !isRestoredPvc(pvc) && Boolean(spec.volumeName?.endsWith(`-${metadata.uid}`));
 }

@@ -78,17 +78,18 @@ it('finds a missing permission before it stops a pod, and moves the others past 
   );
   const orders = await Promise.all(namespaces.map((one) => writeOrders(database(one), 50)));
   const readAll = () => Promise.all(namespaces.map((one) => readOrders(database(one))));
-  const rejectOne = (code, status) => sandbox.break('aws-error', { action: 'CreateVolume', count: '1', code, status });
+  const reject = (count, code, status) => sandbox.break('aws-error', { action: 'CreateVolume', count, code, status });
   const input = { cluster: 'prod', zone, addCapacity: false };
   const stepId = 'dry-run-volumes';
 
-  await rejectOne('UnauthorizedOperation', '403');
+  // The plan, its confirmation and the step each make a dry run.
+  await reject('3', 'UnauthorizedOperation', '403');
   const handle = await ground.start(evacuation.workflowType, evacuation.workflowId(input), input);
   await approveWhenAsked(handle, timeout);
   await progressAtRest(handle, stepId, ({ operatorRequest }) => operatorRequest?.stepId === stepId, timeout);
   expect(await readAll()).toEqual(orders);
 
-  await rejectOne('VolumeLimitExceeded', '400');
+  await reject('1', 'VolumeLimitExceeded', '400');
   await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId, decision: 'skip' }] });
   expect(JSON.stringify(await resultOf(handle, timeout))).toMatch(/partial.*VolumeLimitExceeded/);
   expect((await Promise.all(namespaces.map(listZones))).flat().sort()).toEqual([zone, expect.stringMatching(/1[bc]$/)]);
@@ -115,8 +116,11 @@ it("moves the PVC of an idle CronJob to the zone of its application's PVC", { ti
   const other = (await listZones(namespace))[0] === 'us-east-1b' ? 'us-east-1c' : 'us-east-1b';
   const split = await run(rebind, { namespace, pvc: apps[1].name, zone: other, force: true });
   expect(JSON.stringify(split)).toMatch(/partial.*CronJob dumps\/dump/);
-  const { problems } = await run(rebind, split.nextActions[0].input);
-  expect(problems).toMatchObject([{ message: expect.stringContaining('no desired pods') }]);
+  const joined = await run(rebind, split.nextActions[0].input);
+  expect(joined).toMatchObject({
+    status: 'recovered',
+    notes: expect.arrayContaining([expect.stringContaining('runs no pod')]),
+  });
   expect(await listZones(namespace)).toEqual([other]);
 });
 

@@ -41,6 +41,8 @@ let ground: RecoveryGround;
 beforeAll(async () => {
   await sandbox.up({ extras: ['eks', 'karpenter'] });
   access = await openCluster(sandbox.context);
+  // Karpenter would launch a node for a Pending pod, and delete it with the last test's pods when the zone goes down.
+  await access.api.patch(karpenterResources.nodePools, { name: 'default' }, { spec: { limits: { cpu: '0' } } });
   ground = await openRecoveryGround(sandbox, 'zone-placement');
 }, 1_800_000);
 
@@ -120,8 +122,6 @@ it('keeps every acknowledged row while snapshots are slow and Karpenter can laun
 it('brings each database back when its own snapshot completes, and leaves one that its topology spread would strand', {
   timeout,
 }, async () => {
-  // Karpenter would launch a node for the Pending pod, and delete it with the next test's pods when the zone goes down.
-  await access.api.patch(karpenterResources.nodePools, { name: 'default' }, { spec: { limits: { cpu: '0' } } });
   const namespaces = ['quick', 'slow', 'stuck', 'spread'];
   const deployed = await deployInZone(access, zone, () =>
     Promise.all(namespaces.map((namespace) => deployDatabase(access, { namespace }))),

@@ -1,7 +1,7 @@
 /** The latest backup may have been taken after the loss. This names what earlier ones have, and never restores it unasked. */
 
 import type { Disappearance, SearchEarlierInput } from '../../../activities/restore/changes/contract.ts';
-import type { MismatchedClaim } from '../../../activities/restore/core/volume-data-contract.ts';
+import type { MismatchedClaim } from '../../../activities/restore/core/contract.ts';
 import type { Advice } from '../../../contracts/recovery/advice.ts';
 import { adviseRecovery, mergeNextActions } from '../../../contracts/recovery/advice.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';

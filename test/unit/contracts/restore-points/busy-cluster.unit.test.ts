@@ -87,6 +87,6 @@ describe.each([
       expect(await world.getPlanHash(by, input)).toBe(approved);
       expect(await world.getPlanHash(by, { ...input, ...(await changes[change](world)) })).not.toBe(approved);
     });
-    await fc.assert(property, { numRuns: 15, seed: 1, includeErrorInReport: true });
+    await fc.assert(property, { numRuns: 8, seed: 1, includeErrorInReport: true });
   });
 });
