@@ -70,7 +70,10 @@ it('rolls back a stopped database whose NodePool has no node left', { timeout },
   await scale(1);
   await readyPods(access.api, namespace, 'db');
 
-  expect(result.problems).toMatchObject([{ message: expect.stringContaining('no desired pods') }]);
+  expect(result).toMatchObject({
+    status: 'recovered',
+    notes: expect.arrayContaining([expect.stringContaining('runs no pod')]),
+  });
   expect([await listZones(), await readOrders(database())]).toEqual([[zone], deployed.table]);
 });
 
