@@ -38,7 +38,7 @@ describe('the latest backup', () => {
       backups(['b', { includedNamespaces: ['blog'] }], ['a', { includedNamespaces: ['sh*'] }]),
       {},
       'a',
-      ['b: without shop'],
+      [],
     ],
     [
       'one of all namespaces where none is named',
