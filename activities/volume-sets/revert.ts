@@ -9,6 +9,7 @@ import { setLimits } from '../../contracts/volume-sets.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { plural } from '../../lib/text.ts';
 import { deleteRecoveryVolume } from '../aws/ec2/deletion.ts';
+import { kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import { restoreReclaimPolicy } from '../kubernetes/volumes/reclaim-policy.ts';
 import { restoreClaim } from '../kubernetes/volumes/recreate-claim.ts';
@@ -80,6 +81,8 @@ async function unbindPvc(
     );
   if (bind !== 'swap-pv' && newPv !== undefined && !(await isUndeleted(context, pvc))) await restorePv(null);
   if (oldPv === undefined) return details;
+  if (bind === 'replace-pvc' && /^(pv|ebs-volume)$/.test(pvc.source.kind) && claim?.metadata.uid !== newPvc?.replaceUid)
+    await markUnused(context, pvc);
   const isUntouched = claim?.metadata.uid === newPvc?.replaceUid && !claim?.metadata.deletionTimestamp;
   if (original !== null && !isUntouched)
     await waitClaimBound(
@@ -88,6 +91,17 @@ async function unbindPvc(
       pace,
     );
   return [...details, await restoreReclaimPolicy(port, { ...holder, name: oldPv.name })];
+}
+
+/** Makes a PV that the revert keeps Available again. As a Released PV it would pass for the PVC's last volume, and its record for a completed recovery. */
+async function markUnused({ port, pace }: SetContext, pvc: SetPvc): Promise<void> {
+  const name = getNewPvName(pvc) ?? '';
+  const pv = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
+  const { claimRef } = pv?.spec ?? {};
+  if (pv === null || claimRef?.uid === undefined || claimRef.namespace !== pvc.namespace || claimRef.name !== pvc.name)
+    return;
+  const patch = { spec: { claimRef: { uid: null, resourceVersion: null } } };
+  await port.patch(kinds.volume, { name }, patch, { uid: pv.metadata.uid ?? '' });
 }
 
 /** Once a volume has left the Recycle Bin, only its PV tells a later restore to use it. */

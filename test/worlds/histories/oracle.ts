@@ -216,11 +216,9 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     } else if (one.kind === 'cancel-swap') {
       await world.cancelSwap(one.by, copies[0].doneAt);
     } else if (one.kind === 'restore-offsite') {
-      await check(
-        await world.planFailover(),
-        rows,
-        copies.filter(({ tool }) => tool === 'velero'),
-      );
+      // The target of a rollback may have no off-site copy, and nothing can know that a later copy has the same rows.
+      const offsite = copies.filter((copy) => copy.tool === 'velero' && !passed.has(copy));
+      await check(await world.planFailover(), rows, offsite);
     } else if (one.kind === 'notice-late') {
       rows = await check(await world.noticeLate(), rows, tagged);
     } else if (one.kind === 'terminate') {

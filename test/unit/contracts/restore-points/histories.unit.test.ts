@@ -38,6 +38,21 @@ it.each(cases.flatMap((one) => (['lose-volume', 'lose-namespace'] as const).map(
   },
 );
 
+it.each(['lose-pvc', 'lose-namespace'])(
+  '%s asks before it uses a PV that only a reverted rollback had',
+  async (kind) => {
+    const by = 'namespace-restore';
+    const world = await FakeWorld.create();
+    await runHistory(world, [
+      { kind: 'terminate', during: by },
+      { kind: 'write' },
+      { kind: 'snapshot', tool: 'csi' },
+      { kind: 'cancel-swap', by },
+    ]);
+    expect((await world.survive(kind)).approval).toContain('check that it was completed');
+  },
+);
+
 it('finds the untagged snapshot of a volume that only the saved definitions name', async () => {
   const events = [
     { kind: 'rollback', by: 'volume-rebind', back: 0 },

@@ -17,6 +17,7 @@ import { listTaggedPvNames } from './choose-volume.ts';
 import { describeHealth } from './impaired.ts';
 import { listClusterTagNames } from './other-volumes.ts';
 import type { FoundSource } from './source-choice.ts';
+import { classifyLoss } from './source-choice.ts';
 
 /** Plans a new EBS volume from a snapshot, or rebinds the existing volume if only the PV or PVC was deleted. Pure. */
 export function planEbs(
@@ -122,7 +123,7 @@ export function planEbs(
       keeps ? null : `the PVC is recreated from ${found.basis}; its uid changes`,
       keeps ? null : warnOfDroppedOwners(found.definition),
       loss.kind !== 'lost' && input.force && (!('fresh' in source) || source.fresh?.replica)
-        ? `${nameOverride(input)} is set, so the current data is treated as lost; ${loss.basis}; that volume is not changed or deleted`
+        ? `${nameOverride(input)} is set, so the current data is treated as lost; ${(isOther ? classifyLoss(facts.ec2Volume, null) : loss).basis}; that volume is not changed or deleted`
         : null,
       own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
       ...released.map((one) => `Released PV ${one.name} is deleted once PV ${name} has its volume`),
