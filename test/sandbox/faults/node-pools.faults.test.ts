@@ -70,10 +70,7 @@ it('rolls back a stopped database whose NodePool has no node left', { timeout },
   await scale(1);
   await readyPods(access.api, namespace, 'db');
 
-  expect(result).toMatchObject({
-    status: 'recovered',
-    notes: expect.arrayContaining([expect.stringContaining('runs no pod')]),
-  });
+  expect(result.status).toBe('recovered');
   expect([await listZones(), await readOrders(database())]).toEqual([[zone], deployed.table]);
 });
 

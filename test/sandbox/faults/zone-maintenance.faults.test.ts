@@ -116,11 +116,7 @@ it("moves the PVC of an idle CronJob to the zone of its application's PVC", { ti
   const other = (await listZones(namespace))[0] === 'us-east-1b' ? 'us-east-1c' : 'us-east-1b';
   const split = await run(rebind, { namespace, pvc: apps[1].name, zone: other, force: true });
   expect(JSON.stringify(split)).toMatch(/partial.*CronJob dumps\/dump/);
-  const joined = await run(rebind, split.nextActions[0].input);
-  expect(joined).toMatchObject({
-    status: 'recovered',
-    notes: expect.arrayContaining([expect.stringContaining('runs no pod')]),
-  });
+  expect(await run(rebind, split.nextActions[0].input)).toEqual(recovered);
   expect(await listZones(namespace)).toEqual([other]);
 });
 
