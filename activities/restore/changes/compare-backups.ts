@@ -18,7 +18,7 @@ import { isBlankPvc } from '../volumes/lineage.ts';
 const maxListed = 40;
 const maxFields = 5;
 
-/** Whether a person or a deployment tool manages the object. The others come and go by themselves. */
+/** Whether a person or a deployment tool manages the object. Controllers create and delete the others. */
 export function isDeployed(saved: SavedObject): boolean {
   const { resource, name } = saved;
   if (clusterManaged.test(`${resource} ${name}`) || toolGroups.test(getGroup(resource))) return false;

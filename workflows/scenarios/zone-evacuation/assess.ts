@@ -18,9 +18,11 @@ export async function assess({ input, settings: { region } }: Admitted<ZoneEvacu
   }));
   const [survey, status] = await Promise.all([surveyZone({ cluster, zone, groups }), readZoneStatus({ cluster })]);
   if (input.end === true) return { survey, status, volumes: [], groups: [] };
+  const unreadRecords: string[] = [];
   const wanted = survey.pvcs.flatMap(({ volume }) => {
     if (volume === undefined) return [];
     const history = readPvcHistory({ onObjects: [readLineage([volume.pv])] });
+    unreadRecords.push(...history.problems);
     const source = history.origins[0]?.id ?? '';
     const abandoned = history.abandoned.flatMap(({ volume: id, after, until }) =>
       volumeId.accepts(id) ? { volume: id, after, until } : [],
@@ -33,7 +35,7 @@ export async function assess({ input, settings: { region } }: Admitted<ZoneEvacu
   });
   const volumes = wanted.length === 0 ? [] : await readZoneVolumes({ region, volumes: wanted });
   const failingBefore = await findFailingWorkloads({ cluster, namespaces: null, age: 'any' });
-  return { survey, status, volumes, failingBefore, ...capacity };
+  return { survey, status, volumes, failingBefore, unreadRecords, ...capacity };
 }
 
 /** The volumes can move without new capacity. */

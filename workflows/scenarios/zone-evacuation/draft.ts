@@ -56,6 +56,9 @@ export function draftEvacuation(
       ...(protectedPods.length === 0 ? [] : [`these pods are not force-deleted: ${formatNames(protectedPods, 5)}`]),
       ...warnings,
       ...(facts.survey.unread ?? []),
+      ...(facts.unreadRecords ?? [])
+        .slice(0, maxDoubts)
+        .map((problem) => `${problem}, so earlier volumes were not searched for snapshots`),
       ...listShiftWarnings(work, facts),
       ...(nodes.some(({ isKarpenter }) => isKarpenter)
         ? ['Karpenter launches its own nodes for the displaced pods']

@@ -21,6 +21,8 @@ export interface ZoneFacts {
   /** Empty when the evacuation is ended. */
   readonly volumes: readonly ZoneVolume[];
   readonly groups: readonly ZoneGroup[];
+  /** The PVCs' lineage records that cannot be read. */
+  readonly unreadRecords?: readonly string[];
   /** Why the Auto Scaling groups could not be read. */
   readonly groupsUnread?: string;
 }

@@ -53,6 +53,14 @@ it.each(['lose-pvc', 'lose-namespace'])(
   },
 );
 
+it.each(['lose-volume', 'lose-zone', 'lose-namespace'])('%s says that a record cannot be read', async (kind) => {
+  const world = await FakeWorld.create();
+  for (const { metadata } of await world.clusters.prod.list(kinds.volume))
+    world.clusters.prod.edit(kinds.volume, metadata, { metadata: { annotations: { 'rekindle.io/lineage': '{' } } });
+  await runHistory(world, []);
+  expect((await world.survive(kind)).verdict.draft.warnings.join()).toMatch(/lineage of .* cannot be read/);
+});
+
 it('finds the untagged snapshot of a volume that only the saved definitions name', async () => {
   const events = [
     { kind: 'rollback', by: 'volume-rebind', back: 0 },

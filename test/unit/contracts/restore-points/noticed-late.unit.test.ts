@@ -37,7 +37,7 @@ describe('a restore of the latest backup', () => {
     expect(advised.verdict.draft.warnings).toContain('1 object to create: Secret shop/api-keys');
   });
 
-  it('names it beside other work, and does not restore it', async () => {
+  it('names it in a plan with other work, and does not restore it', async () => {
     const world = await deleteSecret();
     await world.deleteData();
     const { work, draft } = (await world.plan('namespace-restore')).verdict;
