@@ -52,7 +52,13 @@ export interface Disappearance {
   /** Their resource types, and those of the workloads that need them. */
   readonly resources: readonly string[];
   /** The PVCs that it has with an earlier volume, as `namespace/name` in the cluster. */
-  readonly pvcs: readonly { readonly claim: string; readonly createdAt: string; readonly isEbsSnapshot: boolean }[];
+  readonly pvcs: readonly {
+    readonly claim: string;
+    readonly createdAt: string;
+    readonly isEbsSnapshot: boolean;
+    /** Another replica has kept its volume, as when one was rebuilt or scaled down and up. */
+    readonly hasIntactPeer: boolean;
+  }[];
 }
 
 export interface EarlierState {

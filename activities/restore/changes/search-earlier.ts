@@ -5,6 +5,7 @@ import { searchBounds } from '../../../contracts/restore-points/changes.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import type { PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import { controllerOf } from '../../kubernetes/api/objects.ts';
 import type { BackedUpItem } from '../../velero/api/contract.ts';
 import { parseVolumeInfos } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
@@ -21,6 +22,7 @@ import type { Disappearance, EarlierState, SearchEarlierInput } from './contract
 const maxNamed = 20;
 const maxDisappearances = 5;
 const pvcKind = 'PersistentVolumeClaim';
+const pvcResource = 'persistentvolumeclaims';
 /** Every backup lists other objects of these kinds, which is no reason to download it. */
 const shortLivedKinds =
   /^(Pod|PodMetrics|ReplicaSet|ControllerRevision|Job|Event|Endpoints|EndpointSlice|Lease|PersistentVolume|VolumeSnapshot\w*)$/;
@@ -87,17 +89,24 @@ class Search {
     const found = await findFiles(this.#deps, { ...place, backup: backup.name });
     const listed = await readObjectList(found);
     if (listed !== null && !listed.some((item) => this.#mayBeWanted(item, wanted))) return null;
-    await this.#readLatest();
+    const latest = await this.#readLatest();
     const saved = await openFound(this.#deps, found);
-    const lost = await this.#listLost(saved);
+    const all = await this.#listLost(saved);
+    // A restore selects by kind, and one of a PVC by none.
+    const kinds = new Set(
+      all.flatMap(({ name, resource }) =>
+        this.#needed.has(name) ? [resource, this.#needed.get(name)?.userResource] : [],
+      ),
+    );
+    const lost = wantsAny || kinds.has(pvcResource) ? all : all.filter(({ resource }) => kinds.has(resource));
     const users = lost.flatMap(({ name }) => this.#needed.get(name) ?? []);
     const objects = [
       ...users.map((one) => ({ name: nameOf(one), neededBy: one.user })),
       ...lost.flatMap(({ name }) => (this.#needed.has(name) ? [] : { name })),
     ];
     for (const { name } of lost) this.#needed.delete(name);
-    const pvcs = this.#listEarlierVolumes(saved, blank);
-    if (pvcs.length + (wantsAny ? lost : users).length === 0) return null;
+    const pvcs = this.#listEarlierVolumes(saved, latest, blank);
+    if (pvcs.length + lost.length === 0) return null;
     const resources = new Set([
       ...lost.map(({ resource }) => resource),
       ...users.map(({ userResource }) => userResource),
@@ -106,9 +115,10 @@ class Search {
   }
 
   /** Opening it also keeps it in the worker's cache, for the restore. */
-  async #readLatest(): Promise<void> {
+  async #readLatest(): Promise<readonly SavedObject[]> {
     const { objects } = await openSaved(this.#deps, { ...this.#input, backup: this.#input.latest.name });
     if (this.#seen.size === 0) this.#markSeen(objects);
+    return objects;
   }
 
   /** Returns the names of those that are new. */
@@ -140,9 +150,14 @@ class Search {
     this.#live ??= await LiveKinds.of(clusters.cluster(this.#input.cluster), pace.signal());
     const selected = new Set(resolveSelection(this.#input, objects, this.#live).chosen);
     const lost: { name: string; resource: string }[] = [];
-    for (const [one, name] of this.#markSeen(objects)) {
+    const added = this.#markSeen(objects);
+    const names = new Set(added.values());
+    for (const [one, name] of added) {
       const { resource, namespace } = one;
       if (!selected.has(one) || resource === 'namespaces' || !(this.#needed.has(name) || isDeployed(one))) continue;
+      // An operator that still exists has retired this PVC.
+      const owner = controllerOf(one.object);
+      if (owner && !this.#needed.has(name) && !names.has(nameOf({ ...owner, namespace }))) continue;
       const live = await this.#live.find(resource, namespace && this.#mapNamespace(namespace), one.name);
       if (live === null && this.#live.silence(resource) === null) lost.push({ name, resource });
     }
@@ -152,12 +167,23 @@ class Search {
   /** Those of the blank PVCs for which the backup has the data of another volume. */
   #listEarlierVolumes(
     { backup, objects, infos }: SavedBackup,
+    latest: readonly SavedObject[],
     blank: readonly (readonly [string, BackupGaps['blankPvcs'][number]])[],
   ): Disappearance['pvcs'] {
     const savedOf = indexSavedObjects(objects, {});
     const methods = parseVolumeInfos(infos, `BackupVolumeInfos of ${backup.metadata.name}`);
+    const getUid = (one: SavedObject | undefined): string | undefined => one?.object.metadata.uid;
+    const intact = new Set(
+      latest
+        .filter(
+          (one) =>
+            one.resource === pvcResource &&
+            getUid(savedOf({ resource: pvcResource, from: one.namespace, name: one.name })) === getUid(one),
+        )
+        .map(getReplicaGroup),
+    );
     return blank.flatMap(([key, { namespace, name, createdAt, volume }]) => {
-      const saved = savedOf({ resource: 'persistentvolumeclaims', from: namespace, name });
+      const saved = savedOf({ resource: pvcResource, from: namespace, name });
       const pvName = (saved?.object as PersistentVolumeClaim | undefined)?.spec?.volumeName ?? volume;
       const method = methods.get(pvName) ?? 'none';
       if (pvName === volume || method === 'none') return [];
@@ -165,6 +191,7 @@ class Search {
       return {
         claim: `${this.#mapNamespace(namespace)}/${name}`,
         createdAt,
+        hasIntactPeer: intact.has(getReplicaGroup({ namespace, name })),
         isEbsSnapshot: method === 'native-snapshot',
       };
     });
@@ -173,4 +200,9 @@ class Search {
   #mapNamespace(namespace: string): string {
     return ownValue(this.#input.namespaceMapping, namespace) ?? namespace;
   }
+}
+
+/** The same for PVCs whose names differ only in an ordinal. */
+function getReplicaGroup({ namespace, name }: Pick<SavedObject, 'namespace' | 'name'>): string {
+  return `${namespace}/${name.replace(/-\d+$/, '-N')}`;
 }

@@ -62,6 +62,8 @@ export interface SnapshotPolicy {
   /** False if the operator asked for the backup's data. */
   readonly prefersNewest: boolean;
   readonly asOf: string | undefined;
+  /** `asOf` only limits the snapshots, and the operator did not ask to go back to it. */
+  readonly isLimit?: boolean;
 }
 
 /** By `path`. */
@@ -75,7 +77,7 @@ export function chooseSnapshots(
 
 function chooseForSet(
   set: readonly PvcInBackup[],
-  { prefersNewest, asOf }: SnapshotPolicy,
+  { prefersNewest, asOf, isLimit }: SnapshotPolicy,
 ): [string, SnapshotChoice][] {
   const histories = set.map(({ saved, candidates, abandoned, obstacle }) => {
     const others = candidates.filter(({ id }) => id !== saved?.id);
@@ -124,6 +126,9 @@ function chooseForSet(
         ...(prefersNewest ? givenUp : []),
         ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
         ...(prefersNewest ? recordDoubts : []),
+        ...(isLimit && point?.volume && laterVolumes.includes(point.volume)
+          ? [`${point.volume} also has snapshots from after \`snapshotsUntil\`, which are not used`]
+          : []),
         ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
         ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
           ? [
@@ -171,7 +176,10 @@ function chooseForSet(
 function describeGivenUp(point: RestorePoint, abandoned: readonly AbandonedData[]): string[] {
   if (!isAbandoned(point, abandoned)) return [];
   const [since = epoch] = abandoned.flatMap((entry) => (isAbandoned(point, [entry]) ? entry.after : [])).sort();
-  const advice = since === epoch ? '' : `; to leave it out, re-run with asOf ${since}`;
+  const advice =
+    since === epoch
+      ? ''
+      : `; if an older backup exists, re-run with asOf ${since} to take every selected PVC back to before it`;
   return [`the backup holds data that an earlier recovery abandoned${advice}`];
 }
 

@@ -87,7 +87,7 @@ export async function compareSnapshots(
     };
   });
   const prefersNewest = (input.isLatest === true || snapshotsUntil !== undefined) && input.volumeSource !== 'backup';
-  const choices = chooseSnapshots(pvcs, { prefersNewest, asOf });
+  const choices = chooseSnapshots(pvcs, { prefersNewest, asOf, isLimit: snapshotsUntil !== undefined });
   return wanted.map((one, index) => {
     const history = choices.get(pvcs[index]?.path ?? '');
     if (history === undefined) return one;

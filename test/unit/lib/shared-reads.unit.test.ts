@@ -20,6 +20,21 @@ function system() {
 }
 
 describe('shared reads', () => {
+  it('gather their callers during a rest, and then read again', async () => {
+    let [count, resume] = [0, null];
+    const rest = new Promise((resolve) => {
+      resume = resolve;
+    });
+    const reads = new SharedReads(() => rest);
+    const read = () => reads.read('pods', async () => ++count);
+    await read();
+    const waiting = read();
+    await new Promise(setImmediate);
+    const later = read();
+    resume();
+    expect(await Promise.all([waiting, later])).toEqual([2, 2]);
+  });
+
   it('ask once for all who ask while another read is under way, and only after all of them did', async () => {
     const { state, asked, ask, answer } = system();
     const reads = new SharedReads();

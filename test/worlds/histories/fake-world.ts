@@ -451,9 +451,9 @@ export class FakeWorld implements World {
     };
   }
 
-  async install() {
+  async install(pvcs = this.#pvcs) {
     tick();
-    for (const one of this.#pvcs) this.#provision(one);
+    for (const one of pvcs) this.#provision(one);
     await this.#bind();
   }
 

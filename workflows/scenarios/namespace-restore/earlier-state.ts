@@ -12,6 +12,7 @@ import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { findInEarlierBackups } from '../../shared/velero/proxies.ts';
+import type { MismatchProblem } from './claim-data/model.ts';
 import type { Restart } from './claim-data/plan.ts';
 import { listMismatchProblems, omitRunFields } from './claim-data/plan.ts';
 import { extendDraft } from './draft.ts';
@@ -62,7 +63,11 @@ export function withEarlierState(
 ): Verdict<RestorePlanData> {
   if (earlierState === undefined) return verdict;
   const { disappearances, unread, gaveUpAt } = earlierState;
-  const volumes = disappearances.flatMap((one) => describeVolumes(one, restart));
+  const listVolumes = (hasIntactPeer: boolean): MismatchProblem[] =>
+    disappearances.flatMap((one) =>
+      describeVolumes({ ...one, pvcs: one.pvcs.filter((pvc) => pvc.hasIntactPeer === hasIntactPeer) }, restart),
+    );
+  const volumes = listVolumes(false);
   const deleted = disappearances.filter(({ objectCount }) => objectCount > 0);
   const isNeeded = ({ objects }: Disappearance): number => Number(objects[0]?.neededBy !== undefined);
   const findings = [
@@ -73,15 +78,24 @@ export function withEarlierState(
   const isBounded = earlier.length === searchBounds.backups || gaveUpAt?.name !== earlier.at(-1)?.name;
   const notes = [
     ...findings.map(({ detail, next }) => `${detail}. ${next}`),
+    ...listVolumes(true).map(
+      ({ detail, next }) => `${detail}. It may be a rebuilt replica, which needs no restore. ${next}`,
+    ),
     ...(unread.length === 0 ? [] : [`Earlier backups may have more, and could not be read: ${formatList(unread)}`]),
     ...(gaveUpAt && isBounded
-      ? [`Backups from before ${formatTime(gaveUpAt.startedAt)} were not searched for lost objects`]
+      ? [
+          `Backups from before ${formatTime(gaveUpAt.startedAt)} were not searched for deleted objects and earlier volumes`,
+        ]
       : []),
   ];
   if (notes.length === 0) return verdict;
   const doubts = volumes.map(({ detail }) => detail);
   if (verdict.kind === 'proceed') {
-    const work = { ...verdict.work, remarks: { notes, ...mergeNextActions(findings) } };
+    const work = {
+      ...verdict.work,
+      ...(volumes.length > 0 && { recreatedPvcs: volumes.map(({ target }) => target) }),
+      remarks: { notes, ...mergeNextActions(findings) },
+    };
     return { ...verdict, work, draft: extendDraft(verdict.draft, doubts, notes) };
   }
   if (verdict.kind === 'refuse' || volumes.length === 0)
@@ -98,7 +112,7 @@ interface Finding extends Advice {
   readonly detail: string;
 }
 
-function describeVolumes({ backup, pvcs }: Disappearance, restart: Restart): Finding[] {
+function describeVolumes({ backup, pvcs }: Disappearance, restart: Restart): MismatchProblem[] {
   const mismatched = pvcs.map(
     ({ claim, createdAt, isEbsSnapshot }): MismatchedClaim => ({
       claim,

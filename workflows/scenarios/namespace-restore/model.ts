@@ -104,6 +104,8 @@ export interface DirectPlanData {
 export interface RestorePlanData extends ApplicationPlan {
   /** For the result: what earlier backups have. */
   readonly remarks?: Remarks;
+  /** For the plan hash: the PVCs whose saved volume may be the empty one of a reinstall. */
+  readonly recreatedPvcs?: readonly string[];
   /** It gives up data of which off-site copies may exist. */
   readonly marksCopies?: true;
   readonly cluster: string;

@@ -123,12 +123,50 @@ describe('after an empty reinstall was backed up', () => {
     },
   );
 
+  it('a rebind no longer asks after a month', async () => {
+    const { world } = await backUpReinstall('deleted');
+    vi.setSystemTime(Date.now() + 31 * 86_400_000);
+    expect(await world.survive('lose-volume')).toMatchObject({ status: 'recovered', approval: '' });
+  });
+
+  it("a rebind does not advise another cluster's volume", async () => {
+    const { world, volumeId } = await backUpReinstall('unbound');
+    const { tags } = world.ec2.volumes.get(volumeId);
+    delete tags['kubernetes.io/cluster/prod'];
+    tags['kubernetes.io/cluster/staging'] = 'owned';
+    expect((await world.plan('volume-rebind')).verdict).not.toHaveProperty('nextActions');
+  });
+
   it('the advice still works after the empty data was restored', async () => {
     const { world } = await backUpReinstall('deleted');
     const { work } = (await world.survive('lose-namespace')).verdict;
     await world.recover('namespace-restore', work.remarks.nextActions[0].input);
     expect(await world.read()).toEqual([0]);
   });
+});
+
+it('a rebuilt replica is only a note', async () => {
+  const world = await FakeWorld.create({ members: 2 });
+  await runHistory(world, []);
+  await world.uninstall('deleted');
+  await world.install([{ namespace: 'shop', name: 'data-db-0' }]);
+  await world.snapshot('velero');
+  const { kind, notes, nextActions } = (await world.plan('namespace-restore')).verdict;
+  expect([kind, notes, nextActions]).toEqual([
+    'nothing-to-do',
+    [expect.stringContaining('rebuilt replica')],
+    undefined,
+  ]);
+});
+
+it('a restore asks if `snapshotsUntil` cuts off snapshots of the volume that it restores', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, []);
+  const snapshotsUntil = new Date().toISOString();
+  await world.snapshot('dlm');
+  await world.deleteData();
+  const { approval } = await world.plan('namespace-restore', { backup: 'nightly-0', snapshotsUntil });
+  expect(approval).toContain('snapshots from after `snapshotsUntil`');
 });
 
 describe('the changes between backups', () => {

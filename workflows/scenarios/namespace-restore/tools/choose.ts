@@ -60,7 +60,9 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
     ...(backup === null ? [] : [{ label: `Velero backup ${backup.name}`, dataAt: backup.startedAt }]),
   ];
   const byVelero = decide(admitted, { ...velero, otherPoints: kastenPoints }, now);
-  if (kasten === undefined) return byVelero;
+  // K10's latest restore point has the same recreated volume.
+  if (kasten === undefined || (byVelero.kind === 'refuse' && byVelero.code === 'claim-perhaps-emptied'))
+    return byVelero;
   const ruledOut = kasten.kind === 'planned' && against !== null;
   const byKasten = ruledOut
     ? refuse('option-not-supported', `${against} needs Velero, which cannot restore ${describePoints(kasten.points)}`)
@@ -88,7 +90,8 @@ export function chooseTool(admitted: Admitted<NamespaceRestoreInput>, facts: Too
     return addNotes(byVelero, [{ line: `K10 finds nothing missing: ${byKasten.message}`, asks: true }]);
   }
   const behind = noteVeleroBackup(velero, byVelero, veleroAt > kastenAt || veleroAt === 0 ? flaw : null);
-  return addNotes(byKasten, [
+  const hasFindings = byKasten.kind === 'nothing-to-do' && byVelero.kind === 'nothing-to-do' && byVelero.notes;
+  return addNotes(hasFindings ? byVelero : byKasten, [
     ...describeSkippedBackups(velero).map((line) => ({ line, asks: true })),
     ...noteSkippedPoints(kasten, kastenAt),
     ...behind,

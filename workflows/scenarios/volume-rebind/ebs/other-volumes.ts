@@ -76,10 +76,15 @@ export function findEarlierData(facts: RebindFacts, ours: readonly string[]): Ea
   if (created === null || typeof ec2Volume?.sourceSnapshotId === 'string') return { detail: '' };
   const before = (time: string | null) => time !== null && Date.parse(time) < Date.parse(created);
   const again = 'if the PVC was deleted and recreated empty, re-run with force and';
-  const volume = listOtherVolumes(facts, ec2Volume?.volumeId ?? null).find(({ createdAt }) => before(createdAt));
+  const volumes = listOtherVolumes(facts, ec2Volume?.volumeId ?? null).filter(({ createdAt }) => before(createdAt));
+  const own = volumes.find(({ clusters, state }) => {
+    const owner = classifyOwner(clusters, ours);
+    return owner === 'own' || (owner === 'untagged' && state === 'available');
+  });
+  const volume = own ?? volumes[0];
   if (volume !== undefined) {
     const detail = `. The PVC (created ${formatTime(created)}) is newer than ${describeVolume(volume)}, which is linked to a PVC of this name: ${again} volumeId ${volume.volumeId}`;
-    return { detail, source: { volumeId: volume.volumeId } };
+    return { detail, ...(own && { source: { volumeId: own.volumeId } }) };
   }
   const binned = (facts.recycleBin?.volumes ?? [])
     .filter(({ createdAt, deletedAt }) => before(createdAt ?? deletedAt))

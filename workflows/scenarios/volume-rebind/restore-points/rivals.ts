@@ -18,6 +18,9 @@ import { toBinnedCandidate } from '../recycle-bin/volume.ts';
 import { findCurrentVolume, knownVolumeId } from '../storage.ts';
 import type { PvcLineage } from './list.ts';
 
+/** An application that has run on a new volume for this long has not lost its data unnoticed. */
+const unnoticedMs = 30 * 86_400_000;
+
 export function listRivals(
   request: RebindRequest,
   facts: RebindFacts,
@@ -34,7 +37,7 @@ export function listRivals(
   const select = (candidates: readonly Candidate[]): Candidate[] =>
     selectVolumes({ candidates, abandoned }, [planned]).rivals.slice(0, 5);
   if (claim !== null)
-    return chosen === null || chosen.isNamed ? [] : select(findSnapshotOfEarlierPv(facts, points, used));
+    return chosen === null || chosen.isNamed ? [] : select(findSnapshotOfEarlierPv(facts, points, used, now));
   const names = listClusterTagNames(request, facts);
   // An earlier recovery has kept this volume in preference to the older ones.
   const isSettled = facts.cluster.volume === null && knownVolumeId(null, facts.saved)?.volumeId === used;
@@ -56,14 +59,19 @@ export function listRivals(
     ...unbound.map((one) => toVolumeCandidate(one.volumeId, one.createdAt)),
     ...binned.map(toBinnedCandidate),
   ].filter(({ volume }) => volume !== used);
-  const snapshots = (isSettled || request.input.volumeId ? [] : findSnapshotOfEarlierPv(facts, points, used)).filter(
-    (one) => !volumes.some(({ volume }) => volume === one.volume),
-  );
+  const snapshots = (
+    isSettled || request.input.volumeId ? [] : findSnapshotOfEarlierPv(facts, points, used, now)
+  ).filter((one) => !volumes.some(({ volume }) => volume === one.volume));
   return select([...volumes, ...snapshots]);
 }
 
 /** Another generated PV name shows that the `used` volume was provisioned again. */
-function findSnapshotOfEarlierPv(facts: RebindFacts, points: readonly RebindPoint[], used: string | null): Candidate[] {
+function findSnapshotOfEarlierPv(
+  facts: RebindFacts,
+  points: readonly RebindPoint[],
+  used: string | null,
+  now: number,
+): Candidate[] {
   const snapshots = points.flatMap((one) =>
     one.kind === 'ebs-snapshot' && !one.obstacle && !one.isUndated ? one : [],
   );
@@ -79,7 +87,12 @@ function findSnapshotOfEarlierPv(facts: RebindFacts, points: readonly RebindPoin
       own.every((one) => timeOf(one) > timeOf(point))
     );
   });
-  return sortNewestFirst(earlier).slice(0, 1);
+  const { claim } = facts.cluster;
+  const usedSince = claim?.createdAt
+    ? [claim.createdAt]
+    : own.flatMap(({ backup, time }) => (backup === null ? [] : time));
+  const isAccepted = usedSince.some((time) => now - Date.parse(time) > unnoticedMs);
+  return isAccepted ? [] : sortNewestFirst(earlier).slice(0, 1);
 }
 
 export function adviseOnRival(rival: Candidate): string {
