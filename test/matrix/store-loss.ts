@@ -78,10 +78,12 @@ async function recover(ground: Ground, loss: StoreLoss, { name, lose, patienceMs
   if (situation === undefined) throw new Error(`${slug} has no situation ${loss.situation}`);
   const workflowId = situation.workflowId(name);
   const env = { ...temporal.env, ...(await scenarioRights(sandbox, slug)) };
-  // A run that takes over first repeats the step of the lost one, and so needs one more checkpoint to get further.
+  // A cancel that no checkpoint records is lost with the store, and a successor does not repeat a finished transition.
+  const point = situation.cancelledIn === undefined ? 'before' : 'effect';
+  // A run that takes over may repeat the step of the lost one, and so needs one more checkpoint to get further.
   const armed = (run: number): Promise<WorkerProcess> =>
     startWorkerProcess(env, join(sandbox.dir, 'logs', `${name}.log`), {
-      ...{ workflowId, activity: 'saveCheckpoint', point: 'before', call: run === 0 ? 2 : 3 },
+      ...{ workflowId, activity: 'saveCheckpoint', point, call: run === 0 ? 2 : 3 },
       marker: join(sandbox.dir, `${name}-${run}.died`),
       cancelIn: situation.cancelledIn ?? null,
     });
