@@ -128,19 +128,27 @@ const lostNode: Situation = {
 const deletedClaim: Situation = {
   extras: ['velero'],
   workflowId: (namespace) => workflowIdOf({ namespace, claim: 'light-000' }),
-  async prepare({ sandbox, access }, namespace) {
+  async prepare({ sandbox, access, temporal }, namespace) {
     const app = await changedWorkload(access, namespace);
     const world = worldOfLight(app);
     const release = await saveFiles(sandbox, access, app);
     await access.cloud.deleteSnapshot(app.snapshotId);
-    await lose(sandbox, world, 'claim-deleted');
+    await lose(sandbox, world);
+    await lose(sandbox, world, 'objects-deleted');
+    // Without the PVC's uid, nothing confirms that the backup is of this PVC.
+    let isOver = false;
+    const handle = temporal.client.workflow.getHandle(workflowIdOf(world));
+    const approval = approveWhenAsked(handle, 900_000, () => isOver).catch(() => {});
     return {
       input: { ...inputOf(world), backup: namespace },
       problems: async (result, recoveryId) =>
         result.status === 'recovered'
           ? recoveredProblems(access, world, recoveryId, { sameClaim: false, ebs: false })
           : [`the run ended ${JSON.stringify(result)}`],
-      remove: async () => void (await Promise.all([release(), removeNamespace(access, namespace)])),
+      async remove() {
+        isOver = true;
+        await Promise.all([approval, release(), removeNamespace(access, namespace)]);
+      },
     };
   },
 };
