@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { accountId } from '../../sandbox/aws/account.ts';
 import { attachClusterPolicy } from '../../sandbox/aws/parts.ts';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
+import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { LightWorkload } from '../../sandbox/seed/light-workloads.ts';
 import { readOrders } from '../../sandbox/seed/orders-table.ts';
 import { podDatabase } from '../../sandbox/seed/pod-database.ts';
@@ -133,8 +134,11 @@ const deletedClaim: Situation = {
     const world = worldOfLight(app);
     const release = await saveFiles(sandbox, access, app);
     await access.cloud.deleteSnapshot(app.snapshotId);
-    await lose(sandbox, world);
-    await lose(sandbox, world, 'objects-deleted');
+    await access.api.delete(resources.claims, { namespace, name: world.claim });
+    for (const { metadata } of (await access.api.list(resources.pods, { namespace })).items)
+      await access.api.delete(resources.pods, metadata);
+    const isDeleted = async () => (await access.api.find(resources.volumes, { name: world.volumeName })) === undefined;
+    await waitFor('the end of the PV', isDeleted, { timeoutMs: 150_000 });
     // Without the PVC's uid, nothing confirms that the backup is of this PVC.
     let isOver = false;
     const handle = temporal.client.workflow.getHandle(workflowIdOf(world));
