@@ -18,6 +18,20 @@ import { planNewVolume } from '../../shared/volumes/volume-request.ts';
 import type { EvacuationPlanData, PlannedMove, ZoneStepState } from './model.ts';
 import { getProgress, stateOf, toRestorePoint } from './model.ts';
 
+/** The machine lists the sets several times in one workflow task, which the SDK ends after 5 s. */
+const plannedVolumes = new WeakMap<PlannedMove, { readonly snapshotId: string; readonly volume: NewVolume }>();
+
+type NewVolume = ReturnType<typeof toNewVolume>;
+
+function planVolumeOnce(work: EvacuationPlanData, restore: Restore): NewVolume {
+  const { snapshotId } = restore.snapshot;
+  const known = plannedVolumes.get(restore.move);
+  if (known?.snapshotId === snapshotId) return known.volume;
+  const volume = toNewVolume(planReplacement(work, restore));
+  plannedVolumes.set(restore.move, { snapshotId, volume });
+  return volume;
+}
+
 export function planSets(work: EvacuationPlanData, memory: ZoneStepState): VolumeSet[] {
   const restores = new Map(
     listRestorableSets(work, memory)
@@ -27,7 +41,7 @@ export function planSets(work: EvacuationPlanData, memory: ZoneStepState): Volum
   const toPvc = (move: PlannedMove): SetPvc => {
     const { namespace, name, claimUid, pvUid: uid, pv: definition } = move;
     const restore = restores.get(move);
-    const volume = restore ? toNewVolume(planReplacement(work, restore)) : ({ source: { kind: 'pending' } } as const);
+    const volume = restore ? planVolumeOnce(work, restore) : ({ source: { kind: 'pending' } } as const);
     return {
       namespace,
       name,

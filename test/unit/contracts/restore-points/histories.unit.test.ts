@@ -3,6 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { summarizeSnapshots } from '../../../../activities/aws/ec2/snapshot-search.ts';
 import { kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import { readLineage } from '../../../../contracts/restore-points/lineage-record.ts';
+import { planSets } from '../../../../workflows/scenarios/zone-evacuation/sets.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 import { cases, histories, runHistory } from '../../../worlds/histories/oracle.ts';
 
@@ -59,6 +60,16 @@ it.each(['lose-volume', 'lose-zone', 'lose-namespace'])('%s says that a record c
     world.clusters.prod.edit(kinds.volume, metadata, { metadata: { annotations: { 'rekindle.io/lineage': '{' } } });
   await runHistory(world, []);
   expect((await world.survive(kind)).verdict.draft.warnings.join()).toMatch(/lineage of .* cannot be read/);
+});
+
+it('an evacuation plans each volume once for each snapshot, however often its sets are listed', async () => {
+  const world = await FakeWorld.create();
+  await runHistory(world, []);
+  const { work } = (await world.survive('lose-zone')).verdict;
+  const getSource = (pvcs = {}) => planSets(work, { pvcs })[0].pvcs[0].source;
+  expect(getSource()).toBe(getSource());
+  const fresh = { ...work.moves[0].snapshot, snapshotId: 'snap-0f' };
+  expect(getSource({ 'shop/data-db-0': { fresh } }).request.snapshotId).toBe('snap-0f');
 });
 
 it('finds the untagged snapshot of a volume that only the saved definitions name', async () => {
