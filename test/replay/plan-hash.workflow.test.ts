@@ -71,7 +71,7 @@ const materialChanges: Readonly<Record<string, Edits>> = {
   'cross-cluster-restore': { ...restoreChanges, 'another source bucket': [/"rekindle-velero"/g, '"another"'] },
   'recovery-drill': { ...restoreChanges, 'an earlier drill to delete': setList('leftovers', { recoveryId: 'a' }) },
   'consistency-check': {
-    'another container': changeFirstCharacter('container'),
+    'another pod': changeFirstCharacter('pod'),
     'a PVC that is not checked': setList('unchecked', { claim: 'a/b', why: 'no database' }),
   },
 };
@@ -109,7 +109,6 @@ const unrelatedChanges: Readonly<Partial<Record<Slug, Edits>>> = {
   'namespace-restore': busyRestore,
   'cross-cluster-restore': busyRestore,
   'recovery-drill': busyRestore,
-  'consistency-check': { 'a replaced pod': changeFirstCharacter('pod') },
 };
 
 const recorded = readReleaseRuns('8235c086');

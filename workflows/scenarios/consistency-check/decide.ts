@@ -89,7 +89,7 @@ export function placeOf({ namespace, pod, container, port, because }: LocatedChe
 export function identifyPlan(work: CheckPlanData): unknown {
   return {
     ...work,
-    checks: work.checks.map(({ because: _because, pod, ...check }) => ({ ...check, hasPod: pod !== null })),
+    checks: work.checks.map(({ because: _because, ...check }) => check),
     unchecked: work.unchecked.map(({ claim }) => claim),
   };
 }

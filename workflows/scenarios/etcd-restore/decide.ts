@@ -191,10 +191,11 @@ export function identifyPlan(work: RestorePlanData, { hosts, snapshot, backups }
     const { isLatest: _isLatest, ...identity } = work;
     return {
       ...identity,
-      backups: backups.map(({ found: { backup, lacks } }) => ({
+      backups: backups.map(({ found: { backup, lacks, others } }) => ({
         uid: backup?.uid,
         startedAt: backup?.startedAt,
         isIncomplete: Boolean(lacks),
+        skippedBackups: backup === null ? 0 : others.length,
       })),
     };
   }

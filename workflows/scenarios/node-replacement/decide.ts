@@ -287,10 +287,11 @@ export function identifyPlan(work: ReplacementPlanData, facts: NodeFacts, input:
   return {
     ...work,
     failingBefore: undefined,
-    // Not their number, which falls as Kubernetes evicts the pods of a dead node.
-    statefulNodes: classified.flatMap(({ node: { instanceId, statefulPods = 0, attachments = 0 } }) =>
-      dead.has(instanceId ?? '') && statefulPods + attachments > 0 ? [instanceId] : [],
-    ),
+    statefulNodes: classified
+      .map(({ node: { instanceId, statefulPods = 0, attachments = 0 } }) => ({ instanceId, statefulPods, attachments }))
+      .filter(
+        ({ instanceId, statefulPods, attachments }) => dead.has(instanceId ?? '') && statefulPods + attachments > 0,
+      ),
     leftAlone: describeSkippedNodes.map(({ node, state }) => ({ node: node.name, instanceId: node.instanceId, state })),
     hasLostQuorum: controlPlane.members > 0 && controlPlane.ready * 2 <= controlPlane.members,
     repairers,
