@@ -18,12 +18,12 @@ import { planNewVolume } from '../../shared/volumes/volume-request.ts';
 import type { EvacuationPlanData, PlannedMove, ZoneStepState } from './model.ts';
 import { getProgress, stateOf, toRestorePoint } from './model.ts';
 
-/** The machine lists the sets several times in one workflow task, which the SDK ends after 5 s. */
-const plannedVolumes = new WeakMap<PlannedMove, { readonly snapshotId: string; readonly volume: NewVolume }>();
-
 type NewVolume = ReturnType<typeof toNewVolume>;
 
-function planVolumeOnce(work: EvacuationPlanData, restore: Restore): NewVolume {
+/** A cache for one run. The machine lists the sets several times in one workflow task, which the SDK ends after 5 s. */
+export type PlannedVolumes = Map<PlannedMove, { readonly snapshotId: string; readonly volume: NewVolume }>;
+
+function planVolumeOnce(work: EvacuationPlanData, restore: Restore, plannedVolumes: PlannedVolumes): NewVolume {
   const { snapshotId } = restore.snapshot;
   const known = plannedVolumes.get(restore.move);
   if (known?.snapshotId === snapshotId) return known.volume;
@@ -32,7 +32,11 @@ function planVolumeOnce(work: EvacuationPlanData, restore: Restore): NewVolume {
   return volume;
 }
 
-export function planSets(work: EvacuationPlanData, memory: ZoneStepState): VolumeSet[] {
+export function planSets(
+  work: EvacuationPlanData,
+  memory: ZoneStepState,
+  plannedVolumes: PlannedVolumes = new Map(),
+): VolumeSet[] {
   const restores = new Map(
     listRestorableSets(work, memory)
       .flat()
@@ -41,7 +45,7 @@ export function planSets(work: EvacuationPlanData, memory: ZoneStepState): Volum
   const toPvc = (move: PlannedMove): SetPvc => {
     const { namespace, name, claimUid, pvUid: uid, pv: definition } = move;
     const restore = restores.get(move);
-    const volume = restore ? planVolumeOnce(work, restore) : ({ source: { kind: 'pending' } } as const);
+    const volume = restore ? planVolumeOnce(work, restore, plannedVolumes) : ({ source: { kind: 'pending' } } as const);
     return {
       namespace,
       name,

@@ -31,6 +31,7 @@ import {
   waitZoneEvacuated,
 } from './proxies.ts';
 import { createSaveStep } from './saved-pvs.ts';
+import type { PlannedVolumes } from './sets.ts';
 import { listMoved, planSets } from './sets.ts';
 import { createSnapshotStep, followLateSnapshots, stopPods } from './snapshots.ts';
 
@@ -43,7 +44,8 @@ export function steps(work: ZonePlanData, memory: ZoneStepState, context: Scenar
   const { cluster, region, moves } = work;
   const addsNodes = work.additions.length > 0;
   const takesSnapshots = moves.length > 0 && work.snapshotTimeoutSeconds > 0;
-  const listSets = (): VolumeSet[] => planSets(work, memory);
+  const plannedVolumes: PlannedVolumes = new Map();
+  const listSets = (): VolumeSet[] => planSets(work, memory, plannedVolumes);
   const machine = new VolumeMachine(
     { cluster, region, listSets, stopsFirst: true, skipsStop: !takesSnapshots },
     memory,
