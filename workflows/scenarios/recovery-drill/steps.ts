@@ -1,4 +1,4 @@
-import { isCancellation } from '@temporalio/workflow';
+import { CancellationScope, CancelledFailure, isCancellation, patched } from '@temporalio/workflow';
 import type { CheckedData } from '../../../activities/drills/contract.ts';
 import type { DrillFinding, DrillMeasures } from '../../../contracts/recovery/drill.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
@@ -54,6 +54,9 @@ async function endDrillOnFailure(step: Step, memory: DrillStepState, run: () => 
     return await run();
   } catch (error) {
     if (isCancellation(error) || error instanceof EndedByStep) throw error;
+    // Temporal does not retry a cancelled activity, so one whose worker is gone fails with a timeout.
+    if (CancellationScope.current().consideredCancelled && patched('drill-cancel-before-failure'))
+      throw new CancelledFailure('cancelled during a step');
     const { code, message, next } = failureFacts(error);
     throw new EndedByStep({
       ...{ code, next, evidence: memory.evidence },
