@@ -66,7 +66,8 @@ it('an evacuation plans each volume once for each snapshot, however often its se
   const world = await FakeWorld.create();
   await runHistory(world, []);
   const { work } = (await world.survive('lose-zone')).verdict;
-  const getSource = (pvcs = {}) => planSets(work, { pvcs })[0].pvcs[0].source;
+  const plannedVolumes = new Map();
+  const getSource = (pvcs = {}) => planSets(work, { pvcs }, plannedVolumes)[0].pvcs[0].source;
   expect(getSource()).toBe(getSource());
   const fresh = { ...work.moves[0].snapshot, snapshotId: 'snap-0f' };
   expect(getSource({ 'shop/data-db-0': { fresh } }).request.snapshotId).toBe('snap-0f');
