@@ -71,7 +71,7 @@ const materialChanges: Readonly<Record<string, Edits>> = {
   'cross-cluster-restore': { ...restoreChanges, 'another source bucket': [/"rekindle-velero"/g, '"another"'] },
   'recovery-drill': { ...restoreChanges, 'an earlier drill to delete': setList('leftovers', { recoveryId: 'a' }) },
   'consistency-check': {
-    'another pod': changeFirstCharacter('pod'),
+    'another container': changeFirstCharacter('container'),
     'a PVC that is not checked': setList('unchecked', { claim: 'a/b', why: 'no database' }),
   },
 };
@@ -109,6 +109,7 @@ const unrelatedChanges: Readonly<Partial<Record<Slug, Edits>>> = {
   'namespace-restore': busyRestore,
   'cross-cluster-restore': busyRestore,
   'recovery-drill': busyRestore,
+  'consistency-check': { 'a replaced pod': changeFirstCharacter('pod') },
 };
 
 const recorded = readReleaseRuns('8235c086');
@@ -146,6 +147,7 @@ beforeAll(async () => {
       ),
     ]),
   );
+  await planAll(code, [['one stateful pod', getDryRun('node-replacement', [/"statefulPods":0/g, '"statefulPods":1'])]]);
   await planAll(
     rewordBundle(code),
     slugs.map((slug) => [`${slug}: reworded`, getDryRun(slug)]),
@@ -168,6 +170,12 @@ describe.each(slugs)('the plan hash of %s', (slug) => {
     it(`stays with ${name}`, () => {
       expect(getDryRun(slug, edit)).not.toEqual(getDryRun(slug));
       expect(getPlan(`${slug}: ${name}`).hash).toBe(getPlan(slug).hash);
+    });
+  }
+
+  if (slug === 'node-replacement') {
+    it('stays while the pods of a dead node are evicted', () => {
+      expect(getPlan('one stateful pod').hash).toBe(getPlan(`${slug}: stateful pods on the dead node`).hash);
     });
   }
 

@@ -2,6 +2,7 @@ import type { LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
+import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
 import type { ConsistencyCheckInput } from './contract.ts';
 import type { CheckFacts, CheckPlanData } from './model.ts';
 
@@ -89,7 +90,10 @@ export function placeOf({ namespace, pod, container, port, because }: LocatedChe
 export function identifyPlan(work: CheckPlanData): unknown {
   return {
     ...work,
-    checks: work.checks.map(({ because: _because, ...check }) => check),
+    checks: work.checks.map(({ because: _because, pod, ...check }) => ({
+      ...check,
+      ...(keepsEarlierHash() ? { pod } : { hasPod: pod !== null }),
+    })),
     unchecked: work.unchecked.map(({ claim }) => claim),
   };
 }

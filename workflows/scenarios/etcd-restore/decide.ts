@@ -2,6 +2,7 @@ import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts'
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../lib/text.ts';
+import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import { badCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
 import { type EtcdVerdict, evaluateEtcd } from '../../shared/etcd/members.ts';
@@ -195,7 +196,7 @@ export function identifyPlan(work: RestorePlanData, { hosts, snapshot, backups }
         uid: backup?.uid,
         startedAt: backup?.startedAt,
         isIncomplete: Boolean(lacks),
-        skippedBackups: backup === null ? 0 : others.length,
+        ...(keepsEarlierHash() && { skippedBackups: backup === null ? 0 : others.length }),
       })),
     };
   }

@@ -1,6 +1,6 @@
 import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { kastenKey, veleroKey } from '../../../contracts/restore-point-key.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
+import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
 import type { CommonRestorePlanData, KastenPlanData, RestorePlanData, RestoreStepState, ToolFacts } from './model.ts';
 
 /** What the plan hash covers. Pure. */
@@ -73,8 +73,7 @@ export function identifyVeleroRestore(
     backupPhase: survey?.backup.phase,
     isBackupIncomplete: Boolean(found?.lacks),
     changedNodePorts: survey?.nodePorts.taken.length,
-    // The replay of a run of release 0.2.0 must arrive at the hash that was approved.
-    ...(findMigration()?.recording.milestones.some(({ kind }) => kind !== 'ended') && {
+    ...(keepsEarlierHash() && {
       expected,
       excludedResources,
       skippedBackups: found?.others.length,

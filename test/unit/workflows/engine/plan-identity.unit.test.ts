@@ -88,8 +88,8 @@ describe('etcd-restore', () => {
         { fallback: 'velero' },
       );
     const older = { ...nightlyBackup, startedAt: '2020-01-01T00:00:00Z' };
-    expectAllDifferent([{}, { backup: older }, { lacks: 'a' }, { others: ['a'] }].map(viaVelero));
-    expect(viaVelero({ lacks: 'a', others: ['a'] })).toEqual(viaVelero({ lacks: 'b', others: ['b'] }));
+    expectAllDifferent([{}, { backup: older }, { lacks: 'a' }].map(viaVelero));
+    expect(viaVelero({ lacks: 'a', others: ['a'] })).toEqual(viaVelero({ lacks: 'b', others: [] }));
   });
 });
 
