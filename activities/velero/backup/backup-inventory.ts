@@ -67,11 +67,12 @@ function scopeClaim(
 ): ScopeClaim {
   const { name, namespace = '' } = metadata;
   const volume = volumes.get(spec.volumeName ?? '');
-  const { lineage } = readLineage([volume, { metadata }]);
+  const { lineage, problem } = readLineage([volume, { metadata }]);
   return {
     namespace,
     name,
     ...(lineage && { lineage: { restoredFrom: lineage.restoredFrom, abandoned: lineage.abandoned } }),
+    ...(problem && { lineageProblem: problem }),
     phase: status?.phase ?? 'Pending',
     createdAt: metadata.creationTimestamp ?? null,
     component: metadata.labels?.[componentLabel] ?? null,

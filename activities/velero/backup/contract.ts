@@ -43,6 +43,8 @@ export interface ScopeClaim {
   readonly volume: { readonly name: string; readonly backedBy: BackedBy } | null;
   /** Absent if no recovery has replaced its volume. */
   readonly lineage?: Pick<Lineage, 'restoredFrom' | 'abandoned'>;
+  /** Why its lineage annotation cannot be read. */
+  readonly lineageProblem?: string;
   /** Whether a running pod mounts it, which file-system backup requires. */
   readonly mounted: boolean;
 }

@@ -2,7 +2,7 @@
 
 import type { KnownLineage } from '../lineage.ts';
 import { listAncestors } from '../lineage.ts';
-import type { AbandonedData, RestorePoint, SavedRecord } from '../lineage-record.ts';
+import type { AbandonedData, Lineage, RestorePoint, SavedRecord } from '../lineage-record.ts';
 import type { Candidate } from '../select.ts';
 import { reconcileRecords } from './records.ts';
 import type { HistorySources } from './sources.ts';
@@ -18,6 +18,8 @@ export interface History<Point extends Candidate> extends KnownLineage {
   readonly origins: readonly RestorePoint[];
   /** Data that seems to have been given up without a record. Passing over it needs approval. */
   readonly presumed: readonly AbandonedData[];
+  /** The record of its last recovery: that of the first PV, or else the saved one. */
+  readonly record: Lineage | undefined;
   /** The saved record, if it counts. */
   readonly saved: SavedRecord;
   /** Records that cannot be read, so abandoned data may not be known as such. */
@@ -41,6 +43,7 @@ export function readPvcHistory<Point extends Candidate>(sources: HistorySources<
     presumed,
     unconfirmed,
     unused,
+    record: [...onObjects, saved].find(({ lineage }) => lineage)?.lineage,
     saved,
     problems: [...onObjects, sources.saved].flatMap((one) => one?.problem ?? []),
   };

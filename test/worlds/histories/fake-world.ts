@@ -19,6 +19,7 @@ import { createRestoreActivities } from '../../../activities/restore/activities.
 import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
 import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
 import { veleroKinds } from '../../../activities/velero/api/objects.ts';
+import { readBackupInventory } from '../../../activities/velero/backup/backup-inventory.ts';
 import { createVolumeSetActivities } from '../../../activities/volume-sets/activities.ts';
 import { buildScenarioPlan } from '../../../workflows/engine/build-plan.ts';
 import { withDryRun } from '../../../workflows/engine/create-plan.ts';
@@ -32,6 +33,7 @@ import { decide as decideZone } from '../../../workflows/scenarios/zone-evacuati
 import { dryRunVolumes } from '../../../workflows/scenarios/zone-evacuation/guard-steps.ts';
 import { scenario as evacuation } from '../../../workflows/scenarios/zone-evacuation/part.ts';
 import { steps as listZoneSteps } from '../../../workflows/scenarios/zone-evacuation/steps.ts';
+import { listRestorePoints } from '../../../workflows/shared/restore-points/list-restore-points.ts';
 import { listMarkSteps } from '../../../workflows/shared/volumes/mark-copies.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
@@ -318,6 +320,23 @@ export class FakeWorld implements World {
   listChanges() {
     const place = { cluster: 'prod', veleroNamespace: 'velero', recoveryId: 'r', workflowId: 'w' };
     return this.#activities.listBackupChanges({ ...place, namespace, fromBucket: false });
+  }
+
+  /** What `rekindle backups -n shop` shows of the EBS snapshots. */
+  listBackups(overrides = {}) {
+    const activities = {
+      ...this.#activities,
+      admitRecovery: async () => ({ settings: runSettings }),
+      readBackupStanding: () => readBackupInventory(this.clusters.prod, null, Date.now(), new AbortController().signal),
+      listFileCopies: async () => ({ copies: [], omitted: 0 }),
+      surveyClusterSnapshots: async () => ({ snapshots: [], skipped: [], omitted: 0 }),
+      listKastenPoints: async () => ({ points: [], skipped: [], omitted: 0 }),
+      findBackupTools: async () => ({ tools: [], unread: [] }),
+      ...overrides,
+    };
+    return withActivities({ answer: (name, [input]) => activities[name](input) }, () =>
+      listRestorePoints({ cluster: 'prod', namespace, claim: null, proofs: null }, () => {}),
+    );
   }
 
   /** Deletes the PVCs with their PVs and volumes. */

@@ -1,6 +1,7 @@
 import type { KubernetesDefinition, PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts, VolumeSource } from '../../../activities/kubernetes/volumes/contract.ts';
 import { ebsDriver, inTreeEbs, isEbsDriver, parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
+import { type History, readPvcHistory } from '../../../contracts/restore-points/history/read-history.ts';
 import type { PvcIdentity } from '../../../contracts/restore-points/lineage.ts';
 import { listAncestors } from '../../../contracts/restore-points/lineage.ts';
 import type { ParsedLineage, SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
@@ -90,6 +91,11 @@ export function getSavedRecord({ savedRecord, saved }: RebindFacts): SavedRecord
   return savedRecord ?? readSavedLineage(saved as readonly never[]);
 }
 
+/** The history as far as the records alone show it, which decides whose restore points are the PVC's. */
+export function readRecords(facts: RebindFacts): Pick<History<never>, 'record'> {
+  return readPvcHistory({ onObjects: [readLiveLineage(facts)], saved: facts.savedRecord });
+}
+
 export function getPvcIdentity(facts: RebindFacts): PvcIdentity {
   const { cluster, ec2Volume, volumeIdBasis } = facts;
   return {
@@ -97,6 +103,6 @@ export function getPvcIdentity(facts: RebindFacts): PvcIdentity {
     pvName: cluster.volume?.name ?? cluster.claim?.volumeName ?? null,
     // An id that was read from a snapshot cannot confirm that snapshot.
     volumeId: volumeIdBasis === 'PersistentVolume' ? (ec2Volume?.volumeId ?? null) : null,
-    ancestors: listAncestors(readLiveLineage(facts).lineage ?? facts.savedRecord?.lineage),
+    ancestors: listAncestors(readRecords(facts).record),
   };
 }

@@ -7,6 +7,7 @@ import type { StorageLocationSummary } from '../../../activities/velero/api/cont
 import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
 import { type History, readPvcHistory } from '../../../contracts/restore-points/history/read-history.ts';
 import { epoch, explainEarlierPvc, isAbandoned } from '../../../contracts/restore-points/lineage.ts';
+import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { ReadResult } from '../../engine/retries.ts';
@@ -48,20 +49,24 @@ export function toCandidate({ name, volume = null, takenAt, isCopy, usable, cert
 }
 
 /** Applies the rules by which a recovery passes over a copy: its data was given up, or it is of an earlier PVC of that name. */
-export function flagOtherLineage(points: readonly FoundPoint[], claims: readonly ScopeClaim[]): FoundPoint[] {
-  const byClaim = groupBy(points, ({ claim }) => claim);
+export function flagOtherLineage(points: readonly FoundPoint[], { standing, records }: PointFacts): FoundPoint[] {
+  const claims = new Map(standing.claims.map((claim) => [pathOf(claim), claim]));
   const reasons = new Map<FoundPoint, string | null>();
-  for (const claim of claims) {
-    const all = byClaim.get(pathOf(claim)) ?? [];
+  for (const [path, all] of groupBy(points, ({ claim }) => claim ?? '')) {
+    const claim = claims.get(path);
+    const saved = records?.[path];
+    if ((claim ?? saved) === undefined) continue;
     const others = all.filter(({ ofVolume, takenAt }) => !ofVolume && takenAt !== null);
     if (others.length === 0) continue;
     const id = all.find(({ ofVolume }) => ofVolume)?.volume;
     const history = readPvcHistory({
-      onObjects: claim.lineage ? [{ lineage: { ...claim.lineage, recordedAt: epoch, pending: [] } }] : [],
+      onObjects: claim?.lineage ? [{ lineage: { ...claim.lineage, recordedAt: epoch, pending: [] } }] : [],
+      saved,
       ...(id && { current: { id, boundAt: null } }),
       listPoints: () => all.filter(({ isCopy }) => !isCopy).map(toCandidate),
     });
-    for (const point of others) reasons.set(point, explainPassedOver(toCandidate(point), claim, history));
+    for (const point of others)
+      reasons.set(point, explainPassedOver(toCandidate(point), claim?.createdAt ?? null, history));
   }
   return points.map((point) => {
     const why = reasons.get(point);
@@ -73,7 +78,7 @@ export function flagOtherLineage(points: readonly FoundPoint[], claims: readonly
 
 function explainPassedOver(
   point: Candidate,
-  { createdAt = null }: ScopeClaim,
+  claimCreatedAt: string | null,
   { abandoned, presumed, head, volumes }: History<Candidate>,
 ): string | null {
   if (isAbandoned(point, abandoned)) return 'an earlier recovery abandoned its data, so it is restored only by name';
@@ -81,7 +86,7 @@ function explainPassedOver(
     return `it was taken of another volume while the PVC had ${head}, so it is restored only by name`;
   return explainEarlierPvc(
     { ...point, id: 'it' },
-    { claimCreatedAt: createdAt, pvName: null, volumeId: null, ancestors: volumes },
+    { claimCreatedAt, pvName: null, volumeId: null, ancestors: volumes },
   );
 }
 
@@ -128,4 +133,7 @@ export interface CopyFacts {
   readonly tools: ReadResult<FoundTools>;
 }
 
-export interface PointFacts extends VeleroFacts, CopyFacts {}
+export interface PointFacts extends VeleroFacts, CopyFacts {
+  /** From the artefact bucket, for the PVCs that have no PV, by `namespace/name`. */
+  readonly records?: Readonly<Record<string, SavedRecord>>;
+}

@@ -1,15 +1,21 @@
+import { patched } from '@temporalio/workflow';
 import type { VeleroHealth, VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
+import type { RunSettings } from '../../../contracts/recovery/input.ts';
+import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import { ownIdentity } from '../../engine/read-only-workflow.ts';
 import { type ReadResult, tryRead } from '../../engine/retries.ts';
 import { listBackupChanges } from '../velero/proxies.ts';
 import { type BackupsInput, type ClusterBackups, completeDepth, type RestoreProof } from './contract.ts';
 import type { PointFacts, VeleroFacts } from './found-point.ts';
+import { pathOf } from './found-point.ts';
 import { listVolumeCopies, readBackupVolumeInfo } from './list-volume-copies.ts';
+import { pointsOf } from './points.ts';
 import {
   admitRecovery,
   healthSeconds,
   readBackupStanding,
+  readDefinitions,
   readSavedVolumes,
   readVeleroHealth,
   readVeleroSettings,
@@ -33,7 +39,9 @@ export async function listRestorePoints(input: BackupsInput, report: (what: stri
     // The requested namespace may have been deleted.
     namespaces: namespace === null ? namespaces : [namespace],
   });
-  const facts: PointFacts = { ...velero, ...copies };
+  const found: PointFacts = { ...velero, ...copies };
+  const facts =
+    namespace === null ? found : { ...found, records: await readSavedRecords(found, settings, { namespace, claim }) };
   // Allows for clock skew between Temporal and the client that listed them.
   const proofs = parseRestoreProofs(input.proofs, Date.now() + 60_000);
   const listing = summarizeRestorePoints({ cluster, namespace, claim }, { facts, health, proofs }, Date.now());
@@ -41,6 +49,32 @@ export async function listRestorePoints(input: BackupsInput, report: (what: stri
   report('changes between backups');
   const changes = await listBackupChanges({ ...place, ...ownIdentity(), namespace, fromBucket: isAbsent(health) });
   return { ...listing, changes };
+}
+
+/** Each costs an activity. */
+const maxSavedRecords = 50;
+
+/** A deleted PV takes its record with it, so only the bucket shows which copies of that PVC a rollback abandoned. */
+async function readSavedRecords(
+  facts: PointFacts,
+  { region, artefactBucket: bucket }: RunSettings,
+  { namespace, claim }: { readonly namespace: string; readonly claim: string | null },
+): Promise<Record<string, SavedRecord>> {
+  const bound = new Set(facts.standing.claims.filter(({ volume }) => volume !== null).map(pathOf));
+  const names = [...new Set(pointsOf(facts, []).map((point) => point.claim ?? ''))]
+    .filter((path) => path.startsWith(`${namespace}/`) && !bound.has(path))
+    .map((path) => path.slice(namespace.length + 1))
+    .filter((name) => name === (claim ?? name));
+  if (names.length === 0 || !patched('lists-saved-records')) return {};
+  const read = async (name: string, index: number): Promise<SavedRecord> => {
+    if (index >= maxSavedRecords) return { problem: 'the namespace has too many deleted PVCs, so list this PVC alone' };
+    const input = { region, bucket, cluster: facts.cluster, claim: { namespace, name }, withRecord: true };
+    const result = await tryRead(() => readDefinitions(input));
+    return result.kind === 'answer' ? (result.answer.record ?? {}) : { problem: result.because };
+  };
+  return Object.fromEntries(
+    await Promise.all(names.map(async (name, index) => [pathOf({ namespace, name }), await read(name, index)])),
+  );
 }
 
 /**

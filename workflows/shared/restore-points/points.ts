@@ -25,7 +25,7 @@ export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): re
   const byVelero = Object.entries(saved).flatMap(([backup, volumes]) =>
     (volumes ?? []).flatMap((volume) => savedPoint(volume, backup, known, facts)),
   );
-  return flagOtherLineage([...points, ...byVelero], standing.claims)
+  return flagOtherLineage([...points, ...byVelero], facts)
     .map(provedBy(proofs, facts))
     .toSorted(newestFirst);
 }

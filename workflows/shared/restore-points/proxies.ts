@@ -4,6 +4,7 @@ import type { BackupToolActivities } from '../../../activities/backup-tools/cont
 import type { KastenActivities } from '../../../activities/kasten/contract.ts';
 import type { SnapshotActivities } from '../../../activities/kubernetes/csi-snapshots/contract.ts';
 import type { OffsiteActivities } from '../../../activities/offsite/contract.ts';
+import type { S3Activities } from '../../../activities/storage/reports/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
 import { proxyReads } from '../../engine/direct-calls.ts';
@@ -20,3 +21,4 @@ export const { listKastenPoints } = proxyReads<KastenActivities>(shortReadOption
 export const { surveyClusterSnapshots } = proxyReads<SnapshotActivities>(shortReadOptions);
 export const { surveySnapshots } = proxyReads<Ec2Activities>(shortReadOptions);
 export const { surveyOffsiteCopies } = proxyReads<OffsiteActivities>(shortReadOptions);
+export const { readDefinitions } = proxyReads<S3Activities>(shortReadOptions);

@@ -5,6 +5,7 @@ import type { ReadResult } from '../../engine/retries.ts';
 import type { BackupsInput, ClusterBackups, RestoreProof } from './contract.ts';
 import { claimsWithData, exposedClaims, listArchives, listUnreadSources } from './exposed-claims.ts';
 import type { FoundPoint, PointFacts } from './found-point.ts';
+import { pathOf } from './found-point.ts';
 import { withLatePolicies } from './kasten-points.ts';
 import { summarizeOffsite } from './offsite-points.ts';
 import { pointsOf } from './points.ts';
@@ -93,6 +94,10 @@ function unreadOf(facts: PointFacts): string[] {
   const { held, kasten, tools } = facts;
   return [
     ...listUnreadSources(facts).map(({ source, because }) => `${source}: ${because}`),
+    ...[
+      ...facts.standing.claims.map((claim) => [pathOf(claim), claim.lineageProblem]),
+      ...Object.entries(facts.records ?? {}).map(([path, { problem }]) => [path, problem]),
+    ].flatMap(([path, problem]) => (problem ? `the earlier recoveries of PVC ${path}: ${problem}` : [])),
     ...(held.kind === 'answer' ? held.answer.skipped : []),
     ...(kasten.kind === 'answer' ? kasten.answer.skipped : []),
     ...(tools.kind === 'answer' ? tools.answer.unread : []),

@@ -12,7 +12,7 @@ import { refuse } from '../../../engine/scenario.ts';
 import { copySeconds, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
 import { isForeign, isOfVolume, listClusterTagNames } from '../ebs/other-volumes.ts';
 import type { PointOf, RebindFacts, RebindPoint, RebindRequest, Refusal } from '../model.ts';
-import { findCurrentVolume, getPvcIdentity, readLiveLineage } from '../storage.ts';
+import { findCurrentVolume, getPvcIdentity, readLiveLineage, readRecords } from '../storage.ts';
 
 /** A restored volume is usable before its blocks are fetched. */
 export const volumeSeconds = 30;
@@ -41,7 +41,7 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
   const sourceId =
     readLiveLineage(facts).lineage?.restoredFrom?.id ?? (identity.volumeId && facts.ec2Volume?.sourceSnapshotId);
   const possibleClones = listPossibleClones(local, identity.pvName);
-  const { restoredFrom } = readLiveLineage(facts).lineage ?? facts.savedRecord?.lineage ?? {};
+  const { restoredFrom } = readRecords(facts).record ?? {};
   const current = facts.volumeIdBasis === 'snapshot' ? null : findCurrentVolume(facts);
   for (const id of [current, restoredFrom?.volume ?? null]) possibleClones.delete(id);
   return [...local, ...elsewhere].map((snapshot) => {
