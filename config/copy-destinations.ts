@@ -24,6 +24,7 @@ export interface CopyDestination {
   readonly lockDays: number | null;
   readonly kmsKeyId: string | null;
   readonly shareKmsKeyId: string | null;
+  readonly completionMinutes?: number | undefined;
 }
 
 /** One entry per policy and destination. */
@@ -42,6 +43,7 @@ export function listCopyDestinations({ clusters }: Clusters, cluster: string): C
       return {
         id: [region, accountId, bucket].filter((part) => part !== null).join('/'),
         ...{ cluster, policy, region, role, accountId, bucket, lockDays, kmsKeyId, shareKmsKeyId },
+        completionMinutes: copy.completionMinutes,
         prefix: `velero/${cluster}`,
         ttlHours: copy.ttlHours ?? ttlHours,
       };

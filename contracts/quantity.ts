@@ -19,3 +19,8 @@ export function quantityBytes(quantity: string | undefined): number | null {
 export function gibibytes(bytes: number): number {
   return Math.ceil(bytes / 1024 ** 3);
 }
+
+/** Rounded up; 0 if the quantity is absent or invalid. */
+export function quantityGiB(quantity: Parameters<typeof quantityBytes>[0]): number {
+  return Math.ceil((quantityBytes(quantity) ?? 0) / 1024 ** 3);
+}

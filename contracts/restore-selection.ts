@@ -1,5 +1,7 @@
 /** Options of a restore that are part of the public workflow inputs. They are here so that the library types need nothing from `activities/`. */
 
+import type { InitializationInput } from './recovery/input.ts';
+
 /** Which engine restores: Rekindle (`direct`), Velero, or Rekindle for whatever it restores equally well (`auto`). */
 export type EngineChoice = 'auto' | 'direct' | 'velero';
 
@@ -47,7 +49,7 @@ export interface ResourceModifierRule {
 }
 
 /** What to restore from a backup, and how. Shared by namespace-restore and cross-cluster-restore. */
-export interface RestoreSelection extends ClaimDataOptions {
+export interface RestoreSelection extends ClaimDataOptions, InitializationInput {
   /** Namespaces by their names in the backup. Default: all. */
   readonly namespaces?: readonly string[];
   /**

@@ -105,9 +105,12 @@ export function createAllActivities(
     clusters,
     checksOf: (cluster: string) => ownValue(inventory.clusters, cluster)?.consistencyChecks ?? [],
     regions: artefacts,
+    ec2: volumes,
     keys,
   };
   const restoring = {
+    hasInitializationRate: (cluster: string) =>
+      ownValue(inventory.clusters, cluster)?.initializationRateMiBps !== undefined,
     ...{ clusters, files, regions: artefacts, ec2: volumes, sealing: keys, operatorsOf },
     recycleBins: aws.recycleBins,
     contents: new BackupContentCache(tarArchives, { directory: tmpdir() }),

@@ -8,8 +8,15 @@ import type { ApprovalMode, Cluster, Contact, Inventory } from '../../config/sch
 import { type BackupSource, usesOffsiteCopies } from '../../contracts/backup-source.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { NotificationSettings } from '../../contracts/notifications/contract.ts';
-import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
+import type {
+  Admitted,
+  InitializationInput,
+  InitializationSettings,
+  RecoveryInput,
+  RunSettings,
+} from '../../contracts/recovery/input.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { ownValue } from '../../lib/objects.ts';
 
 /**
  * Validates a recovery's input and applies the inventory's defaults. The input overrides the inventory, except that it
@@ -32,10 +39,26 @@ export function admit(inventory: Inventory, schema: z.ZodType, slug: Slug, given
       ...buildRunSettings(inventory, cluster, approval.timeoutSeconds),
       ...getClusterNames(inventory, input.cluster, cluster),
       ...(slug === 'recovery-drill' && getOffsiteDrillSettings(inventory, input)),
+      initialization: getInitializationSettings(inventory, input),
       fourEyes: approval.fourEyes,
       ...(approval.fourEyes && { comparesAccounts: true }),
       ...getProofSettings(inventory, approval),
     },
+  };
+}
+
+/** A drill creates its volumes in the drill cluster. A standby restores in the order of its source. */
+function getInitializationSettings(
+  { clusters }: Inventory,
+  input: RecoveryInput & InitializationInput & { readonly drillCluster?: string; readonly fromCluster?: string },
+): InitializationSettings {
+  const { cluster, drillCluster = cluster, fromCluster = cluster, initializationRateMiBps: requestedMiBps } = input;
+  const defaultMiBps = ownValue(clusters, drillCluster)?.initializationRateMiBps;
+  const critical = ownValue(clusters, fromCluster)?.criticalNamespaces ?? [];
+  return {
+    ...(requestedMiBps && { requestedMiBps }),
+    ...(defaultMiBps && { defaultMiBps }),
+    priorities: Object.fromEntries(critical.map(({ name, priority }) => [name, priority])),
   };
 }
 
@@ -101,6 +124,7 @@ function buildRunSettings(inventory: Inventory, cluster: Cluster, approvalTimeou
     ...(cluster.snapshotCopies !== undefined && { snapshotCopies: cluster.snapshotCopies }),
     checkedNamespaces: [...new Set(cluster.consistencyChecks.map(({ namespace }) => namespace))].sort(),
     ...(cluster.requireDataChecks !== undefined && { requireDataChecks: cluster.requireDataChecks }),
+    ...(cluster.fullScanAfterRecovery === false && { fullScanAfterRecovery: false }),
   };
 }
 

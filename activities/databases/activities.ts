@@ -1,10 +1,12 @@
 import type { KeyRing } from '../../config/keys/key-ring.ts';
 import type { ConsistencyCheck } from '../../config/schema.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import type { Ec2Regions } from '../aws/ec2/port.ts';
 import type { S3Regions } from '../aws/s3/port.ts';
 import type { KubernetesClusters, KubernetesPort } from '../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
 import type { CheckAnswer, DatabaseActivities, RunCheckInput } from './contract.ts';
+import { waitForInitialization } from './initialization.ts';
 import { locate } from './locate.ts';
 import { probe } from './probe.ts';
 import { flushReplica, promoteStandby, readReplica } from './replicas.ts';
@@ -24,6 +26,7 @@ export interface DatabaseDependencies {
   /** The cluster's checks in the inventory. */
   readonly checksOf: (cluster: string) => readonly ConsistencyCheck[];
   readonly regions: S3Regions;
+  readonly ec2: Ec2Regions;
   /** Codec keys that authenticate baselines. Null if none are configured. */
   readonly keys: () => KeyRing | null;
   readonly pace?: ActivityRuntime;
@@ -66,7 +69,8 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
         throw new RekindleError('invalid-input', `check: ${check.name} is no longer in the inventory`);
       }
       const seconds = Math.min(limitSeconds, options?.timeoutSeconds ?? limitSeconds);
-      const until = getWaitDeadline(pace, pace.began(), seconds);
+      // A full scan outlives its limit, so a later attempt needs time of its own to attach to it.
+      const until = getWaitDeadline(pace, input.depth === 'full' ? pace.now() : pace.began(), seconds);
       const cluster = clusters.cluster(input.cluster);
       for (let round = 0; ; round += 1) {
         const answer = await runCheckOnce(cluster, input, options, round, pace, until);
@@ -76,6 +80,9 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
         await pace.sleep(pauseMs);
       }
     },
+
+    waitForInitialization: (input) =>
+      waitForInitialization(clusters.cluster(input.cluster), dependencies.ec2.region(input.region), input, pace),
 
     readReplica: (input) => readReplica(clusters.cluster(input.cluster), input, pace),
     flushReplica: (input) => flushReplica(clusters.cluster(input.cluster), input, pace),
@@ -91,7 +98,7 @@ export function createDatabaseActivities(dependencies: DatabaseDependencies): Da
 
 async function runCheckOnce(
   cluster: KubernetesPort,
-  { check, recoveryId }: RunCheckInput,
+  { check, recoveryId, depth, retry }: RunCheckInput,
   options: ConsistencyCheck | null,
   round: number,
   pace: ActivityRuntime,
@@ -103,7 +110,7 @@ async function runCheckOnce(
     return { server: check.kind, findings: [finding('place', 'unknown', detail, { decides: true })], figures: {} };
   }
   if (options?.kind !== 'http' && options?.kind !== 'tcp')
-    return runInPod(cluster, { check: { ...check, pod }, options, recoveryId, round }, pace, until);
+    return runInPod(cluster, { check: { ...check, pod }, options, recoveryId, round, depth, retry }, pace, until);
   if (port === null) throw new RekindleError('invalid-input', `check: ${check.name} has no port`);
   return probe(cluster, { check: { ...check, pod, port }, options }, pace);
 }

@@ -57,6 +57,8 @@ export interface CheckFinding {
   readonly next?: string;
   /** The database is empty: only a baseline that was empty too shows that this is expected. */
   readonly empty?: boolean;
+  /** With `empty`: it may be a cache or a queue, so a recovery needs evidence of earlier data to doubt it. */
+  readonly mayBeCache?: boolean;
   /** Figures of data that a crash-consistent snapshot cannot contain. After a restore, only a baseline shows that nothing was lost. */
   readonly volatile?: readonly string[];
 }
@@ -69,6 +71,8 @@ export interface CheckAnswer {
   readonly figures: Readonly<Record<string, number>>;
   /** Prefixes of figures that this run could not count. Their absence is inconclusive, not a loss. */
   readonly uncounted?: readonly string[];
+  /** What a bounded check has read, if it has left the rest to a full scan. */
+  readonly coverage?: string;
 }
 
 /** A check and the pod in which it runs, as shown in the plan. */
@@ -89,8 +93,8 @@ export interface LocatedCheck {
   /** PVCs that the check vouches for: those with a database's files, or all of the pod's for other kinds. */
   readonly claims: readonly string[];
   readonly because: string | null;
-  /** How far a figure may fall below its baseline. */
-  readonly tolerancePercent: number;
+  /** How far a figure may fall below its baseline. Null: as far as a live application moves it. */
+  readonly tolerancePercent: number | null;
 }
 
 export interface LocatedChecks {
@@ -128,6 +132,8 @@ export interface FoundBaseline {
 export interface DatabaseActivities {
   locateChecks(input: LocateChecksInput): Promise<LocatedChecks>;
   runCheck(input: RunCheckInput): Promise<CheckAnswer>;
+  /** Waits while the PVCs' EBS volumes load from their snapshots. Safe to retry: only reads. */
+  waitForInitialization(input: InitializationInput): Promise<string>;
   /** Null unless the PVC's pod answers as a replica. Safe to retry: only reads. */
   readReplica(input: ServerInput): Promise<ReplicaState | null>;
   /** Has a replica write its data to its volume. Safe to retry: writes the same data again. @throws RekindleError `drifted`, `not-yet` */
@@ -137,6 +143,10 @@ export interface DatabaseActivities {
   saveBaseline(input: SaveBaselineInput): Promise<{ readonly uri: string }>;
   findBaseline(input: FindBaselineInput): Promise<FoundBaseline>;
 }
+
+/** `bounded` samples a large database, and `full` extends the time limit by its size. Absent: read until the time limit. */
+export const checkDepth = z.enum(['bounded', 'full']);
+export type CheckDepth = z.infer<typeof checkDepth>;
 
 const check = z.strictObject({
   name: text,
@@ -148,7 +158,7 @@ const check = z.strictObject({
   port: count.max(65_535).nullable(),
   claims: z.array(objectName),
   because: text.nullable(),
-  tolerancePercent: z.number().min(0).max(100),
+  tolerancePercent: z.number().min(0).max(100).nullable(),
   connection: z.exactOptional(z.partialRecord(z.enum(connectionSettings), z.string().regex(/^[\w./-]{1,256}$/))),
 });
 
@@ -176,6 +186,15 @@ export const databaseInputs = {
     check,
     /** Covers server startup and the check. At the limit, the partial result is returned. */
     limitSeconds: seconds,
+    depth: z.exactOptional(checkDepth),
+    /** Counts an operator's retries, each of which runs the check again. */
+    retry: z.exactOptional(count),
+  }),
+  waitForInitialization: z.strictObject({
+    ...ofCluster,
+    region: store.region,
+    namespace: name,
+    claims: z.array(objectName),
   }),
   saveBaseline: z.strictObject({ ...ofCluster, ...store, recoveryId, checks: z.array(figures) }),
   findBaseline: z.strictObject({
@@ -193,3 +212,4 @@ export type RunCheckInput = Input<typeof databaseInputs.runCheck>;
 export type SaveBaselineInput = Input<typeof databaseInputs.saveBaseline>;
 export type FindBaselineInput = Input<typeof databaseInputs.findBaseline>;
 export type ServerInput = Input<typeof server>;
+export type InitializationInput = Input<typeof databaseInputs.waitForInitialization>;

@@ -117,7 +117,7 @@ export function detectDatabaseCheck(pod: Pod): LocatedCheck | null {
     container,
     port: null,
     declared: false,
-    tolerancePercent: 0,
+    tolerancePercent: null,
   };
 }
 
@@ -131,7 +131,14 @@ function locatePodCheck(check: PodCheck, pods: readonly Pod[]): LocatedCheck {
     ({ metadata }) => metadata.namespace === namespace && labels !== null && selects(labels, metadata.labels),
   );
   const pod = selected.find(isPodReady) ?? selected[0];
-  const about = { name, kind, namespace, declared: true, port: null, tolerancePercent: toleranceOf(check) } as const;
+  const about = {
+    name,
+    kind,
+    namespace,
+    declared: true,
+    port: null,
+    tolerancePercent: check.tolerancePercent ?? null,
+  } as const;
   if (pod === undefined) {
     const because =
       labels === null ? `${selector} is not a valid label selector` : `no pod in ${namespace} matches ${selector}`;
@@ -157,10 +164,6 @@ function describeServer(
   if (container === undefined) return { claims: [] };
   const connection = findConnection(container, kind);
   return { claims: findDataVolumes(pod, container, kind), ...(Object.keys(connection).length > 0 && { connection }) };
-}
-
-function toleranceOf(check: ConsistencyCheck): number {
-  return 'tolerancePercent' in check ? check.tolerancePercent : 0;
 }
 
 /** Resolves the Service to a ready pod and its container port. */

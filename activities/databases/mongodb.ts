@@ -1,4 +1,5 @@
 import { plural } from '../../lib/text.ts';
+import { describeCoverage, getRowFigures, mayPostpone } from './bounded.ts';
 import type { CheckAnswer } from './contract.ts';
 import {
   emptyDatabase,
@@ -36,6 +37,11 @@ export function evaluateMongodb(lines: ScriptOutput): CheckAnswer {
   const counted = lines.all('rows');
   const unread = lines.all('unread').map(([name, why]) => `${name} was not read (${why})`);
   const total = counted.reduce((sum, [, count]) => sum + Number(count), 0);
+  const isPostponed =
+    unread.length > 0 && mayPostpone(lines) && lines.all('unread').every(([, why]) => why === 'time budget exceeded');
+  const coverage = isPostponed
+    ? describeCoverage(lines, 'collection')
+    : `read ${plural(total, 'document')} in ${plural(counted.length, 'collection')}`;
   return {
     server: `MongoDB ${version}`,
     findings: [
@@ -52,12 +58,13 @@ export function evaluateMongodb(lines: ScriptOutput): CheckAnswer {
         : summarizeFinding(
             'collections',
             [],
-            complete ? unread : [...unread, 'not all collections were counted'],
-            `read ${plural(total, 'document')} in ${plural(counted.length, 'collection')}; validate was not run, because it writes`,
+            [...(isPostponed ? [] : unread), ...(complete ? [] : ['not all collections were counted'])],
+            `${coverage}; validate was not run, because it writes`,
             { ...decisive, next: unreadAdvice },
           ),
     ],
-    figures: lines.figures('rows', 'database'),
+    figures: { ...getRowFigures(lines), ...lines.figures('database') },
+    ...(isPostponed && { coverage }),
     uncounted: complete ? lines.all('unread').map(([name]) => `rows ${name}`) : ['rows '],
   };
 }

@@ -1,4 +1,5 @@
 import { plural } from '../../lib/text.ts';
+import { describeCoverage, getRowFigures, isTimeout, mayPostpone } from './bounded.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
 import {
   checkCustomFigures,
@@ -54,9 +55,16 @@ export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
       ...checkReplication(lines),
       ...checkCustomFigures(lines),
     ],
-    figures: lines.figures('rows', 'database', 'figure'),
+    figures: { ...getRowFigures(lines), ...lines.figures('database', 'figure') },
+    ...(isPostponed(lines) && { coverage: describeCoverage(lines, 'table') }),
     uncounted: isListed(lines) ? listUncounted(lines).map((name) => `rows ${name}`) : ['rows '],
   };
+}
+
+function isPostponed(lines: ScriptOutput): boolean {
+  const [status] = lines.first('sample-status') ?? [];
+  const isLeft = listUncounted(lines).length > 0 || isTimeout(lines.first('check')?.[0]);
+  return isLeft && mayPostpone(lines) && (status === '0' || isTimeout(status));
 }
 
 function singleFindingResult(one: CheckFinding): CheckAnswer {
@@ -75,15 +83,18 @@ function checkTables(lines: ScriptOutput): CheckFinding {
     else if (/doesn't support check/i.test(text)) unsupported.add(table);
   }
   const wrong = [...damaged].map((table) => `${table}: ${answers.get(table)?.join(' / ')}`);
-  const timedOut = status === '124' || status === '143';
+  const timedOut = isTimeout(status);
   const lost = (status !== '0' && !timedOut) || lines.first('gone') !== undefined;
   if (lost && last !== '') wrong.push(`the connection to the server was lost while checking ${last}`);
   const left = Number(asked) - Number(good) - damaged.size - unsupported.size;
-  const open = [
+  const unfinished = [
     ...(timedOut ? [`timed out after checking ${plural(Number(good), 'table')}`] : []),
-    ...(lines.first('tables-status')?.[0] === '0' ? [] : ['the tables could not be listed']),
     ...(asked === '' || Number(asked) === 0 ? ['no table was checked'] : []),
     ...(left > 0 ? [`${left} of ${asked} tables returned no result`] : []),
+  ];
+  const open = [
+    ...(lines.first('tables-status')?.[0] === '0' ? [] : ['the tables could not be listed']),
+    ...(isPostponed(lines) ? [] : unfinished),
   ];
   const skipped =
     unsupported.size === 0
@@ -113,6 +124,7 @@ function checkRows(lines: ScriptOutput): readonly CheckFinding[] {
   const uncounted = listUncounted(lines);
   const options = { ...decisive, next: unreadAdvice };
   if (!isListed(lines)) return [finding('rows', 'unknown', 'the tables could not be listed', options)];
+  if (isPostponed(lines)) return [finding('sample', 'proved', describeCoverage(lines, 'table'), decisive)];
   if (uncounted.length > 0) {
     const detail = `counted ${counted.length} of ${counted.length + uncounted.length} tables; not counted: ${formatNames(uncounted)}`;
     return [finding('rows', 'unknown', detail, options)];

@@ -1,4 +1,5 @@
 import { plural } from '../../lib/text.ts';
+import { describeCoverage, isTimeout, listRowCounts, mayPostpone } from './bounded.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
 import {
   checkCustomFigures,
@@ -28,8 +29,9 @@ const reindexAdvice =
 
 /** SQLSTATE class XX: the data is corrupt; class 58: the system cannot read it. */
 const isDamage = (state = '') => /^(XX|58)/.test(state);
+const timedOut = '57014';
 const unreadCauses: Readonly<Record<string, string>> = {
-  '57014': 'time budget exceeded',
+  [timedOut]: 'time budget exceeded',
   '55P03': 'locked',
   '42501': 'permission denied',
 };
@@ -80,9 +82,23 @@ export function evaluatePostgresql(lines: ScriptOutput): CheckAnswer {
       ...checkIndexes(lines),
       ...checkCustomFigures(lines),
     ],
-    figures: { ...figures, ...lines.figures('figure', 'database') },
+    figures: { ...figures, ...lines.figures('figure', 'database', 'turnover') },
     uncounted,
+    ...(mayPostpone(lines) &&
+      (areTablesLeft(lines) || areIndexesLeft(lines)) && { coverage: describeCoverage(lines, 'table') }),
   };
+}
+
+function areTablesLeft(lines: ScriptOutput): boolean {
+  return lines.first('postponed') !== undefined || lines.all('unread').some(([, state]) => state === timedOut);
+}
+
+function areIndexesLeft(lines: ScriptOutput): boolean {
+  return (
+    lines.first('postponed-indexes') !== undefined ||
+    lines.all('index').some(([, state]) => state === timedOut) ||
+    lines.all('amcheck').some(([, code]) => isTimeout(code))
+  );
 }
 
 function singleFindingResult(one: CheckFinding): CheckAnswer {
@@ -123,14 +139,18 @@ function listIncomplete(lines: ScriptOutput): readonly string[] {
 
 /** Each table is read once. The count of a partitioned or inherited table includes its descendants, as `count(*)` does. */
 function countRows(lines: ScriptOutput): Required<Pick<CheckAnswer, 'figures' | 'uncounted'>> {
-  const own = new Map(lines.all('rows').map(([name = '', count]) => [name, Number(count)]));
+  const own = listRowCounts(lines);
   const children = new Map<string, string[]>();
   for (const [child = '', parent = ''] of lines.all('inherits')) {
     if (!children.has(parent)) children.set(parent, []);
     children.get(parent)?.push(child);
   }
   const figures: Record<string, number> = {};
-  const uncounted = [...lines.all('unread').map(([name]) => name), ...listIncomplete(lines).map((name) => `${name}.`)];
+  const postponed = lines.all('postponed').flat();
+  const uncounted = [
+    ...lines.all('unread').map(([name]) => name),
+    ...[...listIncomplete(lines), ...postponed].map((name) => `${name}.`),
+  ];
   for (const name of own.keys()) {
     const family = new Set([name]);
     for (const member of family) for (const child of children.get(member) ?? []) family.add(child);
@@ -142,23 +162,31 @@ function countRows(lines: ScriptOutput): Required<Pick<CheckAnswer, 'figures' | 
   return { figures, uncounted: uncounted.map((name) => `rows ${name}`) };
 }
 
-/** Passes if every heap and TOAST page of every database was read. Otherwise names the affected tables. */
+/** Passes if every heap and TOAST page of every database was read, or is left to a full scan. Otherwise names the affected tables. */
 function checkTables(lines: ScriptOutput): readonly CheckFinding[] {
   const databases = lines.all('listed').map(([name = '']) => name);
   const rows = lines.all('rows');
   const unread = lines.all('unread');
   const incomplete = listIncomplete(lines);
-  const damaged = unread
-    .filter(([, state]) => isDamage(state))
-    .map(([name, state]) => `${name} cannot be read (${state})`);
+  const isPostponed = mayPostpone(lines) && areTablesLeft(lines);
+  const failed = [...unread, ...lines.all('unsampled').filter(([, state]) => isDamage(state) || state === '42501')];
+  const damaged = [
+    ...new Set(failed.flatMap(([name, state]) => (isDamage(state) ? `${name} cannot be read (${state})` : []))),
+  ];
   const open = [
-    ...incomplete.map((name) => `the tables of ${name} were not all read`),
-    ...unread.map(([name, state = '']) => `${name} was not read (${unreadCauses[state] ?? state})`),
-    ...(databases.length === 0 ? ['no database was found'] : []),
+    ...[...incomplete, ...(isPostponed ? [] : lines.all('postponed').flat())].map(
+      (name) => `the tables of ${name} were not all read`,
+    ),
+    ...new Set(
+      failed
+        .filter(([, state]) => !isPostponed || state !== timedOut)
+        .map(([name, state = '']) => `${name} was not read (${unreadCauses[state] ?? state})`),
+    ),
+    ...(databases.length === 0 && !isPostponed ? ['no database was found'] : []),
   ];
   const readBytes = sumColumn([...rows, ...lines.all('scanned')], 2);
   const totalBytes = readBytes + sumColumn(unread, 2);
-  const total = `${incomplete.length > 0 ? 'at least ' : ''}${mebibytes(totalBytes)}`;
+  const total = `${incomplete.length > 0 || lines.first('postponed') ? 'at least ' : ''}${mebibytes(totalBytes)}`;
   const coverage = `read ${mebibytes(readBytes)} of ${total} MiB of heap and TOAST pages`;
   if (damaged.length > 0) {
     const next =
@@ -167,6 +195,7 @@ function checkTables(lines: ScriptOutput): readonly CheckFinding[] {
   }
   if (open.length > 0)
     return [finding('tables', 'unknown', `${coverage}; ${formatNames(open)}`, { ...decisive, next: unreadAdvice })];
+  if (isPostponed) return [finding('sample', 'proved', describeCoverage(lines, 'table'), decisive)];
   const byValue = rows.filter(([, , , , toast]) => toast === 'values').length;
   const note =
     byValue === 0
@@ -211,7 +240,13 @@ function checkPages(lines: ScriptOutput, checksums: string): readonly CheckFindi
           { next: `The server log names the damaged files. ${reindexAdvice}` },
         ),
     checked.length + corrupt.length + open.length === 0
-      ? finding('amcheck', 'not-available', 'pg_amcheck or its extension is not installed in any database')
+      ? finding(
+          'amcheck',
+          'not-available',
+          lines.first('postponed-indexes')
+            ? 'the indexes were not read'
+            : 'pg_amcheck or its extension is not installed in any database',
+        )
       : summarizeFinding(
           'amcheck',
           damaged.length > 0 ? damaged : corrupt,

@@ -4,7 +4,7 @@ import { emptyDatabase, finding, findLoginFailure, type ScriptOutput, summarizeF
 
 const decisive = { decides: true } as const;
 
-/** Evaluates the output of `scripts/redis.sh` for Redis or Valkey. An empty database is inconclusive. */
+/** Evaluates the output of `scripts/redis.sh` for Redis or Valkey. */
 export function evaluateRedis(lines: ScriptOutput): CheckAnswer {
   const told = (field: string): string | undefined => lines.first(field)?.[0];
   const valkey = told('valkey_version');
@@ -46,7 +46,7 @@ export function evaluateRedis(lines: ScriptOutput): CheckAnswer {
           }),
       role(told('role'), told('master_link_status')),
       checkPersistence(told),
-      keys(spaces, told('role'), Number(told('connected_slaves') ?? 0)),
+      keys(spaces, told),
     ],
     figures: Object.fromEntries(
       spaces.flatMap(([name, count, persistent]) => [
@@ -80,15 +80,22 @@ function checkPersistence(told: (field: string) => string | undefined): CheckFin
   });
 }
 
+/** A dump or an append-only file without keys has only a header. */
+const emptyFileBytes = 256;
+
 function keys(
   spaces: readonly (readonly [string, number, number])[],
-  role: string | undefined,
-  replicas: number,
+  told: (field: string) => string | undefined,
 ): CheckFinding {
   if (spaces.length > 0)
     return finding('keys', 'proved', spaces.map(([name, count]) => `${name} ${count}`).join(', '), decisive);
+  const replicas = Number(told('connected_slaves') ?? 0);
   const wiped =
-    role === 'master' && replicas > 0 ? `, and the empty dataset is replicated to ${plural(replicas, 'replica')}` : '';
+    told('role') === 'master' && replicas > 0
+      ? `, and the empty dataset is replicated to ${plural(replicas, 'replica')}`
+      : '';
   const detail = `the database has no keys${wiped}; with appendonly on, a restored dump.rdb is not loaded`;
-  return emptyDatabase('keys', detail);
+  const isDumpIgnored =
+    Number(told('dump-bytes')) > emptyFileBytes && Number(told('aof_current_size')) <= emptyFileBytes;
+  return { ...emptyDatabase('keys', detail), mayBeCache: !isDumpIgnored };
 }

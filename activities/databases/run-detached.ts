@@ -1,10 +1,12 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { RekindleError } from '../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
+import { getWaitDeadline } from '../runtime/activity-runtime.ts';
 
 const runner = readFileSync(new URL('./scripts/detached.sh', import.meta.url), 'utf8');
+const stopper = readFileSync(new URL('./scripts/stop.sh', import.meta.url), 'utf8');
 
 /** Wait per exec. The API server closes an exec that is idle for 5 minutes. */
 const waitSeconds = 20;
@@ -12,6 +14,8 @@ const execSeconds = 60;
 const pauseMs = 1_000;
 /** A script that dies without a result is restarted once: the container may have run out of memory briefly. */
 const maxLostRuns = 2;
+/** How long the pod of a long script may be unreachable. */
+const absenceSeconds = 1_800;
 
 export interface DetachedScript {
   readonly namespace: string;
@@ -22,6 +26,8 @@ export interface DetachedScript {
   readonly script: string;
   /** Names, numbers and queries; never a credential. */
   readonly args: readonly string[];
+  /** The script limits its own time. It is awaited while it runs, and ended if the recovery is cancelled. */
+  readonly isLong?: boolean;
   /** For a script that must not start twice. `mayAttach` tells whether the container still has the record of a start. */
   readonly once?: { readonly isFirstAttempt: boolean; mayAttach(): Promise<boolean> };
 }
@@ -44,17 +50,35 @@ export function createExecutionId(recoveryId: string, ...parts: readonly string[
  */
 export async function runDetached(
   cluster: KubernetesPort,
-  { namespace, pod, container, id, script, args, once }: DetachedScript,
+  detached: DetachedScript,
   pace: ActivityRuntime,
   until: number,
 ): Promise<DetachedResult> {
+  try {
+    return await followScript(cluster, detached, pace, until);
+  } catch (error) {
+    const { namespace, pod, container, id, isLong } = detached;
+    const command = ['sh', '-c', stopper, 'rekindle-stop', id];
+    if (isLong && pace.isCancelRequested?.())
+      await catchFailure(cluster.exec({ namespace, pod, container, command, limitSeconds: 10 }));
+    throw error;
+  }
+}
+
+async function followScript(
+  cluster: KubernetesPort,
+  { namespace, pod, container, id, script, args, once, isLong }: DetachedScript,
+  pace: ActivityRuntime,
+  deadline: number,
+): Promise<DetachedResult> {
+  let until = deadline;
   let lost = 0;
   let why = 'the connection closed without an exit status';
   for (let call = 0; ; call += 1) {
     const mode = once === undefined ? 'check' : once.isFirstAttempt && call === 0 ? 'first' : 'again';
     const command = ['sh', '-c', runner, `rekindle-${mode}`, id, String(waitSeconds), script, ...args];
     const left = Math.max(1, Math.ceil((until - pace.now()) / 1000));
-    const limitSeconds = Math.min(left, execSeconds);
+    const limitSeconds = isLong ? execSeconds : Math.min(left, execSeconds);
     try {
       if (mode === 'again' && !(await once?.mayAttach()))
         return { kind: 'unknown', why: 'the container was restarted' };
@@ -70,7 +94,11 @@ export async function runDetached(
       if (answer === 'lost' && once !== undefined) return { kind: 'unknown', why: 'it ended without an exit status' };
       if (answer === 'lost') lost += 1;
       if (lost >= maxLostRuns) return { kind: 'unknown', why: 'the check exited twice without a result' };
-      why = answer === 'running' ? 'the check is still running' : (outcome.reason ?? 'the output was truncated');
+      if (answer === 'running' && isLong) until = getWaitDeadline(pace, pace.now(), absenceSeconds);
+      why =
+        answer === 'running'
+          ? outcome.stdout.split('\n')[1]?.slice(0, 200) || 'the check is still running'
+          : (outcome.reason ?? 'the output was truncated');
     } catch (error) {
       // Keep trying while the pod is being replaced or the API server is unreachable.
       if (!(error instanceof RekindleError) || !(error.retryable || error.code === 'not-found')) throw error;

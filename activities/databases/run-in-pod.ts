@@ -4,7 +4,7 @@ import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import type { DatabaseKind } from '../kubernetes/workloads/contract.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import { withConnection } from './connection.ts';
-import type { CheckAnswer, LocatedCheck } from './contract.ts';
+import type { CheckAnswer, CheckDepth, LocatedCheck } from './contract.ts';
 import { evaluateMongodb } from './mongodb.ts';
 import { evaluateMysql } from './mysql.ts';
 import { evaluatePostgresql } from './postgresql.ts';
@@ -45,17 +45,25 @@ export interface PodCheckRequest {
   readonly recoveryId: string;
   /** The attempt number. */
   readonly round: number;
+  readonly depth?: CheckDepth | undefined;
+  readonly retry?: number | undefined;
 }
 
 /** Runs the check once and evaluates its output. */
 export async function runInPod(
   cluster: KubernetesPort,
-  { check, options, recoveryId, round }: PodCheckRequest,
+  { check, options, recoveryId, round, depth, retry }: PodCheckRequest,
   pace: ActivityRuntime,
   until: number,
 ): Promise<CheckAnswer> {
   const { namespace, pod, container, name, kind } = check;
-  const id = createExecutionId(recoveryId, namespace, pod, name, `${round}`);
+  const id = createExecutionId(
+    recoveryId,
+    namespace,
+    pod,
+    name,
+    ...[round, depth ?? [], retry ?? []].flat().map(String),
+  );
   const place = { namespace, pod, container, id };
   if (kind === 'http' || kind === 'tcp') throw new Error(`a ${kind} check does not run inside a pod`);
   if (kind === 'command') {
@@ -69,7 +77,12 @@ export async function runInPod(
   const args = argumentsOf(engineOf[kind], options, seconds);
   const answer = await runDetached(
     cluster,
-    { ...place, script: withConnection(engine.script, check.connection), args },
+    {
+      ...place,
+      script: `depth=${depth ?? ''}\n${withConnection(engine.script, check.connection)}`,
+      args,
+      isLong: depth === 'full',
+    },
     pace,
     until,
   );

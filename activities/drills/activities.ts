@@ -110,7 +110,7 @@ export function createDrillActivities({
 /** Runs the source's inventory checks against the restored data in the drill cluster. */
 async function checkData(
   databases: DatabaseDependencies,
-  { source, cluster, namespaces, recoveryId, limitSeconds }: CheckDataInput,
+  { source, cluster, namespaces, recoveryId, limitSeconds, depth, checks }: CheckDataInput,
 ): Promise<readonly CheckedData[]> {
   const declared = databases.checksOf(source).flatMap((check): ConsistencyCheck[] => {
     const namespace = ownValue(namespaces, check.namespace);
@@ -119,10 +119,10 @@ async function checkData(
   if (declared.length === 0) return [];
   const moved = createDatabaseActivities({ ...databases, checksOf: () => declared });
   const located = await moved.locateChecks({ cluster, namespaces: Object.values(namespaces), checks: null });
-  const named = located.checks.filter((check) => check.declared);
+  const named = located.checks.filter((check) => check.declared && (checks?.includes(check.name) ?? true));
   return Promise.all(
     named.map(async (check) => {
-      const answer = await moved.runCheck({ cluster, recoveryId, check, limitSeconds });
+      const answer = await moved.runCheck({ cluster, recoveryId, check, limitSeconds, ...(depth && { depth }) });
       const [from = check.namespace] = Object.keys(namespaces).filter((name) => namespaces[name] === check.namespace);
       return { check: { ...check, namespace: from }, answer };
     }),

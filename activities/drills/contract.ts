@@ -2,9 +2,11 @@
  * Activities for recovery drills in a separate cluster. They isolate the drill's namespaces, inject faults, check the
  * restored data and delete what the drill created.
  */
+
 import { z } from 'zod';
 import type { EarlierDrill } from '../../contracts/recovery/drill.ts';
 import type { CheckAnswer, LocatedCheck } from '../databases/contract.ts';
+import { checkDepth } from '../databases/contract.ts';
 import type { Input } from '../runtime/checked-inputs.ts';
 import {
   autoScalingGroup,
@@ -192,7 +194,15 @@ export const drillInputs = {
   resumeReplacement: z.strictObject({ ...ofCluster, ...identity, region, groups: z.array(autoScalingGroup) }),
   /** `recoveryId` is the drill's, `evacuationId` its child's. */
   deleteEvacuatedVolumes: z.strictObject({ ...ofCluster, region, recoveryId, evacuationId: recoveryId }),
-  checkDrillData: z.strictObject({ ...between, recoveryId, namespaces: namesInDrill, limitSeconds: seconds }),
+  checkDrillData: z.strictObject({
+    depth: z.exactOptional(checkDepth),
+    /** Default: all. */
+    checks: z.exactOptional(z.array(z.string())),
+    ...between,
+    recoveryId,
+    namespaces: namesInDrill,
+    limitSeconds: seconds,
+  }),
   findDrillRemains: z.strictObject({
     ...ofCluster,
     region,

@@ -140,8 +140,15 @@ export function createOffsiteActivities({
   }
 
   async function readTarget(settings: CopyDestination, namespaces?: readonly string[]): Promise<OffsiteTarget> {
-    const { id: destination, region, accountId, ttlHours, lockDays } = settings;
-    const target = { destination, region, accountId, ttlHours, lockDays };
+    const { id: destination, region, accountId, ttlHours, lockDays, completionMinutes } = settings;
+    const target = {
+      destination,
+      region,
+      accountId,
+      ttlHours,
+      lockDays,
+      ...(completionMinutes && { completionMinutes }),
+    };
     try {
       const route = await openRoute(await openDestination(openSite, settings));
       const { to, receiver } = route;

@@ -20,7 +20,7 @@ import { getRoleAccount, roleConnection } from '../aws/core/connection.ts';
 import type { AwsAccess } from '../aws/core/port.ts';
 import { awsErrorName, translateAwsError } from '../aws/core/translate.ts';
 import { awsEc2Regions } from '../aws/ec2/client.ts';
-import { ec2ErrorCodes } from '../aws/ec2/translate.ts';
+import { ec2ErrorCodes, isConcurrencyLimit } from '../aws/ec2/translate.ts';
 import { awsS3Regions, requireBucketOwners } from '../aws/s3/client.ts';
 import { s3ErrorCodes } from '../aws/s3/translate.ts';
 import { awsSnapshotPermissions } from '../aws/snapshot-sharing/client.ts';
@@ -114,13 +114,14 @@ async function connect(access: AwsAccess, forcePathStyle: boolean): Promise<Site
     ec2: reads,
     permissions: awsSnapshotPermissions(() => role).region(region),
     openBucket,
-    copySnapshot: ({ sourceRegion, sourceSnapshotId, kmsKeyId, description, tags }) =>
+    copySnapshot: ({ sourceRegion, sourceSnapshotId, kmsKeyId, completionMinutes, description, tags }) =>
       call('EC2 CopySnapshot', sourceSnapshotId, true, async () => {
         const Tags = Object.entries(tags).map(([Key, Value]) => ({ Key, Value }));
         const command = new CopySnapshotCommand({
           SourceRegion: sourceRegion,
           SourceSnapshotId: sourceSnapshotId,
           Description: description,
+          CompletionDurationMinutes: completionMinutes,
           Encrypted: true,
           ...(kmsKeyId !== null && { KmsKeyId: kmsKeyId }),
           TagSpecifications: [{ ResourceType: 'snapshot', Tags }],
@@ -128,7 +129,7 @@ async function connect(access: AwsAccess, forcePathStyle: boolean): Promise<Site
         try {
           return (await ec2Once.send(command)).SnapshotId ?? '';
         } catch (error) {
-          if (awsErrorName(error) !== 'ResourceLimitExceeded') throw error;
+          if (!isConcurrencyLimit(awsErrorName(error))) throw error;
           return null;
         }
       }),

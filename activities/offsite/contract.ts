@@ -135,6 +135,8 @@ export interface OffsiteTarget {
   readonly accountId: string | null;
   readonly ttlHours: number;
   readonly lockDays: number | null;
+  /** Set if the copies are time-based. */
+  readonly completionMinutes?: number;
   /** The backups that the next run copies, newest first. */
   readonly uncopied: readonly string[];
   /** Why EBS copies whole snapshots instead of their changed blocks; absent if it need not. */

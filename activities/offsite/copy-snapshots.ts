@@ -219,6 +219,7 @@ class CopyQueue {
         sourceRegion: from.region,
         sourceSnapshotId: fromId,
         kmsKeyId: this.#isFinal ? to.settings.kmsKeyId : to.settings.shareKmsKeyId,
+        completionMinutes: to.settings.completionMinutes,
         description: describeCopy(source.snapshot.snapshotId),
         tags: buildTags(this.#job, source),
       });

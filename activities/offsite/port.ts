@@ -8,6 +8,8 @@ export interface CopyRequest {
   readonly sourceSnapshotId: string;
   /** Null: the default EBS key of the account and region. */
   readonly kmsKeyId: string | null;
+  /** For a time-based copy. */
+  readonly completionMinutes?: number | undefined;
   readonly description: string;
   readonly tags: Readonly<Record<string, string>>;
 }

@@ -55,6 +55,8 @@ export interface ActivityRuntime {
   sleep(milliseconds: number): Promise<void>;
   /** Aborted on cancellation. Pass it to reads. */
   signal(): AbortSignal;
+  /** Whether the workflow has cancelled the activity. A worker's shutdown or a timeout aborts the signal too. */
+  isCancelRequested?(): boolean;
   /** See `reportDetail`. */
   report(detail: string): void;
 }
@@ -107,6 +109,7 @@ export const activityRuntime: ActivityRuntime = {
     setMaxListeners(0, cancellationSignal);
     return cancellationSignal;
   },
+  isCancelRequested: () => Context.current().cancellationDetails?.cancelRequested === true,
   report: reportDetail,
 };
 

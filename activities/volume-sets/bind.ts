@@ -2,7 +2,7 @@
 
 import { marks } from '../../contracts/marks.ts';
 import { setLimits } from '../../contracts/volume-sets.ts';
-import { RekindleError } from '../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
@@ -13,6 +13,7 @@ import { ensureNamespace } from '../restore/core/ensure-namespace.ts';
 import { isRetained } from '../restore/volumes/lineage.ts';
 import { moveVolume } from '../volume-staging/finish.ts';
 import type { PvcFacts, SetPvc, SetResult, VolumeSet } from './contract.ts';
+import { deleteFailedAttempts } from './create.ts';
 import type { SetContext } from './each-set.ts';
 import { runEachPvc } from './each-set.ts';
 import { findHeldPod, stopSet } from './holds.ts';
@@ -61,7 +62,8 @@ export async function moveStagedPv(context: SetContext, pvc: SetPvc, to: 'claim'
 }
 
 /** Records on each new PV that it is now its PVC's. After the start, a reverted stop could no longer be seen. */
-export async function commitSet({ port, pace, holder }: SetContext, set: VolumeSet): Promise<SetResult> {
+export async function commitSet(context: SetContext, set: VolumeSet): Promise<SetResult> {
+  const { port, pace, holder } = context;
   const workloads = set.holds.filter(({ pod }) => pod === undefined);
   const revertedHolds = await findRevertedHolds(port, workloads, pace.signal());
   const patch = { metadata: { annotations: { [marks.committed]: holder.recoveryId } } };
@@ -71,6 +73,8 @@ export async function commitSet({ port, pace, holder }: SetContext, set: VolumeS
     // A driver that restores a VolumeSnapshot may not have created the PV yet.
     if (name === undefined) await port.patch(kinds.claim, { namespace: pvc.namespace, name: pvc.name }, patch);
     else await port.patch(kinds.volume, { name }, patch);
+    // A spare volume must not keep the workload stopped.
+    await catchFailure(deleteFailedAttempts(context, pvc));
   }
   return { revertedHolds, detail: revertedHolds.join('; ') };
 }

@@ -69,6 +69,7 @@ const setPvc = z.strictObject({
   newNamespace: z.object({ name, labels, annotations: labels }).optional(),
   /** The result of `createVolumeSets`. */
   volumeId: awsId.optional(),
+  hasFailedAttempts: z.boolean().optional(),
 });
 
 const volumeSet = z.strictObject({
@@ -113,6 +114,8 @@ export type SetPhase = 'planned' | 'created' | 'stopped' | 'bound' | 'committed'
 export interface PvcFacts {
   /** The EBS ID or CSI handle of its new volume; for a local volume, the name of its PV. */
   readonly volumeId?: string;
+  /** That volume is not the first that was requested. */
+  readonly hasFailedAttempts?: boolean;
   /** Its PV keeps every new pod off it. */
   readonly isHeld?: boolean;
   /** The VolumeSnapshot that it was created from. */

@@ -100,7 +100,8 @@ export function toListedRecovery(info: ExecutionInfo): ListedRecovery {
     result: attributes.get(recoveryAttributes.result) ?? null,
     startedAt: info.startTime,
     closedAt: info.closeTime ?? null,
-    ...(info.parentExecution?.workflowId && { parentWorkflowId: info.parentExecution.workflowId }),
+    ...(info.parentExecution?.workflowId &&
+      info.memo?.followUp === undefined && { parentWorkflowId: info.parentExecution.workflowId }),
     ...(Array.isArray(restoredFrom) && {
       restoredFrom: restoredFrom.slice(0, memoLimits.points).filter((key) => isText(key, memoLimits.key)),
     }),

@@ -14,6 +14,16 @@ const kmsKey = z
     'a KMS key ID, alias or ARN, such as alias/backups',
   );
 
+export const completionMinutes = z
+  .number()
+  .min(15, '15 or more')
+  .max(2_880, 'at most 2880')
+  .multipleOf(15, 'a multiple of 15')
+  .optional()
+  .describe(
+    'Request paid time-based copies, which complete within this many minutes. Default: standard copies, which have no guaranteed time.',
+  );
+
 const copySchema = z
   .strictObject({
     region: region.describe('Destination region.'),
@@ -39,6 +49,7 @@ const copySchema = z
     kmsKeyId: kmsKey
       .optional()
       .describe('Destination KMS key for snapshots. Default: the default EBS key of that account and region.'),
+    completionMinutes,
     shareKmsKeyId: kmsKey
       .optional()
       .describe(

@@ -18,8 +18,9 @@ import {
   roleArn,
   subdomain,
 } from '../../contracts/name-schemas.ts';
+import { initializationFields } from '../../contracts/recovery/input-schema.ts';
 import { featureNames } from '../features.ts';
-import { policiesSchema } from './backups.ts';
+import { completionMinutes, policiesSchema } from './backups.ts';
 import { consistencyCheckSchema } from './consistency.ts';
 import { minutes, path, text } from './names.ts';
 import { operatorsSchema } from './operators.ts';
@@ -160,7 +161,18 @@ const commonFields = {
   requireDataChecks: z
     .array(label('the name of a namespace'))
     .optional()
-    .describe('Namespaces in which every restored PVC needs a data check. Elsewhere, a PVC without one gets a note.'),
+    .describe(
+      'Namespaces in which every restored PVC needs a data check, and a recovery waits for its full scan. Elsewhere, a PVC without one gets a note.',
+    ),
+  initializationRateMiBps: initializationFields.initializationRateMiBps.describe(
+    'Paid EBS initialization rate of restored volumes whose StorageClass sets none, 100 to 300 MiB/s. Default: none.',
+  ),
+  fullScanAfterRecovery: z
+    .boolean()
+    .optional()
+    .describe(
+      'Start a full scan of each database that a recovery could only sample. With `false`, the result has its command. Default: true.',
+    ),
   drill: z
     .boolean()
     .default(false)
@@ -210,6 +222,7 @@ const commonFields = {
         .max(20, 'at most 20 accounts')
         .default([])
         .describe('Accounts that share their snapshots with the account of the cluster.'),
+      completionMinutes,
     })
     .optional()
     .describe('Other locations to search for copies of EBS snapshots. volume-rebind copies one back after approval.'),

@@ -10,14 +10,16 @@ const timeoutSeconds = z
   .min(1, '1 or more')
   .max(86_400, 'at most a day')
   .default(600)
-  .describe('Timeout of the check in seconds.');
+  .describe('Timeout of the check in seconds. The full scan of restored data gets more, by its size.');
 
 const tolerancePercent = z
   .number()
   .min(0, '0 or more')
   .max(100, 'at most 100')
-  .default(0)
-  .describe('Percentage by which a count may fall below the last baseline.');
+  .optional()
+  .describe(
+    'Percentage by which any count may fall below the last baseline. Default: rows and keys may move as in a live application, and `figures` may not fall.',
+  );
 
 /** Selects the pod and container that a check runs in. */
 const inPod = {

@@ -37,3 +37,15 @@ export const checkpointedInputFields = {
       "Id of a lost run's checkpoint to discard, to plan from the current state. Default: take over the lost run.",
     ),
 };
+
+export const initializationFields = {
+  initializationRateMiBps: z
+    .number()
+    .int('a whole number')
+    .min(100, '100 to 300 MiB/s')
+    .max(300, '100 to 300 MiB/s')
+    .optional()
+    .describe(
+      'Paid EBS initialization rate, 100 to 300 MiB/s. Default: that of the StorageClass or the inventory, or none.',
+    ),
+};

@@ -35,7 +35,24 @@ export interface Admitted<I extends RecoveryInput> {
   readonly settings: RunSettings;
 }
 
+/** The option of the scenarios that create EBS volumes from snapshots. */
+export interface InitializationInput {
+  /** Paid EBS initialization rate, 100 to 300 MiB/s. Default: that of the StorageClass or the inventory, or none. */
+  readonly initializationRateMiBps?: number;
+}
+
+export interface InitializationSettings {
+  /** From the input. */
+  readonly requestedMiBps?: number;
+  /** From the inventory. */
+  readonly defaultMiBps?: number;
+  /** Of the critical namespaces, by name. */
+  readonly priorities?: Readonly<Record<string, number>>;
+}
+
 export interface RunSettings {
+  /** Absent in runs of earlier releases. */
+  readonly initialization?: InitializationSettings;
   /**
    * Public keys of the servers that authenticate actors. Absent if the inventory has none, and in runs of earlier
    * releases.
@@ -60,11 +77,17 @@ export interface RunSettings {
   /** Set if a backup policy has off-site destinations. */
   readonly hasOffsiteCopies?: true;
   /** Other regions and accounts to search for copies of EBS snapshots. */
-  readonly snapshotCopies?: { readonly regions: readonly string[]; readonly accounts: readonly string[] };
+  readonly snapshotCopies?: {
+    readonly regions: readonly string[];
+    readonly accounts: readonly string[];
+    readonly completionMinutes?: number | undefined;
+  };
   /** Namespaces that have consistency checks in the inventory. Absent in runs of earlier releases. */
   readonly checkedNamespaces?: readonly string[];
   /** Namespaces in which a restored PVC without a data check makes the result `partial`; absent: none. */
   readonly requireDataChecks?: readonly string[];
+  /** Absent: true. */
+  readonly fullScanAfterRecovery?: false;
   /**
    * The inventory and EKS names of the other clusters. Resources tagged with them belong to those clusters. Absent in
    * runs of earlier releases.

@@ -2,8 +2,10 @@
  * The six answers that an approver needs, derived from a plan. The console, the CLI and the notifications show them in
  * this order. An answer is "nothing" only if the plan proves it; anything that is planned later is unknown.
  */
+
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { duration, plural } from '../../lib/text.ts';
+import { getInitializationSeconds, type Initialization, initializationRates } from '../ebs-timing.ts';
 import type { Consequence, Plan, PlanStep } from './plan.ts';
 import type { Progress, RequestField, TimelineEntry } from './progress.ts';
 
@@ -53,7 +55,7 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
     problem: describeProblem(plan, scenario, source),
     action: known(describeAction(plan, scenario)),
     dataLoss: describeDataLoss(plan),
-    downtime: describeDowntime(plan, scenario, pending),
+    downtime: withDataTimes(describeDowntime(plan, scenario, pending), plan),
     deletions: describeConsequences(deletions, pending && `Unknown: may ${risk}`, pending),
     irreversible: describeConsequences(irreversible, pending && 'Unknown in part', pending),
   };
@@ -226,11 +228,12 @@ function describeDataLoss({ recoveryPoint: { seconds, basis, losses = [], ifLost
 }
 
 function describeDowntime(plan: Plan, scenario: string, pending: string): Answer {
-  const { steps, recoveryPoint, recoveryTimeSeconds } = plan;
+  const { steps, recoveryPoint, recoveryTimeSeconds, downtimeSeconds } = plan;
   const has = (prefix: string) => steps.some(({ id }) => id.startsWith(prefix));
   const estimate = duration(recoveryTimeSeconds);
   if (scenario === 'recovery-drill') return none('None in the source cluster');
   if (scenario === 'consistency-check' || recoveryPoint.ifLostNow) return none('None');
+  if (downtimeSeconds !== undefined) return known(`About ${duration(downtimeSeconds)}, after the first copy`);
   if (pending !== '') return unknown(`Unknown (not planned yet: ${pending})`);
   if (scenario === 'zone-evacuation' && has('unfence-zone')) return none('None');
   if (scenario === 'config-backup') return none(`No workload is stopped. The restore takes about ${estimate}`);
@@ -239,6 +242,24 @@ function describeDowntime(plan: Plan, scenario: string, pending: string): Answer
   if (scenario === 'node-replacement' && steps.every(({ id, effect }) => effect === 'read' || isScaleUp(id)))
     return none(`No workload is stopped. New nodes are ready in about ${estimate}`);
   return known(`About ${estimate} for the affected workloads`);
+}
+
+function withDataTimes(downtime: Answer, { assumptions = [], initialization }: Plan): Answer {
+  const sentences = [
+    downtime.text,
+    ...(assumptions.length === 0 ? [] : [`This assumes ${assumptions.join(', and ')}`]),
+    ...(initialization === undefined ? [] : [`Full disk speed: ${describeFullSpeed(initialization)}`]),
+  ];
+  return { ...downtime, text: sentences.join('. ') };
+}
+
+function describeFullSpeed({ sizeGiB, largestGiB, billedGiB, seconds }: Initialization): string {
+  const { most, perRegion } = initializationRates;
+  if (seconds === 0) return 'at once, by Fast Snapshot Restore';
+  if (seconds !== null) return `within ${duration(seconds)} (up to ${billedGiB} GiB billed)`;
+  if (billedGiB > 0) return `unknown for the ${sizeGiB - billedGiB} GiB without a rate (up to ${billedGiB} GiB billed)`;
+  const fastest = Math.max(getInitializationSeconds(largestGiB, most), getInitializationSeconds(sizeGiB, perRegion));
+  return `unknown, or in ${duration(fastest)} with initializationRateMiBps ${most} (up to ${sizeGiB} GiB billed)`;
 }
 
 function isScaleUp(stepId: string): boolean {

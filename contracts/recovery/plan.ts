@@ -1,4 +1,5 @@
 import type { NothingToDoCode, RefusalCode } from '../../errors/codes.ts';
+import type { Initialization } from '../ebs-timing.ts';
 import type { NextAction } from './advice.ts';
 
 /** The kind of change that a step makes. `read` changes nothing. */
@@ -101,6 +102,8 @@ export interface PlanDraft {
   readonly children?: readonly ChildPlan[];
   readonly unplanned?: readonly UnplannedStep[];
   readonly recoveryPoint: RecoveryPoint;
+  /** Absent if no EBS volume is known to come from a snapshot. */
+  readonly initialization?: Initialization;
   readonly preconditions: readonly Precondition[];
   /** What the approver must know, such as what is deleted or not restored. */
   readonly warnings: readonly string[];
@@ -118,6 +121,10 @@ export interface Plan extends PlanDraft {
   readonly steps: readonly PlanStep[];
   /** The sum of the steps' expected durations. */
   readonly recoveryTimeSeconds: number;
+  /** The part of that time in which the application is stopped. Absent unless data is copied while it still runs. */
+  readonly downtimeSeconds?: number;
+  /** What these estimates assume. */
+  readonly assumptions?: readonly string[];
 }
 
 /**

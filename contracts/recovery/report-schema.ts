@@ -82,6 +82,15 @@ const plan = z.object({
     }),
   ),
   recoveryTimeSeconds: z.number().describe('Estimated duration of the plan.'),
+  downtimeSeconds: z
+    .exactOptional(z.number())
+    .describe('Estimated downtime, if data is copied while the application runs.'),
+  assumptions: z.exactOptional(texts),
+  initialization: z
+    .exactOptional(
+      z.object({ sizeGiB: z.number(), largestGiB: z.number(), billedGiB: z.number(), seconds: z.number().nullable() }),
+    )
+    .describe('When the new EBS volumes reach full speed, and the most GiB that a paid rate is billed for.'),
 });
 
 const step = z.object({

@@ -10,6 +10,10 @@ rules:
   - apiGroups: [snapshot.storage.k8s.io]
     resources: [volumesnapshotclasses, volumesnapshots, volumesnapshotcontents]
     verbs: [list]
+  # Reads the initialization rates, for readiness.
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [list]
   # Detects other backup tools.
   - apiGroups: [snapscheduler.backube]
     resources: [snapshotschedules]

@@ -7,7 +7,7 @@ rules:
     resources: [pods]
     verbs: [list]
   - apiGroups: [""]
-    resources: [services]
+    resources: [services, persistentvolumeclaims, persistentvolumes]
     verbs: [get]
   # Data checks use exec and port-forward. A WebSocket connection starts with a GET.
   - apiGroups: [""]

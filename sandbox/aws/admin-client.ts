@@ -57,6 +57,15 @@ export class FrontAdmin {
     return this.call('PUT', '/timing', changes);
   }
 
+  /** Sets the nominal GiB that the application has written to the volume in all. */
+  setWritten(volumeId: string, writtenGiB: number): Promise<void> {
+    return this.call('PUT', `/volumes/${volumeId}`, { writtenGiB });
+  }
+
+  finishInitialization(volumeId: string): Promise<void> {
+    return this.call('PUT', `/volumes/${volumeId}`, { initializedAt: Date.now() });
+  }
+
   setIam(changes: Partial<IamSettings>): Promise<void> {
     return this.call('PUT', '/iam', changes);
   }

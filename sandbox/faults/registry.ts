@@ -3,6 +3,7 @@ import { fault as awsCapacityOut } from './aws/aws-capacity-out.ts';
 import { fault as awsError } from './aws/aws-error.ts';
 import { fault as awsLatency } from './aws/aws-latency.ts';
 import { fault as awsReplyLost } from './aws/aws-reply-lost.ts';
+import { fault as awsSizes } from './aws/aws-sizes.ts';
 import { fault as awsSlowSnapshots } from './aws/aws-slow-snapshots.ts';
 import { fault as awsThrottled } from './aws/aws-throttled.ts';
 import { fault as awsVolumeError } from './aws/aws-volume-error.ts';
@@ -73,6 +74,7 @@ export const faults: readonly Fault[] = [
   awsReplyLost,
   awsError,
   awsLatency,
+  awsSizes,
   awsSlowSnapshots,
   awsVolumeError,
   awsCapacityOut,

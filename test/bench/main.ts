@@ -4,8 +4,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Sandbox, UpOptions } from '../../sandbox/sandbox.ts';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
+import { builtInFolder } from '../apps/manifests.ts';
 import { readOptions } from '../read-options.ts';
 import { type BenchGround, openBenchGround } from './bench-ground.ts';
+import { benchCharts } from './charts.ts';
 import { benchCli } from './cli.ts';
 import { benchTemporalCloud } from './cloud/bench.ts';
 import { benchEtcdRestore } from './etcd-restore/bench.ts';
@@ -18,16 +20,23 @@ import { rtoCases } from './rto/cases.ts';
 import { benchScale } from './scale/bench.ts';
 import { keepOtherRows, replaceSection } from './sections.ts';
 import { benchServer } from './server/bench.ts';
+import { benchSizes } from './sizes/bench.ts';
 import { benchSoak } from './soak/bench.ts';
 import { benchVolumeRebind } from './volume-rebind/bench.ts';
 import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 
-const usage = `npm run bench -- rto | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | restore-points | server | scale | files | cli | temporal-cloud [options]
+const usage = `npm run bench -- rto | sizes | charts | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | restore-points | server | scale | files | cli | temporal-cloud [options]
 
 rto:
   --cases C,...      ${Object.keys(rtoCases).join(', ')} (default all); each has its own sandbox
   --tools T,...      rekindle, script, runbook (default all)
   --runs N           reports the median of N runs, except for the runbook (default 3)
+
+sizes:
+  --gib N,...        sizes of the database (default 5,50,500)
+
+charts:
+  --charts DIR       rendered Helm charts, as for test:apps (default: the built-in ones)
 
 soak:
   --minutes N        duration (default 60)
@@ -81,6 +90,8 @@ const { values, positionals } = readOptions(
       cases: { type: 'string', default: Object.keys(rtoCases).join() },
       tools: { type: 'string', default: 'rekindle,script,runbook' },
       runs: { type: 'string', default: '3' },
+      gib: { type: 'string', default: '5,50,500' },
+      charts: { type: 'string', default: builtInFolder },
       minutes: { type: 'string', default: '60' },
       rounds: { type: 'string' },
       'at-once': { type: 'string', default: '100' },
@@ -118,6 +129,8 @@ function onGround(measure: (ground: BenchGround) => Promise<string>): (sandbox: 
 const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> = {
   'volume-rebind': onGround((ground) => benchVolumeRebind(ground, rounds)),
   'restore-points': (sandbox) => benchRestorePoints(sandbox, [100, 1_000]),
+  sizes: (sandbox) => benchSizes(sandbox, values.gib.split(',').map(Number)),
+  charts: (sandbox) => benchCharts(sandbox, values.charts),
   soak: (sandbox) => benchSoak(sandbox, Number(values.minutes)),
   scale: (sandbox) =>
     benchScale(sandbox, {
@@ -147,6 +160,8 @@ const sections: Readonly<Record<string, (sandbox: Sandbox) => Promise<string>>> 
 
 const whatItNeeds: Readonly<Record<string, UpOptions>> = {
   'etcd-restore': { hosts: 3 },
+  sizes: { extras: ['regions'] },
+  charts: { extras: ['velero'] },
   soak: { extras: ['velero'] },
   'namespace-restore': { extras: ['velero'] },
 };

@@ -5,6 +5,7 @@ import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { deployServer, fillMongodb, fillSql, mongodbScript, sqlQuery } from '../../sandbox/seed/servers.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/consistency-check/contract.ts';
 import { databaseWorld } from '../worlds/claim-world.ts';
+import { largeDatabaseWorld } from '../worlds/large-database.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
 const cluster = 'prod';
@@ -18,6 +19,18 @@ const recorded: Situation = {
     await databaseWorld(access, namespace);
     return {
       input: { cluster, namespace, baseline: 'record', approval: 'automatic' },
+      problems: async (result) => ended(result),
+      remove: () => removeNamespace(access, namespace),
+    };
+  },
+};
+
+const afterRestore: Situation = {
+  workflowId: (namespace) => workflowId({ cluster, namespace }),
+  async prepare({ access }, namespace) {
+    await largeDatabaseWorld(access, namespace);
+    return {
+      input: { cluster, namespace, afterRestore: true, approval: 'automatic' },
       problems: async (result) => ended(result),
       remove: () => removeNamespace(access, namespace),
     };
@@ -67,14 +80,15 @@ async function told({ temporal }: Ground, namespace: string): Promise<string> {
   return evidence.map(({ outcome, target, detail }) => `${outcome} ${target}: ${detail}`).join('\n');
 }
 
-export const matrix: ScenarioMatrix<'recorded' | 'other-databases'> = {
+export const matrix: ScenarioMatrix<'recorded' | 'after-restore' | 'other-databases'> = {
   slug: 'consistency-check',
   workflowType,
-  situations: { recorded, 'other-databases': otherDatabases },
+  situations: { recorded, 'after-restore': afterRestore, 'other-databases': otherDatabases },
   steeredIn: { situation: 'recorded', activity: 'saveBaseline' },
   entries: {
     locateChecks: everyTime,
-    runCheck: [...everyTime, { situation: 'other-databases', points: ['effect'] }],
+    waitForInitialization: [{ situation: 'after-restore' }],
+    runCheck: [...everyTime, { situation: 'after-restore' }, { situation: 'other-databases', points: ['effect'] }],
     findBaseline: everyTime,
     saveBaseline: everyTime,
   },

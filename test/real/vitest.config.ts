@@ -23,7 +23,8 @@ export default defineConfig({
       round(2, ['power-loss']),
       round(3, ['etcd-restore', 'compose']),
       round(4, ['acceptance']),
-      round(5, ['cloudnative-pg']),
+      round(5, ['large-database']),
+      round(6, ['cloudnative-pg']),
     ],
   },
 });

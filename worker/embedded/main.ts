@@ -56,7 +56,11 @@ export async function openEmbedded(
   const temporal = { address: server.address, namespace: 'default', taskQueue, ...localHeartbeat };
   // The console does not know these recoveries, so notifications must not link to it.
   const notifications = inventory.notifications && { ...inventory.notifications, consoleUrl: undefined };
-  const settings: Settings = { ...given, inventory: { ...inventory, temporal, notifications } };
+  // A scan would end with the command.
+  const clusters = Object.fromEntries(
+    Object.entries(inventory.clusters).map(([key, cluster]) => [key, { ...cluster, fullScanAfterRecovery: false }]),
+  );
+  const settings: Settings = { ...given, inventory: { ...inventory, clusters, temporal, notifications } };
   let shutdown = () => {};
   let worked: Promise<void> | null = null;
   return {

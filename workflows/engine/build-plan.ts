@@ -1,3 +1,4 @@
+import { mergeInitializations } from '../../contracts/ebs-timing.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import {
   joinFixes,
@@ -17,12 +18,20 @@ import type { Scenario, ScenarioContext, Step } from './scenario.ts';
  */
 export function buildPlan(slug: string, identity: unknown, draft: PlanDraft, steps: readonly Step[]): Plan {
   const lines = steps.map(planLine);
+  const created = mergeInitializations(steps.flatMap(({ initialization }) => initialization ?? []));
+  const isBilled = Boolean(created.initialization?.billedGiB);
+  const stop = steps.findLastIndex(({ precedesDowntime }) => precedesDowntime) + 1;
+  const assumptions = steps.flatMap(({ assumption }) => assumption ?? []);
   return {
     ...draft,
+    // Only the steps know the rates. A draft also knows of Fast Snapshot Restore, and of the volumes that others create.
+    ...((isBilled || draft.initialization === undefined) && created),
+    ...(stop > 0 && { downtimeSeconds: sumSeconds(lines.slice(stop)) }),
+    ...(assumptions.length > 0 && { assumptions }),
     preconditions: draft.preconditions.map(({ fix, ...rest }) =>
       rest.met || fix === undefined ? rest : { ...rest, fix },
     ),
-    hash: hashJson({ slug, identity, steps: lines.map(identifyStep) }),
+    hash: hashJson({ slug, identity, steps: lines.map(identifyStep), ...(isBilled && { isBilled }) }),
     steps: lines,
     recoveryTimeSeconds: sumSeconds(lines),
   };

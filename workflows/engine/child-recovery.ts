@@ -3,6 +3,7 @@ import {
   type ChildWorkflowHandle,
   condition,
   ParentClosePolicy,
+  type ParentWorkflowInfo,
   startChild,
   workflowInfo,
 } from '@temporalio/workflow';
@@ -49,6 +50,40 @@ export async function runChildRecovery(
   } finally {
     context.partEnded(workflowId, result?.status);
   }
+}
+
+/**
+ * Starts a read-only run that outlives this recovery, once for each ID. This recovery's approval covers it, and it is listed and
+ * announced as a run of its own. It gets `details` from `findFollowUpDetails`.
+ */
+export async function startFollowUp(
+  { workflowType, workflowId, input }: ChildRecovery,
+  details: object,
+): Promise<void> {
+  const { workflowId: own } = workflowInfo();
+  try {
+    await startChild<Recovery>(workflowType, {
+      workflowId,
+      args: [{ ...input, approval: 'automatic', reason: `follows ${own}` }],
+      memo: { followUp: details, ...describeParent() },
+      workflowIdReusePolicy: 'REJECT_DUPLICATE',
+      cancellationType: ChildWorkflowCancellationType.ABANDON,
+      parentClosePolicy: ParentClosePolicy.ABANDON,
+    });
+  } catch (error) {
+    if (!isAlreadyStarted(error)) throw error;
+  }
+}
+
+/** A client can set a memo, but not a parent. */
+export function findFollowUpDetails<Details>(): Details | undefined {
+  const { parent, memo } = workflowInfo();
+  return parent && (memo?.followUp as Details | undefined);
+}
+
+/** The recovery that waits for this one and reports on it. */
+export function findWaitingParent(): ParentWorkflowInfo | undefined {
+  return findFollowUpDetails() === undefined ? workflowInfo().parent : undefined;
 }
 
 /** The SDK does not export the class to workflows. */

@@ -7,6 +7,7 @@ import { failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import { reading, waiting } from './retries.ts';
+import { waitWhileStarting } from './slow-starts.ts';
 import { problemsOf } from './verify.ts';
 
 /** A minute more than the longest wait of the activity. */
@@ -52,14 +53,16 @@ export async function verifyOutcome(
   const wait = failed.some(({ claim }) => claim === 'ready' || claim === 'bound') ? 'none' : state;
   let evidence: readonly Evidence[];
   try {
-    const outcome = await checkOutcome({
-      cluster,
-      region: settings.region,
-      scope,
-      startedAt,
-      wait,
-      ...(restored && { restored }),
-    });
+    const outcome = await waitWhileStarting(() =>
+      checkOutcome({
+        cluster,
+        region: settings.region,
+        scope,
+        startedAt,
+        wait,
+        ...(restored && { restored }),
+      }),
+    );
     for (const line of outcome.ignored) journal.note(`Not counted as a problem: ${line}`);
     run.remark({ notes: outcome.ignored, ...mergeNextActions(outcome.problems) });
     journal.note(describeOutcome(outcome));

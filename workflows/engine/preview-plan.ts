@@ -1,6 +1,7 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { FailingObject } from '../../activities/kubernetes/health/contract.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
+import { mergeInitializations } from '../../contracts/ebs-timing.ts';
 import { type Advice, mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan, PlanDraft, UnplannedStep, Verdict } from '../../contracts/recovery/plan.ts';
@@ -87,8 +88,11 @@ function previewVerdict<Input extends RecoveryInput, Facts, Work, Memory>(
 export function describeChildren(
   children: readonly { readonly workflowId: string; readonly preview: PlanPreview }[],
   unplanned: readonly UnplannedStep[] = [],
-): Pick<PlanDraft, 'children' | 'unplanned'> {
+): Pick<PlanDraft, 'children' | 'unplanned' | 'initialization'> {
   return {
+    ...mergeInitializations(
+      children.flatMap(({ preview }) => (preview.kind === 'planned' && preview.plan.initialization) || []),
+    ),
     children: children.flatMap(({ workflowId, preview }) => {
       if (preview.kind !== 'planned') return [];
       const { plan, consequences = { deletions: [], irreversible: [], unplanned: [workflowId] } } = preview;

@@ -16,7 +16,7 @@ import { createBucketOutage } from './bucket-outage.ts';
 import { buildReport } from './build-report.ts';
 import type { Checkpoints } from './checkpoints/checkpoints.ts';
 import { ChildQuestions } from './child-questions.ts';
-import { getParentIdentity } from './child-recovery.ts';
+import { findWaitingParent, getParentIdentity } from './child-recovery.ts';
 import { etaSeconds, lateSeconds } from './eta.ts';
 import { stopWhenCancelled } from './execute.ts';
 import type { EndedByStep } from './failure.ts';
@@ -262,7 +262,7 @@ export class RecoveryRun {
   report(): Report {
     if (this.#adoptedReport !== null) return this.#adoptedReport;
     const input = this.#input;
-    const { parent } = workflowInfo();
+    const parent = findWaitingParent();
     const head = {
       ...this.identity,
       slug: this.#slug,
@@ -282,7 +282,7 @@ export class RecoveryRun {
 
   /** The result, plus the data for the parent's report if there is a parent. */
   forStarter(result: RecoveryResult): PartResult {
-    if (workflowInfo().parent === undefined) return result;
+    if (findWaitingParent() === undefined) return result;
     const { startedAt, verifiedAt, plan, timeline } = this.journal.state;
     return { ...result, report: partReport({ startedAt, verifiedAt, plan, timeline }) };
   }

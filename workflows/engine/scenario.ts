@@ -1,5 +1,6 @@
 import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
+import type { Initialization } from '../../contracts/ebs-timing.ts';
 import type { DrillRecord } from '../../contracts/recovery/drill.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
@@ -39,6 +40,8 @@ export interface ScenarioContext extends RecoveryIdentity {
   isStepOpen?(stepId: string): boolean;
   /** For a step of the workflow that decides something in `memory` and then acts on it, so that a successor decides the same. */
   saveCheckpoint?(): Promise<void>;
+  /** Receives the time of full scans, which a drill does not count as recovery time. */
+  readonly onScanned?: (seconds: number) => void;
   /** Sets the drill section of the report; the last call wins. `target` replaces the recovery's target. */
   record(drill: DrillRecord, target?: string): void;
 }
@@ -97,6 +100,12 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   /** Whether an operator may decide `skip` after the step has exhausted its retries. */
   readonly skippable: boolean;
   readonly observed?: ObservedStep;
+  /** Of the volumes that it creates. */
+  readonly initialization?: Initialization;
+  /** The application runs until this step has ended. */
+  readonly precedesDowntime?: true;
+  /** What the estimates rest on, if that may be far off: `that 1% of the data changes`. */
+  readonly assumption?: string;
   /** Must be idempotent. Returns one line for the timeline. */
   run(): Promise<string>;
 }

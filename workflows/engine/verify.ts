@@ -37,7 +37,7 @@ function combineOutcomes(outcomes: readonly Outcome[]): Verification {
   return {
     evidence: all.flatMap(({ notes: _notes, nextActions: _actions, ...one }) => (one.outcome === undefined ? [] : one)),
     notes: all.flatMap(({ notes = [] }) => notes),
-    ...mergeNextActions(all.filter(({ outcome }) => outcome !== 'proved')),
+    ...mergeNextActions(all.filter(({ outcome, notes = [] }) => outcome !== 'proved' || notes.length > 0)),
   };
 }
 

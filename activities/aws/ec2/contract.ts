@@ -193,6 +193,8 @@ export type Ec2DryRunResult =
   | { readonly outcome: 'refused'; readonly code: Code; readonly message: string };
 
 export interface CreatedVolume {
+  /** Why it was created without its initialization rate. */
+  readonly rateRefusal?: string;
   readonly volumeId: string;
   readonly state: VolumeState;
   readonly zone: string;
@@ -273,6 +275,8 @@ const fetchSnapshot = recoveryPvInput.extend({
       kind: z.literal('copy'),
       snapshotId: awsId,
       fromRegion: region,
+      /** For a time-based copy. */
+      completionMinutes: z.number().int().positive().optional(),
       encrypted: z.boolean(),
       /** Null: the account's default key. */
       kmsKeyId: text.nullable(),

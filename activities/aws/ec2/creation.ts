@@ -1,12 +1,12 @@
 /** Creates a volume from a snapshot. `activities/volume-sets/create.ts` is the only caller. */
 
-import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { CreatedVolume, CreateVolumeInput, VolumeWaitResult } from './contract.ts';
 import type { VolumeWaitState } from './creation-request.ts';
 import { classifyVolumePoll, volumeRequest } from './creation-request.ts';
-import type { Ec2Region } from './port.ts';
+import type { Ec2Region, Ec2Volume, VolumeRequest } from './port.ts';
 import { recoveryResourceTags } from './tags.ts';
 
 /** A volume takes seconds, and the application is down meanwhile. Concurrent recoveries share each poll. */
@@ -36,7 +36,9 @@ export async function createVolumeFromSnapshot(
       },
     );
   }
-  const volume = found[0] ?? (await region.createVolume(volumeRequest(input)));
+  const { volume, rateRefusal } = found[0]
+    ? { volume: found[0], rateRefusal: undefined }
+    : await createWithOptionalRate(region, volumeRequest(input));
   // After a takeover, a snapshot may have completed that the lost run had to do without.
   if (found[0]?.sourceSnapshotId && found[0].sourceSnapshotId !== input.snapshotId)
     throw new RekindleError(
@@ -49,7 +51,24 @@ export async function createVolumeFromSnapshot(
     zone: volume.zone,
     attempt: input.attempt,
     alreadyThere: found.length === 1,
+    ...(rateRefusal && { rateRefusal }),
   };
+}
+
+/**
+ * A slow volume now is better than a fast one when the region's quota has cleared. AWS documents no error code for that quota, so any
+ * definite refusal counts. If the rate was not its cause, the second request fails too.
+ */
+async function createWithOptionalRate(
+  region: Ec2Region,
+  request: VolumeRequest,
+): Promise<{ readonly volume: Ec2Volume; readonly rateRefusal?: string }> {
+  const volume = await catchFailure(region.createVolume(request));
+  if (!(volume instanceof RekindleError)) return { volume };
+  const isRefused = ['rejected-by-api', 'quota-exceeded', 'no-capacity', 'forbidden'].includes(volume.code);
+  if (request.initializationRateMiBps === null || !isRefused) throw volume;
+  const plain = { ...request, initializationRateMiBps: null, clientToken: `${request.clientToken}-plain` };
+  return { volume: await region.createVolume(plain), rateRefusal: volume.message.slice(0, 200) };
 }
 
 interface WaitVolumeInput {

@@ -2,11 +2,12 @@ import { backedUpVolume, snapshotMaker, unrelatedVolume } from '../../../contrac
 import { claimTags, clustersOf } from '../../../contracts/cluster-tags.ts';
 import { parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 import { isOfRenamedPv } from '../../../contracts/restore-points/ownership.ts';
-import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { newestOfEach } from '../../../lib/newest-of-each.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { type PollResult, poll } from '../../runtime/polling.ts';
+import { awsErrorName } from '../core/translate.ts';
 import type {
   FetchInput,
   SettledSnapshots,
@@ -20,6 +21,7 @@ import type {
 } from './contract.ts';
 import type { Ec2Region, Ec2Snapshot, SnapshotQuery } from './port.ts';
 import { copyTags } from './tags.ts';
+import { isConcurrencyLimit } from './translate.ts';
 
 /** EC2 takes at most 200 values in one filter. */
 const valuesPerFilter = 200;
@@ -169,7 +171,19 @@ export async function startFetch(region: Ec2Region, input: FetchInput, pace: Act
     if ((await region.tieringStatus(snapshotId, pace.signal()))?.endsWith('restore-in-progress')) return snapshotId;
     if ((await ownSnapshot(region, snapshotId, pace))?.storageTier === 'standard') return snapshotId;
   }
-  return region.fetchSnapshot(fetch, copyTags(recoveryId, pvName), false);
+  const start = async (): Promise<PollResult<string | RekindleError>> => {
+    const started = await catchFailure(region.fetchSnapshot(fetch, copyTags(recoveryId, pvName), false));
+    const isQueued = started instanceof RekindleError && isConcurrencyLimit(awsErrorName(started.cause));
+    return isQueued ? { missing: `waiting for EC2's quota: ${started.message}` } : { done: started };
+  };
+  const started = await poll(pace, Infinity, 'quota-exceeded', start, pace.began(), {
+    firstMs: 2_000,
+    longestMs: 30_000,
+    perLook: 0,
+  });
+  // The next attempt first looks for a copy that this one may have started.
+  if (started instanceof RekindleError) throw started;
+  return started;
 }
 
 export function waitFetched(

@@ -28,6 +28,7 @@ export const ec2ErrorCodes: Readonly<Record<string, Code>> = {
   MaxIOPSLimitExceeded: 'quota-exceeded',
   VolumeIOPSLimit: 'quota-exceeded',
   ConcurrentCreateVolumeLimitExceeded: 'throttled',
+  ConcurrentSnapshotLimitExceeded: 'throttled',
   ConcurrentTagAccess: 'throttled',
   SnapshotCreationPerVolumeRateExceeded: 'throttled',
   TagLimitExceeded: 'rejected-by-api',
@@ -85,12 +86,13 @@ export function snapshotOf(snapshot: Snapshot): Ec2Snapshot {
 }
 
 export function copyOf(
-  { snapshotId, fromRegion, encrypted, kmsKeyId }: Extract<SnapshotFetch, { kind: 'copy' }>,
+  { snapshotId, fromRegion, encrypted, kmsKeyId, completionMinutes }: Extract<SnapshotFetch, { kind: 'copy' }>,
   tags: Readonly<Record<string, string>>,
 ): CopySnapshotRequest {
   return {
     SourceSnapshotId: snapshotId,
     SourceRegion: fromRegion,
+    ...(completionMinutes && { CompletionDurationMinutes: completionMinutes }),
     Description: `Copy of ${snapshotId} in ${fromRegion}`,
     ...(encrypted && { Encrypted: true, ...(kmsKeyId !== null && { KmsKeyId: kmsKeyId }) }),
     TagSpecifications: [
@@ -157,4 +159,12 @@ function parseState<State extends string>(
   states: Readonly<Record<string, unknown>>,
 ): State | 'unknown' {
   return word !== undefined && Object.hasOwn(states, word) ? (word as State) : 'unknown';
+}
+
+/** Whether EC2 has refused a copy or an archive restore only because too many are running. AWS documents no code for the latter. */
+export function isConcurrencyLimit(errorName: string): boolean {
+  return (
+    /LimitExceeded$/.test(errorName) &&
+    !['SnapshotLimitExceeded', 'TagLimitExceeded', 'RequestLimitExceeded'].includes(errorName)
+  );
 }

@@ -5,7 +5,7 @@
 #
 # Arguments: id, seconds to wait in this call, the script, its arguments.
 # $0 is `rekindle-check` for a script that may start again, and otherwise `rekindle-first` or `rekindle-again`.
-# Prints `running`, `lost`, or `done` and then the check's output.
+# Prints `running` and then the check's progress, `lost`, or `done` and then the check's output.
 id=$1 wait=$2 script=$3
 shift 3
 umask 077
@@ -30,7 +30,7 @@ home=$base/rekindle-check-$id
 if mkdir "$home" 2>/dev/null; then
   (
     trap '' HUP
-    sh -c "$script" rekindle-check "$@" >"$home/answer" 2>/dev/null
+    REKINDLE_PROGRESS=$home/progress sh -c "$script" rekindle-check "$@" >"$home/answer" 2>/dev/null
     echo "end $?" >>"$home/answer"
     : >"$home/ended"
   ) </dev/null >/dev/null 2>&1 &
@@ -54,6 +54,7 @@ while [ ! -e "$home/ended" ]; do
   fi
   if [ "$waited" -ge "$wait" ]; then
     echo running
+    cat "$home/progress" 2>/dev/null
     exit 0
   fi
   # Not every `sleep` supports fractions of a second.

@@ -1,7 +1,7 @@
 # Needs MongoDB's shell. It never runs `validate`, which takes locks and repairs counts.
 #
 # Argument: the time budget in seconds.
-export CHECK_SECONDS="$1"
+deadline=$(($(date +%s) + $1))
 client=
 for name in mongosh mongo; do
   if command -v "$name" >/dev/null 2>&1; then client=$name && break; fi
@@ -28,10 +28,9 @@ if [ -n "$certificate" ]; then
   if [ -n "$authority" ]; then set -- "$@" --tlsCAFile "$authority"; fi
 fi
 
-"$client" --quiet --norc "$@" --eval '
+login='
   var own = function (name) { return typeof process === "object" ? process.env[name] : _getEnv(name); };
   var tell = function () { print(Array.prototype.join.call(arguments, "\t")); };
-  var deadline = Date.now() + Number(own("CHECK_SECONDS")) * 1000;
   var admin = db.getSiblingDB("admin");
   var status;
   try {
@@ -43,26 +42,51 @@ fi
     if (error.code === 13 || error.code === 18) tell("login-failed", "authentication failed");
     throw error;
   }
+  var databases = admin.adminCommand({ listDatabases: 1 }).databases.filter(function (one) {
+    return ["admin", "config", "local"].indexOf(one.name) < 0;
+  });
+'
+if [ -n "${depth:-}" ]; then
+  plan_time "$("$client" --quiet --norc "$@" --eval "$login"'
+    print(Math.ceil(databases.reduce(function (sum, one) { return sum + Number(one.sizeOnDisk); }, 0) / 1048576));
+  ' 2>/dev/null | tail -n 1)"
+fi
+
+show_progress 'reading the collections'
+CHECK_SECONDS=$((deadline - $(date +%s))) CHECK_SAMPLING=${sampling:-} "$client" --quiet --norc "$@" --eval "$login"'
+  var deadline = Date.now() + Number(own("CHECK_SECONDS")) * 1000;
   tell("server", status.version, status.storageEngine ? status.storageEngine.name : "");
   var hello = admin.runCommand({ isMaster: 1 });
   tell("role", hello.setName ? (hello.ismaster ? "primary" : hello.secondary ? "secondary" : "none") : "alone");
-  admin.adminCommand({ listDatabases: 1 }).databases.forEach(function (one) {
-    if (["admin", "config", "local"].indexOf(one.name) >= 0) return;
+  var collections = [];
+  databases.forEach(function (one) {
     tell("database", one.name, Number(one.sizeOnDisk));
-    var its = db.getSiblingDB(one.name);
-    its.getCollectionInfos({ type: "collection" }).forEach(function (found) {
-      var name = one.name + "." + found.name;
-      try {
-        // A collection scan reads every document. `count` would answer from metadata.
-        var maxTimeMS = deadline - Date.now();
-        if (maxTimeMS <= 0) throw { code: 50 };
-        var totals = its.getCollection(found.name)
-          .aggregate([{ $group: { _id: null, n: { $sum: 1 } } }], { hint: { $natural: 1 }, maxTimeMS: maxTimeMS }).toArray();
-        tell("rows", name, totals.length ? Number(totals[0].n) : 0);
-      } catch (error) {
-        tell("unread", name, error.code === 50 ? "time budget exceeded" : "error " + (error.code || error.name));
-      }
+    db.getSiblingDB(one.name).getCollectionInfos({ type: "collection" }).forEach(function (found) {
+      collections.push({ database: one.name, name: found.name, path: one.name + "." + found.name });
     });
+  });
+  // A collection scan reads every document. `count` would answer from metadata.
+  var count = function (one, stages) {
+    var maxTimeMS = deadline - Date.now();
+    if (maxTimeMS <= 0) throw { code: 50 };
+    var totals = db.getSiblingDB(one.database).getCollection(one.name)
+      .aggregate(stages.concat({ $group: { _id: null, n: { $sum: 1 } } }), { hint: { $natural: 1 }, maxTimeMS: maxTimeMS }).toArray();
+    return totals.length ? Number(totals[0].n) : 0;
+  };
+  if (own("CHECK_SAMPLING")) collections.slice(0, 1000).forEach(function (one) {
+    try {
+      var documents = count(one, [{ $limit: 100 }]);
+      tell("sampled", one.path, documents, Number(documents < 100));
+    } catch (error) {
+      if (error.code !== 50) tell("unread", one.path, "error " + (error.code || error.name));
+    }
+  });
+  collections.forEach(function (one) {
+    try {
+      tell("rows", one.path, count(one, []));
+    } catch (error) {
+      tell("unread", one.path, error.code === 50 ? "time budget exceeded" : "error " + (error.code || error.name));
+    }
   });
   tell("read", "all");
 ' 2>/dev/null

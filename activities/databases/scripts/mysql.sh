@@ -60,12 +60,28 @@ own="table_type in ('BASE TABLE', 'SYSTEM VERSIONED') and table_schema not in ('
 if [ -n "$database" ]; then own="$own and table_schema = '$(printf %s "$database" | sed "s/['\\\\]/\\\\&/g")'"; fi
 called="replace(concat(table_schema, '.', table_name), char(9), ' ')"
 quoted="concat('\`', replace(table_schema, '\`', '\`\`'), '\`.\`', replace(table_name, '\`', '\`\`'), '\`')"
-statements=$(ask -e "select concat('select ''at'', ', quote($called), '; check table ', $quoted, ';')
-  from information_schema.tables where $own order by table_schema, table_name")
-tell tables-status "$?"
 user_tables="$own and table_schema not in ('mysql', 'sys')"
+size='coalesce(data_length + index_length, 0)'
+plan_time "$(ask -e "select ceil(coalesce(sum($size), 0) / 1048576) from information_schema.tables where $user_tables")"
+# The server goes on with a statement after its client was ended, so a bounded check starts none on a large table.
+readable=true
+if [ -n "$sampling" ]; then readable="$size <= $small_mib * 1048576"; fi
+statements=$(ask -e "select concat('select ''at'', ', quote($called), '; check table ', $quoted, ';')
+  from information_schema.tables where $own and $readable order by $size, table_schema, table_name")
+tell tables-status "$?"
 ask -e "select 'table', $called, coalesce(engine, '') from information_schema.tables where $user_tables"
 tell user-tables-status "$?"
+
+if [ "${depth:-}" = bounded ]; then
+  samples=$(ask -e "select concat('select ''sampled'', ', quote($called), ', count(*), count(*) < 100 from (select * from ', $quoted, ' limit 100) s;')
+    from information_schema.tables where $user_tables order by $size desc limit 1000")
+  # Without --force, the first table that cannot be read ends the client.
+  printf '%s\n' "$samples" | (
+    limit=until_deadline
+    ask
+  )
+  tell sample-status "$?"
+fi
 
 # Rows with `status OK` are only counted. All other rows are printed.
 {
@@ -76,7 +92,7 @@ tell user-tables-status "$?"
   asked=0 good=0 last=
   while IFS= read -r line; do
     case $line in
-      at'	'*) asked=$((asked + 1)) last=${line#at?} ;;
+      at'	'*) asked=$((asked + 1)) last=${line#at?} && show_progress "checking table $asked, $last" ;;
       *'	check	status	OK') good=$((good + 1)) ;;
       'ended '*) printf 'check\t%s\t%s\t%s\t%s\n' "${line#ended }" "$asked" "$good" "$last" ;;
       *'	check	'*) tell answer "$line" ;;
@@ -89,7 +105,7 @@ ask -e "select 'database', table_schema, coalesce(sum(data_length + index_length
   where $user_tables group by table_schema order by table_schema"
 # Without --force the first table that cannot be read would keep the others from being counted.
 ask -e "select concat('select ''rows'', ', quote($called), ', count(*) from ', $quoted, ';')
-  from information_schema.tables where $user_tables order by data_length, table_schema, table_name" | (
+  from information_schema.tables where $user_tables and $readable order by data_length, table_schema, table_name" | (
   limit=until_deadline
   ask --force
 )

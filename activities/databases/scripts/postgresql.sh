@@ -45,9 +45,12 @@ tell server "$server"
 major=${server%%"$tab"*}
 tell failures-before "$(ask -c "$failures")"
 
-names=$(ask -c "select datname from pg_database where datallowconn and not datistemplate and datconnlimit <> -2
-  and ('$(printf %s "$database" | sed "s/'/''/g")' in ('', datname)) order by datname")
+databases="from pg_database where datallowconn and not datistemplate and datconnlimit <> -2
+  and ('$(printf %s "$database" | sed "s/'/''/g")' in ('', datname))"
+size="case when has_database_privilege(oid, 'connect') then pg_database_size(oid) else 0 end"
+names=$(ask -c "select datname $databases order by datname")
 tell databases-status "$?"
+plan_time "$(ask -c "select ceil(sum($size) / 1048576) $databases")"
 [ "$major" -ge 15 ] && ask -c "select E'collation\t' || datname from pg_database
   where datallowconn and datcollversion <> pg_database_collation_actual_version(oid)"
 
@@ -65,22 +68,28 @@ set zero_damaged_pages = off;
 set ignore_checksum_failure = off;
 set rekindle.result = '';
 set rekindle.deadline = :'deadline';
+set rekindle.max_mib = :'max_mib';
 select $$select current_setting('rekindle.result') where set_config('statement_timeout',
   greatest(1000, 1000 * (current_setting('rekindle.deadline')::bigint - extract(epoch from clock_timestamp())))::bigint::text,
   false) <> ''$$ as report \gset
-:report;
 SQL
     cat
-  } | psql -X -q -A -t -w -F "$tab" -v deadline="$deadline" 2>/dev/null | summarize
+  } | psql -X -q -A -t -w -F "$tab" -v deadline="$deadline" -v max_mib="${sampling:+$statement_mib}" 2>/dev/null | summarize
 }
 
 # The output of an exec is limited to 1 MiB, so catalogs and indexes that were read are only counted.
 summarize() {
-  catalogs=0 catalog_bytes=0 indexes=0
+  catalogs=0 catalog_bytes=0 indexes=0 tables=0 table_bytes=0
   while IFS= read -r line; do
     case $line in
       "catalog$tab"*) catalogs=$((catalogs + 1)) catalog_bytes=$((catalog_bytes + ${line##*"$tab"})) ;;
-      "index$tab"*"${tab}read") indexes=$((indexes + 1)) ;;
+      "index$tab"*"${tab}read") indexes=$((indexes + 1)) && show_progress "$PGDATABASE: read $indexes indexes" ;;
+      "rows$tab"*)
+        printf '%s\n' "$line"
+        bytes=${line%"$tab"*"$tab"*}
+        tables=$((tables + 1)) table_bytes=$((table_bytes + ${bytes##*"$tab"}))
+        show_progress "$PGDATABASE: read $tables tables, $((table_bytes / 1048576)) of the server's $total_mib MiB"
+        ;;
       *) printf '%s\n' "$line" ;;
     esac
   done
@@ -109,6 +118,7 @@ with t as (:tables) select 'inherits', child.name, parent.name
   from pg_inherits join t child on child.oid = inhrelid join t parent on parent.oid = inhparent;
 select array_agg(array[oid::text, name, origin] order by relpages, name) as list from (:tables) t \gset
 commit;
+:report;
 select format($$set rekindle.result = ''; set rekindle.relation = %L; set rekindle.name = %L; set rekindle.origin = %L$$,
   list[i][1], list[i][2], list[i][3]), $block$do $$
 declare
@@ -127,6 +137,7 @@ begin
       toast_bytes := coalesce(pg_relation_size(nullif(one.reltoastrelid, 0)), 0);
       bytes := pg_relation_size(one.name) + toast_bytes;
       if extract(epoch from clock_timestamp()) >= current_setting('rekindle.deadline')::bigint then raise query_canceled; end if;
+      if bytes / 1048576 > nullif(current_setting('rekindle.max_mib'), '')::bigint then raise query_canceled; end if;
       -- A whole-row value fetches the row's TOAST values, which also reveals missing chunks.
       execute format('select count(*), %s from only %s t',
         case when one.reltoastrelid <> 0 then 'sum(pg_column_size(t.*))' else '0' end, one.name) into total;
@@ -152,6 +163,47 @@ select 'counted', current_database();
 SQL
 }
 
+# Reads the first, middle and last page of each table, the largest first. Only a row shows that there is data, so the deadline
+# applies once one was seen. A table within 512 KiB, which EBS loads as one block, is counted.
+sample_tables() {
+  scan <<'SQL'
+set rekindle.has_rows = '';
+select format($$set rekindle.result = ''; set rekindle.relation = %s; set rekindle.name = %L; set statement_timeout = '10s'$$, c.oid,
+  regexp_replace(concat_ws('.', current_database(), n.nspname, c.relname), '[[:cntrl:]]', ' ', 'g')), $block$do $$
+declare
+  relation regclass := current_setting('rekindle.relation')::oid;
+  pages bigint;
+  total bigint;
+  is_counted boolean;
+begin
+  if current_setting('rekindle.has_rows') <> ''
+    and extract(epoch from clock_timestamp()) >= current_setting('rekindle.deadline')::bigint then return; end if;
+  pages := pg_relation_size(relation) / current_setting('block_size')::int;
+  if pages is null then return; end if;
+  is_counted := pages <= 64;
+  if is_counted then
+    execute format('select count(t.ctid) from only %s t', relation) into total;
+  else
+    set local enable_seqscan = off;
+    execute format('select count(*), sum(pg_column_size(t.*)) from only %s t where ctid = any($1)', relation) into total
+      using array(select format('(%s,%s)', page, item)::tid from unnest(array[0, pages / 2, pages - 1]) page, generate_series(1, 3) item);
+    if total = 0 then
+      execute format('select count(*) from (select from only %s limit 1) s', relation) into total;
+      is_counted := total = 0;
+    end if;
+  end if;
+  if total > 0 then perform set_config('rekindle.has_rows', 'yes', false); end if;
+  perform set_config('rekindle.result', concat_ws(E'\t', 'sampled', current_setting('rekindle.name'), total, is_counted::int), false);
+exception when query_canceled or others then
+  perform set_config('rekindle.result', concat_ws(E'\t', 'unsampled', current_setting('rekindle.name'), sqlstate), false);
+end $$$block$, $$select current_setting('rekindle.result')$$
+from pg_class c join pg_namespace n on n.oid = c.relnamespace
+where c.relkind in ('r', 'm') and c.relispopulated and not c.relhassubclass and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')
+  and not exists (select from pg_depend where classid = 'pg_class'::regclass and objid = c.oid and deptype = 'e')
+order by c.relpages desc limit 1000 \gexec
+SQL
+}
+
 # Without amcheck, an ordered scan reads the leaf pages of a B-tree. Expressions and predicates are never evaluated: they are user code.
 read_indexes() {
   scan <<'SQL'
@@ -160,6 +212,7 @@ set enable_sort = off;
 select $$from pg_index i join pg_class c on c.oid = i.indexrelid join pg_namespace n on n.oid = c.relnamespace
   where i.indisvalid and c.relkind = 'i' and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'pg_toast')$$ as indexes \gset
 select 'indexes', count(*) :indexes;
+:report;
 select format($$set rekindle.result = ''; set rekindle.relation = %s$$, i.indexrelid), $block$do $$
 declare
   one record;
@@ -192,15 +245,28 @@ end $$$block$, :'report'
 SQL
 }
 
+if [ -n "$sampling" ]; then
+  ask -c "select datname $databases order by $size desc" | while IFS= read -r name; do
+    export PGDATABASE="$name"
+    sample_tables
+    if is_bound_reached; then break; fi
+  done
+fi
+
 printf '%s\n' "$names" | while IFS= read -r name; do
   [ -n "$name" ] || continue
+  if is_bound_reached; then tell postponed "$name" && continue; fi
   export PGDATABASE="$name"
+  show_progress "$name: reading the tables"
   tell listed "$name"
   ask -c "select E'database\t' || current_database() || E'\t' || pg_database_size(current_database())"
   ask -c "select E'invalid-index\t' || regexp_replace(current_database() || '.' || indexrelid::regclass, '[[:cntrl:]]', ' ', 'g')
     from pg_index where not indisvalid"
   ask -c "select E'collation\t' || current_database() || '.' || collname from pg_collation
     where collversion <> pg_collation_actual_version(oid)"
+  ask -c "select 'turnover', regexp_replace(concat_ws('.', current_database(), schemaname, relname), '[[:cntrl:]]', ' ', 'g'), n_tup_del
+    from pg_stat_user_tables s join pg_class c on c.oid = s.relid
+    where n_tup_del > 2 * greatest(n_live_tup, c.reltuples, 50) order by n_tup_del desc limit 200"
   read_tables
 done
 
@@ -214,10 +280,13 @@ done
 # Indexes get the time that the tables have left.
 printf '%s\n' "$names" | while IFS= read -r name; do
   [ -n "$name" ] || continue
+  if is_bound_reached || { [ -n "$sampling" ] && [ "$total_mib" -gt "$statement_mib" ]; }; then tell postponed-indexes "$name" && continue; fi
   export PGDATABASE="$name"
+  show_progress "$name: reading the indexes"
   if command -v pg_amcheck >/dev/null 2>&1 &&
     [ "$(ask -c "select 1 from pg_extension where extname = 'amcheck' and current_setting('is_superuser') = 'on'")" = 1 ]; then
-    found=$(until_deadline pg_amcheck --no-password --heapallindexed 2>/dev/null)
+    found=$(export PGOPTIONS="$PGOPTIONS -c statement_timeout=$((deadline - $(date +%s) + 5))s" &&
+      until_deadline pg_amcheck --no-password --heapallindexed 2>/dev/null)
     printf 'amcheck\t%s\t%s\n' "$name" "$?"
     printf '%s\n' "$found" | while IFS= read -r line; do
       case $line in 'heap table "'* | 'btree index "'*) tell damaged "$line" ;; esac

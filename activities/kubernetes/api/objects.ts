@@ -78,6 +78,9 @@ export interface SpreadConstraint extends Pick<PodAffinityTerm, 'topologyKey' | 
 export type Quantities = Readonly<Record<string, string>>;
 
 interface Probe {
+  readonly initialDelaySeconds?: number;
+  readonly periodSeconds?: number;
+  readonly failureThreshold?: number;
   readonly exec?: { readonly command?: readonly string[] };
   readonly tcpSocket?: { readonly port: number | string };
 }
@@ -101,6 +104,7 @@ export interface Container {
     readonly subPath?: string;
     readonly readOnly?: boolean;
   }[];
+  readonly startupProbe?: Probe;
   readonly readinessProbe?: Probe;
   readonly livenessProbe?: Probe;
   readonly resources?: { readonly requests?: Quantities; readonly limits?: Quantities };

@@ -15,6 +15,11 @@ export const progressTimeouts = {
   blocked: 15,
 } as const;
 
+export interface Startup {
+  /** Why a pod that is not Ready deserves more time than the wait has had. */
+  readonly starting?: string | undefined;
+}
+
 export const maxFailingObjects = 500;
 
 /** Workloads and PVCs that were broken before the loss. */

@@ -1,9 +1,10 @@
 import { type Advice, adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import { quote } from '../../../lib/shell-quote.ts';
+import { duration } from '../../../lib/text.ts';
 import { isControlPlane, isEvacuated, isReady, readyCondition, zoneOf } from '../api/node-objects.ts';
 import type { ContainerStatus, KubernetesObject, Node, PersistentVolumeClaim, Pod } from '../api/objects.ts';
-import { describePodState, isNodeBoundPod, listPvcNames } from '../api/objects.ts';
-import type { progressTimeouts } from './contract.ts';
+import { type Container, describePodState, isNodeBoundPod, listPvcNames } from '../api/objects.ts';
+import type { progressTimeouts, Startup } from './contract.ts';
 
 export interface PodContext {
   readonly cluster: string;
@@ -51,6 +52,48 @@ export function isPodHealthy(pod: Pod, now: number, nodes?: PodContext['nodes'])
 /** The state of a pod that is not healthy, for a status line. */
 export function describeUnhealthyPod(pod: Pod): string {
   return isPodReady(pod) && describePodState(pod) === 'Running' ? 'restarted after a crash' : describePodState(pod);
+}
+
+/** How long a container with a slow start counts as starting before it runs. */
+const creationMs = 120_000;
+
+/** The seconds that its probes still give a container of the pod to start, or 0. One that has failed twice is in a crash loop. */
+function getStartupSecondsLeft(pod: Pod, now: number): number {
+  const { metadata, spec } = pod;
+  if (spec.nodeName === undefined || metadata.deletionTimestamp !== undefined || isPodReady(pod)) return 0;
+  const ends = listContainerStatuses(pod).map(({ name, ready, state, restartCount = 0 }) => {
+    const container = [...(spec.initContainers ?? []), ...(spec.containers ?? [])].find((one) => one.name === name);
+    if (container === undefined || ready || restartCount > 1) return 0;
+    const allowedMs = getAllowedStartupSeconds(container) * 1000;
+    const startedAt = parseTime(state?.running?.startedAt);
+    if (allowedMs === 0) return 0;
+    return startedAt === null
+      ? (parseTime(metadata.creationTimestamp) ?? 0) + Math.min(allowedMs, creationMs)
+      : startedAt + allowedMs;
+  });
+  return Math.ceil((Math.max(now, ...ends) - now) / 1000);
+}
+
+/** Charts without a startup probe delay their other probes instead. The defaults are those of Kubernetes. */
+function getAllowedStartupSeconds({ startupProbe, readinessProbe, livenessProbe }: Container): number {
+  const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = startupProbe ?? { failureThreshold: 0 };
+  const delays = [readinessProbe, livenessProbe].map((probe) => probe?.initialDelaySeconds ?? 0);
+  return initialDelaySeconds + periodSeconds * failureThreshold + Math.max(...delays);
+}
+
+/** The fields of a wait's result that make the workflow wait again. Empty unless one of the pods is within its startup time. */
+export function describeStartup(pods: readonly Pod[], now: number): Startup {
+  const pod = pods.find((one) => getStartupSecondsLeft(one, now) > 0);
+  if (pod === undefined) return {};
+  return {
+    starting: `the probes of pod ${pod.metadata.name} allow it ${duration(getStartupSecondsLeft(pod, now))} more to start`,
+  };
+}
+
+/** The first reason to wait longer, as a field that is absent if there is none. */
+export function mergeStartups(all: readonly Startup[]): Startup {
+  const { starting } = all.find((one) => one.starting !== undefined) ?? {};
+  return starting === undefined ? {} : { starting };
 }
 
 export function listContainerStatuses({ status }: Pod): readonly ContainerStatus[] {
@@ -186,6 +229,7 @@ export function diagnoseContainers(pod: Pod, now: number): PodDiagnosis | null {
     next: `Run \`${crashing ? `kubectl -n ${namespace} logs ${name} --all-containers --previous` : describeCommand('pod', pod)}\`.`,
     progress: isDown || misconfigured ? 'retrying' : isUnstable ? 'stabilizing' : 'starting',
     since: parseTime(ready?.lastTransitionTime ?? creationTimestamp),
+    ...(!isDown && !misconfigured && describeStartup([pod], now)),
     ...((phase === 'Running' || crashing || misconfigured) && { failure: 'container' }),
   };
 }
@@ -206,7 +250,7 @@ function runsToCompletion({ spec: { restartPolicy = 'Always' } }: Pod): boolean 
 }
 
 /** Why an object is unhealthy. */
-export interface Diagnosis extends Advice {
+export interface Diagnosis extends Advice, Startup {
   readonly cause: string;
   readonly progress: keyof typeof progressTimeouts;
   /** When the object became unhealthy, in milliseconds since the epoch; null if the API does not say. */

@@ -14,7 +14,7 @@ import {
   seconds,
   text,
 } from '../../runtime/input-fields.ts';
-import { failingObjects } from '../health/contract.ts';
+import { failingObjects, type Startup } from '../health/contract.ts';
 export interface NodeView {
   readonly name: string;
   readonly uid: string;
@@ -107,7 +107,7 @@ export interface NodeWorkloads {
   readonly unmanagedPods: readonly string[];
 }
 
-export interface WorkloadStatus {
+export interface WorkloadStatus extends Startup {
   /** `pinned`: unavailable, and waiting does not help because a pod never leaves the dead node. */
   readonly state: 'available' | 'unavailable' | 'pinned';
   readonly detail: string;

@@ -11,7 +11,7 @@ import { controllerOf } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { FailingObject } from '../health/contract.ts';
 import { excuseFailure } from '../health/failing-before.ts';
-import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
 import type {
   DisplacedWorkload,
   RescheduledNode,
@@ -129,7 +129,11 @@ function checkWorkload(
   }
   const example = unready.find(({ metadata }) => metadata.deletionTimestamp === undefined) ?? unready[0];
   const cause = example === undefined ? 'no replacement pod exists' : describeUnreadyPod(example);
-  return { state: 'unavailable', detail: `${count} (${cause})` };
+  return {
+    state: 'unavailable',
+    detail: `${count} (${cause})`,
+    ...describeStartup(unready.filter(isOnReadyNode), state.now),
+  };
 }
 
 /** The pods that count as replacements, and how many of them must be Ready. */

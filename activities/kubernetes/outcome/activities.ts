@@ -12,7 +12,7 @@ import type { KubernetesClusters } from '../api/port.ts';
 import { maxFailingObjects, progressTimeouts } from '../health/contract.ts';
 import { findEarlierFailure, findStuckRollout } from '../health/failing-before.ts';
 import { type LiveState, listScalableKinds, readLiveState } from '../health/live-state.ts';
-import { parseTime } from '../health/pods.ts';
+import { mergeStartups, parseTime } from '../health/pods.ts';
 import { groupWorkloads } from '../health/workloads.ts';
 import type { LostClaim } from '../lost-volumes/contract.ts';
 import {
@@ -74,7 +74,13 @@ export function createOutcomeActivities({
         );
         const awaited = symptoms.filter((symptom) => pace.now() < Math.min(deadline, expiresAt(symptom, wait, began)));
         const [first] = awaited;
-        if (first === undefined) return { done: summarize({ ...inspection, symptoms }) };
+        if (first === undefined)
+          return {
+            done: {
+              ...summarize({ ...inspection, symptoms }),
+              ...(wait === 'after-change' && mergeStartups(symptoms)),
+            },
+          };
         const others = awaited.length > 1 ? ` (and ${awaited.length - 1} more)` : '';
         return { missing: `Waiting for ${first.target}${others}: ${first.cause}` };
       };

@@ -16,7 +16,7 @@ import {
   text,
   texts,
 } from '../../runtime/input-fields.ts';
-import { type FailingObject, failingObjects } from '../health/contract.ts';
+import { type FailingObject, failingObjects, type Startup } from '../health/contract.ts';
 
 export interface OutcomeProblem extends Advice {
   /** `StatefulSet production/db` */
@@ -25,7 +25,7 @@ export interface OutcomeProblem extends Advice {
   readonly cause: string;
 }
 
-export interface Outcome {
+export interface Outcome extends Startup {
   /** At most 20. */
   readonly problems: readonly OutcomeProblem[];
   readonly problemCount: number;

@@ -32,6 +32,7 @@ import type {
   PersistentVolumeClaim,
 } from '../api/objects.ts';
 import { importSnapshot } from '../csi-snapshots/contract.ts';
+import type { Startup } from '../health/contract.ts';
 import type {
   BoundPeer,
   ClaimOperator,
@@ -214,7 +215,7 @@ export interface ClaimBinding {
   readonly lineage?: string;
 }
 
-export interface WorkloadReadiness {
+export interface WorkloadReadiness extends Startup {
   /** Ready pods that use the PVC. */
   readonly pods: readonly string[];
   readonly detail: string;

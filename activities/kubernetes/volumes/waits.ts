@@ -3,13 +3,14 @@ import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { holdAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Workload } from '../api/objects.ts';
 import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import { explainNotStopped, readOwnedPodFilter } from '../workloads/check-stopped.ts';
 import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
@@ -146,7 +147,12 @@ export async function waitWorkloadReady(
   let lastProgress = pace.now();
   return poll(pace, limitSeconds, 'workload-not-ready', async () => {
     const { missing, ...readiness } = await readReadiness(port, input, pace);
-    const { unreadyReplicas, isReplicaHeld } = readiness;
+    const { unreadyReplicas, isReplicaHeld, starting } = readiness;
+    if (starting !== undefined) {
+      lastProgress = pace.now();
+      const isOver = pace.now() >= getWaitDeadline(pace, began, limitSeconds);
+      return isOver ? { done: readiness } : { missing: `${missing ?? unreadyReplicas}; ${starting}` };
+    }
     if (unreadyReplicas !== undefined) {
       // A state that was seen before, as in a crash loop, is no progress.
       if (!states.has(unreadyReplicas)) lastProgress = pace.now();
@@ -207,7 +213,11 @@ export async function readReadiness(
   const isMember = ({ metadata }: Pod) =>
     metadata.ownerReferences?.some((owner) => workloads.some(({ uid }) => uid === owner.uid));
   const isReplicaHeld = all.some((pod) => isMember(pod) && holdRecordOf(pod) !== null);
-  const others = { unreadyReplicas: unready.join('; '), ...(isReplicaHeld && { isReplicaHeld }) };
+  const others = {
+    unreadyReplicas: unready.join('; '),
+    ...(isReplicaHeld && { isReplicaHeld }),
+    ...describeStartup([...users, ...all.filter(isMember)], now),
+  };
   if (ready.length >= wanted) {
     const detail =
       wanted === 0
@@ -221,7 +231,7 @@ export async function readReadiness(
   const states = open.map((pod) => `${pod.metadata.name} ${describeUnhealthyPod(pod)}`).join(', ');
   const missing = `${ready.length} of ${wanted} pods ready; ${states || ['no pod yet', ...unready].join('; ')}`;
   // With OrderedReady the pod is not created until the lower ordinals are ready, so this is a wait for other replicas too.
-  return { missing, pods, detail: '', heldBy: [], ...(isQueued && others) };
+  return { missing, pods, detail: '', heldBy: [], ...(isQueued ? others : describeStartup(open, now)) };
 }
 
 /** One sentence, or none if every replica is ready. */

@@ -1,6 +1,7 @@
 /** Stops everything that runs in a set of namespaces for a planned move, with the holds that all recoveries share. */
 
 import pLimit from 'p-limit';
+import { quantityGiB } from '../../../contracts/quantity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { describeObject, formatList, plural } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
@@ -32,6 +33,7 @@ export async function surveyWriters(
 ): Promise<Writers> {
   const workloads: Writers['workloads'][number][] = [];
   const reconcilers = new Map<string, Reconciler>();
+  const sizesGiB: number[] = [];
   const [claims, obstacles, warnings] = [[] as string[], [] as string[], new Set<string>()];
   for (const namespace of namespaces) {
     const contents = await readNamespaceContents(port, namespace, signal);
@@ -59,6 +61,7 @@ export async function surveyWriters(
     for (const { metadata, spec } of await port.list<PersistentVolumeClaim>(kinds.claim, { namespace }, signal)) {
       if (!spec.volumeName || controllerOf({ metadata })?.kind === 'Pod') continue;
       claims.push(`${namespace}/${metadata.name}`);
+      sizesGiB.push(quantityGiB(spec.resources?.requests?.storage));
       // The move waits for a Job to finish.
       for (const { kind, name, means, object } of consumersOf(metadata.name, contents)) {
         if (kind === 'Job' || means.kind === 'none' || isStoppable(object)) continue;
@@ -67,7 +70,7 @@ export async function surveyWriters(
       }
     }
   }
-  return { workloads, reconcilers: [...reconcilers.values()], claims, obstacles, warnings: [...warnings] };
+  return { workloads, reconcilers: [...reconcilers.values()], claims, sizesGiB, obstacles, warnings: [...warnings] };
 }
 
 export function isStoppable(workload: KubernetesObject): boolean {

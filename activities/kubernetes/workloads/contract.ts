@@ -173,6 +173,8 @@ export interface Writers {
   readonly reconcilers: readonly Reconciler[];
   /** The PVCs that have a volume, as `namespace/name`. */
   readonly claims: readonly string[];
+  /** Their sizes. Absent in results of earlier releases. */
+  readonly sizesGiB?: readonly number[];
   /** What uses a PVC and cannot be stopped. */
   readonly obstacles: readonly string[];
   readonly warnings: readonly string[];

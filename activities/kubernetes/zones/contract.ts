@@ -2,6 +2,7 @@
  * Evacuates an Availability Zone: fences its nodes, stops its pods, and binds its PVCs to volumes in other zones. No
  * activity here depends on an answer from an instance or a volume in the zone.
  */
+
 import { z } from 'zod';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import { zone } from '../../../contracts/name-schemas.ts';
@@ -21,6 +22,7 @@ import {
   texts,
 } from '../../runtime/input-fields.ts';
 import type { PersistentVolume } from '../api/objects.ts';
+import type { Startup } from '../health/contract.ts';
 import type { StorageClassState } from '../volumes/contract.ts';
 
 export interface ZoneNode {
@@ -164,7 +166,7 @@ export interface PvcStatus {
   readonly unready: string | null;
 }
 
-export interface EvacuationStatus {
+export interface EvacuationStatus extends Startup {
   /** Only PVCs with a problem. */
   readonly pvcs: readonly PvcStatus[];
   /** The nodes of the zone with and without the taint. */

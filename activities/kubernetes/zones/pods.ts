@@ -11,7 +11,7 @@ import { isEvacuated, isReady } from '../api/node-objects.ts';
 import type { Pod, VolumeAttachment } from '../api/objects.ts';
 import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
 import { describePods } from '../nodes/pods-of-nodes.ts';
 import { forceDeletePod } from '../nodes/terminated-instances.ts';
 import { getEbsVolumeId } from '../volumes/volume-state.ts';
@@ -113,7 +113,8 @@ export function waitZoneEvacuated(
       ...status.pvcs.map(({ pvc, unbound, unready }) => `PVC ${pvc}: ${unbound ?? unready}`),
       ...status.pendingPods.map((pod) => `pod ${pod} is Pending`),
     ];
-    if (open.length === 0 || pace.now() >= deadline) return { done: status };
+    if (open.length === 0) return { done: { ...status, starting: undefined } };
+    if (pace.now() >= deadline) return { done: status };
     return { missing: `${open[0]}${open.length > 1 ? ` (and ${open.length - 1} more)` : ''}` };
   };
   return poll(pace, input.limitSeconds + pollMarginSeconds, 'not-yet', check, pace.now(), pauses);
@@ -134,6 +135,10 @@ export function checkEvacuation(
       .map(({ metadata }) => keyOf(metadata));
   return {
     pvcs: pvcs.map((pvc) => checkPvc(state, pvc, now)).filter(({ unbound, unready }) => (unbound ?? unready) !== null),
+    ...describeStartup(
+      pvcs.flatMap((pvc) => state.listUsers(keyOf(pvc))).filter((pod) => !state.isInZone(pod)),
+      now,
+    ),
     fencedNodes: [...state.zoneNodes.values()].filter(isEvacuated).map(({ metadata }) => metadata.name),
     unfencedNodes: [...state.zoneNodes.values()]
       .filter((node) => !isEvacuated(node))

@@ -22,8 +22,11 @@ import type {
 const volumesPerSearch = 50;
 /** Below EC2's burst limit for CreateSnapshot. */
 const concurrency = 10;
-/** A volume whose snapshot EC2 refuses this often is unreachable, and waiting for the deadline would not help. */
-const maxAttempts = 4;
+/** For an error that time does not clear, such as a missing permission. Any other is retried until the deadline. */
+const maxRejections = 4;
+/** Bounds the downtime where the deadline is hours away, and EC2 is unavailable rather than at a quota. */
+const maxOutageMs = 600_000;
+const longestRetryMs = 30_000;
 /** Tells the snapshot of a volume that was still in use from the one to restore. */
 const earlyTag = 'rekindle.io/early';
 const pauses = { firstMs: 500, longestMs: 5_000 } as const;
@@ -134,7 +137,7 @@ export async function snapshotZoneVolumes(
   const query = { owner: 'self', filters: { [`tag:${recoveryTags.recovery}`]: [recoveryId] } } as const;
   // By volume ID. EC2 may not list a new snapshot at once.
   const started = new Map<string | null, Ec2Snapshot>();
-  const failures = new Map<string, number>();
+  const failures = new Map<string, { readonly count: number; readonly retryAt: number }>();
   // Snapshots that failed before this call are taken again.
   let failed: ReadonlySet<string> | undefined;
   let error: string | null = null;
@@ -151,9 +154,10 @@ export async function snapshotZoneVolumes(
       if (started.get(snapshot.volumeId)?.state !== 'completed') started.set(snapshot.volumeId, snapshot);
     }
     const listUnstarted = () =>
-      volumes.filter(({ volumeId }) => !started.has(volumeId) && (failures.get(volumeId) ?? 0) < maxAttempts);
+      volumes.filter(({ volumeId }) => !started.has(volumeId) && failures.get(volumeId)?.retryAt !== Infinity);
     await forEachLimited(listUnstarted(), concurrency, async ({ volumeId, pvName, namespace, name }) => {
-      if (pace.now() >= deadline) return;
+      const { count = 0, retryAt = 0 } = failures.get(volumeId) ?? {};
+      if (pace.now() >= deadline || pace.now() < retryAt) return;
       pace.signal().throwIfAborted();
       const tags = {
         ...clusterTags(input.clusterName),
@@ -166,28 +170,40 @@ export async function snapshotZoneVolumes(
       } catch (cause) {
         if (!(cause instanceof RekindleError) || cause.code === 'attempt-unconfirmed') throw cause;
         error = cause.message.slice(0, 300);
-        if (cause.code !== 'throttled') failures.set(volumeId, (failures.get(volumeId) ?? 0) + 1);
+        const isFinal = cause.retryable
+          ? cause.code !== 'throttled' && pace.now() - pace.began() >= maxOutageMs
+          : count + 1 >= maxRejections;
+        const delayMs = isFinal ? Infinity : Math.min(longestRetryMs, pauses.firstMs * 1.5 ** count);
+        failures.set(volumeId, { count: count + 1, retryAt: pace.now() + delayMs });
       }
     });
     const snapshots = [...started.values()];
     const pending = snapshots.filter(({ state }) => state === 'pending');
-    const open = listUnstarted().length + pending.length;
+    const unstarted = new Set(listUnstarted().map(({ volumeId }) => volumeId));
+    const open = unstarted.size + pending.length;
     const completed = snapshots.filter(isRestorable);
     const isOver = open === 0 || pace.now() >= deadline;
     const isInterim =
       !isOver &&
-      open === pending.length &&
       pace.now() >= pace.began() + gatherSeconds * 1000 &&
-      sets.some((set) => set.every(({ volumeId }) => started.get(volumeId)?.state !== 'pending'));
+      sets.some((set) =>
+        set.every(({ volumeId }) => !unstarted.has(volumeId) && started.get(volumeId)?.state !== 'pending'),
+      );
     if (isOver || isInterim) {
       return {
         ...(isInterim && { isInterim }),
         completed: Object.fromEntries(completed.map((one) => [one.volumeId, toZoneSnapshot(one)])),
-        pending: Object.fromEntries(pending.map((one) => [one.volumeId, one.progressPercent ?? 0])),
-        error,
+        pending: Object.fromEntries([
+          ...pending.map((one) => [one.volumeId, one.progressPercent ?? 0]),
+          // The next call goes on trying to start these.
+          ...(isInterim ? [...unstarted].map((id) => [id, 0]) : []),
+        ]),
+        error: started.size === volumes.length ? null : error,
       };
     }
-    pace.report(`${completed.length} of ${plural(volumes.length, 'snapshot')} completed`);
+    pace.report(
+      `${completed.length} of ${plural(volumes.length, 'snapshot')} completed${unstarted.size > 0 ? `; retrying ${unstarted.size}: ${error}` : ''}`,
+    );
     await pace.sleep(Math.min(pause, Math.max(0, deadline - pace.now())));
   }
 }

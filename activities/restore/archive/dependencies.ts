@@ -30,6 +30,8 @@ export interface RestoreDependencies {
   readonly operatorsOf?: (cluster: string) => readonly OperatorRow[];
   /** The EKS name of a cluster, if the inventory has it. */
   readonly awsClusterName?: (cluster: string) => string | undefined;
+  /** Whether the inventory sets one for the cluster's restored volumes. */
+  readonly hasInitializationRate?: (cluster: string) => boolean;
   /** A cluster's artefact bucket, if the inventory has the cluster. */
   readonly artefactsOf?: (cluster: string) => { readonly region: string; readonly bucket: string } | undefined;
   readonly regions: S3Regions;

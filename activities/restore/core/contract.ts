@@ -6,7 +6,7 @@ import type { Code } from '../../../errors/codes.ts';
 import type { VolumeShape } from '../../aws/ec2/contract.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
-import { type FailingObject, failingObjects } from '../../kubernetes/health/contract.ts';
+import { type FailingObject, failingObjects, type Startup } from '../../kubernetes/health/contract.ts';
 import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import type { PeerVolume, Reconciler } from '../../kubernetes/workloads/contract.ts';
 import type { CopiedHistory } from '../../offsite/contract.ts';
@@ -556,7 +556,7 @@ export interface VerificationResult {
 }
 
 /** Each list has at most 20 entries, followed by the number of the rest. */
-export interface Readiness {
+export interface Readiness extends Startup {
   /** `bound` includes the `unused` ones, which are Pending and need no volume. */
   readonly claims: { readonly bound: number; readonly missing: readonly string[]; readonly unused?: number };
   readonly workloads: {
@@ -644,6 +644,8 @@ export const selection = {
   includeFinished: z.exactOptional(texts),
   /** Dry-runs each creation. */
   validate: z.exactOptional(z.literal('server')),
+  /** The operator has asked for one, and Velero cannot request it. */
+  hasInitializationRate: z.exactOptional(z.boolean()),
   volumeSource: z.exactOptional(z.enum(['newest', 'backup'])),
   replaceVolumes: z.exactOptional(texts),
   snapshotsUntil: z.exactOptional(z.iso.datetime()),

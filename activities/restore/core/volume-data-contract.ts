@@ -1,3 +1,4 @@
+import type { Initialization } from '../../../contracts/ebs-timing.ts';
 import type { AttributesCheck, VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { Lineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { BinnedVolume } from '../../aws/recycle-bin/contract.ts';
@@ -81,6 +82,8 @@ export interface ClaimDataSurvey<NewVolume> {
   /** PVCs with a reserved PV, and a SHA-256 of which PV and volume each gets. */
   readonly reserved: { readonly count: number; readonly sha256: string };
   readonly retainedCount: number;
+  /** Of the volumes from EBS snapshots, without any rate. */
+  readonly initialization?: Initialization;
   readonly replacements: readonly ClaimReplacement[];
   /** Volumes and PVs that this recovery creates for reserved PVCs, under their names in the cluster. */
   readonly newVolumes: readonly NewVolume[];

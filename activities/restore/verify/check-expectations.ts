@@ -8,9 +8,9 @@ import { type Kind, kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { Pod, Workload } from '../../kubernetes/api/objects.ts';
 import { controllerOf } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
-import type { FailingObject } from '../../kubernetes/health/contract.ts';
+import type { FailingObject, Startup } from '../../kubernetes/health/contract.ts';
 import { excuseFailure } from '../../kubernetes/health/failing-before.ts';
-import { describeUnhealthyPod, isPodHealthy } from '../../kubernetes/health/pods.ts';
+import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../../kubernetes/health/pods.ts';
 import { findReplicaFailure } from '../../kubernetes/health/workloads.ts';
 import type { Expectation, ExpectedAddresses, ExpectedPods } from '../core/contract.ts';
 import { type LiveKinds, resourceOf } from '../core/live-kinds.ts';
@@ -23,7 +23,7 @@ const endpointSlice = kind('discovery.k8s.io/v1', 'EndpointSlice', 'endpointslic
 const endpoints = kind('v1', 'Endpoints', 'endpoints');
 
 /** Something that has not recovered. */
-export interface Gap {
+export interface Gap extends Startup {
   readonly detail: string;
   /** The command that shows the cause. */
   readonly next: string;
@@ -99,6 +99,7 @@ async function checkPods(expected: ExpectedPods, live: LiveObjects): Promise<Gap
     detail: `${nameOf(expected)}: ${ready} of ${wanted} pods are ready; ${explainMissingPods(pods, unready[0], replicaSets)}`,
     next: `Check that the controller of ${resourceOf(served)} is running and read its logs. Then run: ${describe}`,
     isStalled: pods.length === 0 && !hasActiveJob,
+    ...describeStartup(unready, live.now),
   };
 }
 

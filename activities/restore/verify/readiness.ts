@@ -1,7 +1,8 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { quoteAll } from '../../../lib/shell-quote.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
-import type { FailingObject } from '../../kubernetes/health/contract.ts';
+import type { FailingObject, Startup } from '../../kubernetes/health/contract.ts';
+import { mergeStartups } from '../../kubernetes/health/pods.ts';
 import { workloadKinds } from '../../kubernetes/health/workloads.ts';
 import { imageReasons } from '../../kubernetes/nodes/scheduling.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -75,7 +76,7 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
       if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
       const missing = [...claims.missing, ...workloads.missing, ...others.gaps.map(({ detail }) => detail)];
       const isOver = missing.length === 0 || pace.now() - progressAt >= stalledSeconds * 1000;
-      return isOver ? { done: last } : { missing: missing.slice(0, 3).join('; ') };
+      return isOver ? { done: last } : { missing: [...missing.slice(0, 3), last.starting ?? []].flat().join('; ') };
     });
   } catch (error) {
     if (!(error instanceof RekindleError && error.code === 'not-yet') || last === null) throw error;
@@ -97,6 +98,7 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
       others: { ready: others.met, missing: truncateList(others.gaps.map(({ detail }) => detail)) },
     }),
     ...(next !== '' && { next }),
+    ...mergeStartups([last]),
     filledClaims: filledClaims(listed, [...(input.withoutData ?? []), ...last.unbound]),
     ...(retainedClaims.length > 0 && { retainedClaims }),
     ...(data !== undefined && { data }),
@@ -128,7 +130,7 @@ export function truncateList(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, maxNamed), `${lines.length - maxNamed} more`];
 }
 
-interface ReadinessState extends Pick<Readiness, 'claims' | 'workloads'> {
+interface ReadinessState extends Pick<Readiness, 'claims' | 'workloads' | 'starting'> {
   readonly others: { readonly met: number; readonly gaps: readonly Gap[] };
   /** PVCs that need not be bound and are not, as `namespace/name`. */
   readonly unbound: readonly string[];
@@ -173,6 +175,7 @@ async function checkReadiness(
   const claims = { bound: 0, missing: [] as string[] };
   const workloads = { missing: [] as string[], idle: [] as string[] };
   const ready = new Set<string>();
+  const startups: Startup[] = [];
   const [commands, unbound]: [string[], string[]] = [[], []];
   for (const object of planned) {
     if (object.resource === 'persistentvolumeclaims') {
@@ -185,7 +188,9 @@ async function checkReadiness(
     if (standing === undefined) continue;
     if (standing.kind === 'ready') ready.add(nameOf(object));
     else workloads[standing.kind].push(`${nameOf(object)}: ${standing.detail}`);
-    if (standing.kind === 'missing') commands.push(adviseDescribing(object));
+    if (standing.kind !== 'missing') continue;
+    commands.push(adviseDescribing(object));
+    startups.push(standing);
   }
   const readyCount = planned.filter((object) => ready.has(nameOf(object))).length;
   const keptGaps: Gap[] = [];
@@ -194,7 +199,8 @@ async function checkReadiness(
     if (standing?.kind === 'ready') ready.add(nameOf(object));
     if (standing?.kind !== 'missing') continue;
     const detail = `${nameOf(object)}, which the restore did not change: ${standing.detail}`;
-    keptGaps.push({ detail, next: adviseDescribing(object), isStalled: true });
+    keptGaps.push({ detail, next: adviseDescribing(object), isStalled: standing.starting === undefined });
+    startups.push(standing);
   }
   const { met, gaps } = await checkExpectations(expectations, live, ready);
   return {
@@ -203,6 +209,7 @@ async function checkReadiness(
     others: { met, gaps: [...gaps, ...keptGaps] },
     commands,
     unbound,
+    ...mergeStartups([...startups, ...gaps]),
   };
 }
 

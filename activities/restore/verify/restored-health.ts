@@ -4,9 +4,10 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { describeRef, kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesObject, Workload } from '../../kubernetes/api/objects.ts';
+import type { Startup } from '../../kubernetes/health/contract.ts';
 import { excuseFailure, isOptedOut } from '../../kubernetes/health/failing-before.ts';
 import { createPodContext, readLiveState } from '../../kubernetes/health/live-state.ts';
-import { isAwaitingConsumer } from '../../kubernetes/health/pods.ts';
+import { isAwaitingConsumer, mergeStartups } from '../../kubernetes/health/pods.ts';
 import { countReplicas, diagnoseWorkload, groupWorkloads, workloadKinds } from '../../kubernetes/health/workloads.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject } from '../core/contract.ts';
@@ -15,7 +16,9 @@ import { getsData } from '../plan/owner-index.ts';
 import type { LiveObjects } from './check-expectations.ts';
 
 /** `idle`: it runs no pods by design, or did not work before the loss, so it cannot be verified. */
-export type RunStatus = { readonly kind: 'ready' } | { readonly kind: 'missing' | 'idle'; readonly detail: string };
+export type RunStatus =
+  | { readonly kind: 'ready' }
+  | ({ readonly kind: 'missing' | 'idle'; readonly detail: string } & Startup);
 
 export interface RestoredHealth {
   isBound(object: PlannedObject): boolean;
@@ -87,7 +90,7 @@ export async function readRestoredHealth(
       if (diagnosis === null)
         return kind !== kinds.pod && countReplicas(workload, 0).desired === 0 ? idle('it has no replicas') : ready;
       const ignored = explainIgnored(nameOf(object), workload.object, diagnosis.healthy ?? 0);
-      return ignored === null ? missing(diagnosis.cause) : idle(ignored);
+      return ignored === null ? { ...missing(diagnosis.cause), ...mergeStartups([diagnosis]) } : idle(ignored);
     },
   };
 }

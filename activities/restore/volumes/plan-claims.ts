@@ -3,6 +3,9 @@
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
 import { classWarnings } from '../../../contracts/class-parameters.ts';
+import { parameterOf } from '../../../contracts/ebs-driver.ts';
+import { describeColdVolume, type Initialization, mergeInitializations } from '../../../contracts/ebs-timing.ts';
+import { quantityGiB } from '../../../contracts/quantity.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
@@ -12,7 +15,7 @@ import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { readOccupants } from '../../kubernetes/scheduler/occupancy.ts';
-import { getHandle, isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
+import { getEbsVolumeId, getHandle, isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { BackupGaps, PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
@@ -230,6 +233,7 @@ export class ClaimPlan {
     const bindings = JSON.stringify(reserved.map(({ claim, data }) => [claim, data]));
     return {
       sources: describeSources(all),
+      ...mergeInitializations(all.flatMap(listInitialization)),
       mismatched: mismatched
         .slice(0, maxListed)
         .map(({ claim, description, remedy = 'none' }) => ({ claim, detail: description, remedy })),
@@ -469,7 +473,12 @@ async function planVolumeSettings(
       ...(storageClass && { storageClass }),
       ...(storageClass && (className !== savedClass || sources.isOtherCluster) && { isOtherClass: true }),
     };
+    const hasRate =
+      input.hasInitializationRate ||
+      deps.hasInitializationRate?.(input.cluster) ||
+      parameterOf(storageClass ?? null, 'volumeInitializationRate');
     const defects = [
+      ...(hasRate ? ['no initialization rate'] : []),
       ...listMissingTags(one.saved, settings, inherited),
       ...listPluginShortfalls(one.saved, snapshot, attributes),
       ...listEncryptionShortfalls(storageClass, described.get(snapshot.snapshotId), sources.isOwnBackup),
@@ -545,6 +554,12 @@ async function planVolumeSettings(
     });
   }
   return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
+}
+
+/** Whichever tool creates the volume. */
+function listInitialization({ data, saved: { volume } }: PlannedClaim): Initialization[] {
+  if (data.source !== 'snapshot' || volume === undefined || getEbsVolumeId(volume) === null) return [];
+  return [describeColdVolume({ sizeGiB: quantityGiB(volume.spec.capacity?.storage), rateMiBps: null })];
 }
 
 /** Whether an engine must not write the backup's data to the PVC. */

@@ -1,6 +1,9 @@
+import { parameterOf } from '../../../contracts/ebs-driver.ts';
+import { quantityGiB } from '../../../contracts/quantity.ts';
 import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim, Pod } from '../../kubernetes/api/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { listClaimsAndVolumes, sourceOf } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupObject } from '../api/objects.ts';
@@ -32,12 +35,13 @@ export async function readBackupInventory(
 ): Promise<BackupInventory> {
   const ofVelero = async <T extends KubernetesObject>(kind: Kind): Promise<readonly T[]> =>
     veleroNamespace === null ? [] : cluster.list<T>(kind, { namespace: veleroNamespace }, signal);
-  const [namespaces, { claims, volumes }, pods, schedules, backups] = await Promise.all([
+  const [namespaces, { claims, volumes }, pods, schedules, backups, rates] = await Promise.all([
     cluster.list<KubernetesObject>(kinds.namespace, {}, signal),
     listClaimsAndVolumes(cluster, {}, signal),
     cluster.list<Pod>(kinds.pod, { fieldSelector: 'status.phase=Running' }, signal),
     ofVelero<ScheduleObject>(backupKinds.schedule),
     ofVelero<BackupObject>(veleroKinds.backup),
+    readClassRates(cluster, signal),
   ]);
   const byName = new Map(volumes.map((volume) => [volume.metadata.name, volume]));
   const specs = [...backups.map(({ spec }) => spec), ...schedules.map(({ spec }) => spec.template ?? {})];
@@ -45,13 +49,25 @@ export async function readBackupInventory(
   const mounted = new Set(pods.flatMap(mountedClaims));
   return {
     namespaces: namespaces.map(({ metadata: { name } }) => name).sort(),
-    claims: claims.map((claim) => scopeClaim(claim, byName, mounted)).sort(byPath),
+    claims: claims.map((claim) => scopeClaim(claim, byName, mounted, rates)).sort(byPath),
     schedules: schedules.map((schedule) => summarizeSchedule(schedule, backups, now, policies)),
     backups: backups
       .map((backup) => toListedBackup(backup, policies))
       .sort((one, other) => (other.startedAt ?? '').localeCompare(one.startedAt ?? ''))
       .slice(0, keep),
   };
+}
+
+/** The EBS initialization rate of each StorageClass, or NaN. A backup does not depend on them. */
+async function readClassRates(cluster: KubernetesPort, signal: AbortSignal): Promise<ReadonlyMap<string, number>> {
+  const classes = await catchFailure(cluster.list<StorageClass>(kinds.storageClass, {}, signal));
+  if (classes instanceof RekindleError) return new Map();
+  return new Map(
+    classes.map(({ metadata, parameters = {} }) => [
+      metadata.name,
+      Number(parameterOf({ parameters }, 'volumeInitializationRate')),
+    ]),
+  );
 }
 
 function mountedClaims({ metadata: { namespace }, spec }: Pod): string[] {
@@ -64,7 +80,9 @@ function scopeClaim(
   { metadata, spec, status }: PersistentVolumeClaim,
   volumes: ReadonlyMap<string, PersistentVolume>,
   mounted: ReadonlySet<string>,
+  rates: ReadonlyMap<string, number>,
 ): ScopeClaim {
+  const initializationRateMiBps = rates.get(spec.storageClassName ?? '');
   const { name, namespace = '' } = metadata;
   const volume = volumes.get(spec.volumeName ?? '');
   const { lineage, problem } = readLineage([volume, { metadata }]);
@@ -75,6 +93,8 @@ function scopeClaim(
     ...(problem && { lineageProblem: problem }),
     phase: status?.phase ?? 'Pending',
     createdAt: metadata.creationTimestamp ?? null,
+    sizeGiB: quantityGiB(volume?.spec.capacity?.storage),
+    ...(initializationRateMiBps && { initializationRateMiBps }),
     component: metadata.labels?.[componentLabel] ?? null,
     volume: volume === undefined ? null : { name: volume.metadata.name, backedBy: backedBy(volume) },
     mounted: mounted.has(`${namespace}/${name}`),

@@ -43,6 +43,10 @@ export interface ScopeClaim {
   readonly volume: { readonly name: string; readonly backedBy: BackedBy } | null;
   /** Absent if no recovery has replaced its volume. */
   readonly lineage?: Pick<Lineage, 'restoredFrom' | 'abandoned'>;
+  /** Absent in results of older workers. */
+  readonly sizeGiB?: number;
+  /** That of its StorageClass, if it has one. */
+  readonly initializationRateMiBps?: number;
   /** Why its lineage annotation cannot be read. */
   readonly lineageProblem?: string;
   /** Whether a running pod mounts it, which file-system backup requires. */

@@ -9,6 +9,7 @@ import type { QueryParameters } from '../wire/query.ts';
 import { getSnapshotEnd } from '../zones/outage.ts';
 import { type Filterable, filterTest, readFilters } from './filters.ts';
 import { checkedId, requestedIds, requestedPage, requestedTags, stopDryRun } from './request.ts';
+import { checkPendingSnapshots, withTransferTime } from './sizes.ts';
 import {
   getLockState,
   liesIn,
@@ -72,7 +73,13 @@ const createSnapshot: Action = async (world, parameters) => {
   const tags = requestedTags(parameters, 'snapshot');
   stopDryRun(parameters);
   const now = world.now();
-  const snapshot = snapshotOf(world, parameters, now, tags, volume.id, volume);
+  checkPendingSnapshots(world, volume);
+  const content = { origin: volume.id, writtenGiB: volume.writtenGiB ?? 0 };
+  const snapshot = withTransferTime(
+    world,
+    { ...snapshotOf(world, parameters, now, tags, volume.id, volume), content },
+    'snapshot',
+  );
   world.snapshots.put(snapshot.id, snapshot);
   await saveData(world, snapshot.id, () => world.directories.createSnapshot(snapshot.id, volume.id));
   // EC2 reports no progress in this reply.
@@ -111,6 +118,9 @@ const copySnapshot: Action = async (world, parameters, mayUseKey) => {
   if (state !== SnapshotState.completed)
     throw new AwsFailure('IncorrectState', `Snapshot is in invalid state - ${state}`);
   const tags = requestedTags(parameters, 'snapshot');
+  const minutes = parameters.integer('CompletionDurationMinutes');
+  if (minutes !== undefined && (minutes < 15 || minutes > 2_880 || minutes % 15 !== 0))
+    throw new AwsFailure('InvalidParameterValue', 'CompletionDurationMinutes must be 15 to 2880, in steps of 15.');
   stopDryRun(parameters);
   const isLocal = (one: Snapshot) => one.ownerId === world.accountId && liesIn(one, world.region);
   const running = [...world.snapshots.values()].filter(
@@ -125,11 +135,14 @@ const copySnapshot: Action = async (world, parameters, mayUseKey) => {
     parameters.get('KmsKeyId') ??
     (isLocal(source) ? source.kmsKeyId : undefined) ??
     awsManagedEbsKey(world.accountId, world.region);
-  const copy = snapshotOf(world, parameters, world.now(), tags, arbitraryVolumeId, {
+  const started = snapshotOf(world, parameters, world.now(), tags, arbitraryVolumeId, {
     size: source.volumeSize,
     encrypted,
     ...(encrypted && kmsKeyId !== undefined && { kmsKeyId }),
   });
+  // A snapshot that was encrypted again shares no blocks with any other.
+  const content = isLocal(source) && source.kmsKeyId !== started.kmsKeyId ? undefined : source.content;
+  const copy = withTransferTime(world, { ...started, content }, 'copy', minutes);
   world.snapshots.put(copy.id, copy);
   // KMS keys are regional, and EC2 checks the key only after it has accepted the call.
   const keyRegion = /^arn:[^:]+:kms:([^:]+):/.exec(kmsKeyId)?.[1] ?? world.region;

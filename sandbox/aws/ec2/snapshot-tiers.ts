@@ -1,10 +1,12 @@
 /** The archive tier and Fast Snapshot Restore. A restore from the archive takes as long as a new snapshot, and never expires. */
+
 import type { Actions } from '../front/action.ts';
 import type { World } from '../front/world.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import type { QueryParameters } from '../wire/query.ts';
 import { filterTest, readFilters } from './filters.ts';
 import { stopDryRun } from './request.ts';
+import { checkArchiveRestores } from './sizes.ts';
 import { type Snapshot, tierOf } from './snapshot.ts';
 import { ownSnapshot } from './snapshot-actions.ts';
 
@@ -26,6 +28,7 @@ export const snapshotTierActions: Actions = {
     stopDryRun(parameters);
     if (tieringOf(snapshot, world.now()) !== 'archival-completed')
       throw new AwsFailure('IncorrectState', `Snapshot '${snapshot.id}' is not archived, or is being restored.`);
+    checkArchiveRestores(world);
     world.snapshots.put(snapshot.id, { ...snapshot, unarchivedAt: world.now() + world.timing.snapshotPending });
     return { snapshotId: snapshot.id };
   },

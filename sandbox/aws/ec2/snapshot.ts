@@ -18,6 +18,9 @@ export interface Snapshot {
   readonly completesAt: number;
   /** Time that a test has skipped. It counts as progress. */
   readonly skippedMs?: number;
+  /** Shown in place of its progress while it is pending. */
+  readonly pendingPercent?: number;
+  readonly content?: SnapshotContent | undefined;
   readonly dataReady: boolean;
   readonly failed?: string;
   readonly tags: Readonly<Record<string, string>>;
@@ -32,6 +35,12 @@ export interface Snapshot {
   /** Accounts that may make volumes from it, besides the owner. */
   readonly sharedWith: readonly string[];
   readonly lock?: SnapshotLock;
+}
+
+/** Which state of which volume a snapshot holds. A later one differs from it by the GiB written in between. */
+export interface SnapshotContent {
+  readonly origin: string;
+  readonly writtenGiB: number;
 }
 
 export interface SnapshotLock {
@@ -58,6 +67,7 @@ export function snapshotState(snapshot: Snapshot, now: number): SnapshotState {
 /** `0%` to `99%` while pending, by the time that has passed. */
 export function snapshotProgress(snapshot: Snapshot, now: number): string {
   if (snapshotState(snapshot, now) === SnapshotState.completed) return '100%';
+  if (snapshot.pendingPercent !== undefined) return `${snapshot.pendingPercent}%`;
   const start = snapshot.startTime - (snapshot.skippedMs ?? 0);
   const whole = Math.max(1, snapshot.completesAt - start);
   return `${Math.min(99, Math.max(0, Math.floor(((now - start) / whole) * 100)))}%`;

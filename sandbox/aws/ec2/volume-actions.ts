@@ -5,6 +5,7 @@ import { newId, type World } from '../front/world.ts';
 import { binVolume } from '../recycle-bin/actions.ts';
 import { AwsFailure } from '../wire/failure.ts';
 import { checkedId, comparable, stopDryRun } from './request.ts';
+import { planInitialization } from './sizes.ts';
 import { liesIn, mayUse } from './snapshot.ts';
 import { currentAttachments, type Volume, VolumeState, volumeState, volumeXml } from './volume.ts';
 import { readVolumeRequest } from './volume-request.ts';
@@ -50,6 +51,8 @@ const createVolume: Action = async (world, parameters, mayUseKey) => {
   const request = readVolumeRequest(parameters, { zones, snapshot, now });
   stopDryRun(parameters);
   const source = snapshot(request.snapshotId);
+  const readyAt = now + world.timing.volumeCreating;
+  const initializationMs = source === undefined ? 0 : planInitialization(world, request, source);
   const sourceActions = source?.ownerId === world.accountId ? volumeKeyActions : snapshotKeyActions;
   // EC2 checks the keys only after it has accepted the call.
   const hasKeys = mayUseKey(source?.kmsKeyId, sourceActions) && mayUseKey(request.kmsKeyId, volumeKeyActions);
@@ -59,7 +62,8 @@ const createVolume: Action = async (world, parameters, mayUseKey) => {
     ...request,
     id,
     createTime: now,
-    readyAt: now + world.timing.volumeCreating,
+    readyAt,
+    ...(initializationMs > 0 && { initializedAt: readyAt + initializationMs }),
     dataReady: false,
     failing: end !== null,
     ...(end === 'gone' && { vanishing: true }),

@@ -69,17 +69,16 @@ const describeVolumes: Action = (world, parameters) => {
   };
 };
 
-/** How far a volume from a snapshot is initialized, by its size and rate. AWS says so only where a rate was asked for. */
-function initialization(volume: Volume, now: number): XmlValue {
-  if (volume.initializationRate === undefined) return undefined;
-  const seconds = Math.max(1, (volume.size * 1_024) / volume.initializationRate);
-  const progress = Math.min(100, Math.floor(((now - volume.readyAt) / 1_000 / seconds) * 100));
-  if (progress >= 100)
-    return { initializationType: 'provisioned-rate', progress: 100, estimatedTimeToCompleteInSeconds: 0 };
+/** AWS estimates the remaining time only for a provisioned rate. */
+function initialization({ initializedAt, initializationRate, readyAt }: Volume, now: number): XmlValue {
+  if (initializedAt === undefined) return undefined;
+  const leftMs = Math.max(0, initializedAt - Math.max(now, readyAt));
+  const progress = Math.floor(100 * (1 - leftMs / (initializedAt - readyAt)));
+  if (initializationRate === undefined) return { initializationType: 'default', progress };
   return {
     initializationType: 'provisioned-rate',
-    progress: Math.max(0, progress),
-    estimatedTimeToCompleteInSeconds: Math.ceil(seconds - Math.max(0, now - volume.readyAt) / 1_000),
+    progress,
+    estimatedTimeToCompleteInSeconds: Math.ceil(leftMs / 1_000),
   };
 }
 

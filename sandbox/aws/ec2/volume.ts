@@ -30,6 +30,10 @@ export interface Volume {
   readonly snapshotId: string;
   /** MiB/s */
   readonly initializationRate?: number;
+  /** When it has loaded all blocks of its snapshot. Absent: it was initialized at once. */
+  readonly initializedAt?: number;
+  /** Nominal, since its creation. */
+  readonly writtenGiB?: number;
   readonly createTime: number;
   /** `creating` before that moment and while its data is copied. */
   readonly readyAt: number;

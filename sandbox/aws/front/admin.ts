@@ -141,8 +141,8 @@ const routes: Readonly<Record<string, Route>> = {
   },
   'DELETE /volumes/:id': ({ world, id }) => removeVolume(world, required(id, world.volumes.get(id)).id),
   'PUT /volumes/:id': ({ world, id, body }) => {
-    const { impairment } = body as Required<Pick<Volume, 'impairment'>>;
-    world.volumes.put(id, { ...required(id, world.volumes.get(id)), impairment });
+    const changes = body as Pick<Volume, 'impairment' | 'writtenGiB' | 'initializedAt'>;
+    world.volumes.put(id, { ...required(id, world.volumes.get(id)), ...changes });
   },
   'POST /foreign-snapshots': ({ world, body }) => seedForeignSnapshot(world, body as ForeignSnapshot),
   'PUT /instances/:id/checks': ({ world, id, body }) => setChecks(world, id, body as Partial<Instance['checks']>),

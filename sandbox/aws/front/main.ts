@@ -2,6 +2,7 @@
  * The front as a process: `main.ts --port P --admin-port A --metadata-port M --moto URL --state DIR --data DIR`.
  * Its tables and journal live in `--state`, the volumes' data in `--data`. It ends in good order on SIGTERM.
  */
+
 import { mkdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ import { createAdmin } from './admin.ts';
 import { Journal } from './journal.ts';
 import { Moto } from './moto.ts';
 import { createFront } from './server.ts';
+import { SlowReads } from './slow-reads.ts';
 import { DurableStore } from './store.ts';
 import { World } from './world.ts';
 
@@ -45,7 +47,11 @@ accounts.forEach(finishCopies);
 world.moto.zones().catch(() => undefined);
 const journal = new Journal(join(state, 'journal.jsonl'));
 const reconcilers = accounts.map(startReconciling);
-const clock = setInterval(() => accounts.forEach(settle), 100);
+const slowReads = new SlowReads();
+const clock = setInterval(() => {
+  accounts.forEach(settle);
+  slowReads.update(accounts);
+}, 100);
 const sweep = setInterval(() => accounts.forEach(forgetOldTokens), 60_000);
 const front = createFront(world, journal).listen(Number(option('port')), '127.0.0.1');
 const admin = createAdmin(world, journal).listen(Number(option('admin-port')), '127.0.0.1');
@@ -57,6 +63,7 @@ for (const signal of ['SIGTERM', 'SIGINT'] as const) {
   process.on(signal, () => {
     clearInterval(clock);
     clearInterval(sweep);
+    slowReads.update([]);
     for (const stop of reconcilers) stop();
     for (const server of [front, admin, metadata]) {
       server.close();

@@ -17,6 +17,10 @@ export interface Timing {
   readonly launchRetry: number;
   /** The longest life of a session from AssumeRole. */
   readonly roleSession: number;
+  /** How many times faster than AWS the data of snapshots and volumes moves (`ec2/sizes.ts`). 0: a size takes no time. */
+  readonly dataSpeed: number;
+  /** The percentage that pending snapshots show throughout. Null: it rises evenly. */
+  readonly pendingPercent: number | null;
 }
 
 /** Short enough for a test, long enough that a caller who does not wait is caught. */
@@ -33,4 +37,6 @@ export const defaultTiming: Timing = {
   impairedBeforeUnhealthy: 120_000,
   launchRetry: 5_000,
   roleSession: 3_600_000,
+  dataSpeed: 0,
+  pendingPercent: null,
 };

@@ -57,7 +57,7 @@ async function measure(ground: BenchGround, pvcs: number, leave: boolean): Promi
   await waitForZoneNodes(access, zone, false);
 
   const [after, began] = [await access.front.journalMark(), performance.now()];
-  await run(ground, { cluster, zone });
+  await run(ground, { cluster, zone, snapshotTimeoutSeconds: 5 });
   const seconds = (performance.now() - began) / 1000;
   const calls = await access.front.journal({ after, userAgent: 'rekindle' });
   const peakBytes = peakResidentBytes(ground.worker().pid);

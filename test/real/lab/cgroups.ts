@@ -49,6 +49,17 @@ export function createHostCgroups(host: string): string[] {
   return listRecorded().map((parent) => create(join(parent, host)));
 }
 
+/** Limits the reads of a pod's containers from a device, given as `major:minor`. 0 removes the limit. Returns how many cgroups it found. */
+export function throttlePod(uid: string, device: string, bytesPerSecond: number): number {
+  const root = listRecorded().find((path) => path.includes('/blkio/'));
+  if (root === undefined) throw new Error('Throttling needs the blkio controller of cgroup v1.');
+  const files = readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
+    (path) => path.replaceAll('_', '-').includes(uid) && path.endsWith('blkio.throttle.read_bps_device'),
+  );
+  for (const file of files) writeFileSync(join(root, file), `${device} ${bytesPerSecond}`);
+  return files.length;
+}
+
 function removeTree(path: string): void {
   if (!existsSync(path)) return;
   for (const entry of readdirSync(path, { withFileTypes: true }))

@@ -14,7 +14,7 @@ export class Database {
     this.pvc = `data-${pod}`;
   }
 
-  async create(fsType: 'ext4' | 'xfs'): Promise<void> {
+  async create(fsType: 'ext4' | 'xfs', storage = '1Gi'): Promise<void> {
     const { namespace } = this;
     const labels = { app: 'db' };
     const storageClass = {
@@ -43,7 +43,7 @@ export class Database {
     const pvcSpec = {
       accessModes: ['ReadWriteOnce'],
       storageClassName: storageClass.metadata.name,
-      resources: { requests: { storage: '1Gi' } },
+      resources: { requests: { storage } },
     };
     const statefulSet = {
       apiVersion: 'apps/v1',

@@ -1,6 +1,7 @@
 /** The check scripts against real servers that are started directly; `exec` is a local process with the container's variables. */
+
 import { execFile, spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+import { randomBytes, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -32,6 +33,7 @@ import { type EvaluationOptions, evaluateCheck } from '../../../workflows/shared
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { realPace } from '../../adapters/test-pace.ts';
+import { createHistory, damagePage, extendTable } from '../../worlds/large-database.ts';
 
 type Kind = 'postgresql' | 'mariadb' | 'redis' | 'mongodb';
 type Variables = Readonly<Record<string, string>>;
@@ -69,7 +71,7 @@ async function start(kind: Kind, environment: Variables = {}): Promise<Variables
   return { ...environment, ...started.environment };
 }
 
-async function check(kind: Kind, env: Variables, { connection, ...options } = {}, limitSeconds = 120) {
+async function check(kind: Kind, env: Variables, { connection, depth, ...options } = {}, limitSeconds = 120) {
   const about = { name: 'orders', kind: kind === 'mariadb' ? 'mysql' : kind, namespace: 'shop' } as const;
   const located: LocatedCheck = {
     ...about,
@@ -91,7 +93,7 @@ async function check(kind: Kind, env: Variables, { connection, ...options } = {}
     ...{ clusters: cluster.clusters, pace: realPace, regions: new FakeS3Region().regions, keys: () => null },
     checksOf: () => [consistencyCheckSchema.parse({ ...about, selector: 'app=db', ...options })],
   });
-  const answer = await runCheck({ cluster: 'prod', recoveryId: randomUUID(), check: located, limitSeconds });
+  const answer = await runCheck({ cluster: 'prod', recoveryId: randomUUID(), check: located, limitSeconds, depth });
   const baselineOf = ({ figures }: CheckAnswer): Baseline => ({
     uri: 's3://a/b',
     recordedAt: '2026-01-01T00:00:00Z',
@@ -251,6 +253,40 @@ describe('PostgreSQL', () => {
     await sql('large', 'drop table history');
   });
 
+  it('samples a large table, and finds damage or emptiness in the sample', async () => {
+    await create('sampled', createHistory(100), 'vacuum freeze', 'checkpoint');
+    const run = (depth = 'bounded') => check('postgresql', env, { database: 'sampled', depth });
+    const small = await run();
+    expect(small).toMatchObject(saying('proved', /1100 rows in 2 tables/));
+    expect(small.answer.coverage).toBeUndefined();
+
+    const file = join(dataDirectory(directory), await sql('sampled', "select pg_relation_filepath('history')"));
+    extendTable(file, 2);
+    const large = await run();
+    expect(large.answer.coverage).toMatch(/read 1 table completely and sampled 1, of 20\d\d MiB/);
+    expect(large.against(small.answer, restored).outcome).toBe('proved');
+    expect(await run('full')).toMatchObject(saying('proved', /1100 rows in 2 tables/));
+
+    await sql('sampled', 'truncate orders', 'checkpoint');
+    expect((await run()).against(small.answer, restored)).toMatchObject(saying('disproved', /orders has 0 of 1000/));
+    await stopServer(directory, 120_000);
+    damagePage(`${file}.1`, 0);
+    env = await start('postgresql');
+    expect(await run()).toMatchObject(saying('disproved', /history cannot be read/));
+    await sql('postgres', 'drop database sampled');
+  });
+
+  it('records which tables the application empties routinely', async () => {
+    const checked = await create(
+      'churned',
+      'create table jobs with (autovacuum_enabled = off) as table orders',
+      'delete from jobs where id > 20',
+    );
+    const listTurnover = async () =>
+      Object.keys((await checked()).answer.figures).filter((name) => name.startsWith('turnover'));
+    await expect.poll(listTurnover, { timeout: 60_000 }).toEqual(['turnover churned.public.jobs']);
+  });
+
   it('reads 5 GiB, and finds a corrupt page at their end', {
     timeout: 1_800_000,
   }, async () => {
@@ -327,6 +363,16 @@ describe('MariaDB', () => {
     expect(result.against(null, restored)).toMatchObject(saying('unknown', /MEMORY tables: shop\.baskets/));
   });
 
+  it('samples a large table, and reads it in a full scan', async () => {
+    expect((await check('mariadb', env, { depth: 'bounded' })).answer).not.toHaveProperty('coverage');
+    await sql(`use shop; create table history (id int primary key, note text);
+      insert into history select seq, repeat('x', 4000) from seq_1_to_20000; analyze table history`);
+    const bounded = await check('mariadb', env, { depth: 'bounded' });
+    expect(bounded).toMatchObject({ outcome: 'proved', answer: { coverage: expect.stringContaining('sampled 1') } });
+    expect(await check('mariadb', env, { depth: 'full' })).toMatchObject(saying('proved', /20002 rows/));
+    await sql('drop table shop.history');
+  });
+
   it('is inconclusive when the time runs out', async () => {
     expect(await outOfTime('mysql', env, '')).toMatchObject(saying('unknown', /timed out after checking/));
   });
@@ -392,6 +438,24 @@ describe('Redis', () => {
     const variables = { ...env, ...files, REDIS_PORT_NUMBER: '0', REDIS_TLS_ENABLED: 'yes', REDIS_TLS_PORT: port };
     expect(await check('redis', variables)).toMatchObject(saying('proved', /keys/));
   });
+
+  it('may be empty after a restore, unless a baseline or an unloaded dump shows that it had keys', async () => {
+    await redis('set', 'large', randomBytes(500).toString('hex'));
+    const { answer } = await check('redis', env);
+    await redis('config', 'set', 'save', '', 'appendonly', 'no');
+    await redis('save');
+    await redis('flushdb');
+    const empty = await check('redis', env);
+    expect(empty.against(null, restored)).toMatchObject({
+      outcome: 'proved',
+      notes: [expect.stringContaining('empty')],
+    });
+    expect(empty.against(answer, restored).outcome).toBe('disproved');
+    await redis('config', 'set', 'appendonly', 'yes');
+    await expect
+      .poll(async () => (await check('redis', env)).against(null, restored), { timeout: 60_000 })
+      .toMatchObject(saying('unknown', /dump.rdb is not loaded/));
+  });
 });
 
 describe('MongoDB', () => {
@@ -409,6 +473,14 @@ describe('MongoDB', () => {
     expect(engines.mongodb.judge(new ScriptOutput(stdout)).findings).toContainEqual(
       expect.objectContaining(saying('unknown', /shop\.orders was not read \(time budget/)),
     );
+  });
+
+  it('samples the collections of a large database before it reads them', async () => {
+    const script = `depth=bounded\n${engines.mongodb.script.replace('small_mib=64', 'small_mib=0')}`;
+    const { stdout } = await run('sh', ['-c', script, 'check', '120'], { env });
+    expect(stdout).toContain('sampled\tshop.orders\t100\t0\nrows\tshop.orders\t5000');
+    const late = stdout.replace(/rows\t.*/, 'unread\tshop.orders\ttime budget exceeded');
+    expect(engines.mongodb.judge(new ScriptOutput(late)).coverage).toContain('sampled 1');
   });
 
   it('logs in with the variables of Bitnami, and reports a wrong password at once', async () => {

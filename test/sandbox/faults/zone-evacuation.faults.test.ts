@@ -50,10 +50,10 @@ async function countCordoned(): Promise<number> {
 
 it('moves every workload to the other zones while EC2 hides the zone', { timeout: longMs }, async () => {
   await zoneDown.break(sandbox, { cluster: 'prod', zone, snapshots: 'fail', lists: 'omit', announced: 'false' });
-  expect(await run()).toEqual({
+  expect(await run({ snapshotTimeoutSeconds: 10 })).toEqual({
     status: 'recovered',
     summary: expect.any(String),
-    notes: [expect.stringContaining('were not checked')],
+    notes: [expect.stringContaining('No fresh snapshot completed'), expect.stringContaining('were not checked')],
   });
   expect(await listEvacuationProblems(access, workloads, zone)).toEqual([]);
 });

@@ -196,7 +196,7 @@ it('leaves PVCs their volumes if their pods cannot run elsewhere, so they lose n
   await zoneDown.break(sandbox, { cluster: 'prod', zone, snapshots: 'fail', lists: 'omit', announced: 'true' });
   for (const { metadata } of await listZoneNodes(access, zone)) await skipGracePeriod(access, metadata?.name ?? '');
 
-  const result = await run({ readyTimeoutSeconds: 30 });
+  const result = await run({ readyTimeoutSeconds: 30, snapshotTimeoutSeconds: 10 });
 
   expect(result).toMatchObject({ status: 'partial' });
   expect(JSON.stringify(result)).toMatch(/one-group.*no node group there can launch/);

@@ -1,4 +1,4 @@
-import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, condition } from '@temporalio/workflow';
 import type { Delivered } from '../../../contracts/notifications/contract.ts';
 import {
   isSubscribed,
@@ -14,6 +14,7 @@ import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { detailOf, resultLabel } from '../../../contracts/recovery/result.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { plural } from '../../../lib/text.ts';
+import { findWaitingParent } from '../child-recovery.ts';
 import { failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 import { handNotice } from './hand-notice.ts';
@@ -76,7 +77,7 @@ export class Announcements {
    */
   ended(result: RecoveryResult | null): void {
     const asked = (this.#journal.state.notices ?? 0) > 0;
-    if (this.#about().dryRun || (workflowInfo().parent !== undefined && !asked)) return;
+    if (this.#about().dryRun || (findWaitingParent() !== undefined && !asked)) return;
     const failure = result === null ? (this.#journal.state.timeline.at(-1)?.what ?? null) : null;
     this.#notify(endNotice(result, failure, this.#about().recovery.scenario, this.#journal.state.plan));
   }

@@ -5,10 +5,12 @@
  * applied.
  * 2. A rejected answer is noted in the timeline and the question is asked again.
  */
+
 import { CancellationScope, getExternalWorkflowHandle, workflowInfo } from '@temporalio/workflow';
 import type { Approval, OperatorDecision, SingleUse } from '../../../contracts/recovery/messages.ts';
 import { answerSignal, type PartAnswer, type Question, questionSignal } from '../../../contracts/recovery/questions.ts';
 import type { ChildAnswer, ChildQuestions } from '../child-questions.ts';
+import { findWaitingParent } from '../child-recovery.ts';
 import type { Journal } from '../journal.ts';
 import { findMigration } from '../migration/migration.ts';
 import type { ActorAuthenticator } from './authenticate-actor.ts';
@@ -140,7 +142,8 @@ export class Answers {
    * Forwards the question to the parent. If the parent has ended or does not handle the signal, operators answer here.
    */
   #forwardQuestion(question: Question | null): void {
-    const { parent, workflowId: from } = workflowInfo();
+    const { workflowId: from } = workflowInfo();
+    const parent = findWaitingParent();
     if (parent === undefined) return;
     const send = () => getExternalWorkflowHandle(parent.workflowId).signal(questionSignal, { from, question });
     CancellationScope.nonCancellable(send).catch(() => {});

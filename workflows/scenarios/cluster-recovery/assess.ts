@@ -7,7 +7,7 @@ import { reading } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
 import { previewChildAsOf } from './as-of.ts';
-import { type ChildSpec, previewChild, startOf } from './children.ts';
+import { type ChildSpec, previewChild, startOf, withInitializationRate } from './children.ts';
 import { type ClusterRecoveryInput, type Layer, layers } from './contract.ts';
 import type { ChildPreview, ClusterFacts, LayerAssessment } from './model.ts';
 import { layerNames } from './model.ts';
@@ -156,7 +156,9 @@ export async function previewLayer(
   approved: readonly ChildPreview[] = [],
 ): Promise<readonly ChildPreview[]> {
   context.report(`Assessing the ${layerNames[layer]}`);
-  const parts = await listCandidateChildren(layer, ground);
+  const parts = (await listCandidateChildren(layer, ground)).map((part) =>
+    withInitializationRate(part, context.settings),
+  );
   const listIds = (some: readonly ChildSpec[]) => some.map((part) => startOf(part).workflowId).join();
   if (listIds(approved.map(({ part }) => part)) === listIds(parts)) return approved;
   const { asOf } = ground;

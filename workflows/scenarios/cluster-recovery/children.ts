@@ -1,3 +1,4 @@
+import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import { type PlanPreview, previewPlan } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import * as etcdContract from '../etcd-restore/contract.ts';
@@ -19,6 +20,13 @@ export type ChildSpec = { readonly rank: number } & (
   | { readonly slug: 'volume-rebind'; readonly input: volumeContract.VolumeRebindInput }
   | { readonly slug: 'namespace-restore'; readonly input: namespaceContract.NamespaceRestoreInput }
 );
+
+/** Passes the parent's option on to a child that creates volumes. */
+export function withInitializationRate<Child extends ChildSpec>(part: Child, { initialization }: RunSettings): Child {
+  const rate = initialization?.requestedMiBps;
+  if (rate === undefined || part.slug === 'etcd-restore' || part.slug === 'node-replacement') return part;
+  return { ...part, input: { ...part.input, initializationRateMiBps: rate } };
+}
 
 export function previewChild(part: ChildSpec, context: ScenarioContext): Promise<PlanPreview> {
   switch (part.slug) {

@@ -2,14 +2,15 @@
  * Recovers a cluster when the extent of the damage is unknown. It runs the other scenarios as child recoveries, layer
  * by layer, and verifies each layer before the next.
  */
-import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
+
+import type { InitializationInput, RecoveryInput } from '../../../contracts/recovery/input.ts';
 
 /** Each layer depends on those before it. */
 export const layers = ['control-plane', 'nodes', 'data', 'applications'] as const;
 
 export type Layer = (typeof layers)[number];
 
-export interface ClusterRecoveryInput extends RecoveryInput {
+export interface ClusterRecoveryInput extends RecoveryInput, InitializationInput {
   /** Default: all. They always run bottom layer first. */
   readonly layers?: readonly Layer[];
   /** Limits the PVCs and critical namespaces to these namespaces. Default: all. */

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { label } from '../../../contracts/name-schemas.ts';
-import { recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
+import { initializationFields, recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { layers } from './contract.ts';
 
 export const inputSchema = z.strictObject({
@@ -26,4 +26,5 @@ export const inputSchema = z.strictObject({
     .boolean()
     .optional()
     .describe('Approve each layer before it starts, instead of the whole plan. Default: false.'),
+  ...initializationFields,
 });

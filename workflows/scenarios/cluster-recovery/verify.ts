@@ -46,8 +46,9 @@ export function checks(work: ClusterPlanData, memory: ClusterStepState, context:
 function namedData(
   { cluster, checkedNamespaces: namespaces }: ClusterPlanData,
   { ended }: ClusterStepState,
-  { recoveryId, settings: { region, artefactBucket: bucket } }: ScenarioContext,
+  { recoveryId, settings }: ScenarioContext,
 ): readonly Check[] {
+  const { region, artefactBucket: bucket } = settings;
   if (namespaces.length === 0) return [];
   const parts = Object.values(ended).filter(({ status }) => status === 'recovered' || status === 'partial');
   const checked = {
@@ -56,7 +57,7 @@ function namedData(
   };
   const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'the configured data checks' } as const;
   const data = { cluster, recoveryId, namespaces, checked, baselines: { region, bucket } };
-  return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data)) }) }];
+  return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data, settings)) }) }];
 }
 
 function check(claim: Claim, target: string, judge: () => Finding): Check {

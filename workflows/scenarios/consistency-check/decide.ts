@@ -9,7 +9,7 @@ import type { CheckFacts, CheckPlanData } from './model.ts';
 /** Plans the checks, or refuses if there are none. Pure. */
 export function decide(
   { input, settings }: Admitted<ConsistencyCheckInput>,
-  { located, found }: CheckFacts,
+  { located, found, restored }: CheckFacts,
 ): Verdict<CheckPlanData> {
   const { cluster, namespace = null, baseline } = input;
   const { checks, unchecked } = located;
@@ -17,8 +17,12 @@ export function decide(
   if (input.acceptLoss === true && baseline !== 'record') {
     return { kind: 'refuse', code: 'invalid-input', message: 'acceptLoss: requires `baseline: record`' };
   }
+  const narrowing = (['pvc', 'afterRestore'] as const).find((option) => input[option]);
+  if (narrowing !== undefined && namespace === null) {
+    return { kind: 'refuse', code: 'invalid-input', message: `${narrowing}: requires \`namespace\`` };
+  }
   if (checks.length === 0) {
-    const message = `${where} has no check in the inventory, and no database with a PVC was detected`;
+    const message = `${input.pvc === undefined ? '' : `PVC ${input.pvc} in `}${where} has no check in the inventory, and no database with a PVC was detected`;
     return { kind: 'refuse', code: 'nothing-to-check', message };
   }
   return {
@@ -34,6 +38,8 @@ export function decide(
       measure: baseline === 'compare' ? (found?.baseline ?? 'none-found') : null,
       record: baseline === 'record',
       ...(input.acceptLoss === true && { acceptLoss: true }),
+      ...(input.afterRestore === true && { afterRestore: true }),
+      ...(restored && { restored }),
     },
     draft: draft(where, checks, located.unchecked, found),
   };

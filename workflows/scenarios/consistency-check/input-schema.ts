@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { label } from '../../../contracts/name-schemas.ts';
+import { label, subdomain } from '../../../contracts/name-schemas.ts';
 import { recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
 
 export const inputSchema = z.strictObject({
@@ -11,6 +11,11 @@ export const inputSchema = z.strictObject({
     .max(50, 'at most 50 names')
     .optional()
     .describe('Names of the configured checks to run. Default: all, plus detected databases.'),
+  pvc: subdomain('the name of a PVC').optional().describe('With `namespace`, run only the checks of this PVC.'),
+  afterRestore: z
+    .boolean()
+    .optional()
+    .describe('With `namespace`, wait for EBS initialization and take as long as the data needs. Default: false.'),
   baseline: z
     .enum(['record', 'compare'])
     .optional()

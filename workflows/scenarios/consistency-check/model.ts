@@ -5,6 +5,7 @@ import type {
   LocatedChecks,
 } from '../../../activities/databases/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
+import type { BaselineSearch } from '../../shared/database-checks/baselines.ts';
 import type { Measure } from '../../shared/database-checks/compare.ts';
 
 /** The input of `decide`. */
@@ -12,6 +13,8 @@ export interface CheckFacts {
   readonly located: LocatedChecks;
   /** Null unless `baseline` is `compare`. */
   readonly found: FoundBaseline | null;
+  /** In the scan that a recovery has started: the baseline of the restored data. */
+  readonly restored?: BaselineSearch;
 }
 
 export interface CheckPlanData {
@@ -24,6 +27,8 @@ export interface CheckPlanData {
   readonly measure: Measure;
   readonly record: boolean;
   readonly acceptLoss?: true;
+  readonly afterRestore?: true;
+  readonly restored?: BaselineSearch;
 }
 
 export interface CheckStepState {

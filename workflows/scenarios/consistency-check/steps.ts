@@ -8,10 +8,11 @@ import { compare } from '../../shared/database-checks/compare.ts';
 import { confirmedEmpty, evaluateCheck } from '../../shared/database-checks/evaluate.ts';
 import {
   findBaseline,
-  longestCheckSeconds,
+  getLimitSeconds,
+  locateChecks,
   runCheck,
   saveBaseline,
-  usualCheckSeconds,
+  waitForInitialization,
 } from '../../shared/database-checks/proxies.ts';
 import { placeOf } from './decide.ts';
 import type { CheckPlanData, CheckStepState } from './model.ts';
@@ -23,21 +24,21 @@ export const stepId = (index: number): string => `check-${index + 1}`;
 
 /** One step per check. A step also starts the next few checks, but waits only for its own. */
 export function steps(work: CheckPlanData, memory: CheckStepState, { recoveryId }: ScenarioContext): readonly Step[] {
-  const { cluster, checks } = work;
+  const { checks } = work;
   const running = new Map<string, Promise<CheckAnswer | null>>();
   const start = (index: number): Promise<CheckAnswer | null> => {
     const check = checks[index];
     const id = stepId(index);
     const known = running.get(id);
     if (check === undefined || known !== undefined) return known ?? Promise.resolve(null);
-    const limitSeconds = check.declared ? longestCheckSeconds : usualCheckSeconds;
-    const answer = tryOrNull(() => runCheck({ cluster, recoveryId, check, limitSeconds }));
+    const answer = tryOrNull(() => run(check, work, recoveryId));
     // Avoids an unhandled rejection when a check that no step awaits yet is cancelled.
     answer.catch(() => undefined);
     running.set(id, answer);
     return answer;
   };
   return [
+    ...(work.afterRestore ? [createInitializationStep(work)] : []),
     ...checks.map(
       (check, index): Step => ({
         id: stepId(index),
@@ -59,6 +60,34 @@ export function steps(work: CheckPlanData, memory: CheckStepState, { recoveryId 
     ),
     ...(work.record ? [record(work, memory, recoveryId)] : []),
   ];
+}
+
+function run(
+  planned: LocatedCheck,
+  { cluster, afterRestore }: CheckPlanData,
+  recoveryId: string,
+): Promise<CheckAnswer> {
+  const input = { cluster, recoveryId, check: planned, limitSeconds: getLimitSeconds(planned) };
+  if (!afterRestore) return runCheck(planned.declared ? input : { ...input, depth: 'full' });
+  // The pod may have been replaced during the initialization.
+  return locateChecks({ cluster, namespaces: [planned.namespace], checks: null }).then(({ checks }) => {
+    const check = checks.find(({ name, pod }) => name === planned.name && pod !== null) ?? planned;
+    return runCheck({ ...input, check, depth: 'full' });
+  });
+}
+
+function createInitializationStep({ cluster, region, namespace, checks }: CheckPlanData): Step {
+  const claims = [...new Set(checks.flatMap((check) => check.claims))];
+  return {
+    id: 'wait-initialized',
+    title: 'Wait until the EBS volumes are initialized',
+    target: plural(claims.length, 'PVC'),
+    effect: 'read',
+    expectedSeconds: 60,
+    skippable: true,
+    undo: null,
+    run: () => waitForInitialization({ cluster, region, namespace: namespace ?? '', claims }),
+  };
 }
 
 /** Records only checks that passed. Otherwise the baseline would hide the loss permanently. */

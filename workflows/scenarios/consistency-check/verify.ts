@@ -1,4 +1,5 @@
 import type { Check } from '../../engine/scenario.ts';
+import { evaluateAgainstBaseline } from '../../shared/database-checks/baselines.ts';
 import { evaluateCheck } from '../../shared/database-checks/evaluate.ts';
 import { placeOf } from './decide.ts';
 import type { CheckPlanData, CheckStepState } from './model.ts';
@@ -6,19 +7,21 @@ import { stepId } from './steps.ts';
 
 /** One result for each check, and an inconclusive one for each PVC that has no check. */
 export function verify(
-  { checks, unchecked, measure }: CheckPlanData,
+  { checks, unchecked, measure, restored }: CheckPlanData,
   { answers, recorded }: CheckStepState,
 ): readonly Check[] {
   return [
     ...checks.map((check, index): Check => {
       const about = { claim: 'consistent', target: `${check.name} in namespace ${check.namespace}` } as const;
       const source = `${check.kind} in ${placeOf(check)}`;
+      const answer = answers[stepId(index)] ?? null;
       return {
         ...about,
         run: async () => ({
           ...about,
           source,
-          ...(recorded?.[stepId(index)] ?? evaluateCheck(check, answers[stepId(index)] ?? null, measure)),
+          ...(recorded?.[stepId(index)] ??
+            (restored ? evaluateAgainstBaseline(check, answer, restored) : evaluateCheck(check, answer, measure))),
         }),
       };
     }),

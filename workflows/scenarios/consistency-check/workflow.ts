@@ -15,7 +15,7 @@ const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckPlanData, Check
   assess,
   decide,
   identify: identifyPlan,
-  scopes: ({ namespace }) => [`consistency/${namespace ?? ''}`],
+  scopes: ({ namespace, afterRestore }) => (afterRestore ? [] : [`consistency/${namespace ?? ''}`]),
   memory: () => ({ answers: {}, baseline: null }),
   steps,
   verify,

@@ -4,7 +4,7 @@ import type { PlanDraft, Precondition, Verdict } from '../../../contracts/recove
 import { plural } from '../../../lib/text.ts';
 import { medians } from '../../engine/eta.ts';
 import { refuse } from '../../engine/scenario.ts';
-import type { BaselinesOfData } from '../../shared/database-checks/check-recovered.ts';
+import type { BaselinesOfData } from '../../shared/database-checks/baselines.ts';
 import { decide as decideRestore, identifyVeleroRestore, needsVelero } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { adviseRestoring, buildRestoreInput, describePending } from './held-back.ts';
@@ -23,7 +23,7 @@ export function decide(
   const { input } = admitted;
   const { fromCluster, toCluster } = input;
   if (facts.neutralised !== null) return decidePromotion(input, facts.neutralised, facts.pending ?? []);
-  if (facts.move !== undefined) return decideMove(input, facts, facts.move);
+  if (facts.move !== undefined) return decideMove(input, facts, facts.move, admitted.settings);
   const { source, found, survey, target, health, sharing, offsite } = facts;
   const store = getStore(facts);
   if (health.kind === 'ill') return refuse(health.code, health.message);
@@ -268,7 +268,8 @@ function decidePromotion(
 /** What the plan hash covers. Neutralised and moved workloads are covered by the modifier rules of the restore. Pure. */
 export function identifyPlan(work: CrossPlanData, { found, survey }: CrossFacts): unknown {
   if (work.kind === 'promote') return { ...work, fromCluster: undefined };
-  if (work.kind === 'move') return { ...work, failingBefore: undefined, running: undefined };
+  if (work.kind === 'move')
+    return { ...work, failingBefore: undefined, running: undefined, transfer: work.transfer?.isFull };
   const { rehearsed: _estimates, restore, ...rest } = work;
   return { ...rest, restore: identifyVeleroRestore(restore, found, survey), neutralised: survey?.neutralisedCount };
 }

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { backupSourceDescription, backupSources } from '../../../contracts/backup-source.ts';
 import { label, subdomain, zone } from '../../../contracts/name-schemas.ts';
-import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields, initializationFields } from '../../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../../shared/velero/input-schema.ts';
 
 const clusterName = label('the name of a cluster in the inventory');
@@ -64,6 +64,7 @@ export const inputSchema = z
     policy: label('the name of a policy')
       .optional()
       .describe('With `move`: the backup policy of the source for the final backup. Default: `default`.'),
+    ...initializationFields,
   })
   .superRefine((input, context) => {
     const expect = (field: string, message: string) => context.addIssue({ code: 'custom', path: [field], message });

@@ -4,7 +4,7 @@ import type { SharingPlan } from '../../../activities/aws/snapshot-sharing/contr
 import type { PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
 import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
 import type { Reconciler, WorkloadRef, Writers } from '../../../activities/kubernetes/workloads/contract.ts';
-import type { OffsiteCopySummary, OffsiteLocation } from '../../../activities/offsite/contract.ts';
+import type { OffsiteCopySummary, OffsiteLocation, OffsiteTarget } from '../../../activities/offsite/contract.ts';
 import type { NamespaceOfClaims } from '../../../activities/restore/core/contract.ts';
 import type {
   FoundStoredBackup,
@@ -16,7 +16,7 @@ import type {
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Finding } from '../../../contracts/recovery/result.ts';
-import type { BaselinesOfData } from '../../shared/database-checks/check-recovered.ts';
+import type { BaselinesOfData } from '../../shared/database-checks/baselines.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { VolumeReplacement } from '../../shared/volumes/replacement.ts';
 import type { ClaimDataFacts, RestorePlanData, RestoreStepState } from '../namespace-restore/part.ts';
@@ -49,6 +49,8 @@ export interface MoveFacts {
   readonly policy: BackupPolicyFacts;
   /** Why the final backup would not reach the target, or null. */
   readonly copyProblem: string | null;
+  /** Absent if the target reads the source's own snapshots. */
+  readonly destination?: OffsiteTarget;
   readonly source: Writers;
   readonly target: Writers;
   readonly failingBefore: readonly FailingObject[];
@@ -70,11 +72,23 @@ export interface MovePlanData extends Pick<MoveFacts, 'failingBefore'> {
   readonly claims: readonly string[];
   readonly replaced: readonly string[];
   readonly baselines: BaselinesOfData;
+  /** Absent if there is no data, and in plans of earlier releases. */
+  readonly transfer?: MoveTransfer;
   /** The operator's options for the restore. */
   readonly restoreInput: Readonly<Record<string, unknown>>;
 }
 
+/** The estimates for the backups before and after the stop, with their copies. */
+export interface MoveTransfer {
+  readonly earlySeconds: number;
+  readonly finalSeconds: number;
+  /** The final copy is not incremental. */
+  readonly isFull: boolean;
+}
+
 export interface MoveStepState {
+  /** How often the data was checked. */
+  dataChecks?: number;
   /** The final backup, and a time after its end. */
   backup?: { readonly name: string; readonly asOf: string };
   hasRestoreBegun?: true;

@@ -64,7 +64,7 @@ function inventoryDataChecks(
   if (namespaces.length === 0 || isPart) return [];
   const about = { claim: 'consistent', target: `data of ${cluster}`, source: 'exec in the pods' } as const;
   const data = { cluster, recoveryId, namespaces, baselines: { region, bucket } };
-  return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data)) }) }];
+  return [{ ...about, run: async () => ({ ...about, ...(await runConfiguredChecks(data, settings)) }) }];
 }
 
 function members(work: HostsPlanData, memory: RestoreStepState): Check {

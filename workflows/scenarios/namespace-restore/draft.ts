@@ -55,6 +55,7 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
     ` to objects; ${plural(otherSnapshots.count, 'PVC')} with a snapshot from outside the backup, the oldest with data from ${since === 0 ? 'an unknown time' : formatTime(otherSnapshots.oldestAt)}`;
   return {
     summary: `Restore backup ${backup.name} into ${work.cluster}: create ${plural(counts.create, 'object')}, overwrite ${counts.update}, delete and recreate ${counts.recreate}${summarizeClaimData(work.claimData)}`,
+    ...(survey.claimData?.initialization && { initialization: survey.claimData.initialization }),
     recoveryPoint: {
       seconds: takenAt === null || since === 0 ? null : Math.max(0, Math.round((now - since) / 1000)),
       basis:

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { kastenProfile, kastenTransforms } from '../../../contracts/kasten-schemas.ts';
-import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields, initializationFields } from '../../../contracts/recovery/input-schema.ts';
 import { backupField, restoreSelectionFields } from '../../shared/velero/input-schema.ts';
 
 /** Strict, so that a misspelt option does not silently get its default. */
@@ -52,6 +52,7 @@ const fields = z.strictObject({
   transforms: kastenTransforms
     .optional()
     .describe('K10 only: transforms to apply, in RestoreAction format. Default: none.'),
+  ...initializationFields,
 });
 
 export const inputSchema = fields.superRefine(({ backup, asOf, volumeSource, prune, existing = 'keep' }, context) => {

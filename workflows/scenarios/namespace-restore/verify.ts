@@ -2,6 +2,7 @@ import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { readOnce } from '../../engine/concurrency.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
+import { waitWhileStarting } from '../../engine/slow-starts.ts';
 import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
 import { createJoinedCheck } from '../../shared/operators/databases.ts';
 import { checkMembersJoined, limits as memberLimits } from '../../shared/operators/proxies.ts';
@@ -49,11 +50,13 @@ export function runningChecks(
   const state = readOnce(async () => {
     const { cluster, region, artefactBucket: bucket, list: planned, emptyClaims: withoutData, expectations } = work;
     const lists = { region, bucket };
-    const readiness = await waitRestoredReady({
-      ...{ cluster, lists, list: planned, withoutData, limitSeconds: patience.ready },
-      ...(expectations !== undefined && { expectations }),
-      ...(work.failingBefore !== undefined && { failingBefore: work.failingBefore }),
-    });
+    const readiness = await waitWhileStarting(() =>
+      waitRestoredReady({
+        ...{ cluster, lists, list: planned, withoutData, limitSeconds: patience.ready },
+        ...(expectations !== undefined && { expectations }),
+        ...(work.failingBefore !== undefined && { failingBefore: work.failingBefore }),
+      }),
+    );
     memory.filledClaims = readiness.filledClaims.filter((claim) => !readiness.retainedClaims?.includes(claim));
     return readiness;
   });
@@ -170,7 +173,7 @@ function createReadyCheck(work: CommonRestorePlanData, state: State): Check {
 function createDataCheck(
   work: CommonRestorePlanData,
   state: State,
-  { recoveryId, settings }: ScenarioContext,
+  { recoveryId, settings, onScanned }: ScenarioContext,
   limitSeconds: number,
 ): Check {
   const { cluster, region, artefactBucket: bucket, dataFrom, namespaceMapping } = work;
@@ -180,7 +183,7 @@ function createDataCheck(
     ...about,
     run: async () => {
       const claims = [...(await state()).filledClaims, ...(work.replayedPvcs ?? [])];
-      const data = { cluster, recoveryId, claims, dataFrom, baselines };
+      const data = { cluster, recoveryId, claims, dataFrom, baselines, onScanned };
       return { ...about, ...(await checkRecovered({ ...data, limitSeconds }, settings)) };
     },
   };

@@ -6,7 +6,7 @@ import { formatList, plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeRepair } from './fence-plan.ts';
 import type { FencedNode, ReplacementPlanData } from './model.ts';
-import { clearNodes, fenceNodes, limits, unfenceNodes, waitPodsRescheduled } from './proxies.ts';
+import { clearNodes, fenceNodes, limits, unfenceNodes, waitPodsRescheduled, waitUntilRescheduled } from './proxies.ts';
 import { identityOf } from './wave-steps.ts';
 
 /** Workloads that one check lists; unavailable ones come first. */
@@ -55,7 +55,9 @@ export function createRescheduleSteps(work: ReplacementPlanData): readonly Step[
       skippable: true,
       undo: null,
       run: async () => {
-        const workloads = (await waitForWorkloads(work, limits.rescheduled)).flatMap((node) => node.workloads);
+        const workloads = await waitUntilRescheduled(async (limitSeconds) =>
+          (await waitForWorkloads(work, limitSeconds)).flatMap((node) => node.workloads),
+        );
         const available = workloads.filter(({ state }) => state === 'available');
         return `${available.length} of ${workloads.length} displaced workloads are available`;
       },

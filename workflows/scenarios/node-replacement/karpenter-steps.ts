@@ -21,6 +21,7 @@ import {
   waitNodeClaimsRemoved,
   waitPodsRescheduled,
   waitPodsStarted,
+  waitUntilRescheduled,
 } from './proxies.ts';
 import { identityOf } from './wave-steps.ts';
 
@@ -170,7 +171,7 @@ function createRescheduleSteps(work: ReplacementPlanData, karpenter: KarpenterPl
       skippable: true,
       undo: null,
       run: async () => {
-        const workloads = await waitForWorkloads(work, karpenter, limits.rescheduled);
+        const workloads = await waitUntilRescheduled((limitSeconds) => waitForWorkloads(work, karpenter, limitSeconds));
         const available = workloads.filter(({ state }) => state === 'available');
         return `${available.length} of ${workloads.length} displaced workloads are available`;
       },

@@ -2,11 +2,12 @@ import { proxyActivities } from '@temporalio/workflow';
 import type { QuotaActivities } from '../../../activities/aws/quotas/contract.ts';
 import type { KarpenterActivities } from '../../../activities/kubernetes/karpenter/contract.ts';
 import type { AutoscalingActivities } from '../../../activities/kubernetes/node-groups/contract.ts';
-import type { NodeActivities } from '../../../activities/kubernetes/nodes/contract.ts';
+import type { NodeActivities, WorkloadStatus } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { S3Activities, SaveDefinitionsInput } from '../../../activities/storage/reports/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
 import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
+import { waitWhileStarting } from '../../engine/slow-starts.ts';
 
 /** Timeouts, in seconds. */
 export const limits = {
@@ -49,4 +50,15 @@ export const { resumeDisruption } = proxyActivities<KarpenterActivities>(undoing
 
 export function saveDefinitions(input: SaveDefinitionsInput, isOutageKnown: boolean) {
   return proxyActivities<S3Activities>(withBucketRetries(changing, isOutageKnown)).saveDefinitions(input);
+}
+
+/** `wait` gets the time limit of each call. */
+export async function waitUntilRescheduled(
+  wait: (limitSeconds: number) => Promise<readonly WorkloadStatus[]>,
+): Promise<readonly WorkloadStatus[]> {
+  const last = await waitWhileStarting(async () => {
+    const workloads = await wait(limits.rescheduled);
+    return { workloads, starting: workloads.find(({ starting }) => starting)?.starting };
+  });
+  return last.workloads;
 }

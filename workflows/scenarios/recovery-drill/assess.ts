@@ -146,6 +146,7 @@ async function planRestore(
     volumeSource: 'backup',
     ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
     ...(input.backupSource !== undefined && { backupSource: input.backupSource }),
+    ...(input.initializationRateMiBps && { initializationRateMiBps: input.initializationRateMiBps }),
     modifiers: isolationModifiers,
   };
   const request = { slug: crossClusterRestore.slug, input: wanted as unknown as Record<string, unknown> };

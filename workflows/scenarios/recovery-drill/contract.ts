@@ -2,8 +2,9 @@
  * Simulates the loss of a cluster by restoring its backup into isolated namespaces of another cluster. It measures
  * recovery time and data loss, then deletes everything that it created.
  */
+
 import type { BackupSource } from '../../../contracts/backup-source.ts';
-import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
+import type { InitializationInput, RecoveryInput } from '../../../contracts/recovery/input.ts';
 
 /** Failures that a drill can inject once the restored namespaces are running. */
 export const drillKinds = ['node', 'zone', 'volume', 'etcd', 'namespace', 'zone-evacuation'] as const;
@@ -11,7 +12,7 @@ export const drillKinds = ['node', 'zone', 'volume', 'etcd', 'namespace', 'zone-
 export type DrillKind = (typeof drillKinds)[number];
 
 /** `cluster` is the source, whose loss is simulated. It is never changed. */
-export interface RecoveryDrillInput extends RecoveryInput {
+export interface RecoveryDrillInput extends RecoveryInput, InitializationInput {
   /** The cluster that the drill runs in. */
   readonly drillCluster: string;
   /** `latest` (default), `random` (one of the ten newest usable backups), or a name. */

@@ -90,6 +90,7 @@ function draftOf(
   return {
     ...rest,
     summary: `Simulate the loss of ${Object.keys(names).join(', ')} of ${source}: restore ${restore.offsite ? 'the off-site copy of ' : ''}backup ${restore.restore.backup} into isolated namespaces of ${cluster}, then delete them and their volumes. ${source} is not changed`,
+    ...(base.initialization && { initialization: base.initialization }),
     recoveryPoint: { ...base.recoveryPoint, ifLostNow: true },
     preconditions: [
       ...base.preconditions,

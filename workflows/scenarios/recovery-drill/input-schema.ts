@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { backupSourceDescription, backupSources } from '../../../contracts/backup-source.ts';
 import { label, subdomain } from '../../../contracts/name-schemas.ts';
-import { recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
+import { initializationFields, recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { drillKinds } from './contract.ts';
 
 export const inputSchema = z
@@ -24,6 +24,7 @@ export const inputSchema = z
       .enum(drillKinds)
       .optional()
       .describe('Failure to inject and recover from. Needs `drill: true` on the drill cluster. Default: none.'),
+    ...initializationFields,
   })
   .refine(({ cluster, drillCluster }) => cluster !== drillCluster, {
     path: ['drillCluster'],

@@ -76,6 +76,8 @@ export interface LostVolume {
 }
 
 export interface DrillStepState {
+  /** The time of the full scans, for which a real recovery would not wait. */
+  scanSeconds?: number;
   readonly restore: CrossStepState;
   record: DrillRecord;
   evidence: Evidence[];

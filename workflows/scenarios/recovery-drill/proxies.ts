@@ -5,6 +5,7 @@ import type { AutoscalingActivities } from '../../../activities/kubernetes/node-
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
+import { longestScanSeconds } from '../../shared/database-checks/proxies.ts';
 
 /** Timeouts in seconds. */
 export const limits = {
@@ -34,3 +35,4 @@ export const { resumeReplacement } = proxyActivities<DrillActivities>(undoing);
 export const { breakDrillCluster } = proxyActivities<DrillActivities>(waiting(limits.breaking + margin));
 export const { checkDrillData } = proxyActivities<DrillActivities>(waiting(limits.data + margin));
 export const { removeDrillRemains } = proxyActivities<DrillActivities>(waiting(limits.removal + margin));
+export const { checkDrillData: scanDrillData } = proxyActivities<DrillActivities>(waiting(longestScanSeconds));

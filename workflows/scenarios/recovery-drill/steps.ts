@@ -1,5 +1,6 @@
 import { CancellationScope, CancelledFailure, isCancellation, patched } from '@temporalio/workflow';
 import type { CheckedData } from '../../../activities/drills/contract.ts';
+import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { DrillFinding, DrillMeasures } from '../../../contracts/recovery/drill.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
@@ -7,13 +8,13 @@ import { withMeasuredDuration } from '../../engine/eta.ts';
 import { EndedByStep, failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { verifyAll } from '../../engine/verify.ts';
-import { evaluateAgainstBaseline, noBaseline, searchBaseline } from '../../shared/database-checks/check-recovered.ts';
+import { evaluateAgainstBaseline, noBaseline, searchBaseline } from '../../shared/database-checks/baselines.ts';
 import { scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
 import { chaosSteps } from './chaos/steps.ts';
 import { cleanUp, removeLeftovers } from './clean-up.ts';
 import { evaluateProbe } from './isolation.ts';
 import type { DrillPlanData, DrillStepState } from './model.ts';
-import { checkDrillData, isolateNamespaces, limits, probeProduction } from './proxies.ts';
+import { checkDrillData, isolateNamespaces, limits, probeProduction, scanDrillData } from './proxies.ts';
 
 /**
  * Creates isolated namespaces and verifies the isolation, runs the steps of a real cross-cluster restore, then checks
@@ -174,10 +175,13 @@ function checkStep(work: DrillPlanData, memory: DrillStepState, context: Scenari
     skippable: false,
     undo: null,
     run: async () => {
-      const checks = crossClusterRestore.verify(work.restore, memory.restore, context);
+      const onScanned = (seconds: number): void => {
+        memory.scanSeconds = seconds;
+      };
+      const checks = crossClusterRestore.verify(work.restore, memory.restore, { ...context, onScanned });
       const { evidence, notes = [] } = await verifyAll(checks);
       memory.notes = notes;
-      memory.evidence = [...evidence];
+      memory.evidence = evidence.map((one) => adviseOnBackup(one, work));
       return countPassed(evidence);
     },
   };
@@ -194,9 +198,10 @@ function dataStep(work: DrillPlanData, memory: DrillStepState, context: Scenario
     undo: null,
     run: async () => {
       const { evidence, recoveryPoint } = await checkNamedData(work, memory, context);
-      memory.evidence = [...memory.evidence, ...evidence];
+      memory.evidence = [...memory.evidence, ...evidence.map((one) => adviseOnBackup(one, work))];
       const { declaredAt } = memory.record;
-      const since = declaredAt === null ? null : (Date.now() - Date.parse(declaredAt)) / 1000;
+      const since =
+        declaredAt === null ? null : (Date.now() - Date.parse(declaredAt)) / 1000 - (memory.scanSeconds ?? 0);
       memory.record = { ...memory.record, recoveryTimeSeconds: since, ...recoveryPoint };
       context.record(memory.record);
       return `${countPassed(evidence)}; ${recoveryPoint.recoveryPointBasis}`;
@@ -234,6 +239,20 @@ function recheckIsolationStep(work: DrillPlanData, memory: DrillStepState, conte
   };
 }
 
+/** The usual advice names a pod. The drill's pod is deleted by then, and the only one of that name is production's. */
+function adviseOnBackup(evidence: Evidence, { source, restore }: DrillPlanData): Evidence {
+  if (evidence.claim !== 'consistent' || evidence.outcome === 'proved') return evidence;
+  const check = formatStartCommand({ scenario: 'consistency-check', input: { cluster: source } });
+  const ifExpected =
+    evidence.outcome === 'disproved'
+      ? 'If rows were deleted on purpose, set `tolerancePercent`, or record a baseline with `acceptLoss` before that backup.'
+      : 'If it passes and the drill stays inconclusive, record a baseline before that backup.';
+  return {
+    ...evidence,
+    next: `This concerns backup ${restore.restore.backup} of ${source}, not its running pods. \`${check}\` shows whether the live data is affected too, and only reads. Then take a new backup and repeat the drill. ${ifExpected}`,
+  };
+}
+
 function countPassed(evidence: readonly Evidence[]): string {
   const proved = evidence.filter(({ outcome }) => outcome === 'proved').length;
   return `${proved} of ${plural(evidence.length, 'check')} passed`;
@@ -250,11 +269,17 @@ export interface NamedData {
 /** Runs the source's checks on the restored data, against the source's last baseline before the backup. */
 async function checkNamedData(
   { source, cluster, names: namespaces, restore: { restore, offsite } }: DrillPlanData,
-  { record: { declaredAt } }: DrillStepState,
+  memory: DrillStepState,
   { recoveryId, settings }: ScenarioContext,
 ): Promise<NamedData> {
   const { dataFrom } = restore;
-  const checked = await checkDrillData({ source, cluster, namespaces, recoveryId, limitSeconds: limits.data });
+  const input = { source, cluster, namespaces, recoveryId, limitSeconds: limits.data };
+  const bounded = await checkDrillData({ ...input, depth: 'bounded' });
+  const decidedAt = Date.now();
+  const sampled = bounded.flatMap(({ check, answer }) => (answer.coverage === undefined ? [] : check.name));
+  const scanned = sampled.length === 0 ? [] : await scanDrillData({ ...input, depth: 'full', checks: sampled });
+  memory.scanSeconds = (memory.scanSeconds ?? 0) + (Date.now() - decidedAt) / 1000;
+  const checked = bounded.map((one) => scanned.find(({ check }) => check.name === one.check.name) ?? one);
   const place = { cluster: source, region: settings.region, bucket: settings.artefactBucket };
   // The baselines are in the source's bucket, which a drill from off-site copies does not call.
   const known = checked.length > 0 && dataFrom !== 'unknown' && offsite === undefined;
@@ -262,14 +287,16 @@ async function checkNamedData(
   // Without a baseline, only the check's own findings count.
   const found = known ? await searchBaseline({ ...place, before: dataFrom, checks: wanted }) : noBaseline;
   const evidence = checked.map(({ check, answer }): Evidence => {
+    const { notes = [], ...judgement } = evaluateAgainstBaseline(check, answer, found);
+    memory.notes = [...(memory.notes ?? []), ...notes];
     return {
       claim: 'consistent',
       target: `check ${check.name} of ${check.namespace}`,
       source: check.kind,
-      ...evaluateAgainstBaseline(check, answer, found),
+      ...judgement,
     };
   });
-  return { evidence, recoveryPoint: recoveryPointOf(checked, dataFrom, declaredAt) };
+  return { evidence, recoveryPoint: recoveryPointOf(bounded, dataFrom, memory.record.declaredAt) };
 }
 
 /** The data loss of the database whose newest row is oldest. */

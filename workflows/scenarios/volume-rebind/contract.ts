@@ -2,10 +2,11 @@
  * Restores the data of one PVC whose volume is lost, from a snapshot, a backup or a surviving volume. The PVC is kept
  * if it still exists and its storage is EBS.
  */
-import { boundedId } from '../../../contracts/recovery/identity.ts';
-import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-export interface VolumeRebindInput extends RecoveryInput {
+import { boundedId } from '../../../contracts/recovery/identity.ts';
+import type { InitializationInput, RecoveryInput } from '../../../contracts/recovery/input.ts';
+
+export interface VolumeRebindInput extends RecoveryInput, InitializationInput {
   readonly namespace: string;
   /** Name of the PersistentVolumeClaim. */
   readonly pvc: string;
@@ -25,8 +26,6 @@ export interface VolumeRebindInput extends RecoveryInput {
   readonly prefer?: 'newest' | 'fastest';
   /** Availability Zone of the new volume. Default: the old zone, if the pods can run there. */
   readonly zone?: string;
-  /** Paid EBS initialization rate, 100 to 300 MiB/s. By default, blocks are fetched on first read. */
-  readonly initializationRateMiBps?: number;
   /** Treats the data as lost, even if the volume exists or its loss cannot be confirmed. */
   readonly force?: boolean;
 }

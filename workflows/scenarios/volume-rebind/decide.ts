@@ -8,7 +8,7 @@ import { planCsi } from './csi/plan.ts';
 import { amendPlan } from './draft.ts';
 import { chooseExistingVolume } from './ebs/choose-source.ts';
 import { findEarlierData, listClusterTagNames, suggestOtherVolumes } from './ebs/other-volumes.ts';
-import { describeInitialization, planEbs } from './ebs/plan.ts';
+import { describeFastRestore, planEbs } from './ebs/plan.ts';
 import { toSnapshotSource } from './ebs/snapshot-source.ts';
 import type { SourceChoice } from './ebs/source-choice.ts';
 import { classifyLoss } from './ebs/source-choice.ts';
@@ -126,11 +126,9 @@ function planBestSource(
         ? planCsi(request, facts, chosen, now)
         : planToolCopy(request, facts, chosen, now);
   if (verdict.kind !== 'proceed') return { verdict };
-  const conditions = [
-    compareSources(facts, choice, chosen, now),
-    ...describeInitialization(verdict.work.source, facts.fastZones),
-  ];
-  const compared = amendPlan(verdict, chosen === best ? { conditions } : {});
+  const conditions = [compareSources(facts, choice, chosen, now)];
+  const draft = { ...verdict.draft, ...describeFastRestore(verdict.work.source, facts.fastZones) };
+  const compared = amendPlan({ ...verdict, draft }, chosen === best ? { conditions } : {});
   return { verdict: withBinnedSnapshots(request, facts, compared, chosen, choice.abandoned), chosen };
 }
 

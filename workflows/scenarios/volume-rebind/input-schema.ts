@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { label, subdomain, volumeId, zone } from '../../../contracts/name-schemas.ts';
-import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields, initializationFields } from '../../../contracts/recovery/input-schema.ts';
 
 /** Strict, so that a misspelt option does not silently get its default. */
 export const inputSchema = z.strictObject({
@@ -40,13 +40,7 @@ export const inputSchema = z.strictObject({
   zone: zone
     .optional()
     .describe('Availability Zone of the new volume. Default: the old zone, if the pods can run there.'),
-  initializationRateMiBps: z
-    .number()
-    .int('a whole number')
-    .min(100, '100 to 300 MiB/s')
-    .max(300, '100 to 300 MiB/s')
-    .optional()
-    .describe('Paid EBS initialization rate, 100 to 300 MiB/s. Default: that of the StorageClass, or none.'),
+  ...initializationFields,
   force: z
     .boolean()
     .optional()

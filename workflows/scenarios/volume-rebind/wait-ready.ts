@@ -1,4 +1,6 @@
+import { typicalSeconds } from '../../../contracts/ebs-timing.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { waitWhileStarting } from '../../engine/slow-starts.ts';
 import { describeHeld } from '../../shared/volumes/describe.ts';
 import type { VolumeMachine } from '../../shared/volumes/machine.ts';
 import { heldLimitSeconds, limits, waitWorkloadReady } from '../../shared/volumes/proxies.ts';
@@ -12,7 +14,7 @@ export function listReadySteps(work: RebindPlanData, machine: VolumeMachine, { r
       title: 'Wait until the pods that use the PVC are Ready',
       target: work.workloads.map(describeHeld).join(', '),
       effect: 'read',
-      expectedSeconds: 30,
+      expectedSeconds: typicalSeconds.startPod,
       skippable: true,
       undo: null,
       run: () => waitUntilReady(work, machine, recoveryId),
@@ -29,7 +31,9 @@ async function waitUntilReady(work: RebindPlanData, machine: VolumeMachine, reco
     const limitSeconds = Math.max(heldLimitSeconds, (until - Date.now()) / 1000);
     const last = limitSeconds <= heldLimitSeconds;
     const wait = { limitSeconds, heldLimitSeconds: last ? null : heldLimitSeconds, ...siblings };
-    const { detail, heldBy = [] } = await waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait });
+    const { detail, heldBy = [] } = await waitWhileStarting(() =>
+      waitWorkloadReady({ ...readyInput(work, recoveryId), ...wait }),
+    );
     if (heldBy.length === 0) return detail;
     for (const set of machine.listSets()) await machine.releaseEnded(set, heldBy);
   }

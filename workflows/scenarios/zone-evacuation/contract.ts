@@ -2,9 +2,10 @@
  * Moves workloads and their EBS volumes out of an impaired Availability Zone, and keeps the zone fenced until a later
  * run ends the evacuation.
  */
-import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 
-export interface ZoneEvacuationInput extends RecoveryInput {
+import type { InitializationInput, RecoveryInput } from '../../../contracts/recovery/input.ts';
+
+export interface ZoneEvacuationInput extends RecoveryInput, InitializationInput {
   /** The zone's name, such as `us-east-1a`. */
   readonly zone: string;
   /** End the evacuation: cancel its zonal shift, and remove its cordons and taints. */

@@ -71,6 +71,10 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     storageClasses: survey.storageClasses,
     owners: survey.owners,
     snapshotTimeoutSeconds,
+    // A snapshot in a lost zone may never leave 0%.
+    ...(input.snapshotTimeoutSeconds === undefined && {
+      snapshotPatience: { waitsAtZero: outage === null ? 12 : 2, waitsUnchanged: 12 },
+    }),
     readyTimeoutSeconds: input.readyTimeoutSeconds ?? defaults.readyTimeoutSeconds,
     ...(survey.podCount === 0 && facts.volumes.every(({ shape }) => shape !== null) && { isIdle: true }),
   };

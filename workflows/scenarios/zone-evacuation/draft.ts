@@ -3,7 +3,14 @@ import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.
 import { checkZone, isOutageShift } from '../../../contracts/zone-health.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
-import { type EvacuationPlanData, formatNames, keyOf, type PlannedMove, type ZoneFacts } from './model.ts';
+import {
+  type EvacuationPlanData,
+  formatNames,
+  getProgressSeconds,
+  keyOf,
+  type PlannedMove,
+  type ZoneFacts,
+} from './model.ts';
 
 /** Of the reasons for an approval that concern snapshots. */
 const maxDoubts = 10;
@@ -70,7 +77,8 @@ export function draftEvacuation(
 }
 
 /** The worst case: no fresh snapshot completes, and the pods have been writing until now. */
-function estimateDataLoss({ moves, left, snapshotTimeoutSeconds }: EvacuationPlanData, now: number): RecoveryPoint {
+function estimateDataLoss(work: EvacuationPlanData, now: number): RecoveryPoint {
+  const { moves, left, snapshotTimeoutSeconds } = work;
   const ageOf = ({ snapshot }: PlannedMove) =>
     snapshot === null ? 0 : Math.max(0, Math.round((now - Date.parse(snapshot.startedAt)) / 1000));
   const worstFirst = moves.toSorted((one, other) => ageOf(other) - ageOf(one));
@@ -94,7 +102,7 @@ function estimateDataLoss({ moves, left, snapshotTimeoutSeconds }: EvacuationPla
   const fresh =
     snapshotTimeoutSeconds === 0
       ? ''
-      : `, unless a fresh one makes progress within ${duration(snapshotTimeoutSeconds)}`;
+      : `, unless a fresh one starts within ${duration(snapshotTimeoutSeconds)} and makes progress within ${duration(getProgressSeconds(work))}`;
   return { seconds: ageOf(worst), basis: `the newest snapshot of PVC ${keyOf(worst)}${fresh}`, losses };
 }
 

@@ -15,7 +15,7 @@ import { createMemory, getProgress, stateOf } from './model.ts';
 import { returnZoneVolumes } from './proxies.ts';
 import { createSaveStep, listSavedPvs, savePvs } from './saved-pvs.ts';
 import { planSets } from './sets.ts';
-import { toSnapshotInput } from './snapshots.ts';
+import { getLargestGiB, toSnapshotInput } from './snapshots.ts';
 
 /** They come before the PVs are held and the pods are stopped. */
 export function listGuardSteps(
@@ -34,7 +34,15 @@ export function listGuardSteps(
   };
   const hasHappened = (): boolean => work.moves.some((move) => getProgress(memory, move).volumeId !== undefined);
   return [
-    ...(work.looksHealthy ? [createEarlySnapshotStep(toSnapshotInput(work, context), context, recordEarly)] : []),
+    ...(work.looksHealthy
+      ? [
+          createEarlySnapshotStep(toSnapshotInput(work, context), context, {
+            largestGiB: getLargestGiB(work),
+            patience: work.snapshotPatience,
+            record: recordEarly,
+          }),
+        ]
+      : []),
     ...dryRun,
     { ...createSaveStep(work, memory, context), id: 'save-original-pvs', observed: { hasHappened } },
   ];

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { zone } from '../../../contracts/name-schemas.ts';
 import { label, subdomain } from '../../../contracts/names.ts';
-import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
+import { checkpointedInputFields, initializationFields } from '../../../contracts/recovery/input-schema.ts';
 
 const whole = (least: number, most: number) =>
   z.number().int('a whole number').min(least, `${least} to ${most}`).max(most, `${least} to ${most}`);
@@ -34,16 +34,19 @@ export const inputSchema = z
     snapshotTimeoutSeconds: whole(0, 7_200)
       .optional()
       .describe(
-        'How long to wait for fresh snapshots that make no progress. 0 takes none. Default: 180, or 600 in a healthy zone.',
+        'How long to wait for fresh snapshots that make no progress. 0 takes none. Default: 180, or 600 in a healthy zone, and longer once EC2 has accepted a snapshot.',
       ),
     readyTimeoutSeconds: whole(5, 7_200)
       .optional()
-      .describe('How long new nodes, and then the moved workloads, get to become Ready. Default: 600.'),
+      .describe(
+        'How long new nodes, and then the moved workloads, get to become Ready. A startup probe extends it. Default: 600.',
+      ),
     addCapacity: z
       .boolean()
       .optional()
       .describe('Whether to add nodes to the Auto Scaling groups of the other zones. Default: true.'),
     zonalShiftHours: whole(1, 72).optional().describe('Hours until the zonal shift expires. Default: 24.'),
+    ...initializationFields,
   })
   .refine(({ movePvcs = [], skipPvcs = [] }) => !movePvcs.some((pvc) => skipPvcs.includes(pvc)), {
     path: ['skipPvcs'],

@@ -12,6 +12,7 @@ import type { PvcFacts } from '../../../activities/volume-sets/contract.ts';
 import type { Advice } from '../../../contracts/recovery/advice.ts';
 import type { RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
 import { formatList } from '../../../lib/text.ts';
+import type { SnapshotPatience } from '../../shared/volumes/fresh-snapshots.ts';
 import type { VolumeStepState } from '../../shared/volumes/machine.ts';
 
 export interface ZoneFacts {
@@ -65,6 +66,8 @@ export interface EvacuationPlanData {
   /** The uids of the controllers of the zone's pods. */
   readonly owners: readonly string[];
   readonly snapshotTimeoutSeconds: number;
+  /** Absent if the operator has set that timeout. */
+  readonly snapshotPatience?: SnapshotPatience;
   readonly readyTimeoutSeconds: number;
 }
 
@@ -156,4 +159,9 @@ export function getProgress(memory: ZoneStepState, move: PlannedMove): MoveProgr
 /** The first few names, and how many more there are. */
 export function formatNames(names: readonly string[], most = 10): string {
   return formatList(names, most);
+}
+
+/** How long a snapshot that EC2 has accepted may stay at 0%. */
+export function getProgressSeconds({ snapshotTimeoutSeconds, snapshotPatience }: EvacuationPlanData): number {
+  return snapshotTimeoutSeconds * (snapshotPatience?.waitsAtZero ?? 1);
 }

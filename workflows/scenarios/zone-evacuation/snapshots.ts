@@ -1,6 +1,8 @@
 /** The stop of the pods, the snapshots that follow it, and which sets can move on. */
 
 import type { SnapshotZoneVolumesInput, StopZonePodsInput } from '../../../activities/kubernetes/zones/contract.ts';
+import { estimateChangesSeconds } from '../../../contracts/ebs-timing.ts';
+import { quantityGiB } from '../../../contracts/quantity.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createSnapshotFailure, takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
@@ -10,6 +12,7 @@ import {
   type EvacuationPlanData,
   formatNames,
   getProgress,
+  getProgressSeconds,
   keyOf,
   type PlannedMove,
   stateOf,
@@ -55,6 +58,10 @@ export function toSnapshotInput(
   return { region, recoveryId, workflowId, clusterName, volumes, limitSeconds };
 }
 
+export function getLargestGiB({ moves }: EvacuationPlanData): number {
+  return Math.max(0, ...moves.map(({ pv }) => quantityGiB(pv.spec.capacity?.storage)));
+}
+
 /** In an outage, an operator then decides whether the last writes are worth more downtime. */
 const maxWaitsInOutage = 5;
 
@@ -65,10 +72,13 @@ export function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepSta
   const { moves, snapshotTimeoutSeconds: limitSeconds } = work;
   return {
     id: 'snapshot-volumes',
-    title: `Take fresh snapshots, waiting up to ${duration(limitSeconds)} for progress`,
+    title: `Take fresh snapshots, waiting up to ${duration(getProgressSeconds(work))} for progress`,
     target: plural(moves.length, 'EBS volume'),
     effect: 'create',
-    expectedSeconds: Math.min(limitSeconds, 180),
+    expectedSeconds: Math.max(
+      estimateChangesSeconds(getLargestGiB(work)),
+      work.looksHealthy ? 0 : Math.min(limitSeconds, 180),
+    ),
     skippable: true,
     undo: null,
     run: async () => {
@@ -167,7 +177,7 @@ async function followSnapshots(
   const maxWaits = work.looksHealthy ? Infinity : maxWaitsInOutage;
   for (let { moves } = work, cause = ''; ; ) {
     const input = { ...toSnapshotInput({ ...work, moves }, context), gatherSeconds };
-    const result = await takeSnapshots(input, context, maxWaits);
+    const result = await takeSnapshots(input, context, { ...work.snapshotPatience, maxWaits });
     const { completed, pending = {}, error } = result;
     const mayStart = result.isInterim && Date.now() < (memory.snapshotDeadline ?? 0);
     for (const move of moves) {

@@ -1,8 +1,10 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
+import { typicalSeconds } from '../../../contracts/ebs-timing.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { waitWhileStarting } from '../../engine/slow-starts.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import { VolumeMachine } from '../../shared/volumes/machine.ts';
 import { listVolumeSteps } from '../../shared/volumes/steps.ts';
@@ -241,14 +243,14 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
     title: 'Wait until the workloads run in the other zones',
     target: `workloads of zone ${zone}`,
     effect: 'read',
-    expectedSeconds: 120,
+    expectedSeconds: work.additions.length > 0 ? 120 : typicalSeconds.startPod,
     skippable: true,
     undo: null,
     run: async () => {
       memory.keepsCapacity = true;
       const nodes = memory.groups.length === 0 ? [] : [await waitForNodes(work, memory, context)];
       const pvcs = listMoved(work, memory);
-      const status = await waitZoneEvacuated({ cluster, zone, pvcs, owners, limitSeconds });
+      const status = await waitWhileStarting(() => waitZoneEvacuated({ cluster, zone, pvcs, owners, limitSeconds }));
       // While pods are Pending, the other zones have no room for more.
       if (status.unfencedNodes.length > 0 && status.pendingPods.length === 0) memory.hasLateNodes = true;
       const unready = new Set(status.pvcs.map(({ pvc }) => pvc));

@@ -62,6 +62,7 @@ export function checks(work: ZonePlanData, memory: ZoneStepState, context: Scena
     }));
   const { shiftFailure } = memory;
   return [
+    ...listNoteChecks(describeOlderSnapshots(work, memory)),
     ...listLeft(work, memory).map(({ pvc, cause, ...advice }) =>
       fail('restored', `PVC ${pvc}`, `it is still in ${zone}: ${cause}`, advice.next, advice),
     ),
@@ -130,6 +131,15 @@ function listRestored(work: EvacuationPlanData, memory: ZoneStepState): readonly
   return listRestorableSets(work, memory)
     .flat()
     .filter(({ move }) => getProgress(memory, move).movedAt !== undefined);
+}
+
+function describeOlderSnapshots(work: EvacuationPlanData, memory: ZoneStepState): string[] {
+  const older = listRestored(work, memory).filter(({ isFresh }) => !isFresh);
+  if (older.length === 0 || work.snapshotTimeoutSeconds === 0) return [];
+  const names = formatNames(older.map(({ move, snapshot }) => `${keyOf(move)} (${formatTime(snapshot.startedAt)})`));
+  return [
+    `No fresh snapshot completed, so an older one was restored for PVC ${names}. The later writes are on the old volumes in ${work.zone}`,
+  ];
 }
 
 /** One check for each namespace with a detected database or configured checks, against a baseline from before its oldest snapshot. */

@@ -119,6 +119,8 @@ export interface ClusterReadiness {
   readonly recycleBin?: Outlook;
   readonly zones?: readonly ZoneOutlook[];
   readonly offsite?: OffsiteOutlook;
+  /** Whether restored EBS volumes reach full speed within the RTO target. Absent without that target. */
+  readonly initialization?: Outlook;
   /** Absent if the cluster has no standby. */
   readonly standbys?: readonly StandbyOutlook[];
   /** One for each WAL archive in the critical namespaces; absent if there are none. `targets` has its Cluster. */
@@ -164,11 +166,13 @@ export function listOutlooks({
   recycleBin,
   zones = [],
   offsite,
+  initialization,
   standbys = [],
   archives = [],
 }: ClusterReadiness): readonly (Outlook & { readonly title: string })[] {
   return [
     ...(recycleBin === undefined ? [] : [{ ...recycleBin, title: 'If a volume is deleted' }]),
+    ...(initialization === undefined ? [] : [{ ...initialization, title: 'If a volume is restored from a snapshot' }]),
     ...zones.map((one) => ({ ...one, title: `If ${one.zone === null ? 'a zone' : `zone ${one.zone}`} is lost` })),
     ...(offsite === undefined ? [] : [{ ...offsite, title: 'If the region is lost' }]),
     ...archives.map((one) => ({ ...one, title: `If database ${one.targets[0]} must go back in time` })),

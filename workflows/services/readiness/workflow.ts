@@ -15,6 +15,7 @@ import type { ClusterReadiness, ReadinessInput } from './contract.ts';
 import { evaluateReadiness } from './evaluate.ts';
 import { evaluateDisasters } from './evaluate-disasters.ts';
 import { byPriority } from './evaluate-namespaces.ts';
+import { evaluateSizes } from './evaluate-sizes.ts';
 import type { ReadinessFacts } from './facts.ts';
 import { previewBackups } from './preview-backups.ts';
 import { readDisasterFacts } from './read-disasters.ts';
@@ -27,9 +28,10 @@ export function clusterReadiness(input: ReadinessInput): Promise<ClusterReadines
     const runbook = await getRunbookStatus(cluster);
     report('retention rules, zones and off-site copies');
     const disasters = await readDisasterFacts(cluster, facts.controlPlane.region, facts.backups);
-    const { standbys } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
+    const { standbys, standing } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
     const outlooks = evaluateDisasters(cluster, { ...facts, ...disasters }, Date.now());
-    return { ...scored, runbook, ...outlooks, ...(standbys && { standbys }) };
+    const sizes = evaluateSizes(standing?.claims ?? [], facts.settings);
+    return { ...scored, runbook, ...outlooks, ...sizes, ...(standbys && { standbys }) };
   });
 }
 
@@ -41,7 +43,7 @@ async function getRunbookStatus(cluster: string): Promise<RunbookStatus> {
 async function collectFacts(
   { cluster, proofs }: ReadinessInput,
   report: (what: string) => void,
-): Promise<ReadinessFacts> {
+): Promise<ReadinessFacts & Pick<ScenarioContext, 'settings'>> {
   const controlPlane = await readControlPlane({ cluster });
   // Admission resolves the cluster's settings.
   const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
@@ -54,6 +56,7 @@ async function collectFacts(
   ]);
   return {
     controlPlane,
+    settings,
     recoveryPointTargetSeconds: settings.targets.recoveryPointSeconds,
     etcd,
     backups,

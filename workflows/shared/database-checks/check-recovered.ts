@@ -4,26 +4,19 @@
  */
 
 import { isCancellation, sleep } from '@temporalio/workflow';
-import type {
-  Baseline,
-  CheckAnswer,
-  FindBaselineInput,
-  FoundBaseline,
-  LocatedCheck,
-} from '../../../activities/databases/contract.ts';
+import type { CheckDepth, LocatedCheck } from '../../../activities/databases/contract.ts';
+import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
-import type { Finding, Judgement } from '../../../contracts/recovery/result.ts';
-import { entryOf } from '../../../errors/codes.ts';
-import { ownValue } from '../../../lib/objects.ts';
+import type { Finding, Judgement, Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
-import { failureFacts } from '../../engine/failure.ts';
 import { reportWait } from '../../engine/journal.ts';
 import { findMigration } from '../../engine/migration/migration.ts';
-import { combineResults, evaluateCheck } from './evaluate.ts';
-import { findBaseline, locateChecks, longestCheckSeconds, runCheck } from './proxies.ts';
+import { type BaselineRequest, baselineOf, evaluateAgainstBaseline, noBaseline } from './baselines.ts';
+import { type CheckResult, combineResults } from './evaluate.ts';
+import { mustAwaitFullScan, startFullScan } from './full-scan.ts';
+import { getLimitSeconds, locateChecks, runCheck } from './proxies.ts';
 
-export interface RecoveredData {
-  readonly cluster: string;
+export interface RecoveredData extends BaselineRequest {
   readonly recoveryId: string;
   /** The recovered PVCs, as `namespace/name`. */
   readonly claims: readonly string[];
@@ -31,34 +24,24 @@ export interface RecoveredData {
   readonly namespaces?: readonly string[];
   /** Seconds for a detected database to start and respond. Configured checks have their own timeout. */
   readonly limitSeconds: number;
-  readonly baselines: BaselinesOfData;
-  /** ISO 8601; `now` if the data was not restored. */
-  readonly dataFrom: string | 'now' | 'unknown';
-}
-
-/** Where the baselines are stored. */
-export interface BaselinesOfData {
-  readonly region: string;
-  readonly bucket: string;
-  /** The source cluster; absent if it is the same. */
-  readonly cluster?: string;
-  /** The bucket must not be called, because its region may be lost. */
-  readonly isUnavailable?: boolean;
-  /** Maps source namespaces to their new names. Others keep their names. */
-  readonly namespaceMapping?: Readonly<Record<string, string>>;
+  /** Counts an operator's retries. */
+  readonly retry?: number;
+  /** Receives the time that the recovery has waited for full scans. */
+  readonly onScanned?: ((seconds: number) => void) | undefined;
 }
 
 /**
  * Checks the data of recovered PVCs with the configured checks and those of detected databases, against the last
  * baseline before the recovery point. A PVC to which no check applies gets a note, unless the inventory requires a check.
  */
-export async function checkRecovered(data: RecoveredData, { requireDataChecks = [] }: RunSettings): Promise<Finding> {
+export async function checkRecovered(data: RecoveredData, settings: RunSettings): Promise<Finding> {
+  const { requireDataChecks = [] } = settings;
   const { cluster, claims } = data;
   const namespaceOf = (claim: string): string => claim.slice(0, claim.indexOf('/'));
   const namespaces = data.namespaces ?? [...new Set(claims.map(namespaceOf))].sort();
   const located = await locateChecks({ cluster, namespaces, checks: null });
   const concerned = located.checks.filter((check) => concerns(check, claims));
-  const judged = await runChecks(concerned, data);
+  const { judged, ...remarks } = await runChecks(concerned, data, settings);
   const covered = new Set(concerned.flatMap((check) => check.claims.map((claim) => `${check.namespace}/${claim}`)));
   const uncovered = claims.filter((claim) => !covered.has(claim));
   // Earlier releases needed a check for every PVC, and their results stand.
@@ -67,8 +50,10 @@ export async function checkRecovered(data: RecoveredData, { requireDataChecks = 
   const explain = (claim: string): string =>
     `PVC ${claim}: ${located.unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;
   const open = uncovered.filter(needsCheck).map(explain);
-  const notes = listUncheckedNotes(uncovered.filter((claim) => !needsCheck(claim)));
-  return judged.length + open.length === 0 && notes.length > 0 ? { notes } : { ...combineResults(judged, open), notes };
+  const notes = [...(remarks.notes ?? []), ...listUncheckedNotes(uncovered.filter((claim) => !needsCheck(claim)))];
+  return judged.length + open.length === 0 && notes.length > 0
+    ? { notes }
+    : { ...combineResults(judged, open), ...remarks, notes };
 }
 
 export function listUncheckedNotes(claims: readonly string[]): string[] {
@@ -86,7 +71,7 @@ export interface NamedData extends Omit<RecoveredData, 'claims' | 'dataFrom' | '
 }
 
 /** Runs only the configured checks, for a cluster whose volumes were never lost. */
-export async function runConfiguredChecks(data: NamedData): Promise<Judgement> {
+export async function runConfiguredChecks(data: NamedData, settings: RunSettings): Promise<Judgement & Remarks> {
   const { cluster, namespaces, checked = { claims: [], namespaces: [] } } = data;
   const isOpen = (check: LocatedCheck) =>
     check.declared &&
@@ -96,7 +81,10 @@ export async function runConfiguredChecks(data: NamedData): Promise<Judgement> {
     const named = located.filter(isOpen);
     if (named.length === 0 && located.some(({ declared }) => declared)) return alreadyChecked;
     const waits = named.some(({ pod }) => pod === null) && look < comingBack.looks;
-    if (!waits) return combineResults(await runChecks(named, { ...data, dataFrom: 'now', limitSeconds: 0 }), []);
+    if (!waits) {
+      const { judged, ...remarks } = await runChecks(named, { ...data, dataFrom: 'now', limitSeconds: 0 }, settings);
+      return { ...combineResults(judged, []), ...remarks };
+    }
     const podless = named.filter(({ pod }) => pod === null).map(({ namespace, name }) => `${namespace}/${name}`);
     reportWait(`no Ready pod yet for the database checks ${podless.slice(0, 5).join(', ')}`);
     await sleep(comingBack.pause);
@@ -109,19 +97,40 @@ const alreadyChecked: Judgement = {
   detail: 'the child recoveries have already run every configured check',
 };
 
-function runChecks(
+/** The bounded checks decide. A database that passes one without having been read completely gets a full scan, now or afterwards. */
+async function runChecks(
   checks: readonly LocatedCheck[],
   data: Omit<RecoveredData, 'claims'>,
-): Promise<readonly Judgement[]> {
-  const { cluster, recoveryId, limitSeconds } = data;
+  settings: RunSettings,
+): Promise<Remarks & { readonly judged: readonly Judgement[] }> {
+  const { cluster, recoveryId, retry } = data;
   const found = checks.length === 0 ? Promise.resolve(noBaseline) : baselineOf(checks, data);
-  return Promise.all(
-    checks.map(async (check) => {
-      const limit = check.declared ? longestCheckSeconds : limitSeconds;
-      const answer = await tryOrNull(() => runCheck({ cluster, recoveryId, check, limitSeconds: limit }));
-      return evaluateAgainstBaseline(check, answer, await found, data.dataFrom !== 'now');
-    }),
-  );
+  const run = async (check: LocatedCheck, depth: CheckDepth): Promise<CheckRun> => {
+    const limitSeconds = getLimitSeconds(check, depth === 'bounded' ? data.limitSeconds : undefined);
+    const answer = await tryOrNull(() =>
+      runCheck({ cluster, recoveryId, check, limitSeconds, depth, ...(retry && { retry }) }),
+    );
+    const result = evaluateAgainstBaseline(check, answer, await found, data.dataFrom !== 'now');
+    return { check, result, coverage: result.outcome === 'proved' ? answer?.coverage : undefined };
+  };
+  const complete = async ({ check, result, coverage }: CheckRun): Promise<Judgement & Remarks> => {
+    if (coverage === undefined) return result;
+    if (mustAwaitFullScan(check, settings)) return (await run(check, 'full')).result;
+    const { notes = [], ...advice } = await startFullScan(check, coverage, data, settings);
+    return { ...result, ...advice, notes: [...(result.notes ?? []), ...notes] };
+  };
+  const bounded = await Promise.all(checks.map((check) => run(check, 'bounded')));
+  const decidedAt = Date.now();
+  const judged = await Promise.all(bounded.map(complete));
+  data.onScanned?.((Date.now() - decidedAt) / 1000);
+  return { judged, notes: judged.flatMap(({ notes = [] }) => notes), ...mergeNextActions(judged) };
+}
+
+interface CheckRun {
+  readonly check: LocatedCheck;
+  readonly result: CheckResult;
+  /** Set if it needs a full scan. */
+  readonly coverage: string | undefined;
 }
 
 /**
@@ -132,74 +141,6 @@ export function concerns(check: LocatedCheck, claims: readonly string[]): boolea
   const own = check.claims.map((claim) => `${check.namespace}/${claim}`);
   if (own.length === 0) return check.declared;
   return own.some((claim) => claims.includes(claim));
-}
-
-/** The last baseline before the recovery point. The plan already accepts the loss of later writes. */
-async function baselineOf(
-  checks: readonly LocatedCheck[],
-  { cluster, baselines, dataFrom }: Pick<RecoveredData, 'cluster' | 'baselines' | 'dataFrom'>,
-): Promise<BaselineSearch> {
-  if (dataFrom === 'unknown' || baselines.isUnavailable) return noBaseline;
-  const { region, bucket, cluster: source = cluster, namespaceMapping = {} } = baselines;
-  const before = dataFrom === 'now' ? null : dataFrom;
-  const former = new Map(Object.entries(namespaceMapping).map(([from, to]) => [to, from]));
-  const wanted = checks.map(({ namespace, name }) => ({ namespace: former.get(namespace) ?? namespace, name }));
-  const found = await searchBaseline({ cluster: source, region, bucket, before, checks: wanted });
-  return { ...found, baseline: found.baseline === null ? null : mapNamespaces(found.baseline, namespaceMapping) };
-}
-
-export interface BaselineSearch extends FoundBaseline {
-  /** The message about a baseline that a newer release wrote. */
-  readonly unsupported?: string;
-}
-
-export const noBaseline: BaselineSearch = { baseline: null, skipped: [] };
-
-/** Returns no baseline if the bucket cannot be read. */
-export async function searchBaseline(input: FindBaselineInput): Promise<BaselineSearch> {
-  try {
-    return await findBaseline(input);
-  } catch (error) {
-    if (isCancellation(error)) throw error;
-    const { code, message } = failureFacts(error);
-    return code === 'format-unsupported' ? { ...noBaseline, unsupported: message } : noBaseline;
-  }
-}
-
-/** Judges a check against the baseline, and names the baselines that could not be read. Pure. */
-export function evaluateAgainstBaseline(
-  check: LocatedCheck,
-  answer: CheckAnswer | null,
-  { baseline, skipped, unsupported }: BaselineSearch,
-  restored = true,
-): Judgement {
-  const judged = evaluateCheck(check, answer, baseline !== null && hasFigures(baseline, check) ? baseline : null, {
-    restored,
-    purpose: 'recovery',
-  });
-  if (unsupported !== undefined && judged.outcome === 'proved') {
-    const detail = `${judged.detail}; not compared with the baseline: ${unsupported}`;
-    return { outcome: 'unknown', detail, next: entryOf('format-unsupported').next };
-  }
-  if (skipped.length === 0) return judged;
-  return {
-    ...judged,
-    detail: `${judged.detail}; unreadable baselines skipped: ${skipped.length}, such as ${skipped[0]}`,
-  };
-}
-
-/** Applies the namespace mapping to a baseline. */
-function mapNamespaces(baseline: Baseline, mapping: Readonly<Record<string, string>>): Baseline {
-  const checks = baseline.checks.map((one) => ({
-    ...one,
-    namespace: ownValue(mapping, one.namespace) ?? one.namespace,
-  }));
-  return { ...baseline, checks };
-}
-
-/** Without a baseline, only the check's own findings count. */
-function hasFigures(baseline: Baseline, { namespace, name }: LocatedCheck): boolean {
-  return baseline.checks.some((one) => one.namespace === namespace && one.name === name);
 }
 
 /** Returns null on failure, so that one unreachable database does not hide the other results. */

@@ -9,6 +9,8 @@ export interface Comparison {
   readonly missing: readonly string[];
   /** Names of the figures in `missing`. */
   readonly lost: readonly string[];
+  /** The counts that fell as a live application moves them. */
+  readonly moved: readonly string[];
   /** Why the comparison is inconclusive. */
   readonly open: readonly string[];
   /** Databases of which an earlier release recorded only the size. */
@@ -22,7 +24,16 @@ export interface Comparison {
 
 type Figures = Readonly<Record<string, number>>;
 
-const nothing: Comparison = { missing: [], lost: [], open: [], sizeOnly: [], ambiguous: [], seen: [], before: {} };
+const nothing: Comparison = {
+  missing: [],
+  lost: [],
+  moved: [],
+  open: [],
+  sizeOnly: [],
+  ambiguous: [],
+  seen: [],
+  before: {},
+};
 const mostNamed = 20;
 
 /** Sizes are recorded but not compared, because they can shrink, as after a VACUUM. */
@@ -35,7 +46,7 @@ const formerCountLimitBytes = 256 * 1024 * 1024;
 /** Compares each count with the baseline, within the check's tolerance. */
 export function compare(
   { namespace, name, tolerancePercent }: LocatedCheck,
-  { figures, uncounted = [] }: CheckAnswer,
+  { figures, uncounted = [], coverage }: CheckAnswer,
   measure: Measure,
 ): Comparison {
   if (measure === null) return nothing;
@@ -51,6 +62,7 @@ export function compare(
     return unit === '' || superseded || temporaryTable.test(figure) ? [] : [{ figure, unit, target, before }];
   });
   const losses: { figure: string; text: string }[] = [];
+  const moved: string[] = [];
   const skipped: string[] = [];
   const ambiguous: string[] = [];
   const sizeOnly = listUncountedDatabases(known.figures).map((database) => `${when} has no row counts for ${database}`);
@@ -60,10 +72,12 @@ export function compare(
       if (uncounted.some((prefix) => figure === prefix || (/[. ]$/.test(prefix) && figure.startsWith(prefix))))
         skipped.push(target);
       else losses.push({ figure, text: `${target} is missing (${before} ${describeUnit(unit)} in the baseline)` });
-    } else if (now < before - (Math.abs(before) * tolerancePercent) / 100) {
+    } else if (now < before - (Math.abs(before) * (tolerancePercent ?? 0)) / 100) {
       const text = `${target} has ${now} of ${before} ${describeUnit(unit)}`;
       const mayHaveExpired = unit === 'keys' && `persistent-keys ${target}` in figures;
-      if (mayHaveExpired) ambiguous.push(`${text}, but ${when} includes keys with a TTL`);
+      const isLive = tolerancePercent === null && unit !== 'figure';
+      if (isLive && (isSmallFall(before, now) || isTransient(target, known.figures))) moved.push(text);
+      else if (mayHaveExpired) ambiguous.push(`${text}, but ${when} includes keys with a TTL`);
       else losses.push({ figure, text });
     }
   }
@@ -74,12 +88,24 @@ export function compare(
   return {
     missing: losses.length === 0 ? [] : [`against ${when}: ${abridge(losses.map(({ text }) => text))}`],
     lost: losses.map(({ figure }) => figure),
-    open: skipped.length === 0 ? [] : [`not compared with ${when}: ${abridge(skipped)}`],
+    moved: moved.length === 0 ? [] : [`since ${when}, ${abridge(moved)}`],
+    // The full scan compares what a bounded check has left.
+    open: skipped.length === 0 || coverage !== undefined ? [] : [`not compared with ${when}: ${abridge(skipped)}`],
     sizeOnly,
     ambiguous,
-    seen: losses.length + skipped.length + ambiguous.length === 0 ? [summary] : [],
+    seen: losses.length + moved.length + skipped.length + ambiguous.length === 0 ? [summary] : [],
     before: known.figures,
   };
+}
+
+/** Less than a tenth, or up to five rows of a table that keeps at least half. */
+function isSmallFall(before: number, now: number): boolean {
+  return before - now < before / 10 || before - now <= Math.min(5, now);
+}
+
+/** A table that may empty at any time: by its name, or because its rows had been replaced several times before the baseline. */
+function isTransient(table: string, baseline: Figures): boolean {
+  return /[._](cache|queue|session|lock|outbox)s?$/i.test(table) || `turnover ${table}` in baseline;
 }
 
 /** The former limit applied to each PostgreSQL database, and to a MySQL server as a whole. */

@@ -1,9 +1,11 @@
 import type { CheckAnswer, CheckFinding, LocatedCheck } from '../../../activities/databases/contract.ts';
-import type { Judgement } from '../../../contracts/recovery/result.ts';
+import type { Judgement, Remarks } from '../../../contracts/recovery/result.ts';
 import { type Comparison, compare, type Measure } from './compare.ts';
 
 /** Marks the baseline of a database that an operator confirmed to be empty. */
 export const confirmedEmpty = 'confirmed-empty';
+
+export type CheckResult = Judgement & Pick<Remarks, 'notes'>;
 
 export interface EvaluationOptions {
   /** The data comes from a snapshot or backup. */
@@ -21,7 +23,7 @@ export function evaluateCheck(
   answer: CheckAnswer | null,
   measure: Measure,
   options: EvaluationOptions = {},
-): Judgement {
+): CheckResult {
   if (answer === null)
     return { outcome: 'unknown', detail: `${check.name}: the check could not run`, next: inspectAdvice };
   const { findings, server } = answer;
@@ -57,12 +59,25 @@ export function evaluateCheck(
     return { outcome: 'unknown', detail: `${title}: ${open.join('; ')}`, next: joinAdvice(advice) || inspectAdvice };
   }
   const seen = [...findings.map(describe), ...comparison.seen, ...comparison.sizeOnly, ...comparison.ambiguous];
-  return { outcome: 'proved', detail: `${title}: ${seen.join('; ')}` };
+  const isEmpty =
+    findings.some(({ empty, mayBeCache }) => empty && mayBeCache) && !(confirmedEmpty in comparison.before);
+  const notes = [...comparison.moved, ...(isEmpty ? ['it is empty, as a cache or queue may be'] : [])].map(
+    (note) => `${describeCheck(check)}: ${note}`,
+  );
+  return { outcome: 'proved', detail: `${title}: ${seen.join('; ')}`, ...(notes.length > 0 && { notes }) };
 }
 
-function isUndecided(finding: CheckFinding, { before }: Comparison, { restored = false }: EvaluationOptions): boolean {
+export function describeCheck({ name, namespace }: LocatedCheck): string {
+  return `Check ${name} in namespace ${namespace}`;
+}
+
+function isUndecided(
+  finding: CheckFinding,
+  { before }: Comparison,
+  { restored = false, purpose }: EvaluationOptions,
+): boolean {
   if (finding.volatile !== undefined) return restored && finding.volatile.some((figure) => !(figure in before));
-  if (finding.empty === true) return !(confirmedEmpty in before);
+  if (finding.empty === true) return !(confirmedEmpty in before) && !(finding.mayBeCache && purpose === 'recovery');
   return finding.decides === true && finding.outcome !== 'proved';
 }
 

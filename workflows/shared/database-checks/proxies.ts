@@ -1,19 +1,28 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { DatabaseActivities } from '../../../activities/databases/contract.ts';
+import type { DatabaseActivities, LocatedCheck } from '../../../activities/databases/contract.ts';
 import { withBucketRetries } from '../../engine/bucket-outage.ts';
 import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, waiting } from '../../engine/retries.ts';
 
 /** The longest timeout that the inventory allows for a check. */
-export const longestCheckSeconds = 86_400;
-/** For a detected database: enough for a full scan of a few hundred GiB. */
-export const usualCheckSeconds = 3_600;
+const longestCheckSeconds = 86_400;
+/** That timeout, and the most that a full scan adds for the size of a database. */
+export const longestScanSeconds = 7 * 86_400;
+/** For a detected database, before that addition. */
+const usualCheckSeconds = 3_600;
 
 export const { locateChecks } = proxyActivities<DatabaseActivities>(reading);
 export const { findBaseline } = proxyActivities<DatabaseActivities>(withBucketRetries(reading));
 export const { saveBaseline } = proxyActivities<DatabaseActivities>(changing);
 /** The activity times out first, with a specific message. */
-export const { runCheck } = proxyActivities<DatabaseActivities>(waiting(longestCheckSeconds + 30));
+export const { runCheck, waitForInitialization } = proxyActivities<DatabaseActivities>(
+  waiting(longestScanSeconds + 30),
+);
+
+/** A configured check has its own timeout in the inventory. */
+export function getLimitSeconds({ declared }: LocatedCheck, ifDetected: number = usualCheckSeconds): number {
+  return declared ? longestCheckSeconds : ifDetected;
+}
 
 /** Timeouts, in seconds. */
 export const replicaLimits = {

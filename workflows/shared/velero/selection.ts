@@ -9,13 +9,16 @@ import { ownValue } from '../../../lib/objects.ts';
 export function pickDataOptions({
   backup = 'latest',
   volumeSource,
+  initializationRateMiBps,
   replaceVolumes,
   snapshotsUntil,
   asOf,
-}: RestoreSelection & { readonly backup?: string }): ClaimDataOptions & Pick<SurveyInput, 'isLatest'> {
+}: RestoreSelection & { readonly backup?: string }): ClaimDataOptions &
+  Pick<SurveyInput, 'isLatest' | 'hasInitializationRate'> {
   return {
     ...(backup === 'latest' && { isLatest: true }),
     ...(volumeSource !== undefined && { volumeSource }),
+    ...(initializationRateMiBps !== undefined && { hasInitializationRate: true }),
     ...(replaceVolumes !== undefined && { replaceVolumes }),
     ...(snapshotsUntil !== undefined && asOf === undefined && { snapshotsUntil: normalizeAsOf(snapshotsUntil) }),
     ...(asOf !== undefined && { asOf: normalizeAsOf(asOf) }),

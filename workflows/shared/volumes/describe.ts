@@ -1,7 +1,8 @@
 /** How a plan shows each transition. Pure. */
 
 import type { SetHold, VolumeSet } from '../../../activities/volume-sets/contract.ts';
-import { getPvcKey, maxSetsPerCall } from '../../../contracts/volume-sets.ts';
+import { typicalSeconds } from '../../../contracts/ebs-timing.ts';
+import { getPvcKey } from '../../../contracts/volume-sets.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import type { Step } from '../../engine/scenario.ts';
 import type { Transition } from './machine.ts';
@@ -72,7 +73,7 @@ function describeCreation(sets: readonly VolumeSet[]): Line {
     title: only ? 'Create an EBS volume from the snapshot' : 'Create EBS volumes from the snapshots',
     target: only ? `volume from ${only.snapshotId} in ${only.zone}` : plural(sources.length, 'EBS volume'),
     effect: 'create',
-    expectedSeconds: 30 * Math.ceil(sources.length / maxSetsPerCall),
+    expectedSeconds: typicalSeconds.createVolume + Math.floor(sources.length / 5),
     undoTitle: only ? 'Delete the new EBS volume' : 'Delete the new EBS volumes',
   };
 }

@@ -18,11 +18,15 @@ import type {
   SetsInput,
   VolumeSet,
 } from '../../../activities/volume-sets/contract.ts';
+import type { ColdVolume } from '../../../contracts/ebs-timing.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
+import type { InitializationSettings } from '../../../contracts/recovery/input.ts';
 import { creationAttempts, getPvcKey, maxSetsPerCall } from '../../../contracts/volume-sets.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
 import { EndedByStep, failure, failureFacts } from '../../engine/failure.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
+import { planColdVolumes } from './initialization.ts';
 import {
   bindVolumeSets,
   commitVolumeSets,
@@ -92,8 +96,10 @@ export class VolumeMachine {
   readonly memory: VolumeStepState;
   readonly #plan: VolumePlan;
   readonly #identity: RecoveryIdentity & { readonly cluster: string };
+  readonly #initialization: InitializationSettings | undefined;
 
-  constructor(plan: VolumePlan, memory: VolumeStepState, { recoveryId, workflowId }: RecoveryIdentity) {
+  constructor(plan: VolumePlan, memory: VolumeStepState, { recoveryId, workflowId, settings }: ScenarioContext) {
+    this.#initialization = settings.initialization;
     const first = plan.stopsFirst ? (['stopped', 'created'] as const) : (['created', 'stopped'] as const);
     this.order = [...first, 'bound', 'committed', 'started'];
     this.memory = memory;
@@ -103,6 +109,10 @@ export class VolumeMachine {
 
   listSets(): readonly VolumeSet[] {
     return this.#plan.listSets();
+  }
+
+  planColdVolumes(): ReadonlyMap<string, ColdVolume> {
+    return planColdVolumes(this.listSets(), this.#initialization);
   }
 
   getState({ id }: Pick<VolumeSet, 'id'>): SetState {
@@ -288,6 +298,7 @@ export class VolumeMachine {
     const foreign = new Set(
       isResuming ? [...this.#listShared(), ...(this.#plan.stillPaused ?? [])].map(nameReconciler) : [],
     );
+    const cold = activity === createVolumeSets ? this.planColdVolumes() : undefined;
     // A later chunk gets its turn once. If no set succeeds, every chunk then waits for its full limit.
     for (let open = sets, isFirstRound = true; open.length > 0; isFirstRound = false) {
       for (let from = 0; from < open.length; from += maxSetsPerCall) {
@@ -297,7 +308,7 @@ export class VolumeMachine {
           ...this.#identity,
           region: this.#plan.region,
           hasWaitingSets,
-          sets: chunk.map((set) => this.#toInput(set, foreign)),
+          sets: chunk.map((set) => this.#toInput(set, foreign, cold)),
         };
         const outcomes = await activity(input).catch((error: unknown): SetOutcomes => {
           if (isCancellation(error)) throw error;
@@ -325,12 +336,15 @@ export class VolumeMachine {
       this.memory.newVolumes[key] = { ...this.memory.newVolumes[key], ...facts };
   }
 
-  #toInput(set: VolumeSet, foreign: ReadonlySet<string>): VolumeSet {
+  #toInput(set: VolumeSet, foreign: ReadonlySet<string>, cold?: ReadonlyMap<string, ColdVolume>): VolumeSet {
     const { firstAttempt, isStopUnsure } = this.getState(set);
-    const withVolume = (pvc: SetPvc): SetPvc =>
-      pvc.source.kind === 'ebs-snapshot'
-        ? { ...pvc, volumeId: this.memory.newVolumes?.[getPvcKey(pvc)]?.volumeId }
-        : pvc;
+    const withVolume = (pvc: SetPvc): SetPvc => {
+      const { source } = pvc;
+      if (source.kind !== 'ebs-snapshot') return pvc;
+      const { volumeId, hasFailedAttempts } = this.memory.newVolumes?.[getPvcKey(pvc)] ?? {};
+      const request = { ...source.request, initializationRateMiBps: cold?.get(getPvcKey(pvc))?.rateMiBps ?? null };
+      return { ...pvc, source: { ...source, request }, volumeId, hasFailedAttempts };
+    };
     const holds = set.holds.map((hold) => ({
       ...hold,
       reconcilers: hold.reconcilers.filter((one) => !foreign.has(nameReconciler(one))),

@@ -37,7 +37,7 @@ export function listPeerSnapshotSteps(
     }
     const clusterName = context.settings.awsClusterName ?? cluster;
     const input = { region, recoveryId, workflowId, clusterName, volumes, limitSeconds: waitSeconds };
-    const { completed, pending = {}, error } = await takeSnapshots(input, context, 1);
+    const { completed, pending = {}, error } = await takeSnapshots(input, context, { maxWaits: 1 });
     const failed = volumes.filter(({ volumeId }) => !(volumeId in completed || volumeId in pending));
     if (failed.length > 0) {
       throw createSnapshotFailure(

@@ -68,7 +68,11 @@ export const { stopVolumeSets, bindVolumeSets, revertVolumeSets } = proxyActivit
 );
 export const { readVolumeSets } = proxyActivities<VolumeSetActivities>(reading);
 
-export const { startSnapshotFetch } = proxyActivities<Ec2Activities>(changing);
+/** It queues behind other copies and archive restores. The attempts bound other failures to about five minutes. */
+export const { startSnapshotFetch } = proxyActivities<Ec2Activities>({
+  ...wait(limits.fetch),
+  retry: { ...changing.retry, maximumAttempts: 35 },
+});
 export const { retainVolume, pauseReconcilers } = proxyActivities<ClaimActivities>(changing);
 export const { importClusterSnapshot } = proxyActivities<SnapshotActivities>(changing);
 

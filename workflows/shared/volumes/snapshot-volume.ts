@@ -6,6 +6,7 @@ import type {
 } from '../../../activities/aws/ec2/contract.ts';
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
 import { ebsDriver } from '../../../contracts/ebs-driver.ts';
+import { getShortestCompletionMinutes } from '../../../contracts/ebs-timing.ts';
 import { quantityBytes } from '../../../contracts/quantity.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
@@ -111,15 +112,6 @@ export function snapshotObstacle(
   };
 }
 
-/** The maximum throughput of a time-based copy. EC2 accepts durations in 15-minute steps. */
-const copiedMiBps = 500;
-const stepMinutes = 15;
-
-/** The shortest duration that EC2 guarantees for a copy, in seconds. Pure. */
-export function copySeconds(sizeGiB: number): number {
-  return Math.max(1, Math.ceil((sizeGiB * 1024) / copiedMiBps / 60 / stepMinutes)) * stepMinutes * 60;
-}
-
 /** The command that copies a snapshot to the cluster's region, and its duration. Pure. */
 export function copyAdvice(
   { snapshotId, sizeGiB }: Pick<SnapshotStatus, 'snapshotId' | 'sizeGiB'>,
@@ -128,6 +120,6 @@ export function copyAdvice(
 ) {
   return (
     `Copy it, then pass the copy as snapshotId: aws ec2 copy-snapshot --region ${to} --source-region ${from} --source-snapshot-id ${snapshotId}. ` +
-    `That may take hours; --completion-duration-minutes ${copySeconds(sizeGiB) / 60} is the shortest time that EC2 guarantees, for a fee.`
+    `That may take hours; --completion-duration-minutes ${getShortestCompletionMinutes(sizeGiB)} is the shortest time that EC2 guarantees, for a fee.`
   );
 }

@@ -1,6 +1,7 @@
 /** The one list of volume steps. A scenario supplies its sets, and what else it must do between two transitions. */
 
 import type { SetFailure, VolumeSet } from '../../../activities/volume-sets/contract.ts';
+import { describeColdVolume, mergeInitializations } from '../../../contracts/ebs-timing.ts';
 import { finishStepId } from '../../../contracts/volume-sets.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { formatList } from '../../../lib/text.ts';
@@ -118,6 +119,8 @@ class VolumeSteps {
           pointOfNoReturn: 'the workload writes to the recovered volume, and a rollback would lose those writes',
         }),
         ...(first === 'created' && this.#options.createsConcurrently && { concurrent: true }),
+        ...(first === 'created' &&
+          mergeInitializations([...machine.planColdVolumes().values()].map(describeColdVolume))),
         observed: this.#observe(() => this.#hasHappened(sets, last)),
         run: () => this.#run(transitions, last),
       },

@@ -29,8 +29,6 @@ export interface NewVolumeFacts extends Omit<ShapeFacts, 'old'> {
   readonly isOtherClass?: boolean | undefined;
   /** The parameters of the PVC's VolumeAttributesClass. */
   readonly attributesClass?: Readonly<Record<string, string>> | undefined;
-  /** Whether Fast Snapshot Restore is enabled for the snapshot in the zone. */
-  readonly fastRestore?: boolean;
   /** Default: that of the StorageClass. */
   readonly initializationRateMiBps?: number | null;
 }
@@ -72,14 +70,7 @@ export function planNewVolume(facts: NewVolumeFacts): NewVolume {
       },
     },
     basis,
-    warnings: [
-      ...warnings,
-      ...classWarnings(storageClass),
-      ...attachable.warnings,
-      ...(rate === null && !facts.fastRestore
-        ? ['first reads from the new volume are slow until its blocks are fetched from the snapshot']
-        : []),
-    ],
+    warnings: [...warnings, ...classWarnings(storageClass), ...attachable.warnings],
   };
 }
 

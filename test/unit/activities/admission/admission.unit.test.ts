@@ -50,6 +50,7 @@ describe('admission', () => {
         targets: { recoveryTimeSeconds: 1800, recoveryPointSeconds: null },
         contacts: ['Jo (on call): 1, #x'],
         checkedNamespaces: [],
+        initialization: { priorities: {} },
         otherClusters: ['plain'],
       },
     });

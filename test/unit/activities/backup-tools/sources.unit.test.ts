@@ -2,6 +2,9 @@ import { describe, expect, it } from 'vitest';
 import type { SnapshotCandidate } from '../../../../activities/aws/ec2/contract.ts';
 import { describeMirroredPool } from '../../../../activities/backup-tools/activities.ts';
 import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
+import { summarizePlan } from '../../../../contracts/recovery/plan-summary.ts';
+import { buildPlan } from '../../../../workflows/engine/build-plan.ts';
+import { steps } from '../../../../workflows/scenarios/volume-rebind/steps.ts';
 import {
   alive,
   ceph,
@@ -182,11 +185,14 @@ describe('the plan', () => {
   });
 
   it.each([
-    [['us-east-1a'], {}, /^immediately/],
-    [['us-east-1b'], {}, /guarantees no time.*enabled in us-east-1b/],
-    [['us-east-1a'], { initializationRateMiBps: 200 }, /^at most 52 s/],
-  ])('predicts the blocks with Fast Snapshot Restore in %s and %o', (fastZones, input, detail) => {
-    expect(conditionOf('initialized', { ...having([snapshot]), fastZones }, input)?.detail).toMatch(detail);
+    [['us-east-1a'], {}, {}, 'at once, by Fast Snapshot Restore'],
+    [['us-east-1b'], {}, {}, 'unknown, or in 35 s with initializationRateMiBps 300 (up to 10 GiB billed)'],
+    [['us-east-1a'], { initializationRateMiBps: 200 }, { defaultMiBps: 100 }, 'within 52 s (up to 10 GiB billed)'],
+    [[], {}, { defaultMiBps: 100 }, 'within 1 min 43 s'],
+  ])('predicts full speed with Fast Snapshot Restore in %s, %o and %o', (fastZones, input, initialization, text) => {
+    const { work, draft } = proceeding({ ...having([snapshot]), fastZones }, input);
+    const plan = buildPlan('volume-rebind', work, draft, steps(work, {}, { settings: { initialization } }));
+    expect(summarizePlan(plan).find(({ topic }) => topic === 'downtime').text).toContain(`Full disk speed: ${text}`);
   });
 
   it('is blocked by a missing right', () => {

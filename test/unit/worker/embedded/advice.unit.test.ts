@@ -69,6 +69,7 @@ it.each([
 
 it('results, refusals and error codes name no command that needs a Temporal service', () => {
   const exempt = [
+    /database-checks\/full-scan\.ts$/, // `run` starts no scan, and prints its command
     /by-hand/, // the runbook
     /^workflows\/services\/readiness(-alerts)?\//, // `run` does not start these
     /^workflows\/engine\/render\/details\.ts$/, // the Temporal UI

@@ -3,15 +3,19 @@
 import type { BackupStoreFacts } from '../../../../activities/admission/contract.ts';
 import type { Writers } from '../../../../activities/kubernetes/workloads/contract.ts';
 import { usesOffsiteCopies } from '../../../../contracts/backup-source.ts';
+import { describeColdVolume, mergeInitializations, shareRegionalRate } from '../../../../contracts/ebs-timing.ts';
+import type { RunSettings } from '../../../../contracts/recovery/input.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { ownValue } from '../../../../lib/objects.ts';
 import { describeObject, formatList, plural } from '../../../../lib/text.ts';
 import { findFailingWorkloads } from '../../../engine/outcome.ts';
 import { refuse } from '../../../engine/scenario.ts';
+import { chooseRate } from '../../../shared/volumes/initialization.ts';
 import type { CrossClusterRestoreInput } from '../contract.ts';
 import type { CrossFacts, CrossPlanData, MoveFacts, MovePlanData } from '../model.ts';
 import { getStore } from '../model.ts';
 import { readBackupPolicy, readOffsiteTargets, surveyWriters } from '../proxies.ts';
+import { estimateTransfer, warnOfFullCopies } from './transfer.ts';
 
 /** Fields that describe the move or this run, and are not passed to its restore. */
 const ownFields: ReadonlySet<string> = new Set([
@@ -35,7 +39,7 @@ export async function assessMove(input: CrossClusterRestoreInput, store: BackupS
   const destination = targets.find((one) => access?.destinations.includes(one.destination));
   const lacksCopies = `policy ${name} has no \`copies\` in the region and account of ${toCluster}`;
   const copyProblem = usesCopies ? (destination === undefined ? lacksCopies : destination.problem) : null;
-  return { policy, copyProblem, source, target, failingBefore };
+  return { policy, copyProblem, source, target, failingBefore, ...(destination && { destination }) };
 }
 
 /** `facts` are those of a restore from the latest backup, which show what the target lacks. Pure. */
@@ -43,6 +47,7 @@ export function decideMove(
   input: CrossClusterRestoreInput,
   facts: CrossFacts,
   move: MoveFacts,
+  { initialization }: RunSettings,
 ): Verdict<CrossPlanData> {
   const { fromCluster, toCluster, namespaces = [] } = input;
   const { source, target, policy, failingBefore } = move;
@@ -76,6 +81,9 @@ export function decideMove(
     workloads: workloads.map(({ kind, namespace, name, uid }) => ({ kind, namespace, name, uid })),
     reconcilers,
   });
+  const { sizesGiB = [] } = source;
+  const rateMiBps = chooseRate(null, initialization);
+  const volumes = shareRegionalRate(sizesGiB.map((sizeGiB) => ({ sizeGiB, rateMiBps, priority: 1 })));
   const work: MovePlanData = {
     ...{ kind: 'move', cluster: toCluster, fromCluster, namespaces, store, replaced, failingBefore },
     policy: policy.name,
@@ -84,6 +92,7 @@ export function decideMove(
     source: toRefs(source),
     target: toRefs(target),
     baselines: { cluster: fromCluster, region: facts.source.region, bucket: facts.source.artefactBucket },
+    ...(sizesGiB.length > 0 && { transfer: estimateTransfer(sizesGiB, move.destination) }),
     restoreInput: Object.fromEntries(Object.entries(input).filter(([name]) => !ownFields.has(name))),
   };
   const overwrites =
@@ -95,11 +104,13 @@ export function decideMove(
     reason: `${plural(source.workloads.length, 'workload')} and ${plural(source.claims.length, 'PVC')} to move`,
     work,
     draft: {
-      summary: `Move ${formatList(namespaces)} from ${fromCluster} to ${toCluster}: stop the workloads, take a final backup, restore it, verify and promote`,
+      summary: `Move ${formatList(namespaces)} from ${fromCluster} to ${toCluster}: ${work.transfer ? 'copy the data, ' : ''}stop the workloads, take a final backup, restore it, verify and promote`,
       recoveryPoint: { seconds: 0, basis: `the workloads of ${fromCluster} stop before the final backup` },
-      approvalBecause: `the application is down until the move ends${overwrites}`,
+      approvalBecause: `the application is down from the final backup until the move ends${overwrites}`,
       preconditions: listPreconditions(input, facts, move),
+      ...mergeInitializations(volumes.map(describeColdVolume)),
       warnings: [
+        ...(work.transfer ? warnOfFullCopies(move) : []),
         ...(isRunning(target)
           ? [`The workloads also run in ${toCluster}. Writes that it has accepted stay only on its replaced volumes`]
           : []),

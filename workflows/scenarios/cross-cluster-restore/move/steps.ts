@@ -6,6 +6,7 @@
  */
 
 import { sleep } from '@temporalio/workflow';
+import { changesAssumption, typicalSeconds } from '../../../../contracts/ebs-timing.ts';
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
 import type { Plan } from '../../../../contracts/recovery/plan.ts';
@@ -20,6 +21,7 @@ import { previewBySlug } from '../../../engine/preview-plan.ts';
 import { acquireScopes, releaseScopes } from '../../../engine/retries.ts';
 import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { listNoteChecks } from '../../../engine/scenario.ts';
+import { waitWhileStarting } from '../../../engine/slow-starts.ts';
 import { checkRecovered } from '../../../shared/database-checks/check-recovered.ts';
 import { isUsable } from '../../../shared/velero/find-backup.ts';
 import { readVeleroSettings } from '../../../shared/velero/proxies.ts';
@@ -39,8 +41,12 @@ import {
   stopWriters,
   surveyWriters,
 } from '../proxies.ts';
+import { isAnotherPassUseful } from './transfer.ts';
 
 const retryOrAbort = 'Fix the cause and decide `retry`. Or decide `abort`, which restarts the source.';
+
+/** Velero's own work, apart from the snapshots. */
+const backupSeconds = 10;
 
 interface Run {
   readonly work: MovePlanData;
@@ -76,26 +82,32 @@ export function listMoveSteps(work: MovePlanData, memory: CrossStepState, contex
         );
       },
     },
+    ...listEarlyBackupSteps(run),
     {
-      ...{ ...common, id: 'stop-target', target: inCluster(cluster), expectedSeconds: 10 },
+      ...{ ...common, id: 'stop-target', target: inCluster(cluster) },
+      expectedSeconds: work.target.workloads.length === 0 ? 1 : 10,
       title: 'Stop the workloads that the target already has',
       undo: { kind: 'revert', title: 'Start them again, unless the restore has begun', run: () => restartTarget(run) },
       run: () => stop(run, cluster, work.target),
     },
     {
-      ...{ ...common, id: 'stop-source', target: inCluster(fromCluster), expectedSeconds: 30 },
+      ...{ ...common, id: 'stop-source', target: inCluster(fromCluster), expectedSeconds: 10 },
       title: 'Scale the workloads to 0, suspend the CronJobs, and wait for their pods to end',
       undo: { kind: 'revert', title: `Start the workloads in ${fromCluster} again`, run: () => restartSource(run) },
       run: () => stop(run, fromCluster, work.source),
     },
     {
-      ...{ ...common, id: 'final-backup', target: `${fromCluster} by policy ${work.policy}`, expectedSeconds: 600 },
+      ...{ ...common, id: 'final-backup', target: `${fromCluster} by policy ${work.policy}` },
+      expectedSeconds: backupSeconds + (work.transfer?.finalSeconds ?? 0),
       title: 'Take the final backup, and copy it if the target needs a copy',
       effect: 'create',
-      run: () => takeFinalBackup(run),
+      run: async () => {
+        run.state.backup = await takeBackup(run);
+        return `backup ${run.state.backup.name}`;
+      },
     },
     {
-      ...{ ...common, id: 'restore-final-backup', target: inCluster(cluster), expectedSeconds: 120 },
+      ...{ ...common, id: 'restore-final-backup', target: inCluster(cluster), expectedSeconds: 30 },
       title: 'Restore the final backup with no replicas, and replace the data of existing PVCs',
       undo: {
         kind: 'revert',
@@ -105,22 +117,50 @@ export function listMoveSteps(work: MovePlanData, memory: CrossStepState, contex
       run: () => restoreFinalBackup(run),
     },
     {
-      ...{ ...common, id: 'start-target', target: inCluster(cluster), expectedSeconds: 60 },
+      ...{ ...common, id: 'start-target', target: inCluster(cluster), expectedSeconds: 2 },
       title: 'Start the workloads without load balancers, Ingresses and CronJobs',
       undo: { kind: 'revert', title: `Stop the workloads in ${cluster} again`, run: () => stopStartedTarget(run) },
       run: () => startTarget(run),
     },
     {
-      ...{ ...common, id: 'verify-target', target: inCluster(cluster), expectedSeconds: 30 },
+      ...{ ...common, id: 'verify-target', target: inCluster(cluster), expectedSeconds: typicalSeconds.startPod },
       title: 'Check the workloads and their data',
       ...{ effect: 'read', skippable: true },
       run: () => verifyTarget(run),
     },
     {
-      ...{ ...common, id: 'promote', target: inCluster(cluster), expectedSeconds: 5 },
+      ...{ ...common, id: 'promote', target: inCluster(cluster), expectedSeconds: 2 },
       title: 'Re-enable the CronJobs, load balancers, Ingresses and DNS records',
       pointOfNoReturn: `${cluster} may have accepted writes; to return to ${fromCluster}, move back`,
       run: () => promote(run),
+    },
+  ];
+}
+
+/** The final backup and its copy then have only the blocks that have changed since. */
+function listEarlyBackupSteps(run: Run): Step[] {
+  const { transfer, fromCluster, policy } = run.work;
+  if (transfer === undefined) return [];
+  return [
+    {
+      id: 'early-backup',
+      title: 'Back up and copy the data while the application runs',
+      target: `${fromCluster} by policy ${policy}`,
+      effect: 'create',
+      expectedSeconds: backupSeconds + transfer.earlySeconds,
+      precedesDowntime: true,
+      assumption: transfer.isFull ? 'two full copies of each volume' : changesAssumption,
+      skippable: true,
+      undo: null,
+      run: async () => {
+        const passSeconds: number[] = [];
+        for (;;) {
+          const began = Date.now();
+          const { name } = await takeBackup(run);
+          passSeconds.push((Date.now() - began) / 1000);
+          if (transfer.isFull || !isAnotherPassUseful(passSeconds)) return `backup ${name}`;
+        }
+      },
     },
   ];
 }
@@ -154,7 +194,7 @@ async function restartTarget({ work, state, holder }: Run): Promise<string | { r
 }
 
 /** A scheduled run of the same policy has the same workflow ID. */
-async function takeFinalBackup({ work, state, context }: Run): Promise<string> {
+async function takeBackup({ work, context }: Run): Promise<NonNullable<MoveStepState['backup']>> {
   const input = { cluster: work.fromCluster, policy: work.policy, ...describeChild(context) };
   const child = { workflowType: clusterBackup.workflowType, workflowId: clusterBackup.workflowId(input), input };
   let recoveryId = '';
@@ -177,8 +217,7 @@ async function takeFinalBackup({ work, state, context }: Run): Promise<string> {
   for (const backup of names.toReversed()) {
     const found = await findStoredBackup({ store: work.store, backup, namespaces: work.namespaces });
     if (!isUsable(found)) continue;
-    state.backup = { name: backup, asOf: new Date(Math.max(Date.now(), result.report?.verifiedAt ?? 0)).toISOString() };
-    return `backup ${backup}`;
+    return { name: backup, asOf: new Date(Math.max(Date.now(), result.report?.verifiedAt ?? 0)).toISOString() };
   }
   throw describeFailedChild(child.workflowId, result);
 }
@@ -263,13 +302,15 @@ async function verifyTarget({ work, state, context }: Run): Promise<string> {
   const { cluster, namespaces, failingBefore, claims, baselines } = work;
   const { settings, recoveryId } = context;
   const scope = { namespaces, failingBefore };
-  const { problems } = await checkOutcome({
-    cluster,
-    region: settings.region,
-    scope,
-    startedAt: Date.now(),
-    wait: 'after-change',
-  });
+  const { problems } = await waitWhileStarting(() =>
+    checkOutcome({
+      cluster,
+      region: settings.region,
+      scope,
+      startedAt: Date.now(),
+      wait: 'after-change',
+    }),
+  );
   if (problems.length > 0)
     throw failure(
       'workload-not-ready',
@@ -290,10 +331,16 @@ async function verifyTarget({ work, state, context }: Run): Promise<string> {
     baselines,
     dataFrom: state.backup?.asOf ?? 'now',
     limitSeconds: limits.database,
+    retry: state.dataChecks ?? 0,
   };
+  state.dataChecks = data.retry + 1;
   const found = await checkRecovered(data, settings);
   if (found.outcome !== undefined && found.outcome !== 'proved')
-    throw failure('restore-failed', found.detail, retryOrAbort);
+    throw failure(
+      'restore-failed',
+      found.detail,
+      `${retryOrAbort} If you have verified the data yourself, decide \`skip\`.`,
+    );
   state.data = found;
   return found.outcome === undefined ? 'the workloads are available, and no data check applies' : found.detail;
 }

@@ -68,7 +68,6 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
           snapshot,
           volumeName: name,
           old: ec2Volume,
-          fastRestore: facts.fastZones?.includes(zone) ?? false,
           storageClass,
           attributes,
           attributesClass: getClassParameters(classes, className),

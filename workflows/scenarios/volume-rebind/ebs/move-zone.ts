@@ -1,6 +1,7 @@
 /** Moves an intact volume to another zone with a fresh snapshot, which is taken while its pods are stopped. */
 
 import type { SnapshotCandidate, VolumeFacts, VolumeShape } from '../../../../activities/aws/ec2/contract.ts';
+import { estimateChangesSeconds, estimateTransferSeconds } from '../../../../contracts/ebs-timing.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { EndedByStep } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
@@ -66,12 +67,14 @@ export function listFreshSnapshotSteps(
   const { recoveryId, workflowId } = context;
   const volumes = [replica ?? { namespace, name, volumeId, pvName: volumeObject.name }];
   const input = { region, recoveryId, workflowId, clusterName, volumes, limitSeconds: limits.freshSnapshot };
+  const largestGiB = work.source.kind === 'ebs-snapshot' ? work.source.volume.sizeGiB : 0;
   const final: Step = {
     id: 'snapshot-volume',
     title: 'Take a fresh snapshot of the EBS volume',
     target: `volume ${volumeId}`,
     effect: 'create',
-    expectedSeconds: 120,
+    // A replica has had no early snapshot.
+    expectedSeconds: replica ? estimateTransferSeconds(largestGiB) : estimateChangesSeconds(largestGiB),
     skippable: false,
     undo: null,
     run: async () => {
@@ -88,5 +91,5 @@ export function listFreshSnapshotSteps(
       return `${point.id}, started at ${formatTime(point.time)}`;
     },
   };
-  return [createEarlySnapshotStep(input, context), final];
+  return [createEarlySnapshotStep(input, context, { largestGiB }), final];
 }

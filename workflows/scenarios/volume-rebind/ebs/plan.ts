@@ -1,11 +1,10 @@
 import type { KubernetesDefinition } from '../../../../activities/kubernetes/api/objects.ts';
 import { dataTime } from '../../../../contracts/backup-tools.ts';
 import { chooseZone, keepVolumeZone } from '../../../../contracts/choose-zone.ts';
+import { describeColdVolume } from '../../../../contracts/ebs-timing.ts';
 import { subdomain } from '../../../../contracts/names.ts';
-import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
-import { formatAge } from '../../../shared/velero/coverage.ts';
+import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import type { PlannedVolume } from '../../../shared/volumes/volume-request.ts';
 import { getClaimLifecycle, preparePlan, warnOfDroppedOwners } from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import type { DataSource, EbsPlanData, RebindFacts, RebindPlanData, RebindRequest } from '../model.ts';
@@ -65,7 +64,7 @@ export function planEbs(
     { ...facts, ec2Volume: own },
   );
   const { volumeObject, smallerRequest, attributes } = assembled;
-  const source = completeSource(assembled.source, chosen);
+  const source = completeSource(assembled.source, chosen, settings.snapshotCopies?.completionMinutes);
   const isLossless = snapshot === null || 'fresh' in source;
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
   const isAttached = ({ instanceId }: { readonly instanceId: string }): boolean =>
@@ -140,34 +139,38 @@ export function planEbs(
 }
 
 /** Adds what must happen before the volume exists. */
-function completeSource(source: EbsPlanData['source'], chosen: FoundSource): EbsPlanData['source'] {
+function completeSource(
+  source: EbsPlanData['source'],
+  chosen: FoundSource,
+  completionMinutes?: number,
+): EbsPlanData['source'] {
   if (source.kind === 'ebs-volume') return 'binned' in chosen ? { ...source, undelete: true } : source;
   if (chosen.kind !== 'snapshot') return source;
   const { fetch: kind, fresh, snapshot } = chosen;
   const { snapshotId, encrypted, kmsKeyId = null } = source.volume;
   if (kind === 'unarchive') return { ...source, fetch: { kind, snapshotId } };
   if (kind === 'copy')
-    return { ...source, fetch: { kind, snapshotId, fromRegion: snapshot.region, encrypted, kmsKeyId } };
+    return {
+      ...source,
+      fetch: {
+        kind,
+        snapshotId,
+        fromRegion: snapshot.region,
+        encrypted,
+        kmsKeyId,
+        ...(completionMinutes && { completionMinutes }),
+      },
+    };
   return { ...source, ...(fresh && { fresh }) };
 }
 
-/** When the new volume is fully initialized, which is after it becomes `available`. */
-export function describeInitialization(source: DataSource, fastZones: readonly string[] | undefined): Precondition[] {
-  if (source.kind !== 'ebs-snapshot') return [];
-  const detail = estimateInitialization(source.volume, fastZones);
-  return [{ name: 'time until the volume is fully initialized', blocking: false, met: true, detail }];
-}
-
-function estimateInitialization(volume: PlannedVolume, fastZones: readonly string[] | undefined): string {
-  const { initializationRateMiBps: rate, sizeGiB, zone } = volume;
-  const at = (mibps: number) => formatAge(Math.ceil((sizeGiB * 1024) / mibps));
-  // Given both, EC2 uses the rate.
-  if (rate) return `at most ${at(rate)} after it is available, at ${rate} MiB/s`;
-  if (fastZones?.includes(zone))
-    return `immediately: Fast Snapshot Restore is enabled in ${zone}, as long as its credits last`;
-  const fast =
-    fastZones === undefined ? '' : `; Fast Snapshot Restore is enabled in ${fastZones.join(', ') || 'no zone'}`;
-  return `EC2 guarantees no time; \`initializationRateMiBps: 300\` would take at most ${at(300)}${fast}`;
+/** Fast Snapshot Restore initializes the volume at once, while its credits last. Given a rate too, EC2 uses the rate. */
+export function describeFastRestore(
+  source: DataSource,
+  fastZones: readonly string[] = [],
+): Pick<PlanDraft, 'initialization'> {
+  if (source.kind !== 'ebs-snapshot' || !fastZones.includes(source.volume.zone)) return {};
+  return { initialization: { ...describeColdVolume({ sizeGiB: source.volume.sizeGiB, rateMiBps: null }), seconds: 0 } };
 }
 
 /** A surviving PVC names its PV, so that name must be kept. Otherwise the old name is reused if known. */

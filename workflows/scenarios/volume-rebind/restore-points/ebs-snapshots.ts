@@ -2,25 +2,35 @@
 
 import type { SnapshotCandidate, SnapshotMatch } from '../../../../activities/aws/ec2/contract.ts';
 import { snapshotMaker, snapshotMakers } from '../../../../contracts/backup-tools.ts';
+import { completionStepMinutes, estimateCopySeconds } from '../../../../contracts/ebs-timing.ts';
 import { isGeneratedName } from '../../../../contracts/pv-rules.ts';
+import type { RunSettings } from '../../../../contracts/recovery/input.ts';
 import type { PvcIdentity } from '../../../../contracts/restore-points/lineage.ts';
 import { explainEarlierPvc } from '../../../../contracts/restore-points/lineage.ts';
 import { classifyOwner, listPossibleClones } from '../../../../contracts/restore-points/ownership.ts';
 import { fromEbsSnapshot, toEbsCandidate } from '../../../../contracts/restore-points/select.ts';
 import { plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
-import { copySeconds, snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
+import { snapshotObstacle } from '../../../shared/volumes/snapshot-volume.ts';
 import { isForeign, isOfVolume, listClusterTagNames } from '../ebs/other-volumes.ts';
 import type { PointOf, RebindFacts, RebindPoint, RebindRequest, Refusal } from '../model.ts';
 import { findCurrentVolume, getPvcIdentity, readLiveLineage, readRecords } from '../storage.ts';
 
 /** A restored volume is usable before its blocks are fetched. */
 export const volumeSeconds = 30;
+/** AWS guarantees no less even for a paid copy, so a shorter RTO cannot rely on one. */
+const leastCopySeconds = completionStepMinutes * 60;
 /** The maximum that AWS documents. */
 const unarchiveSeconds = 72 * 3_600;
 
-export function fetchSeconds(fetch: PointOf<'ebs-snapshot'>['fetch'], sizeGiB: number): number {
-  return fetch === 'copy' ? copySeconds(sizeGiB) : fetch === 'unarchive' ? unarchiveSeconds : 0;
+export function fetchSeconds(
+  fetch: PointOf<'ebs-snapshot'>['fetch'],
+  sizeGiB: number,
+  { snapshotCopies }: RunSettings,
+): number {
+  if (fetch === 'copy')
+    return Math.max(leastCopySeconds, estimateCopySeconds(sizeGiB, snapshotCopies?.completionMinutes));
+  return fetch === 'unarchive' ? unarchiveSeconds : 0;
 }
 
 /** Those in other regions and accounts too. */
@@ -62,7 +72,7 @@ export function listEbsPoints(request: RebindRequest, facts: RebindFacts): Point
       ...{ ...toEbsCandidate(snapshot), kind: 'ebs-snapshot', snapshot, fetch, doubt },
       ...{ obstacle: obstacle?.message, code: obstacle?.code, isFailed: state === 'error' },
       grade: isCertain ? Number(doubt !== null) : unconfirmedGrade + 3 - rankMatch(snapshot),
-      delaySeconds: volumeSeconds + fetchSeconds(fetch, sizeGiB),
+      delaySeconds: volumeSeconds + fetchSeconds(fetch, sizeGiB, request.settings),
       isNamed: snapshotId === request.input.snapshotId,
       isForeign: owner === 'foreign' && !isOfVolume(snapshot),
     };

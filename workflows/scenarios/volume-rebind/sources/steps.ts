@@ -16,7 +16,7 @@ import { fetchSeconds } from '../restore-points/ebs-snapshots.ts';
 export function fetchSnapshot(
   { source, region }: EbsPlanData,
   memory: RebindStepState,
-  { recoveryId, workflowId }: ScenarioContext,
+  { recoveryId, workflowId, settings }: ScenarioContext,
 ): readonly Step[] {
   if (source.kind !== 'ebs-snapshot' || source.fetch === undefined) return [];
   const { fetch, volume } = source;
@@ -35,7 +35,9 @@ export function fetchSnapshot(
         : `Restore the snapshot from the archive tier for ${unarchivedDays} days`,
       target: `snapshot ${fetch.snapshotId}`,
       effect: copies ? 'create' : 'change',
-      expectedSeconds: fetchSeconds(fetch.kind, source.volume.sizeGiB),
+      expectedSeconds: fetchSeconds(fetch.kind, source.volume.sizeGiB, settings),
+      ...(copies &&
+        fetch.completionMinutes === undefined && { assumption: 'a copy speed that AWS does not guarantee' }),
       skippable: false,
       undo: copies ? deleteCopy : null,
       run: async () => {

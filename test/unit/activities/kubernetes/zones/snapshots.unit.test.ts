@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { snapshotZoneVolumes } from '../../../../../activities/kubernetes/zones/snapshots.ts';
+import { RekindleError } from '../../../../../errors/rekindle-error.ts';
+import { FakeEc2Region } from '../../../../adapters/fake-ec2.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 
 const volumes = [{ namespace: 'shop', name: 'data', volumeId: 'vol-1', pvName: 'pv-1' }];
@@ -28,4 +30,34 @@ it.each([
     createSnapshot: async (_id, tags) => all[all.push({ ...common, snapshotId: `snap-${all.length}`, tags }) - 1],
   };
   expect(await snapshotZoneVolumes(region, input, new TestPace())).toMatchObject(expected);
+});
+
+/** EC2 refuses the snapshot of vol-1 for a while. */
+async function takeDespite(code, seconds, options = {}) {
+  const [ec2, pace] = [new FakeEc2Region(), new TestPace()];
+  const getElapsed = () => (pace.now() - pace.began()) / 1000;
+  ec2.createSnapshot = async (volumeId, tags) => {
+    if (volumeId === 'vol-1' && getElapsed() < seconds) throw new RekindleError(code, 'refused');
+    return ec2.addSnapshot({ volumeId, tags });
+  };
+  const result = await snapshotZoneVolumes(ec2, { ...input, limitSeconds: 180, ...options }, pace);
+  return { ...result, completed: Object.keys(result.completed), seconds: getElapsed() };
+}
+
+it.each(['unavailable', 'reply-lost', 'throttled'])('retries a snapshot after %s until its deadline', async (code) => {
+  expect(await takeDespite(code, 140)).toMatchObject({ completed: ['vol-1'], error: null });
+  expect(await takeDespite(code, 999)).toMatchObject({ completed: [], error: 'refused', seconds: 180 });
+});
+
+it('does not wait for a permission', async () => {
+  expect((await takeDespite('forbidden', 999)).seconds).toBeLessThan(10);
+});
+
+it('lets another set move while it retries', async () => {
+  const two = ['vol-1', 'vol-2'].map((volumeId) => ({ ...volumes[0], volumeId, set: volumeId }));
+  expect(await takeDespite('unavailable', 999, { volumes: two, gatherSeconds: 15 })).toMatchObject({
+    isInterim: true,
+    completed: ['vol-2'],
+    pending: { 'vol-1': 0 },
+  });
 });

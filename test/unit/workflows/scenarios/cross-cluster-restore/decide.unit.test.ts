@@ -3,6 +3,7 @@ import type { SnapshotCandidate, SnapshotSearchResult } from '../../../../../act
 import type { OffsiteCopy } from '../../../../../activities/offsite/contract.ts';
 import type { SnapshotVolume } from '../../../../../activities/restore/core/contract.ts';
 import type { StoredSurvey } from '../../../../../activities/restore/cross-cluster/contract.ts';
+import { buildPlan } from '../../../../../workflows/engine/build-plan.ts';
 import { withMeasuredDuration } from '../../../../../workflows/engine/eta.ts';
 import type { ScenarioContext, Step } from '../../../../../workflows/engine/scenario.ts';
 import { workflowId } from '../../../../../workflows/scenarios/cross-cluster-restore/contract.ts';
@@ -317,7 +318,10 @@ it('reads the backup where it lies, and tells the Velero of the target of it onl
   const stepsOf = (engines: object) => {
     const { work } = proceeding({ survey: { ...survey, engines } as StoredSurvey });
     const memory = scenario.memory(work);
-    return { work, ids: scenario.steps(work, memory, { recoveryId: 'r' } as ScenarioContext).map(({ id }) => id) };
+    return {
+      work,
+      ids: scenario.steps(work, memory, { recoveryId: 'r', settings: {} } as ScenarioContext).map(({ id }) => id),
+    };
   };
   const alone = stepsOf({ direct: 2, velero: 0, whole: null, kinds: [], owned: 0 });
   expect(alone.ids).toEqual(['apply-objects', 'judge-objects']);
@@ -402,6 +406,25 @@ describe('a planned move', () => {
   const moving = (changes = {}) => ({ move: { ...plain, source: writers(true), target: writers(false), ...changes } });
   const listUnmet = (changes) =>
     proceeding(changes, input).draft.preconditions.flatMap(({ met, detail }) => (met ? [] : detail));
+
+  it.each([
+    ['without a copy', undefined, 6, false],
+    ['with a first copy', { fullCopies: 'first' }, 12, false],
+    ['with time-based copies', { completionMinutes: 15 }, 21, false],
+    ['under aws/ebs', { fullCopies: 'aws-managed-key' }, 1007, true],
+    ['under aws/ebs with time-based copies', { fullCopies: 'aws-managed-key', completionMinutes: 15 }, 66, true],
+  ])('copies 500 GiB before the stop, and estimates the downtime %s', (_title, destination, minutes, isFull) => {
+    const { work, draft } = proceeding(moving({ source: writers(true, { sizesGiB: [500] }), destination }), input);
+    const plan = buildPlan('cross-cluster-restore', work, draft, scenario.steps(work, {}, {}));
+    expect(plan.steps.slice(1, 5).map(({ id }) => id)).toEqual([
+      'early-backup',
+      'stop-target',
+      'stop-source',
+      'final-backup',
+    ]);
+    expect(Math.round(plan.downtimeSeconds / 60)).toBe(minutes);
+    expect(plan.warnings.some((one) => one.includes('copied in full'))).toBe(isFull);
+  });
 
   it('asks for approval, and names the PVCs whose data it replaces', () => {
     expect(proceeding(moving(), input).draft.approvalBecause).toContain('PVC shop/data in dr is replaced');

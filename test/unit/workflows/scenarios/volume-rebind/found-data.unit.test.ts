@@ -193,8 +193,8 @@ describe('a snapshot', () => {
 
 describe('nothing but what a person must know is in the warnings', () => {
   const scaled = expect.stringContaining('is scaled to 0 and back to 1');
-  it('of a new volume: the workload, the policy, the first reads', () => {
-    const all = [scaled, expect.stringContaining('reclaim policy Retain'), expect.stringContaining('first reads')];
+  it('of a new volume: the workload and the policy', () => {
+    const all = [scaled, expect.stringContaining('reclaim policy Retain')];
     expect(proceeding().draft.warnings).toEqual(all);
     expect(proceeding({ ec2Volume: lost }, { force: true }).draft.warnings).toEqual(all);
   });

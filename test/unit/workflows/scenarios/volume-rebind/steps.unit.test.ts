@@ -4,7 +4,11 @@ import type { RebindPlanData } from '../../../../../workflows/scenarios/volume-r
 import { steps } from '../../../../../workflows/scenarios/volume-rebind/steps.ts';
 import { alive, ceph, cephSnapshots, claim, cluster, consumer, gone, proceeding, volume } from './rebind-facts.ts';
 
-const context = { recoveryId: 'recovery-1', workflowId: 'volume-rebind/prod/production/data-db-0' } as ScenarioContext;
+const context = {
+  recoveryId: 'recovery-1',
+  workflowId: 'volume-rebind/prod/production/data-db-0',
+  settings: {},
+} as ScenarioContext;
 
 function stepsOf(work: RebindPlanData) {
   const learnt = { attempt: 1, volumeId: null, claimUid: null, volumeName: null, snapshotName: null };

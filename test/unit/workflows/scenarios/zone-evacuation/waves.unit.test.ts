@@ -10,6 +10,7 @@ const fresh = (index) => ({
 const succeed = ({ sets }) => sets.map(() => ({ detail: '' }));
 const firstWave = ['snapshot-volumes', 'create-volumes', 'move-pvcs'];
 const secondAt = (percent) => ({ completed: fresh(0), pending: { 'vol-1': percent }, isInterim: true });
+const atZero = { completed: {}, pending: { 'vol-1': 0 } };
 
 /** Two workloads in a zone that is down. `waits`: the results of the waits for snapshots. `used`: the sources of the new volumes. */
 function evacuate(...waits) {
@@ -56,7 +57,7 @@ it('does not give up on a snapshot at 0% because another one has completed', asy
 });
 
 it('uses the planned snapshot of an unreachable volume whose fresh one never starts', async () => {
-  const { run, used } = evacuate(secondAt(0), { completed: {}, pending: { 'vol-1': 0 } });
+  const { run, used } = evacuate(secondAt(0), atZero, atZero);
   await run(...firstWave, 'move-late-pvcs');
   expect(used).toEqual(['fresh-0', 'snap-1']);
 });
@@ -86,7 +87,7 @@ it('keeps waiting for one workload when the snapshot of another has failed', asy
 });
 
 it('keeps the snapshot of a wave after a takeover', async () => {
-  const lost = evacuate(secondAt(0), { completed: {}, pending: { 'vol-1': 0 } });
+  const lost = evacuate(secondAt(0), atZero, atZero);
   await lost.run(...firstWave, 'move-late-pvcs');
   const { run, used, memory } = evacuate({ completed: fresh(1) });
   Object.assign(memory, lost.checkpoints[0]);
@@ -142,4 +143,14 @@ it('moves the other workloads if EC2 rejects one volume, and asks if it rejects 
     { failure: { message: 'io2 IOPS' } },
     { boundAt: expect.any(Number) },
   ]);
+});
+
+it.each([
+  [0, 1],
+  [99, 4],
+])('waits for a snapshot that stands at %i%% for %i timeouts', async (percent, timeouts) => {
+  const stalled = Array(timeouts).fill({ completed: {}, pending: { 'vol-1': percent } });
+  const { run, used } = evacuate(secondAt(0), ...stalled, { completed: fresh(1) });
+  await run(...firstWave, 'move-late-pvcs');
+  expect(used).toEqual(['fresh-0', 'fresh-1']);
 });

@@ -97,3 +97,37 @@ describe('baseline: record', () => {
     expect(await record(damaged, before, true)).toMatchObject({ outcome: 'disproved', saved: [] });
   });
 });
+
+describe('live data', () => {
+  const judge = (figure, before, now, tolerancePercent = null, more = {}) =>
+    evaluateCheck({ ...check, tolerancePercent }, answer({ [figure]: now }), baseline({ [figure]: before, ...more }));
+
+  it.each([
+    ['rows shop.logins', 200, 197],
+    ['rows shop.carts', 8, 5],
+    ['rows shop.django_session', 200, 0],
+    ['rows shop.mail_queue', 50, 0],
+    ['persistent-keys db0', 1000, 950],
+  ])('notes %s that fell from %i to %i, unless a tolerance forbids it', (figure, before, now) => {
+    expect(judge(figure, before, now)).toMatchObject({
+      outcome: 'proved',
+      notes: [expect.stringContaining(`${now} of ${before}`)],
+    });
+    expect(judge(figure, before, now, 0).outcome).toBe('disproved');
+  });
+
+  it.each([
+    ['rows shop.orders', 1000, 0],
+    ['rows shop.orders', 1000, 900],
+    ['rows shop.orders', 3, 0],
+    ['rows cache.blocks', 200, 0],
+    ['figure newest-row', 1_800_000_000, 1_799_999_999],
+  ])('fails on %s that fell from %i to %i', (figure, before, now) => {
+    expect(judge(figure, before, now).outcome).toBe('disproved');
+  });
+
+  it('lets a table be empty whose rows the application has replaced before', () => {
+    expect(judge('rows shop.jobs', 200, 0).outcome).toBe('disproved');
+    expect(judge('rows shop.jobs', 200, 0, null, { 'turnover shop.jobs': 9_000 }).outcome).toBe('proved');
+  });
+});

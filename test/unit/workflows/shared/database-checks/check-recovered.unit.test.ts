@@ -86,3 +86,21 @@ it('the whole leaves out what its parts have checked, and runs every other check
   const nothing = await asking(located.slice(0, 2), () => runConfiguredChecks({ ...data, checked }));
   expect([nothing.result.outcome, nothing.asked.checks]).toEqual(['proved', []]);
 });
+
+it('advises the full scan that the inventory has turned off, and passes on a retry', async () => {
+  const inputs = [];
+  const activities = {
+    locateChecks: () => ({ checks: [check('orders', 'shop', ['data'])], unchecked: [] }),
+    runCheck: (input) => inputs.push(input) && { ...answer, coverage: 'sampled 1' },
+  };
+  const data = { cluster: 'prod', recoveryId: 'r', claims: ['shop/data'], dataFrom: 'unknown', retry: 1 };
+  const result = await withActivities({ answer: async (name, [input]) => activities[name](input) }, () =>
+    checkRecovered(data, { fullScanAfterRecovery: false }),
+  );
+  expect(inputs).toMatchObject([{ depth: 'bounded', retry: 1 }]);
+  expect(result).toMatchObject({
+    outcome: 'proved',
+    notes: [expect.stringMatching(/sampled 1.*rekindle start consistency-check/)],
+    nextActions: [{ input: { cluster: 'prod', namespace: 'shop', pvc: 'data', afterRestore: true } }],
+  });
+});

@@ -182,7 +182,6 @@ describe('a volume that is made in place of the EBS driver', () => {
       'the template of tag id',
     ],
     ['a guessed name of the cluster of Auto Mode', {}, 'it is set to prod', { driver: autoModeDriver }],
-    ['slow first reads', {}, 'first reads from the new volume are slow'],
   ])('warns of %s', (_title, parameters, expected, change) => {
     expect(planNewVolume(facts(parameters, change)).warnings.join('\n')).toContain(expected);
   });
