@@ -264,9 +264,11 @@ printf '%s\n' "$names" | while IFS= read -r name; do
     from pg_index where not indisvalid"
   ask -c "select E'collation\t' || current_database() || '.' || collname from pg_collation
     where collversion <> pg_collation_actual_version(oid)"
-  ask -c "select 'turnover', regexp_replace(concat_ws('.', current_database(), schemaname, relname), '[[:cntrl:]]', ' ', 'g'), n_tup_del
+  # Work queues. A large table with many deletions has a retention period instead, and must not empty.
+  ask -c "select 'turnover', regexp_replace(concat_ws('.', current_database(), schemaname, s.relname), '[[:cntrl:]]', ' ', 'g'), n_tup_del
     from pg_stat_user_tables s join pg_class c on c.oid = s.relid
-    where n_tup_del > 2 * greatest(n_live_tup, c.reltuples, 50) order by n_tup_del desc limit 200"
+    where greatest(n_live_tup, c.reltuples) < 1000 and n_tup_del > 10 * greatest(n_live_tup, c.reltuples, 50)
+    order by n_tup_del desc limit 200"
   read_tables
 done
 

@@ -195,7 +195,7 @@ export async function snapshotZoneVolumes(
         completed: Object.fromEntries(completed.map((one) => [one.volumeId, toZoneSnapshot(one)])),
         pending: Object.fromEntries([
           ...pending.map((one) => [one.volumeId, one.progressPercent ?? 0]),
-          // The next call goes on trying to start these.
+          // The next call tries to start these again.
           ...(isInterim ? [...unstarted].map((id) => [id, 0]) : []),
         ]),
         error: started.size === volumes.length ? null : error,

@@ -281,6 +281,8 @@ describe('PostgreSQL', () => {
       'churned',
       'create table jobs with (autovacuum_enabled = off) as table orders',
       'delete from jobs where id > 20',
+      'create table invoices with (autovacuum_enabled = off) as select generate_series(1, 50000) as id',
+      'delete from invoices where id > 2000',
     );
     const listTurnover = async () =>
       Object.keys((await checked()).answer.figures).filter((name) => name.startsWith('turnover'));

@@ -81,7 +81,7 @@ it('waits for the full scan where the inventory requires checks', async () => {
   expect(scan).toBeUndefined();
 });
 
-it('goes on with a scan of 500 GiB after the worker is killed, and ends it on a cancel', async () => {
+it('resumes a scan of 500 GiB after the worker is killed, and ends it on a cancel', async () => {
   const world = await largeDatabaseWorld(access, 'huge', { sizeGiB: 500 });
   const { result, scan } = await recover(world);
   expect(result.status).toBe('recovered');
