@@ -22,12 +22,15 @@ export function getRowFigures(lines: ScriptOutput): Record<string, number> {
   return Object.fromEntries([...listRowCounts(lines)].map(([name, count]) => [`rows ${name}`, count]));
 }
 
+/** The coverage counts the application's tables. */
+const systemCatalog = /\.(pg_catalog|information_schema)\./;
+
 /** `read 12 tables completely and sampled 2, of 5120 MiB in all` */
 export function describeCoverage(lines: ScriptOutput, unit: 'table' | 'collection'): string {
   const read = new Set(lines.all('rows').map(([name]) => name));
   const sampled = new Set(lines.all('sampled').flatMap(([name]) => (read.has(name) ? [] : [name])));
   const unread = [...lines.all('unread'), ...lines.all('table')].filter(
-    ([name]) => !read.has(name) && !sampled.has(name),
+    ([name = '']) => !read.has(name) && !sampled.has(name) && !systemCatalog.test(name),
   );
   const [mebibytes] = lines.first('bounded') ?? [];
   return [
