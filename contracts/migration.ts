@@ -11,8 +11,13 @@ const volumeWorkflowTypes: readonly string[] = [
   'recoveryDrill',
 ];
 
-export function replacesVolumes(workflowType: string): boolean {
+function replacesVolumes(workflowType: string): boolean {
   return volumeWorkflowTypes.includes(workflowType);
+}
+
+/** Whether a finished run answers queries with its recorded report. Current planners give its volumes other steps and estimates. */
+export function keepsRecordedReport(workflowType: string): boolean {
+  return replacesVolumes(workflowType) || workflowType === 'clusterRecovery';
 }
 
 /**
@@ -75,7 +80,7 @@ export interface Recording<Command = unknown> {
   readonly isClosed: boolean;
   /** The earlier release itself has ended the run. */
   readonly hasEnded: boolean;
-  /** The JSON of the report that it wrote, if the workflow replaces volumes. */
+  /** The JSON of the report that it wrote, if `keepsRecordedReport`. */
   readonly report: string | null;
   /** If the run was terminated: the title of each step that called an activity, with its start in epoch milliseconds. */
   readonly begunSteps: Readonly<Record<string, number>>;

@@ -3,6 +3,12 @@ import { extractSurface } from './surface/extract.ts';
 import { findBreaks } from './surface/find-breaks.ts';
 import { readSnapshots, type Surface } from './surface/surface.ts';
 
+/** Changes that correct a wrong result. docs/upgrading.md says how to keep the earlier behaviour. */
+const corrections = [
+  // One expired session failed a drill.
+  'inventory: $.clusters.*.consistencyChecks[*].tolerancePercent changed its default from 0 to undefined',
+];
+
 let current: Surface;
 
 beforeAll(async () => {
@@ -10,5 +16,5 @@ beforeAll(async () => {
 }, 300_000);
 
 it.each(readSnapshots())('programs written against %s keep working', (_release, released) => {
-  expect(findBreaks(released, current)).toEqual([]);
+  expect(findBreaks(released, current).filter((one) => !corrections.includes(one))).toEqual([]);
 });

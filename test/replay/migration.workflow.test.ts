@@ -29,11 +29,18 @@ describe.each([
     const runs = listApproved(second);
     const results = await replayProbed(code, runs.map(prepare));
     expect(runs.length).toBeGreaterThan(12);
-    // The history of a cluster recovery lacks the plans of its children, so their hashes cover the current volume steps.
-    const comparable = (report) =>
-      report.slug === 'cluster-recovery'
-        ? JSON.parse(JSON.stringify(report).replaceAll(/(Plan |"hash":")[0-9a-f]{12,}/g, '$1'))
-        : report;
+    const answered = results.map(
+      ({ events, report }) => events.find(({ kind }) => kind === 'report')?.report ?? report,
+    );
+    expect(answered).toEqual(runs.map(getRecordedReport));
+    // An open cluster recovery writes its own report. Its history lacks the plans of its children, so they have current steps and estimates.
+    const comparable = (report) => {
+      if (report.slug !== 'cluster-recovery') return report;
+      const { problem, recoveryPoint, children } = report.plan;
+      const times = { ...report.times, recoveryTimePredictedSeconds: null };
+      const json = JSON.stringify({ ...report, times, plan: { problem, recoveryPoint, children } });
+      return JSON.parse(json.replaceAll(/(Plan |"hash":")[0-9a-f]{12,}/g, '$1'));
+    };
     expect(results.map(({ report }) => comparable(report))).toEqual(runs.map(getRecordedReport).map(comparable));
   }, 120_000);
 

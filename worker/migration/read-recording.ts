@@ -8,10 +8,10 @@ import {
   type Call,
   getHistoryMarker,
   getSubject,
+  keepsRecordedReport,
   type Milestone,
   type RecordedCall,
   type Recording,
-  replacesVolumes,
 } from '../../contracts/migration.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { findAuthenticityProblem } from '../../contracts/unauthenticated.ts';
@@ -120,7 +120,7 @@ class HistoryReader {
       this.isExecutionProven = true;
       if (isBasis) this.basis = input.basis;
     }
-    if (activityType === 'saveReport' && replacesVolumes(getWorkflowType(this.#run)) && isAuthentic())
+    if (activityType === 'saveReport' && keepsRecordedReport(getWorkflowType(this.#run)) && isAuthentic())
       this.report = input.json;
     if (event.userMetadata?.summary && isClosedByServer(events.at(-1) ?? {})) {
       const [title] = await decode(this.#codecs, [event.userMetadata.summary], context);

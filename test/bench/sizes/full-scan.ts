@@ -40,7 +40,7 @@ export async function measureFullScan(ground: BenchGround): Promise<string> {
   await client('psql', ...statements.flatMap((one) => ['-c', one]));
   const large = await scan();
   const began = performance.now();
-  await client('pg_amcheck', '--install-missing');
+  await client('pg_amcheck', '--install-missing', '--database=postgres');
   const ownTool = (performance.now() - began) / 1000;
   await removeNamespace(ground.access, namespace);
   return (

@@ -1,10 +1,12 @@
 /** The product's EC2 client against the emulator's sizes and quotas, which concern the whole account. */
+
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { awsEc2Regions } from '../../../activities/aws/ec2/client.ts';
 import { createVolumeFromSnapshot } from '../../../activities/aws/ec2/creation.ts';
 import { startFetch } from '../../../activities/aws/ec2/snapshot-search.ts';
 import { snapshotZoneVolumes } from '../../../activities/kubernetes/zones/snapshots.ts';
 import { deleteFailedAttempts } from '../../../activities/volume-sets/create.ts';
+import { attachClusterPolicy } from '../../../sandbox/aws/parts.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { snapshotVolume } from '../../../sandbox/seed/workloads.ts';
 import { realPace } from '../../adapters/test-pace.ts';
@@ -93,6 +95,7 @@ it('queues a fresh snapshot behind the one pending snapshot of an st1 volume', a
 });
 
 it('queues the 21st time-based copy', async () => {
+  await attachClusterPolicy(sandbox.context, 'prod', 'snapshot-fetch');
   const fetch = {
     kind: 'copy',
     snapshotId,
