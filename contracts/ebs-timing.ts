@@ -14,7 +14,7 @@ const timeBasedMiBps = 500;
 export const completionStepMinutes = 15;
 
 /** The times that do not depend on size. */
-export const typicalSeconds = { createVolume: 5, snapshot: 10, startPod: 15 } as const;
+export const typicalSeconds = { createVolume: 5, snapshot: 10, stopPod: 5, startPod: 15 } as const;
 
 /** A snapshot, a standard copy or a default initialization of this much data. */
 export function estimateTransferSeconds(gibibytes: number): number {

@@ -223,7 +223,7 @@ function createStopStep(
     title: 'Delete the pods, bypassing PodDisruptionBudgets',
     target: `zone ${zone}`,
     effect: 'delete',
-    expectedSeconds: 10,
+    expectedSeconds: typicalSeconds.stopPod,
     skippable: false,
     undo: null,
     run: async () => {

@@ -85,7 +85,7 @@ function describeStop(sets: readonly VolumeSet[], holds: readonly SetHold[]): Li
     title: `${others.length === 0 ? action : 'Stop the workloads'}; on a terminated instance, delete its pod and attachment`,
     target,
     effect: holds.length === 0 ? 'read' : 'change',
-    expectedSeconds: 12,
+    expectedSeconds: typicalSeconds.stopPod,
     undoTitle: holds.length === 0 ? null : `Restart ${target}`,
   };
 }
@@ -102,7 +102,7 @@ function describePvHold(sets: readonly VolumeSet[]): Line {
     title: 'Recreate the PVs of reachable pods with a node affinity that keeps new pods off them',
     target: plural(length, 'PV'),
     effect: 'delete',
-    expectedSeconds: 5 + Math.ceil(length / 10),
+    expectedSeconds: Math.ceil(length / 10),
     undoTitle: 'Recreate the original PVs of the PVCs that have not moved',
   };
 }
@@ -114,7 +114,7 @@ function describeBind(sets: readonly VolumeSet[]): Line {
   const line = {
     target: `PVC ${formatList(pvcs.map(getPvcKey))}`,
     effect: 'delete',
-    expectedSeconds: 5 + Math.ceil(pvcs.length / 10),
+    expectedSeconds: Math.ceil(pvcs.length / 10),
   } as const;
   if (sets[0]?.zone !== undefined) {
     const title =

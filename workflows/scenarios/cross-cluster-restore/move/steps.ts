@@ -85,13 +85,13 @@ export function listMoveSteps(work: MovePlanData, memory: CrossStepState, contex
     ...listEarlyBackupSteps(run),
     {
       ...{ ...common, id: 'stop-target', target: inCluster(cluster) },
-      expectedSeconds: work.target.workloads.length === 0 ? 1 : 10,
+      expectedSeconds: work.target.workloads.length === 0 ? 1 : typicalSeconds.stopPod,
       title: 'Stop the workloads that the target already has',
       undo: { kind: 'revert', title: 'Start them again, unless the restore has begun', run: () => restartTarget(run) },
       run: () => stop(run, cluster, work.target),
     },
     {
-      ...{ ...common, id: 'stop-source', target: inCluster(fromCluster), expectedSeconds: 10 },
+      ...{ ...common, id: 'stop-source', target: inCluster(fromCluster), expectedSeconds: typicalSeconds.stopPod },
       title: 'Scale the workloads to 0, suspend the CronJobs, and wait for their pods to end',
       undo: { kind: 'revert', title: `Start the workloads in ${fromCluster} again`, run: () => restartSource(run) },
       run: () => stop(run, fromCluster, work.source),
@@ -107,7 +107,7 @@ export function listMoveSteps(work: MovePlanData, memory: CrossStepState, contex
       },
     },
     {
-      ...{ ...common, id: 'restore-final-backup', target: inCluster(cluster), expectedSeconds: 30 },
+      ...{ ...common, id: 'restore-final-backup', target: inCluster(cluster), expectedSeconds: 15 },
       title: 'Restore the final backup with no replicas, and replace the data of existing PVCs',
       undo: {
         kind: 'revert',
