@@ -11,7 +11,7 @@ const volumeWorkflowTypes: readonly string[] = [
   'recoveryDrill',
 ];
 
-function replacesVolumes(workflowType: string): boolean {
+export function replacesVolumes(workflowType: string): boolean {
   return volumeWorkflowTypes.includes(workflowType);
 }
 
