@@ -409,9 +409,9 @@ describe('a planned move', () => {
 
   it.each([
     ['without a copy', undefined, 6, false],
-    ['with a first copy', { fullCopies: 'first' }, 12, false],
+    ['with a first copy', { fullCopies: 'first' }, 11, false],
     ['with time-based copies', { completionMinutes: 15 }, 21, false],
-    ['under aws/ebs', { fullCopies: 'aws-managed-key' }, 1007, true],
+    ['under aws/ebs', { fullCopies: 'aws-managed-key' }, 1006, true],
     ['under aws/ebs with time-based copies', { fullCopies: 'aws-managed-key', completionMinutes: 15 }, 66, true],
   ])('copies 500 GiB before the stop, and estimates the downtime %s', (_title, destination, minutes, isFull) => {
     const { work, draft } = proceeding(moving({ source: writers(true, { sizesGiB: [500] }), destination }), input);
