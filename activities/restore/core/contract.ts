@@ -417,7 +417,7 @@ export interface RestoreSurvey extends ApplicationPlan {
   readonly expected: { readonly claims: number; readonly workloads: number };
   /** Absent if the input names no engine. */
   readonly engines?: EngineSplit;
-  /** With `ownVolumes`: at most 500 of the volumes to create, and their total. */
+  /** With `ownVolumes`: at most 1,000 of the volumes to create, and their total. */
   readonly volumes?: readonly SnapshotVolume[];
   readonly volumeCount?: number;
   /** With `validate`. */

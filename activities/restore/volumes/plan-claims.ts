@@ -49,8 +49,9 @@ const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
 /** Each entry passes through the workflow history. */
 const maxListed = 50;
-/** The survey and the plan must each fit into one Temporal payload of 2 MB. A larger restore is refused, so no rule depends on the number. */
-export const maxVolumes = 500;
+/** The plan must fit into one compressed Temporal payload. A larger restore is refused, so no rule depends on the number. */
+export const maxVolumes = 1_000;
+const splitAdvice = 'restore them in parts, with fewer namespaces or a `selector`';
 const claimsAtOnce = 8;
 
 interface PlannedClaim extends WantedClaim, RecordedChoice {
@@ -211,14 +212,12 @@ export class ClaimPlan {
           `Velero would wait for Released PV ${savedVolumeName} to be deleted. Use \`engine: direct\`, or restore this PVC first with \`selector\``,
       ),
       ...(newVolumes.includes(undefined) ? ['the backup does not record the zone of a volume to create'] : []),
-      ...(newVolumes.length > maxVolumes
-        ? [`more than ${maxVolumes} volumes need a new PV: name fewer namespaces`]
-        : []),
+      ...(newVolumes.length > maxVolumes ? [`more than ${maxVolumes} volumes need a new PV: ${splitAdvice}`] : []),
       ...(binnedVolumes.length > maxVolumes
-        ? [`more than ${maxVolumes} volumes are in the Recycle Bin: name fewer namespaces`]
+        ? [`more than ${maxVolumes} volumes are in the Recycle Bin: ${splitAdvice}`]
         : []),
       ...(recordedPvs.length > maxVolumes
-        ? [`more than ${maxVolumes} retained PVs replace other data: name fewer namespaces`]
+        ? [`more than ${maxVolumes} retained PVs replace other data: ${splitAdvice}`]
         : []),
       ...(reserved.length === 0 ? [] : await listMissingPermissions(cluster, createsPv)),
     ];

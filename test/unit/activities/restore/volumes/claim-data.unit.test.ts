@@ -526,8 +526,8 @@ describe('with `reserveAll`', () => {
     expect(placed).toEqual(Array(120).fill('us-west-2b copy'));
   });
 
-  it('more than 500 are refused', async () => {
-    saveClaims(501);
-    expect((await plan({ reserveAll: true })).obstacles?.join()).toContain('more than 500 volumes');
+  it('more than 1,000 are refused', async () => {
+    saveClaims(1_001);
+    expect((await plan({ reserveAll: true })).obstacles?.join()).toContain('more than 1000 volumes');
   });
 });
