@@ -36,9 +36,10 @@ describe.each([
     // An open cluster recovery writes its own report. Its history lacks the plans of its children, so they have current steps and estimates.
     const comparable = (report) => {
       if (report.slug !== 'cluster-recovery') return report;
-      const { problem, recoveryPoint, children } = report.plan;
-      const times = { ...report.times, recoveryTimePredictedSeconds: null };
-      const json = JSON.stringify({ ...report, times, plan: { problem, recoveryPoint, children } });
+      const estimates = ['initialization', 'expectedSeconds', 'recoveryTimePredictedSeconds'];
+      const warnings = report.plan.warnings.filter((one) => !one.includes('first reads from the new volume are slow'));
+      const plan = { ...report.plan, warnings, recoveryTimeSeconds: null };
+      const json = JSON.stringify({ ...report, plan }, (key, value) => (estimates.includes(key) ? undefined : value));
       return JSON.parse(json.replaceAll(/(Plan |"hash":")[0-9a-f]{12,}/g, '$1'));
     };
     expect(results.map(({ report }) => comparable(report))).toEqual(runs.map(getRecordedReport).map(comparable));
