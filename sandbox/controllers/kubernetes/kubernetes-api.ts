@@ -14,6 +14,9 @@ export interface ObjectList<T> {
   readonly items: T[];
 }
 
+/** The API server closes a connection after 90 idle seconds, and a request that is sent at that moment is lost. */
+const idleMs = 30_000;
+
 const patchTypes = {
   merge: 'application/merge-patch+json',
   strategic: 'application/strategic-merge-patch+json',
@@ -45,7 +48,14 @@ export class KubernetesApi {
   /** `userAgent` is what the API server's audit log shows. */
   static open(kubeconfigPath: string, context: string, userAgent: string): KubernetesApi {
     const { server, authority, certificate, key } = readEndpoint(kubeconfigPath, context);
-    const agent = new Agent({ keepAlive: true, maxSockets: 32, ca: authority, cert: certificate, key });
+    const agent = new Agent({
+      keepAlive: true,
+      timeout: idleMs,
+      maxSockets: 32,
+      ca: authority,
+      cert: certificate,
+      key,
+    });
     return new KubernetesApi(server, { agent, headers: { 'user-agent': userAgent } });
   }
 
