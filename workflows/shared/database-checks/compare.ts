@@ -103,9 +103,10 @@ function isSmallFall(before: number, now: number): boolean {
   return before - now < before / 10 || before - now <= Math.min(5, now);
 }
 
-/** A table that may empty at any time: by its name, or because its rows had been replaced several times before the baseline. */
+/** A table that may empty at any time. Many deletions alone do not show that: a small table of orders may have a retention period. */
 function isTransient(table: string, baseline: Figures): boolean {
-  return /[._](cache|queue|session|lock|outbox)s?$/i.test(table) || `turnover ${table}` in baseline;
+  if (/[._](cache|queue|session|lock|outbox)s?$/i.test(table)) return true;
+  return `turnover ${table}` in baseline && /[._](job|task|queue|execution|token|nonce)s?(_[^.]*)?$/i.test(table);
 }
 
 /** The former limit applied to each PostgreSQL database, and to a MySQL server as a whole. */

@@ -129,5 +129,6 @@ describe('live data', () => {
   it('lets a table be empty whose rows the application has replaced before', () => {
     expect(judge('rows shop.jobs', 200, 0).outcome).toBe('disproved');
     expect(judge('rows shop.jobs', 200, 0, null, { 'turnover shop.jobs': 9_000 }).outcome).toBe('proved');
+    expect(judge('rows shop.orders', 200, 0, null, { 'turnover shop.orders': 9_000 }).outcome).toBe('disproved');
   });
 });
