@@ -1,7 +1,9 @@
 /** `npm run bench -- charts`: from the command to Ready pods for a deleted namespace, against a plain Velero Restore. */
+
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
+import { writeData } from '../apps/data.ts';
 import { enlargeNodes, openGround } from '../apps/ground.ts';
 import { listApplications } from '../apps/manifests.ts';
 import { defineInstallation } from '../apps/trial.ts';
@@ -26,6 +28,7 @@ export async function benchCharts(sandbox: Sandbox, folder: string): Promise<str
       const app = defineInstallation(ground.prod, application);
       const { namespace } = app;
       await app.install();
+      await writeData(app, 'saved');
       const backupName = await app.backUp(false);
       const time = async (restore) => {
         await sandbox.break('namespace-deleted', { namespace });
