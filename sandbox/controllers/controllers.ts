@@ -7,7 +7,7 @@ import { egressFolder } from '../network/pod-egress.ts';
 import { runPodNetwork } from '../network/pod-network.ts';
 import { ownerVariable } from '../processes/detached-process.ts';
 import { waitFor } from '../processes/wait-for.ts';
-import { awsClusterName, findCluster } from '../topology.ts';
+import { awsClusterName, findCluster, isEks } from '../topology.ts';
 import { Cloud } from './cloud.ts';
 import { createView, runView, viewIsReady } from './cluster-view.ts';
 import { createAttacher } from './csi/attacher.ts';
@@ -23,6 +23,7 @@ import { PodController } from './kubelet/pod-controller.ts';
 import { createProcessPods } from './kubelet/process-pods.ts';
 import { createVolumesInUse } from './kubelet/volumes-in-use.ts';
 import { KubernetesApi } from './kubernetes/kubernetes-api.ts';
+import { runManagedDrains } from './nodes/managed-drain.ts';
 import { NodeController } from './nodes/node-controller.ts';
 import { partitionedFile } from './nodes/partitioned-instances.ts';
 import { serverKinds } from './servers/server-kinds.ts';
@@ -50,7 +51,8 @@ export async function runControllers(
   const { report } = context;
   const api = KubernetesApi.open(options.kubeconfig, cluster, userAgent);
   const credentials = getAdminCredentials(findCluster(context, cluster));
-  const cloud = new Cloud({ endpoint: options.endpoint, region: options.region, credentials });
+  const aws = { endpoint: options.endpoint, region: options.region, credentials };
+  const cloud = new Cloud(aws);
   const awsName = awsClusterName(context, cluster);
   const roots = volumeRoots(context);
   const view = createView({
@@ -108,6 +110,7 @@ export async function runControllers(
   ];
   for (const store of [view.nodes, view.pods, view.claims, view.volumes, view.attachments]) store.announce();
   for (const store of [view.snapshots, view.snapshotContents]) store.announce();
+  if (isEks(context)) void runManagedDrains(view, aws, awsName, signal);
   options.onReady();
   await Promise.all([nodes.run(signal), following]);
   for (const controller of controllers) controller.stop();

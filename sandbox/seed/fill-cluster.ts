@@ -4,8 +4,10 @@ import { resources } from '../controllers/kubernetes/resource.ts';
 import { isReady } from '../controllers/nodes/decide-node.ts';
 import { ensurePart } from '../parts/ensure-part.ts';
 import { waitFor } from '../processes/wait-for.ts';
+import { isEks } from '../topology.ts';
 import { type ClusterAccess, openCluster } from './cluster-access.ts';
 import { clusterObjects, type PlacedObject } from './cluster-objects.ts';
+import { eksAddOns } from './eks-add-ons.ts';
 import { fillProduction, otherObjects, productionObjects } from './production.ts';
 import { installSnapshotDefinitions } from './snapshot-definitions.ts';
 
@@ -23,6 +25,7 @@ export async function fillCluster(context: SandboxContext, cluster: string, work
   const access = await openCluster(context, cluster);
   await installSnapshotDefinitions(access.api, definitions.path);
   await createAll(access, clusterObjects);
+  if (isEks(context)) await createAll(access, eksAddOns);
   if (!workloads) return;
   await waitFor('nodes that are ready', () => hasReadyNode(access), { timeoutMs: 120_000, intervalMs: 250 });
   await createAll(access, productionObjects);

@@ -8,6 +8,7 @@ import {
   launchInstances,
   launchTemplateVersion,
 } from '../ec2/launch.ts';
+import { listRegistrationTags } from '../eks/cluster.ts';
 import type { World } from '../front/world.ts';
 import { joinTag } from '../join-tag.ts';
 import { machinesLeft, vcpuLimitExceeded } from '../quotas/vcpu-quota.ts';
@@ -146,7 +147,11 @@ function launchRequest(
 function managedTags(group: AutoScalingGroup, template: LaunchTemplateVersion, world: World): Record<string, string> {
   const broken = world.standingFaults.brokenLaunchTemplates;
   const joins = !broken.includes(template.id) && !broken.includes(template.name);
-  return { 'aws:autoscaling:groupName': group.name, ...(joins ? {} : { [joinTag]: 'never' }) };
+  return {
+    'aws:autoscaling:groupName': group.name,
+    ...listRegistrationTags(world, group.name),
+    ...(joins ? {} : { [joinTag]: 'never' }),
+  };
 }
 
 function launchCause(world: World, why: string | undefined, before: number): string {

@@ -63,7 +63,7 @@ export function answerEks(world: World, call: EksCall): object {
   const cluster = world.eksClusters.get(call.cluster);
   if (cluster?.accountId !== call.accountId || (cluster.region ?? homeRegion) !== call.region)
     throw notFound(`No cluster found for name: ${call.cluster}.`);
-  if (call.action === 'DescribeCluster') return { cluster: describeCluster(cluster, call) };
+  if (call.action === 'DescribeCluster') return { cluster: describeCluster(world, cluster, call) };
   if (call.action === 'DescribeNodegroup') return { nodegroup: describeNodeGroup(world, cluster, call) };
   if (call.action === 'ListNodegroups') {
     const { entries, nextToken } = getPage(cluster.nodeGroups, ({ name }) => name, call);
@@ -103,7 +103,10 @@ function getPage<Item>(items: readonly Item[], nameOf: (item: Item) => string, {
   return page(items.map(nameOf), (key) => ({ order: 0, key }), request);
 }
 
-function describeCluster(cluster: EksCluster, call: EksCall): object {
+function describeCluster(world: World, cluster: EksCluster, call: EksCall): object {
+  const groups = [...world.groups.values()].filter(({ tags }) =>
+    tags.some(({ key }) => key === `kubernetes.io/cluster/${cluster.name}`),
+  );
   const hasControlPlane = cluster.status !== 'CREATING' && cluster.status !== 'PENDING';
   return {
     name: cluster.name,
@@ -120,6 +123,7 @@ function describeCluster(cluster: EksCluster, call: EksCall): object {
         },
       },
     }),
+    resourcesVpcConfig: { subnetIds: [...new Set(groups.flatMap(({ subnets }) => subnets.map(({ id }) => id)))] },
     accessConfig: { authenticationMode: cluster.authenticationMode },
     zonalShiftConfig: { enabled: cluster.zonalShift },
     computeConfig: { enabled: cluster.autoMode },
@@ -139,6 +143,9 @@ function describeNodeGroup(world: World, cluster: EksCluster, call: EksCall): ob
     version,
     status: nodeGroup.status,
     capacityType: 'ON_DEMAND',
+    amiType: 'AL2023_x86_64_STANDARD',
+    labels: nodeGroup.labels ?? {},
+    taints: nodeGroup.taints,
     ...(group && {
       scalingConfig: { minSize: group.minSize, maxSize: group.maxSize, desiredSize: group.desired },
       subnets: group.subnets.map(({ id }) => id),

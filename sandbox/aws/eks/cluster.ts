@@ -1,5 +1,7 @@
 /** The front's record of an EKS cluster, and the changes that the admin port makes to it. */
+
 import { randomUUID } from 'node:crypto';
+import { labelPrefix, taintPrefix } from '../../controllers/nodes/registration.ts';
 import type { GroupTag } from '../autoscaling/group.ts';
 import type { World } from '../front/world.ts';
 
@@ -24,6 +26,36 @@ export interface EksClusterSettings {
 export interface NodeGroupSettings {
   readonly status: 'CREATING' | 'ACTIVE' | 'UPDATING' | 'DEGRADED' | 'DELETING' | 'CREATE_FAILED' | 'DELETE_FAILED';
   readonly autoScalingGroups: readonly string[];
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly taints?: readonly {
+    readonly key: string;
+    readonly value?: string;
+    readonly effect: keyof typeof taintEffects;
+  }[];
+}
+
+const taintEffects = {
+  NO_SCHEDULE: 'NoSchedule',
+  NO_EXECUTE: 'NoExecute',
+  PREFER_NO_SCHEDULE: 'PreferNoSchedule',
+} as const;
+
+/** EKS drains a managed node during this hook. `describe-lifecycle-hooks` shows these settings on its Auto Scaling groups. */
+export const drainHook = {
+  name: 'Terminate-LC-Hook',
+  transition: 'autoscaling:EC2_INSTANCE_TERMINATING',
+  heartbeatTimeout: 1_800,
+  defaultResult: 'CONTINUE',
+} as const;
+
+/** Stands for the user data that EKS gives a new instance. The Auto Scaling group does not show these labels and taints. */
+export function listRegistrationTags(world: World, group: string): Record<string, string> {
+  const all = [...world.eksClusters.values()].flatMap(({ nodeGroups }) => nodeGroups);
+  const { labels = {}, taints = [] } = all.find(({ autoScalingGroups }) => autoScalingGroups.includes(group)) ?? {};
+  return Object.fromEntries([
+    ...Object.entries(labels).map(([key, value]) => [`${labelPrefix}${key}`, value]),
+    ...taints.map(({ key, value = '', effect }) => [`${taintPrefix}${key}`, `${value}:${taintEffects[effect]}`]),
+  ]);
 }
 
 export interface EksCluster extends EksClusterSettings {
@@ -89,6 +121,9 @@ export function putNodeGroup(world: World, cluster: EksCluster, { name, settings
   if (missing !== undefined) throw new Error(`the Auto Scaling group ${missing} does not exist`);
   for (const group of known?.autoScalingGroups ?? []) replaceEksTags(world, group, []);
   for (const group of next?.autoScalingGroups ?? []) replaceEksTags(world, group, nodeGroupTags(cluster.name, name));
+  for (const group of known?.autoScalingGroups ?? []) world.hooks.delete(`${group}/${drainHook.name}`);
+  for (const group of next?.autoScalingGroups ?? [])
+    world.hooks.put(`${group}/${drainHook.name}`, { ...drainHook, group });
   const others = cluster.nodeGroups.filter((group) => group !== known);
   world.eksClusters.put(cluster.name, { ...cluster, nodeGroups: next === null ? others : [...others, next] });
 }

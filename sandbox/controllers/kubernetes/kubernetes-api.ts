@@ -7,7 +7,7 @@ import { Agent, type RequestOptions, request as send } from 'node:https';
 import type { KubernetesObject, V1APIResourceList } from '@kubernetes/client-node';
 import { readEndpoint } from './kubeconfig-file.ts';
 import { isAlreadyExists, isNotFound, KubernetesError } from './kubernetes-error.ts';
-import { collectionPath, getApiRoot, type ObjectName, objectPath, type Resource } from './resource.ts';
+import { collectionPath, getApiRoot, type ObjectName, objectPath, type Resource, resources } from './resource.ts';
 
 export interface ObjectList<T> {
   readonly metadata: { readonly resourceVersion: string };
@@ -61,8 +61,8 @@ export class KubernetesApi {
 
   /** The kinds of one API version. */
   async discover(apiVersion: string): Promise<Resource[]> {
-    const { resources } = await this.#json<V1APIResourceList>('GET', getApiRoot(apiVersion));
-    return resources
+    const list = await this.#json<V1APIResourceList>('GET', getApiRoot(apiVersion));
+    return list.resources
       .filter(({ name }) => !name.includes('/'))
       .map(({ name, kind, namespaced }) => ({ apiVersion, kind, plural: name, namespaced }));
   }
@@ -132,6 +132,19 @@ export class KubernetesApi {
       if (isNotFound(error)) return false;
       if (uid !== undefined && error instanceof KubernetesError && error.code === 409) return false;
       throw error;
+    }
+  }
+
+  /** Does nothing if a PodDisruptionBudget forbids it. */
+  async evict(metadata: ObjectName): Promise<void> {
+    try {
+      await this.#json('POST', `${objectPath(resources.pods, metadata)}/eviction`, {
+        apiVersion: 'policy/v1',
+        kind: 'Eviction',
+        metadata,
+      });
+    } catch (error) {
+      if (!isNotFound(error) && !(error instanceof KubernetesError && error.code === 429)) throw error;
     }
   }
 

@@ -2,8 +2,8 @@
 import type { V1Taint } from '@kubernetes/client-node';
 
 const template = 'k8s.io/cluster-autoscaler/node-template';
-const labelPrefix = `${template}/label/`;
-const taintPrefix = `${template}/taint/`;
+export const labelPrefix = `${template}/label/`;
+export const taintPrefix = `${template}/taint/`;
 
 export interface Registration {
   readonly labels: Readonly<Record<string, string>>;
