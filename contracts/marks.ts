@@ -23,9 +23,14 @@ export const marks = {
   persistentVolume: 'rekindle.io/pv',
   /** Set by users to `ignore` on an object or namespace whose state must not affect a recovery's result. */
   outcomeCheck: 'rekindle.io/outcome-check',
+  /** Set by users to `not-needed` on a PVC or namespace that readiness must not report as unprotected. */
+  backup: 'rekindle.io/backup',
   /** On a Schedule, ConfigMap or Backup: the name of the backup policy. */
   backupPolicy: 'rekindle.io/backup-policy',
 } as const;
 
 /** On every drill namespace, with the recovery id as its value. The drill's NetworkPolicies select namespaces by it. */
 export const drillLabel = 'rekindle.io/drill';
+
+/** With the value `true`, Velero skips the object. */
+export const excludeFromBackupLabel = 'velero.io/exclude-from-backup';

@@ -58,3 +58,7 @@ export function paragraphs(longest: number, what = 'a string') {
     .max(longest, `${what} of at most ${longest} characters`)
     .refine(names.isPlainText, `${what} without control or invisible characters`);
 }
+
+export const skippedWorkloads = z
+  .array(z.string().regex(/^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/, 'a workload as namespace/name'))
+  .max(100, 'at most 100 workloads');

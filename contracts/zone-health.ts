@@ -4,8 +4,10 @@ import { plural } from '../lib/text.ts';
 export interface ZoneSignals {
   readonly nodes: number;
   readonly readyNodes: number;
-  /** What EC2 omits although the cluster uses it, such as `2 volumes`; null if nothing. */
-  readonly omitted: string | null;
+  /** EC2 neither returns the instances of its nodes, nor says that they were deleted. */
+  readonly omitsInstances?: boolean;
+  /** The EBS volumes of its PVCs, and how many of them EC2 does not return. */
+  readonly volumes?: { readonly used: number; readonly omitted: number };
   /** From DescribeAvailabilityZones. Null if it could not be read. */
   readonly state: string | null;
   /** See `isOutageShift`. */
@@ -23,7 +25,8 @@ export function isOutageShift({ type }: { readonly type: string }): boolean {
  * - `working`: anything less, such as a few dead nodes.
  */
 export function checkZone(signals: ZoneSignals): { state: 'impaired' | 'degraded' | 'working'; because: string } {
-  const { nodes, readyNodes, omitted, state, isShifted } = signals;
+  const { nodes, readyNodes, state, isShifted } = signals;
+  const omitted = describeOmissions(signals);
   const isAnnounced = state === 'impaired' || state === 'unavailable';
   const because = [
     nodes === 0 && 'it has no node',
@@ -38,4 +41,12 @@ export function checkZone(signals: ZoneSignals): { state: 'impaired' | 'degraded
   if (omitted !== null || (isAnnounced && hasLostNodes) || (isShifted && nodes > 0 && readyNodes === 0))
     return { state: 'impaired', because };
   return { state: readyNodes * 2 < nodes || nodes === 0 || isAnnounced || isShifted ? 'degraded' : 'working', because };
+}
+
+/** A deleted volume is omitted too. An outage hides most volumes, and a single one counts only beside a lost node. */
+function describeOmissions({ nodes, readyNodes, omitsInstances, volumes }: ZoneSignals): string | null {
+  if (omitsInstances) return 'its instances';
+  const { used = 0, omitted = 0 } = volumes ?? {};
+  const isOutage = omitted * 2 > used && (omitted > 1 || nodes === 0 || readyNodes < nodes);
+  return isOutage ? plural(omitted, 'volume') : null;
 }

@@ -9,11 +9,18 @@ export interface CodeEntry {
   readonly kind: 'refusal' | 'nothing-to-do' | 'failure';
   readonly retryable: boolean;
   readonly next: string;
+  /** For a refusal: the changes to the input that `next` describes. `undefined` removes a field. */
+  readonly alternatives?: readonly Readonly<Record<string, unknown>>[];
 }
 
 type Entry<Kind extends CodeEntry['kind']> = CodeEntry & { readonly kind: Kind };
 
-export const refusal = (next: string): Entry<'refusal'> => ({ kind: 'refusal', retryable: false, next });
+export const refusal = (next: string, ...alternatives: NonNullable<CodeEntry['alternatives']>): Entry<'refusal'> => ({
+  kind: 'refusal',
+  retryable: false,
+  next,
+  ...(alternatives.length > 0 && { alternatives }),
+});
 export const nothingToDo = (next: string): Entry<'nothing-to-do'> => ({
   kind: 'nothing-to-do',
   retryable: false,

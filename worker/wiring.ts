@@ -2,9 +2,10 @@ import { tmpdir } from 'node:os';
 import { Context } from '@temporalio/activity';
 import { createInventoryActivities } from '../activities/admission/activities.ts';
 import { findCluster } from '../activities/admission/admission.ts';
+import { withAwsCluster } from '../activities/aws/core/cluster-scope.ts';
 import { createEc2Activities } from '../activities/aws/ec2/activities.ts';
 import { connectEks } from '../activities/aws/eks/client.ts';
-import type { EksApi, ManagedNodeGroup } from '../activities/aws/eks/port.ts';
+import type { EksApi } from '../activities/aws/eks/port.ts';
 import { createQuotaActivities } from '../activities/aws/quotas/activities.ts';
 import { createRecycleBinActivities } from '../activities/aws/recycle-bin/activities.ts';
 import { connectReferencedResources } from '../activities/aws/references/client.ts';
@@ -27,6 +28,7 @@ import { createAutoscalingActivities } from '../activities/kubernetes/node-group
 import { withAccountCheck } from '../activities/kubernetes/nodes/account-check.ts';
 import { createNodeActivities } from '../activities/kubernetes/nodes/activities.ts';
 import { createOutcomeActivities } from '../activities/kubernetes/outcome/activities.ts';
+import type { NodeCloud } from '../activities/kubernetes/scheduler/node-supply.ts';
 import { createClaimActivities } from '../activities/kubernetes/volumes/activities.ts';
 import { createZoneActivities } from '../activities/kubernetes/zones/activities.ts';
 import { createNotificationActivities } from '../activities/notifications/activities.ts';
@@ -108,7 +110,16 @@ export function createAllActivities(
     ec2: volumes,
     keys,
   };
+  const eks = connectEksClusters(inventory);
+  const nodeCloudOf = (cluster: string): NodeCloud => ({
+    listGroups: () =>
+      withAwsCluster(cluster, () =>
+        zones.readZoneGroups({ cluster, region: findCluster(inventory, cluster).region, zone: '' }),
+      ),
+    listSubnetZones: async () => (await eks.get(cluster)?.listSubnetZones()) ?? [],
+  });
   const restoring = {
+    nodeCloudOf,
     hasInitializationRate: (cluster: string) =>
       ownValue(inventory.clusters, cluster)?.initializationRateMiBps !== undefined,
     ...{ clusters, files, regions: artefacts, ec2: volumes, sealing: keys, operatorsOf },
@@ -129,10 +140,10 @@ export function createAllActivities(
     regions: machines,
     clusters,
     groupsOf: (cluster: string) => ownValue(inventory.clusters, cluster)?.autoScalingGroups ?? [],
-    listNodeGroups: createNodeGroupLister(inventory),
+    listNodeGroups: async (cluster: string) => (await eks.get(cluster)?.listNodeGroups()) ?? [],
   };
   const zonalShifts = createZonalShiftActivities({ clusters: connectZonalShifts(inventory) });
-  const zones = createZoneActivities({ ...nodeGroups, ec2: volumes });
+  const zones = createZoneActivities({ ...nodeGroups, ec2: volumes, nodeCloudOf });
   const systems = {
     inventory: createInventoryActivities({ inventory, inputSchemas, checkpoints: codecKeyFile !== null }),
     checkpoints: createCheckpointActivities({
@@ -145,7 +156,7 @@ export function createAllActivities(
       leases,
       heartbeatIntervalMs: resolveHeartbeat(inventory.temporal).intervalMs,
     }),
-    claims: createClaimActivities({ clusters, operatorsOf }),
+    claims: createClaimActivities({ clusters, operatorsOf, nodeCloudOf }),
     volumeSets: createVolumeSetActivities({
       clusters,
       regions: volumes,
@@ -192,6 +203,7 @@ export function createAllActivities(
       mayBreak: (cluster) => ownValue(inventory.clusters, cluster)?.drill === true,
       probing: (source, cluster) => ({
         endpoints: ownValue(inventory.clusters, source)?.drills.outOfReach ?? [],
+        skipWorkloads: ownValue(inventory.clusters, source)?.drills.skipWorkloads ?? [],
         metadataEndpoint: ownValue(inventory.clusters, cluster)?.drills.metadataEndpoint ?? defaultMetadataEndpoint,
         image: ownValue(inventory.clusters, cluster)?.drills.probeImage ?? defaultProbeImage,
       }),
@@ -270,12 +282,12 @@ function connectZonalShifts({ clusters }: Inventory): ReadonlyMap<string, ZonalS
   );
 }
 
-/** Lists a cluster's managed node groups through the EKS API. A cluster without `eks.name` has none. */
-function createNodeGroupLister(inventory: Inventory): (cluster: string) => Promise<readonly ManagedNodeGroup[]> {
+/** The clusters that have `eks.name`. */
+function connectEksClusters(inventory: Inventory): ReadonlyMap<string, EksApi> {
   const clients = new Map<string, EksApi>();
   for (const [name, cluster] of Object.entries(inventory.clusters)) {
     if (cluster.kind !== 'eks' || cluster.eks === undefined) continue;
     clients.set(name, connectEks(getAwsAccess(cluster), getAwsClusterName(name, cluster)));
   }
-  return async (cluster) => (await clients.get(cluster)?.listNodeGroups()) ?? [];
+  return clients;
 }

@@ -8,7 +8,7 @@ import type { DrillActivities } from './contract.ts';
 import { listEarlierDrills } from './earlier-drills.ts';
 import { inspectDrillCluster } from './inspect-cluster.ts';
 import { isolate } from './isolate.ts';
-import { type ProbeSettings, probeProduction } from './probe.ts';
+import { listProbeTargets, type ProbeSettings, probeProduction } from './probe.ts';
 
 export { defaultMetadataEndpoint, defaultProbeImage } from './probe.ts';
 
@@ -54,12 +54,15 @@ export function createDrillActivities({
 
   return {
     /** Read-only. */
-    surveyDrillGround: async (input) => ({
-      ...(await inspectDrillCluster(open(input.source), open(input.cluster), input, pace.signal(), (nodes) =>
-        countElsewhere(input, nodes),
-      )),
-      mayBreak: mayBreak(input.cluster),
-    }),
+    async surveyDrillGround(input) {
+      const [source, drill, settings] = [open(input.source), open(input.cluster), probing(input.source, input.cluster)];
+      const [facts, { control, asked }] = await Promise.all([
+        inspectDrillCluster(source, drill, input, pace.signal(), (nodes) => countElsewhere(input, nodes)),
+        listProbeTargets(source, drill, input, settings, pace.signal()),
+      ]);
+      const { skipWorkloads = [] } = settings;
+      return { ...facts, mayBreak: mayBreak(input.cluster), probed: [control ?? [], asked].flat(), skipWorkloads };
+    },
 
     /** Read-only. */
     findEarlierDrills: (input) => listEarlierDrills(databases, input, pace.signal()),

@@ -46,6 +46,12 @@ export interface DrillClusterFacts {
   readonly leftovers: readonly Leftover[];
   /** Whether the inventory allows fault injection in the cluster. */
   readonly mayBreak: boolean;
+  /** Every `host:port` that the isolation check contacts. */
+  readonly probed?: readonly string[];
+  /** From the inventory. */
+  readonly skipWorkloads?: readonly string[];
+  /** It has no node, and a NodePool launches them on demand. */
+  readonly isScaledToZero?: true;
   /** Worker nodes of the drill cluster and their instances, at most 500. */
   readonly workers: readonly WorkerNode[];
 }

@@ -1,6 +1,8 @@
 import { drillLabel } from '../../contracts/marks.ts';
 import { getRecoveryId, workflowAnnotation } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
+import { karpenterKinds } from '../kubernetes/api/node-objects.ts';
+import { OptionalLists } from '../kubernetes/api/permissions.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import { readSource } from '../runtime/optional-source.ts';
 import type { DrillClusterFacts, InspectDrillClusterInput, Leftover, WorkerNode } from './contract.ts';
@@ -35,7 +37,9 @@ export async function inspectDrillCluster(
   const ownUid = ownSystem?.metadata.uid ?? null;
   const machines = new Set(ownNodes.flatMap(machineOf));
   const instances = otherNodes.flatMap(instanceOf);
+  const pools = otherNodes.length === 0 ? await new OptionalLists(drill, signal).list(karpenterKinds.nodePool) : [];
   return {
+    ...(pools.length > 0 && { isScaledToZero: true }),
     ...(own === undefined && {
       unreachableSource: { nodesElsewhere: await countElsewhere(instances), nodes: instances.length },
     }),

@@ -7,7 +7,7 @@ import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts
 import { readSource } from '../runtime/optional-source.ts';
 import type { IsolateInput } from './contract.ts';
 
-const policyName = 'rekindle-drill';
+export const policyName = 'rekindle-drill';
 export const probePod = 'rekindle-drill-probe';
 
 export const drillKinds = {

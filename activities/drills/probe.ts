@@ -2,14 +2,15 @@ import { readFileSync } from 'node:fs';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { recoveryAnnotations } from '../kubernetes/api/annotations.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
-import type { Pod } from '../kubernetes/api/objects.ts';
+import { type LabelSelector, selects } from '../kubernetes/api/label-selector.ts';
+import { hasPodFinished, type Pod } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import { isLoginFailure } from '../kubernetes/client/credentials.ts';
 import { isPodReady } from '../kubernetes/health/pods.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../runtime/activity-runtime.ts';
 import { readSource } from '../runtime/optional-source.ts';
 import type { ProbeAnswer, ProbeInput } from './contract.ts';
-import { apiAddresses, probePod } from './isolate.ts';
+import { apiAddresses, drillKinds, policyName, probePod } from './isolate.ts';
 
 const script = readFileSync(new URL('./scripts/reach.sh', import.meta.url), 'utf8');
 
@@ -34,6 +35,8 @@ export interface ProbeSettings {
   readonly metadataEndpoint: string;
   /** Has a shell and `nc`. */
   readonly image: string;
+  /** `drills.skipWorkloads` of the source. */
+  readonly skipWorkloads?: readonly string[];
 }
 
 /**
@@ -48,21 +51,13 @@ export async function probeProduction(
   pace: ActivityRuntime,
 ): Promise<ProbeAnswer> {
   const until = getWaitDeadline(pace, pace.began(), input.limitSeconds);
-  const [control] = (await apiAddresses(drill, pace.signal())).toReversed();
-  // The address of an EKS cluster comes from its region.
-  const server = await readSource(input, pace.signal(), () => source.getServer());
-  const asked = [
-    ...(server === undefined ? [] : [endpointOf(server)]),
-    ...settings.endpoints,
-    settings.metadataEndpoint,
-  ];
-  const questions = [...(control === undefined ? [] : [`${control.address}:${control.port}`]), ...asked];
+  const { control, asked } = await listProbeTargets(source, drill, input, settings, pace.signal());
+  const questions = [control ?? [], asked].flat();
   let answeredAt: number | null = null;
   for (;;) {
-    const pods =
-      input.from === 'probe'
-        ? await ensureProbePod(drill, input, settings.image)
-        : await listRestoredPods(drill, input, pace);
+    const restored = input.from === 'probe' ? null : await listRestoredPods(drill, input, pace);
+    const own = restored?.isRepresented === false ? [] : await ensureProbePod(drill, input, settings.image);
+    const pods = [...(restored?.names ?? []), ...own];
     const answer = await firstAnswer(drill, input.namespace, pods, questions, pace);
     const found = toProbeAnswer(answer, control === undefined, asked);
     const settled = found.control === 'open' && found.endpoints.every(({ outcome }) => outcome === 'closed');
@@ -72,6 +67,23 @@ export async function probeProduction(
     pace.report(`${input.namespace}: waiting for ${found.from ?? 'a pod'} to confirm network isolation`);
     await pace.sleep(pauseMs);
   }
+}
+
+/** `control` is the drill cluster's own API server, which must be reachable. The others must not be. */
+export async function listProbeTargets(
+  source: KubernetesPort,
+  drill: KubernetesPort,
+  input: Pick<ProbeInput, 'isSourceOptional'>,
+  { endpoints, metadataEndpoint }: ProbeSettings,
+  signal: AbortSignal,
+): Promise<{ readonly control: string | undefined; readonly asked: readonly string[] }> {
+  const own = (await apiAddresses(drill, signal)).at(-1);
+  // The address of an EKS cluster comes from its region.
+  const server = await readSource(input, signal, () => source.getServer());
+  return {
+    control: own && `${own.address}:${own.port}`,
+    asked: [...(server === undefined ? [] : [endpointOf(server)]), ...endpoints, metadataEndpoint],
+  };
 }
 
 function endpointOf(server: string): string {
@@ -115,6 +127,8 @@ async function firstAnswer(
         .trim()
         .split('\n')
         .map((line) => line.split(' '));
+      // A shell without `nc` or bash cannot open a connection.
+      if (pod !== pods.at(-1) && lines.every(([, code]) => code === '9')) continue;
       return {
         pod: `${namespace}/${pod}`,
         lines: new Map(lines.map(([endpoint = '', code = '']) => [endpoint, code])),
@@ -127,17 +141,33 @@ async function firstAnswer(
   return null;
 }
 
+interface NetworkPolicy extends KubernetesObject {
+  readonly spec: { readonly podSelector?: LabelSelector; readonly egress?: readonly unknown[] };
+}
+
+/**
+ * The pods to probe from. If some may escape the drill's policy, only those. Otherwise the probe pod has the same network as all others,
+ * and `isRepresented` says that it can stand for images without a shell.
+ */
 async function listRestoredPods(
   drill: KubernetesPort,
   { namespace }: ProbeInput,
   pace: ActivityRuntime,
-): Promise<readonly string[]> {
-  const pods = await drill.list<Pod>(kinds.pod, { namespace }, pace.signal());
-  return pods
-    .filter((pod) => pod.metadata.name !== probePod && isPodReady(pod))
-    .map(({ metadata }) => metadata.name)
-    .sort()
-    .slice(0, maxPods);
+): Promise<{ readonly names: readonly string[]; readonly isRepresented: boolean }> {
+  const [all, policies] = await Promise.all([
+    drill.list<Pod>(kinds.pod, { namespace }, pace.signal()),
+    drill.list<NetworkPolicy>(drillKinds.networkPolicy, { namespace }, pace.signal()),
+  ]);
+  const pods = all.filter((pod) => pod.metadata.name !== probePod && !hasPodFinished(pod));
+  const opening = policies.filter(({ metadata, spec }) => metadata.name !== policyName && spec.egress?.length);
+  const exempt = pods.filter(
+    ({ metadata: { labels = {}, ownerReferences = [] }, spec }) =>
+      spec.hostNetwork ||
+      ownerReferences.length === 0 ||
+      opening.some((one) => selects(one.spec.podSelector ?? {}, labels)),
+  );
+  const names = (exempt.length > 0 ? exempt : pods.filter(isPodReady)).map(({ metadata }) => metadata.name);
+  return { names: names.sort().slice(0, maxPods), isRepresented: exempt.length === 0 };
 }
 
 /** Creates the probe pod, which is deleted with its namespace. */

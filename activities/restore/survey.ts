@@ -3,6 +3,7 @@ import { builtInOperators } from '../../contracts/operators/table.ts';
 import { createYielder } from '../../lib/concurrency.ts';
 import { ownValue } from '../../lib/objects.ts';
 import { maxFailingObjects } from '../kubernetes/health/contract.ts';
+import { Placer } from '../kubernetes/scheduler/placer.ts';
 import { parseResults } from '../velero/api/results.ts';
 import { backupSummary } from '../velero/api/translate.ts';
 import { parseNativeSnapshots, parseVolumeInfos, parseVolumeRecords } from '../velero/api/volume-infos.ts';
@@ -34,6 +35,7 @@ import { listCopiedNamespaces, neutraliseCopy } from './plan/namespace-copy.ts';
 import { changingActions, findEmptyNamespaces, readNamespaceStates } from './plan/namespaces.ts';
 import { databaseResource, planOperators } from './plan/operators.ts';
 import { getsData, OwnerIndex } from './plan/owner-index.ts';
+import { createOccupantsReader, placeRestoredWorkloads } from './plan/placement.ts';
 import { planObjects } from './plan/plan-objects.ts';
 import { resolveResourceNames, resolveSelection, statusKinds } from './plan/resolve-selection.ts';
 import { buildExclusionRules } from './plan/select-objects.ts';
@@ -149,7 +151,9 @@ export async function planSaved(
   const rebuiltVolumes = [...operators.leftOut.keys()].flatMap(({ resource, name }) =>
     resource === 'persistentvolumes' && methods.get(name) === 'native-snapshot' ? name : [],
   );
+  const readOccupants = createOccupantsReader(deps, input.cluster);
   const claims = await ClaimPlan.create(deps, input, {
+    readOccupants,
     ...{ saved, live, methods, rebuiltVolumes, storageClasses: given.storageClasses },
     selected: selected.filter((one) => !crossing?.withoutData.has(one) && !operators.leftOut.has(one)),
     snapshots: parseNativeSnapshots(infos, `BackupVolumeInfos of ${input.backup}`),
@@ -207,6 +211,7 @@ export async function planSaved(
     remapped,
     zones,
     placed: claims.listZones(),
+    listUsableZones: async () => new Placer(await readOccupants()).listUsableZones(),
     signal,
   });
   await pause();
@@ -283,7 +288,14 @@ export async function planSaved(
     isRollback ? { namespaces: inPlace, resources: includedResources, labelSelector } : null,
   );
   const requirements = sortRequirements([...operators.requirements, ...application.requirements]);
+  const placement = await placeRestoredWorkloads(changed, {
+    savedOf,
+    claims,
+    readOccupants,
+    modifiers: readModifiers(input.modifiers),
+  });
   const survey: RestoreSurvey = {
+    ...(placement && { placement }),
     ...application.plan,
     ...(input.findsGaps && {
       gaps: {

@@ -15,8 +15,6 @@ export interface StagingContext {
   readonly image: string;
 }
 
-export const excludeFromBackupLabel = 'velero.io/exclude-from-backup';
-
 /** The kind that requests the data from each tool. */
 export const requestKinds = {
   files: podVolumeRestore,

@@ -3,6 +3,7 @@
  * 1. The patch that assigns it to the real PVC also sets `Retain`.
  * 2. `Delete` is set only on a volume that was provisioned for the scratch PVC and still belongs to it.
  */
+import { excludeFromBackupLabel } from '../../contracts/marks.ts';
 import { getFormerPolicy } from '../../contracts/pv-rules.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { getRecoveryId } from '../kubernetes/api/annotations.ts';
@@ -13,7 +14,7 @@ import { retainPatch } from '../kubernetes/volumes/reclaim-policy.ts';
 import { reboundPatch } from '../kubernetes/volumes/swap-volume.ts';
 import { waitWorkloadQuiet } from '../kubernetes/volumes/waits.ts';
 import { poll } from '../runtime/polling.ts';
-import { excludeFromBackupLabel, type StagingContext, stagingRef } from './context.ts';
+import { type StagingContext, stagingRef } from './context.ts';
 import type { StagingTarget } from './contract.ts';
 
 /** Per activity attempt. */

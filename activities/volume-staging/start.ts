@@ -1,4 +1,5 @@
 /** Creates the scratch namespace, a PVC and a pod, and requests the data from the backup tool. */
+import { excludeFromBackupLabel } from '../../contracts/marks.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { claims, readRestorePointContents } from '../kasten/artifacts.ts';
 import { kastenKinds } from '../kasten/kinds.ts';
@@ -10,7 +11,7 @@ import { importedPair } from '../kubernetes/csi-snapshots/objects.ts';
 import { holdMethodOf } from '../kubernetes/workloads/hold-methods.ts';
 import { templateOf } from '../kubernetes/workloads/workload-reference.ts';
 import type { KopiaCopy } from '../velero/api/contract.ts';
-import { excludeFromBackupLabel, requestKinds, type StagingContext, stagingRef, veleroRequestRef } from './context.ts';
+import { requestKinds, type StagingContext, stagingRef, veleroRequestRef } from './context.ts';
 import type { DriverCopy, KastenCopy, Staging, StagingInput } from './contract.ts';
 
 const serviceAccount = kind('v1', 'ServiceAccount', 'serviceaccounts');

@@ -16,6 +16,7 @@ import {
   objectKey,
   region,
   roleArn,
+  skippedWorkloads,
   subdomain,
 } from '../../contracts/name-schemas.ts';
 import { initializationFields } from '../../contracts/recovery/input-schema.ts';
@@ -29,6 +30,11 @@ import { schedulesSchema } from './schedules.ts';
 import { standbySchema } from './standby.ts';
 
 const drillsSchema = z.strictObject({
+  skipWorkloads: skippedWorkloads
+    .optional()
+    .describe(
+      'Deployments and StatefulSets (`namespace/name`) that drills of this cluster restore without replicas, because they need something outside the drill, such as RDS.',
+    ),
   outOfReach: z
     .array(hostAndPort)
     .max(50, 'at most 50 addresses')

@@ -36,3 +36,25 @@ export function mergeNextActions(all: readonly Pick<Advice, 'nextActions'>[]): P
   const distinct = new Map(all.flatMap(({ nextActions = [] }) => nextActions).map((one) => [JSON.stringify(one), one]));
   return distinct.size === 0 ? {} : { nextActions: [...distinct.values()].slice(0, maxNextActions) };
 }
+
+/** They describe one run, and not what it recovers. */
+const runFields: readonly string[] = [
+  'dryRun',
+  'approval',
+  'planHash',
+  'requestedBy',
+  'requestProof',
+  'requesterAccount',
+  'discardCheckpoint',
+];
+
+/** Changes to an input. `undefined` removes a field. */
+export type InputChanges = Readonly<Record<string, unknown>>;
+
+/** The same recovery with other options. They may give up data, so it asks for approval whatever the policy is. */
+export function createRerun(scenario: string, input: { readonly cluster: string }, changes: InputChanges): NextAction {
+  const fields = Object.entries({ ...input, ...changes }).filter(
+    ([name, value]) => value !== undefined && !runFields.includes(name),
+  );
+  return { scenario, input: { cluster: input.cluster, ...Object.fromEntries(fields), approval: 'required' } };
+}

@@ -1,6 +1,6 @@
 import type { NothingToDoCode, RefusalCode } from '../../errors/codes.ts';
 import type { Initialization } from '../ebs-timing.ts';
-import type { NextAction } from './advice.ts';
+import type { InputChanges, NextAction } from './advice.ts';
 
 /** The kind of change that a step makes. `read` changes nothing. */
 export type Effect = 'read' | 'create' | 'change' | 'delete';
@@ -140,6 +140,8 @@ export type Verdict<Work> =
       readonly message: string;
       /** Advice for this state; absent if the code's general advice applies. */
       readonly next?: string;
+      /** Inputs that may be accepted instead. The engine plans each, and advises those that work. Default: those of the code. */
+      readonly alternatives?: readonly InputChanges[];
       readonly nextActions?: readonly NextAction[];
       readonly notes?: readonly string[];
     }

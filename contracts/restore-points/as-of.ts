@@ -82,6 +82,7 @@ export interface AsOfRefusal {
   readonly code: 'as-of-too-early';
   readonly message: string;
   readonly next?: string;
+  readonly alternatives?: readonly { readonly asOf: string }[];
 }
 
 /** The verdict when nothing was chosen. `subject` is, for example, `PVC shop/data`. */
@@ -93,5 +94,6 @@ export function refuseAsOf({ next: oldest }: AsOfSelection<TimedPoint>, asOf: st
     ...refusal,
     message: `${none}: the oldest is ${oldest.label}, from ${formatTime(oldest.dataAt)}`,
     next: `To restore the oldest restore point, re-run with asOf ${new Date(oldest.dataAt).toISOString()}.`,
+    alternatives: [{ asOf: new Date(oldest.dataAt).toISOString() }],
   };
 }

@@ -16,7 +16,7 @@ rules:
   # Denies egress from the drill namespaces, and tests that from a pod.
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
-    verbs: [create]
+    verbs: [create, list]
   - apiGroups: [""]
     resources: [pods]
     verbs: [get, list, create, delete]

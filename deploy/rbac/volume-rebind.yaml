@@ -86,6 +86,12 @@ rules:
   - apiGroups: [karpenter.sh]
     resources: [nodepools]
     verbs: [list]
+  - apiGroups: [karpenter.k8s.aws]
+    resources: [ec2nodeclasses]
+    verbs: [list]
+  - apiGroups: [eks.amazonaws.com]
+    resources: [nodeclasses]
+    verbs: [list]
   # Deletes those of a terminated instance. Creates and deletes one to detach a volume that has none.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]

@@ -30,6 +30,12 @@ rules:
   - apiGroups: [karpenter.sh]
     resources: [nodepools]
     verbs: [list]
+  - apiGroups: [karpenter.k8s.aws]
+    resources: [ec2nodeclasses]
+    verbs: [list]
+  - apiGroups: [eks.amazonaws.com]
+    resources: [nodeclasses]
+    verbs: [list]
   # Makes the CSI driver detach a volume that was moved back from the node that it had before.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]

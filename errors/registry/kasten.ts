@@ -2,9 +2,12 @@ import { type CodeEntry, permanent, refusal } from '../code-entry.ts';
 
 /** Codes of backups and restores by Kasten K10. */
 export const kastenCodes = {
-  'kasten-not-installed': refusal('Install K10 and recover its catalog, or restore from Velero with `tool: velero`.'),
+  'kasten-not-installed': refusal('Install K10 and recover its catalog, or restore from Velero with `tool: velero`.', {
+    tool: 'velero',
+  }),
   'kasten-down': refusal(
     'Nothing was changed. Fix K10 (check `kubectl get apiservices` and the pods in its namespace), then re-run.',
+    { tool: 'velero' },
   ),
   'kasten-not-allowed': refusal(
     'Grant the worker the permissions in deploy/rbac/namespace-restore-kasten.yaml, then re-run.',

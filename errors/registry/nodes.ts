@@ -5,9 +5,11 @@ export const nodeCodes = {
   // Input
   'group-unknown': refusal(
     "Specify Auto Scaling groups that exist in the cluster's region, in `autoScalingGroups` or in the inventory.",
+    { autoScalingGroups: undefined },
   ),
   'capacity-below-present': refusal(
     'This recovery only adds nodes. Specify only the groups to scale up, or scale the group down manually.',
+    { desiredCapacity: undefined },
   ),
   'nodes-healthy': nothingToDo('All nodes and all instances of the groups are healthy. Nothing was changed.'),
   'nodes-unhealthy': refusal(

@@ -26,9 +26,14 @@ export const veleroCodes = {
   // Refusals of a restore
   'backup-unreadable': refusal(
     'Nothing was changed. The backup cannot be read, for example because of a newer format or a modified tarball. Choose another backup.',
+    { backup: 'latest' },
   ),
-  'no-backup': refusal('Choose an existing backup, or wait until Velero has synced the backups from the bucket.'),
-  'backup-not-usable': refusal('Choose another backup. `latest` selects the newest usable one.'),
+  'no-backup': refusal(
+    'Choose an existing backup, or wait until Velero has synced the backups from the bucket.',
+    { backup: 'latest' },
+    { backupSource: 'original' },
+  ),
+  'backup-not-usable': refusal('Choose another backup. `latest` selects the newest usable one.', { backup: 'latest' }),
   'files-not-restorable': refusal(
     'Nothing was changed. A file system restore needs the PVC and its pod restored together, a node agent, and a Ready repository. Fix the named problem, then re-run.',
   ),
@@ -40,6 +45,8 @@ export const veleroCodes = {
   ),
   'nothing-restorable': refusal(
     'Nothing was changed. Install the CRDs of the named kinds, or re-run with `existing` set to "recreate" to change immutable fields.',
+    { existing: 'update' },
+    { existing: 'recreate' },
   ),
   'pvc-holds-other-data': refusal(
     'Nothing was changed. To replace the data in the PVC with the backup, re-run with `replaceVolumes`, or use volume-rebind.',
@@ -54,7 +61,9 @@ export const veleroCodes = {
   'drill-cluster-unmarked': refusal(
     'Failures are injected only into dedicated drill clusters. If this is one, set `drill: true` for it in the inventory of the worker.',
   ),
-  'drill-kind-impossible': refusal('Add a node in another zone to the drill cluster, or choose another `kind`.'),
+  'drill-kind-impossible': refusal('Add a node in another zone to the drill cluster, or choose another `kind`.', {
+    kind: undefined,
+  }),
   'drill-namespace-taken': refusal(
     'Delete the named namespaces from the drill cluster, or choose others with `namespaces`.',
   ),

@@ -28,30 +28,41 @@ export const volumeCodes = {
   ),
   'volume-impaired': refusal(
     'Enable I/O with `aws ec2 enable-volume-io` and check the data, or re-run with `force` to restore a snapshot and keep the old volume.',
+    { force: true },
   ),
-  'volume-state-unknown': refusal('Check the volume manually. If it is lost, re-run with `force`.'),
+  'volume-state-unknown': refusal('Check the volume manually. If it is lost, re-run with `force`.', { force: true }),
   'driver-unsupported': refusal("Recover the volume with its storage driver's own tools."),
   // Choosing the volume
   'volume-ambiguous': refusal('Several EBS volumes match. Inspect them and re-run with the correct one as `volumeId`.'),
-  'volume-unknown': refusal("Specify an EBS volume that exists in the cluster's region and account."),
+  'volume-unknown': refusal("Specify an EBS volume that exists in the cluster's region and account.", {
+    volumeId: undefined,
+  }),
   'volume-shared': refusal(
     'Find out what else uses the volume. To restore a snapshot and leave the volume unchanged, re-run with `force`.',
+    { force: true, volumeId: undefined },
   ),
   // Choosing the snapshot
   'no-snapshot': refusal('Specify a snapshot with `snapshotId`, or restore from a backup with namespace-restore.'),
   'as-of-too-early': refusal('Re-run with an `asOf` at or after the oldest restore point.'),
-  'snapshot-unknown': refusal("Specify a snapshot that exists in the cluster's region and account."),
+  'snapshot-unknown': refusal("Specify a snapshot that exists in the cluster's region and account.", {
+    snapshotId: undefined,
+  }),
   'snapshot-ambiguous': refusal(
     'Several snapshots match. Inspect them and re-run with the correct one as `snapshotId`.',
   ),
   'snapshot-foreign-account': refusal(
     'Add the account to `snapshotCopies.accounts` in the inventory, or copy the snapshot and specify the copy.',
+    { snapshotId: undefined },
   ),
   'snapshot-foreign-cluster': refusal(
     'The snapshot is tagged for another cluster. To use it anyway, specify it with `snapshotId`.',
   ),
-  'snapshot-not-completed': refusal('Wait for the snapshot to complete, or choose another with `snapshotId`.'),
-  'snapshot-archived': refusal('Restore the snapshot from the archive tier, which takes hours, or choose another.'),
+  'snapshot-not-completed': refusal('Wait for the snapshot to complete, or choose another with `snapshotId`.', {
+    snapshotId: undefined,
+  }),
+  'snapshot-archived': refusal('Restore the snapshot from the archive tier, which takes hours, or choose another.', {
+    snapshotId: undefined,
+  }),
   // Zone and workload
   'no-schedulable-zone': refusal('Add capacity for the pods in one zone, or specify the `zone` to use.'),
   'workload-not-quiescable': refusal('Stop the named workload manually so that no pod uses the PVC, then re-run.'),
@@ -75,6 +86,7 @@ export const volumeCodes = {
   ),
   'copy-not-restorable': refusal(
     'No PVC or workload was changed. Fix the named cause, or re-run with another `backup` from `velero backup get` or the K10 dashboard.',
+    { backup: undefined },
   ),
   'staging-stalled': permanent('Check the pod and the PVC in the named namespace. `retry` resumes waiting.'),
   'snapshot-import-failed': permanent('Fix the error that the snapshot controller reports, then decide `retry`.'),

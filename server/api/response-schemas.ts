@@ -183,6 +183,8 @@ const outlook = z.looseObject({
   count: z.int(),
 });
 
+const loss = z.union([z.number().describe('Seconds of lost writes.'), z.enum(['everything', 'blocked', 'unknown'])]);
+
 export const readiness = z.object({
   readiness: state.nullable().describe('The worst state of all clusters. Null while a check is pending.'),
   clusters: z.array(
@@ -195,6 +197,11 @@ export const readiness = z.object({
         z.looseObject({ detail: z.string(), next: z.string(), targets: z.array(z.string()), count: z.int() }),
       ),
       targets: z.array(z.looseObject({ kind: z.string(), name: z.string(), readiness: state })),
+      applications: z
+        .array(z.object({ name: z.string(), volume: loss.nullable(), namespace: loss, zone: loss, region: loss }))
+        .optional()
+        .describe('For each critical namespace, what each disaster would cost now.'),
+      unprotected: outlook.optional().describe('PVCs outside the critical namespaces that have no usable copy.'),
       recycleBin: outlook.optional().describe('Critical EBS volumes that no Recycle Bin retention rule covers.'),
       zones: z
         .array(outlook.extend({ zone: z.string().nullable(), dataLossSeconds: z.int().nullable() }))

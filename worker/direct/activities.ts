@@ -8,6 +8,7 @@ import { type InputSchemas, withCheckedInputs } from '../../activities/runtime/c
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { failureDetails } from '../../errors/advice.ts';
 import { formats } from '../../errors/formats.ts';
+import { adviseAlternatives } from '../../workflows/engine/alternatives.ts';
 import { type BatchRequest, planBatch } from '../../workflows/engine/batch.ts';
 import { createPlan, type PlanRequest } from '../../workflows/engine/create-plan.ts';
 import { withDirectRuntime } from '../../workflows/engine/direct-calls.ts';
@@ -61,7 +62,13 @@ const context = z.strictObject({
 const planners: Readonly<Record<PlannerName, Planner>> = {
   planRecovery: {
     request: z.looseObject({ slug, admitted: z.looseObject({ input, settings }), lostRunUnknown: z.boolean() }),
-    plan: (request: PlanRequest<RecoveryInput, unknown>, own) => createPlan(getScenario(request.slug), request, own),
+    async plan(request: PlanRequest<RecoveryInput, unknown>, own) {
+      const scenario = getScenario(request.slug);
+      const outcome = await createPlan(scenario, request, own);
+      return outcome.kind === 'refuse'
+        ? { ...outcome, ...(await adviseAlternatives(scenario, request.admitted.input, outcome, own)) }
+        : outcome;
+    },
   },
   previewRecovery: {
     request: z.strictObject({ slug, input }),

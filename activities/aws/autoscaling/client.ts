@@ -1,5 +1,6 @@
 import {
   AutoScalingClient,
+  CompleteLifecycleActionCommand,
   CreateOrUpdateTagsCommand,
   DeleteTagsCommand,
   DescribeInstanceRefreshesCommand,
@@ -240,6 +241,20 @@ class AwsRegion implements AutoScalingRegion {
           ShouldDecrementDesiredCapacity: true,
         }),
       );
+    });
+  }
+
+  completeHook(group: string, hook: string, instanceId: string) {
+    return this.#call('Auto Scaling CompleteLifecycleAction', instanceId, true, async () => {
+      const request = {
+        AutoScalingGroupName: group,
+        LifecycleHookName: hook,
+        InstanceId: instanceId,
+        LifecycleActionResult: 'CONTINUE',
+      };
+      await this.#scaling.send(new CompleteLifecycleActionCommand(request)).catch((error: unknown) => {
+        if (awsErrorName(error) !== 'ValidationError') throw error;
+      });
     });
   }
 

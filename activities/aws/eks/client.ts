@@ -1,9 +1,11 @@
 import { AutoScalingClient, paginateDescribeAutoScalingGroups } from '@aws-sdk/client-auto-scaling';
+import { DescribeSubnetsCommand, EC2Client } from '@aws-sdk/client-ec2';
 import {
   DescribeAccessEntryCommand,
   DescribeClusterCommand,
   DescribeNodegroupCommand,
   EKSClient,
+  type Nodegroup,
   paginateListAccessEntries,
   paginateListNodegroups,
   paginateListPodIdentityAssociations,
@@ -49,6 +51,12 @@ export function connectEks(access: AwsAccess, clusterName: string): EksApi {
           name,
           status: nodegroup?.status ?? '',
           autoScalingGroups: groups.flatMap((group) => group.name ?? []),
+          labels: listNodeLabels(name, nodegroup ?? {}),
+          taints: (nodegroup?.taints ?? []).map(({ key = '', value = '', effect = 'NO_SCHEDULE' }) => ({
+            key,
+            value,
+            effect: taintEffects[effect],
+          })),
         };
       } catch (error) {
         if (awsErrorName(error) === 'ResourceNotFoundException') return null;
@@ -83,6 +91,35 @@ export function connectEks(access: AwsAccess, clusterName: string): EksApi {
       });
       return (await Promise.all(names.map(findNodeGroup))).filter((group) => group !== null);
     },
+    async listSubnetZones() {
+      const { cluster } = await call('DescribeCluster', () =>
+        client.send(new DescribeClusterCommand({ name: clusterName })),
+      );
+      const ids = cluster?.resourcesVpcConfig?.subnetIds ?? [];
+      if (ids.length === 0) return [];
+      const ec2 = withMiddleware(
+        new EC2Client({ ...awsConnection('ec2', region), credentials: credentialsFor(access) }),
+      );
+      try {
+        // A request by ID fails if one subnet was deleted.
+        const { Subnets = [] } = await ec2.send(
+          new DescribeSubnetsCommand({ Filters: [{ Name: 'subnet-id', Values: ids }] }),
+        );
+        return Subnets.map(({ AvailabilityZone = '', AvailabilityZoneId = '' }) => ({
+          name: AvailabilityZone,
+          id: AvailabilityZoneId,
+        }));
+      } catch (error) {
+        throw translateAwsError(error, {
+          operation: 'EC2 DescribeSubnets',
+          target: clusterName,
+          region,
+          effect: false,
+        });
+      } finally {
+        ec2.destroy();
+      }
+    },
     listPodIdentities: () =>
       call('ListPodIdentityAssociations', async () => {
         const found: string[] = [];
@@ -103,6 +140,30 @@ export function connectEks(access: AwsAccess, clusterName: string): EksApi {
         const { accessEntry } = await client.send(new DescribeAccessEntryCommand({ clusterName, principalArn }));
         return { principalArn, kubernetesGroups: accessEntry?.kubernetesGroups ?? [] };
       }),
+  };
+}
+
+const taintEffects = {
+  NO_SCHEDULE: 'NoSchedule',
+  NO_EXECUTE: 'NoExecute',
+  PREFER_NO_SCHEDULE: 'PreferNoSchedule',
+} as const;
+
+/** The configured labels, and those that EKS and the kubelet add. */
+function listNodeLabels(
+  name: string,
+  { labels, amiType = 'CUSTOM', capacityType, instanceTypes = [] }: Nodegroup,
+): Record<string, string> {
+  const [instanceType, ...otherTypes] = instanceTypes;
+  return {
+    'eks.amazonaws.com/nodegroup': name,
+    ...(capacityType && { 'eks.amazonaws.com/capacityType': capacityType }),
+    ...(instanceType && otherTypes.length === 0 && { 'node.kubernetes.io/instance-type': instanceType }),
+    ...(amiType !== 'CUSTOM' && {
+      'kubernetes.io/arch': amiType.includes('ARM_64') ? 'arm64' : 'amd64',
+      'kubernetes.io/os': amiType.startsWith('WINDOWS') ? 'windows' : 'linux',
+    }),
+    ...labels,
   };
 }
 

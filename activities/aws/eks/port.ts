@@ -26,6 +26,14 @@ export interface ManagedNodeGroup {
   /** CREATING, ACTIVE, UPDATING, DEGRADED, DELETING, CREATE_FAILED or DELETE_FAILED. */
   readonly status: string;
   readonly autoScalingGroups: readonly string[];
+  /** What its nodes register with. A launch template can add more. */
+  readonly labels: Readonly<Record<string, string>>;
+  readonly taints: readonly { readonly key: string; readonly value: string; readonly effect: string }[];
+}
+
+export interface SubnetZone {
+  readonly name: string;
+  readonly id: string;
 }
 
 export interface AccessEntry {
@@ -37,6 +45,8 @@ export interface AccessEntry {
 export interface EksApi {
   getCluster(): Promise<EksCluster>;
   listNodeGroups(): Promise<readonly ManagedNodeGroup[]>;
+  /** The zone of each of the cluster's subnets. */
+  listSubnetZones(): Promise<readonly SubnetZone[]>;
   /** The ServiceAccounts that have a Pod Identity association, as `namespace/name`. */
   listPodIdentities(): Promise<readonly string[]>;
   /** ARNs of the principals that have an access entry. */

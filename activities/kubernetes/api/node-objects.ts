@@ -8,6 +8,8 @@ import type { KubernetesObject, KubernetesPort, MergePatch } from './port.ts';
 export const karpenterKinds = {
   nodePool: kind('karpenter.sh/v1', 'NodePool', 'nodepools', 'cluster'),
   nodeClaim: kind('karpenter.sh/v1', 'NodeClaim', 'nodeclaims', 'cluster'),
+  ec2NodeClass: kind('karpenter.k8s.aws/v1', 'EC2NodeClass', 'ec2nodeclasses', 'cluster'),
+  autoModeNodeClass: kind('eks.amazonaws.com/v1', 'NodeClass', 'nodeclasses', 'cluster'),
 } as const;
 
 export const nodePoolLabel = 'karpenter.sh/nodepool';
@@ -27,13 +29,24 @@ export interface NodePool extends KubernetesObject {
     readonly template?: {
       readonly metadata?: { readonly labels?: Readonly<Record<string, string>> };
       readonly spec?: {
-        readonly nodeClassRef?: { readonly group?: string };
+        readonly nodeClassRef?: { readonly group?: string; readonly name?: string };
         readonly requirements?: readonly SelectorRequirement[];
         readonly taints?: readonly Taint[];
       };
     };
   };
   readonly status?: { readonly conditions?: readonly Condition[]; readonly resources?: Quantities };
+}
+
+/** An EC2NodeClass of Karpenter, or a NodeClass of EKS Auto Mode. */
+export interface NodeClass extends KubernetesObject {
+  readonly status?: { readonly subnets?: readonly { readonly zone?: string; readonly zoneID?: string }[] };
+}
+
+export const computeTypeLabel = 'eks.amazonaws.com/compute-type';
+
+export function isAutoModePool({ spec }: NodePool): boolean {
+  return spec?.template?.spec?.nodeClassRef?.group === 'eks.amazonaws.com';
 }
 
 export interface NodeClaim extends KubernetesObject {

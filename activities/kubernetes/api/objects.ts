@@ -113,6 +113,7 @@ export interface Container {
 
 export interface PodSpec {
   readonly nodeName?: string;
+  readonly schedulerName?: string;
   readonly restartPolicy?: string;
   readonly nodeSelector?: Readonly<Record<string, string>>;
   readonly affinity?: {
@@ -197,6 +198,7 @@ export interface Workload extends KubernetesObject {
   readonly spec: {
     readonly replicas?: number;
     readonly suspend?: boolean;
+    readonly selector?: LabelSelector;
     readonly template?: PodTemplate;
     readonly jobTemplate?: { readonly spec: { readonly template: PodTemplate } };
     readonly volumeClaimTemplates?: readonly PersistentVolumeClaim[];

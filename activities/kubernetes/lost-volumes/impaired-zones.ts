@@ -64,7 +64,7 @@ export async function detectImpairedZones(
       nodes: own.length,
       readyNodes: own.filter(isReady).length,
       // If EC2 returns no instance at all, the account or region is wrong.
-      omitted: samples[index] === 'omitted' && samples.includes('returned') ? 'its instances' : null,
+      omitsInstances: samples[index] === 'omitted' && samples.includes('returned'),
       state: zones.find(({ name }) => name === zone)?.state ?? null,
       isShifted: outages?.some((shift) => shift.zone === zone) ?? own.some(isInShiftedZone),
     });

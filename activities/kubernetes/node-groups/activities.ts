@@ -98,7 +98,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
     /** Safe to retry: the hold's tag records what was already added. @throws RekindleError `node-group-updating` */
     async raiseCapacity(input) {
       requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
-      return raiseCapacity(regions.region(input.region), input, pace.signal());
+      return raiseCapacity(regions.region(input.region), input, pace);
     },
 
     /**

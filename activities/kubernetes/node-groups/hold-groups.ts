@@ -1,8 +1,9 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import type { AutoScalingRegion, Group } from '../../aws/autoscaling/port.ts';
 import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { GroupFacts, HoldGroupsInput, RaiseCapacityInput } from './contract.ts';
-import { type FormerGroup, formatHoldTag, holdTags, ownHold, ownSuspensions } from './group-hold.ts';
+import { type FormerGroup, formatHoldTag, holdTags, ownHold, ownSuspensions, readGroupHold } from './group-hold.ts';
 import { HeldGroup } from './surge.ts';
 
 /**
@@ -57,19 +58,27 @@ function toFormer(group: Group): FormerGroup {
 export async function raiseCapacity(
   region: AutoScalingRegion,
   input: RaiseCapacityInput,
-  signal: AbortSignal,
+  pace: ActivityRuntime,
 ): Promise<string> {
   const raised: string[] = [];
   for (const { name, desired } of input.groups) {
-    for (const group of await getGroupsByName(region, [{ name }], signal)) {
-      const surge = desired - (ownHold(group, input.recoveryId)?.desired ?? desired);
-      const held = new HeldGroup(region, group, input.recoveryId, surge);
-      const count = input.absolute === true ? desired - held.desired : surge - held.added;
-      if (count > 0) await held.resize(count);
-      raised.push(`${name} to ${held.desired}`);
-    }
+    const group = await getHeldGroup(region, name, pace);
+    const surge = desired - (ownHold(group, input.recoveryId)?.desired ?? desired);
+    const held = new HeldGroup(region, group, input.recoveryId, surge);
+    const count = input.absolute === true ? desired - held.desired : surge - held.added;
+    if (count > 0) await held.resize(count);
+    raised.push(`${name} to ${held.desired}`);
   }
   return raised.join(', ') || 'no group needs more capacity';
+}
+
+/** Reads are eventually consistent, so a hold counts as removed only after several have lacked its tags. */
+export async function getHeldGroup(region: AutoScalingRegion, name: string, pace: ActivityRuntime): Promise<Group> {
+  for (let reads = 1; ; reads += 1) {
+    const [group] = await getGroupsByName(region, [{ name }], pace.signal());
+    if (group !== undefined && (readGroupHold(group) !== null || reads === 4)) return group;
+    await pace.sleep(500 * reads);
+  }
 }
 
 /** In the order of the input. */

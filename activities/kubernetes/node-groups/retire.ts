@@ -16,10 +16,10 @@ import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { explainUndrained } from '../nodes/drain.ts';
+import { explainUndrained, keepCordoned, listOccupiedNodes } from '../nodes/drain.ts';
 import { listLiveNodes } from '../nodes/terminated-instances.ts';
 import type { PlannedNode, RetireInput } from './contract.ts';
-import { getGroupsByName } from './hold-groups.ts';
+import { getGroupsByName, getHeldGroup } from './hold-groups.ts';
 import { HeldGroup } from './surge.ts';
 
 /**
@@ -50,7 +50,7 @@ export async function retireMachines(
   let ended = 0;
   for (const named of groups) {
     // Read again: the checks above take time, and other controllers may have resized the group.
-    const [group = named] = await getGroupsByName(region, [named], pace.signal());
+    const group = await getHeldGroup(region, named.name, pace);
     const planned = new Set((byGroup.get(group.name) ?? []).map(({ instanceId }) => instanceId));
     const held = new HeldGroup(region, group, input.recoveryId, planned.size);
     const due = group.members
@@ -62,10 +62,29 @@ export async function retireMachines(
     const removedByOthers = Math.min(planned.size - due.length, held.added, -held.changedByOthers);
     if (removedByOthers > 0) await held.setAdded(held.added - removedByOthers);
   }
-  const kept = await poll(pace, input.limitSeconds, 'not-terminated-yet', async () => {
-    const left = (await region.machines(ids, pace.signal())).filter(
-      ({ state }) => state !== 'terminated' && state !== 'missing',
-    );
+  if (input.as === 'drained') await keepCordoned(port, input.nodes, pace.signal());
+  const kept = await waitUntilTerminated(port, region, input, groups, pace);
+  const rest = kept.length === 0 ? '' : `; not terminated: ${describeMembers(kept)}`;
+  return `${plural(ended, 'instance')} terminated, ${ids.length - ended} already terminating or removed${rest}`;
+}
+
+/** Returns the members that their groups retain. */
+async function waitUntilTerminated(
+  port: KubernetesPort,
+  region: AutoScalingRegion,
+  input: RetireInput,
+  groups: readonly Group[],
+  pace: ActivityRuntime,
+): Promise<readonly GroupMember[]> {
+  const ids = input.nodes.map(({ instanceId }) => instanceId);
+  const managed = input.nodes.filter(
+    ({ group }) => groups.find(({ name }) => name === group)?.tags['eks:nodegroup-name'],
+  );
+  const occupied = input.as === 'dead' ? managed : await listOccupiedNodes(port, managed, pace.signal());
+  const undrainable = managed.filter((node) => occupied.includes(node));
+  return poll(pace, input.limitSeconds, 'not-terminated-yet', async () => {
+    const machines = await region.machines(ids, pace.signal());
+    const left = machines.filter(({ state }) => state !== 'terminated' && state !== 'missing');
     // Do not wait for an instance that left its group by other means, or that the group retains.
     const members = membersOf(await getGroupsByName(region, groups, pace.signal()));
     const open = left.filter(({ instanceId, state }) => {
@@ -73,14 +92,34 @@ export async function retireMachines(
       return member === undefined ? state === 'shutting-down' : !isExternallyManaged(member);
     });
     if (open.length > 0) {
-      const isHooked = open.some(({ instanceId }) => members.get(instanceId)?.lifecycle === 'Terminating:Wait');
-      const hook = isHooked ? '; waiting for a lifecycle hook (EKS drains a managed node for up to 15 minutes)' : '';
+      const isHooked = ({ instanceId }: Pick<Machine, 'instanceId'>): boolean =>
+        members.get(instanceId)?.lifecycle === 'Terminating:Wait';
+      const hook = open.some(isHooked) ? `; ${await skipEksDrain(region, undrainable.filter(isHooked))}` : '';
       return { missing: `not terminated yet: ${open.map(describeMachineState).join(', ')}${hook}` };
     }
+    // A node is fenced only once its Lease agrees with EC2.
+    const ended = new Set(machines.filter(({ state }) => state === 'terminated').map(({ instanceId }) => instanceId));
+    const nodes = input.as === 'drained' ? await port.list<Node>(kinds.node, {}, pace.signal()) : [];
+    const [live] = await listLiveNodes(
+      port,
+      nodes.filter((node) => ended.has(instanceIdOf(node) ?? '')),
+      machines,
+      pace,
+    );
+    if (live !== undefined) return { missing: `the Lease of node ${live.metadata.name} has not expired yet` };
     return { done: left.flatMap(({ instanceId }) => members.get(instanceId) ?? []) };
   });
-  const rest = kept.length === 0 ? '' : `; not terminated: ${describeMembers(kept)}`;
-  return `${plural(ended, 'instance')} terminated, ${ids.length - ended} already terminating or removed${rest}`;
+}
+
+/** EKS would wait 15 minutes for pods that these nodes cannot stop. Other hooks run as usual. Returns what is still awaited. */
+async function skipEksDrain(region: AutoScalingRegion, nodes: readonly PlannedNode[]): Promise<string> {
+  try {
+    for (const { group, instanceId } of nodes) await region.completeHook(group, 'Terminate-LC-Hook', instanceId);
+    return 'waiting for a lifecycle hook';
+  } catch (error) {
+    if (!(error instanceof RekindleError) || error.code !== 'forbidden') throw error;
+    return 'waiting up to 15 minutes for the lifecycle hook of EKS; allow autoscaling:CompleteLifecycleAction to skip it';
+  }
 }
 
 function membersOf(groups: readonly Group[]): ReadonlyMap<string, GroupMember> {
@@ -139,7 +178,7 @@ async function requireDrained(
   nodes: readonly PlannedNode[],
   pace: ActivityRuntime,
 ): Promise<void> {
-  const open = await explainUndrained(port, nodes, pace.signal());
+  const open = await explainUndrained(port, nodes, pace);
   if (open !== null) throw new RekindleError('node-not-empty', `no instance was terminated: ${open}`);
 }
 

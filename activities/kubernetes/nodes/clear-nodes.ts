@@ -6,7 +6,7 @@ import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/p
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
-import { fencedByAnnotation, isReady } from '../api/node-objects.ts';
+import { fencedByAnnotation } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
 import { isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
@@ -27,7 +27,7 @@ const concurrency = 10;
 
 /**
  * Waits until dead nodes have no pods or VolumeAttachments. Each deletion directly follows EC2's confirmation that the instance is dead:
- * - at once: the pods of a terminated instance, its VolumeAttachments if its Node is gone, its Node if that is Ready and has none, and
+ * - at once: the pods of a terminated instance, its VolumeAttachments if its Node is gone, its Node if that has none, and
  *   Terminating pods on a fenced node, which Kubernetes would collect only every 20 s;
  * - after `patienceSeconds`: other stuck pods, then the Node of a terminated instance, then pods that tolerate every taint.
  * It never removes finalizers. Clear fenced nodes before terminating their instances: without the Node and its taint, Kubernetes needs up
@@ -53,12 +53,9 @@ export async function clearNodes(
     const kept = new Set(staying.map(({ spec }) => spec.nodeName));
     const attachments = attachmentsOf(contents).filter(({ spec }) => !kept.has(spec.nodeName));
     const isEmpty = pods.length === 0 && attachments.length === 0;
-    // A Node that is still Ready would receive pods again as soon as its taint is removed.
-    const isSchedulable = ({ node }: NodeContents['theirs'][number]) => {
-      const object = contents.nodes.get(node);
-      return input.which === 'all' && object !== undefined && isReady(object);
-    };
-    if (!isEmpty || contents.theirs.some(isSchedulable))
+    const hasRemains =
+      input.which === 'all' && (all.length > 0 || contents.theirs.some(({ node }) => contents.nodes.has(node)));
+    if (!isEmpty || hasRemains)
       await forceDelete(
         port,
         region,
@@ -147,7 +144,7 @@ async function forceDelete(
   await forEachLimited(terminated, concurrency, async ({ node: name, nodeUid }) => {
     const node = nodes.get(name);
     if (node === undefined || node.metadata.deletionTimestamp !== undefined) return;
-    const isDue = isOverdue || (isReady(node) && !contents.attachments.has(name));
+    const isDue = isOverdue || !contents.attachments.has(name);
     if (isDue && (await port.remove(kinds.node, { name }, { uid: nodeUid }))) forced.nodes += 1;
   });
 }

@@ -34,6 +34,8 @@ export interface NodeView {
   readonly leaseAgeSeconds: number | null;
   /** Absent in the results of release 0.1.0, whose runs wait until Kubernetes marks the node NotReady. */
   readonly hasMissedHeartbeat?: true;
+  /** Its kubelet reports, but can neither start nor stop a pod. */
+  readonly hasHungRuntime?: true;
   readonly controlPlane: boolean;
   /** Counts for this node. `pods` includes `statefulPods`. */
   readonly pods: number;

@@ -5,26 +5,29 @@ import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
-import { cordonedByAnnotation, isInShiftedZone, type Node, patchNode } from '../api/node-objects.ts';
+import { cordonedByAnnotation, isInShiftedZone, isReady, type Node, patchNode } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { DrainInput, NodeRef } from './contract.ts';
-import { describePods, podsOf, readNodeContents } from './pods-of-nodes.ts';
+import { describePods, type NodeContents, readNodeContents } from './pods-of-nodes.ts';
 
 /** Concurrent evictions. */
 const concurrency = 10;
 /** Delay before retrying a blocked eviction, as in `kubectl drain`. */
 const refusedPauseMs = 5_000;
+/** For the kubelet to kill a pod's containers and report that. */
+const killMarginMs = 30_000;
 
 /**
  * Cordons the nodes and evicts their pods, subject to PodDisruptionBudgets. Retries blocked evictions until the
- * timeout, which counts from the first attempt. Skips DaemonSet pods, and fails if a pod has no controller.
+ * timeout, which counts from the first attempt. Skips DaemonSet pods, and fails if a pod has no controller. Pods that the node cannot stop
+ * end with its instance.
  */
 export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: ActivityRuntime): Promise<string> {
   const began = pace.began();
   await cordon(port, input, pace.signal());
-  const first = await listEvictablePods(port, input.nodes, pace.signal());
+  const first = await listEvictablePods(port, input.nodes, pace);
   const bare = first.filter((pod) => controllerOf(pod) === undefined);
   if (bare.length > 0) {
     throw new RekindleError(
@@ -35,7 +38,7 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
   let evicted = 0;
   const refusals = new Map<string, { readonly until: number; readonly message: string }>();
   const check = async () => {
-    const pods = await listEvictablePods(port, input.nodes, pace.signal());
+    const pods = await listEvictablePods(port, input.nodes, pace);
     if (pods.length === 0)
       return { done: `${plural(input.nodes.length, 'node')} drained, ${plural(evicted, 'pod')} evicted` };
     const waiting = pods.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
@@ -53,23 +56,28 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
       missing: waiting.length === 0 ? description : `${description} (${describePods(waiting)})${why ? `; ${why}` : ''}`,
     };
   };
-  return poll(pace, input.limitSeconds, 'budget-blocks-eviction', check, began);
+  return poll(pace, input.limitSeconds, 'budget-blocks-eviction', check, began).catch((error: unknown) => {
+    if (!(error instanceof RekindleError) || error.code !== 'budget-blocks-eviction' || refusals.size > 0) throw error;
+    const advice =
+      'No PodDisruptionBudget blocks the drain: the pods are within their grace period. Decide `retry` to keep waiting.';
+    throw new RekindleError(error.code, error.message, { advice });
+  });
 }
 
 /** Why the nodes are not drained; null if all are cordoned and have no evictable pods. */
 export async function explainUndrained(
   port: KubernetesPort,
   refs: readonly NodeRef[],
-  signal: AbortSignal,
+  pace: ActivityRuntime,
 ): Promise<string | null> {
-  const contents = await readNodeContents(port, refs, signal);
+  const contents = await readNodeContents(port, refs, pace.signal());
   const { nodes, theirs } = contents;
   const open = theirs.filter(({ node }) => {
     const found = nodes.get(node);
     return found !== undefined && found.spec.unschedulable !== true;
   });
   if (open.length > 0) return `no longer cordoned: ${open.map(({ node }) => node).join(', ')}`;
-  const left = podsOf(contents).filter(isEvictable);
+  const left = listAwaitedPods(contents, pace.now());
   return left.length === 0 ? null : `pods remain: ${describePods(left)}`;
 }
 
@@ -104,9 +112,44 @@ async function cordon(port: KubernetesPort, input: DrainInput, signal: AbortSign
 async function listEvictablePods(
   port: KubernetesPort,
   refs: readonly NodeRef[],
-  signal: AbortSignal,
+  pace: ActivityRuntime,
 ): Promise<readonly Pod[]> {
-  return podsOf(await readNodeContents(port, refs, signal)).filter(isEvictable);
+  return listAwaitedPods(await readNodeContents(port, refs, pace.signal()), pace.now());
+}
+
+/**
+ * Omits pods that are Terminating beyond their grace period, which ends at the deletion timestamp. If such a node is NotReady, its other
+ * pods serve no traffic, and a budget that waits for the stuck pod would block them forever.
+ */
+function listAwaitedPods(contents: NodeContents, now: number): readonly Pod[] {
+  const isOverdue = ({ metadata }: Pod): boolean => now > Date.parse(metadata.deletionTimestamp ?? '') + killMarginMs;
+  return contents.theirs.flatMap(({ node: name }) => {
+    const [node, pods] = [contents.nodes.get(name), contents.pods.get(name)?.filter(isEvictable) ?? []];
+    const isHung =
+      node !== undefined && !isReady(node) && pods.some((pod) => isOverdue(pod) && !pod.metadata.finalizers?.length);
+    return pods.filter((pod) => !isOverdue(pod) && !(isHung && controllerOf(pod) !== undefined));
+  });
+}
+
+/** The nodes on which a drain would still wait for a pod. */
+export async function listOccupiedNodes(
+  port: KubernetesPort,
+  refs: readonly NodeRef[],
+  signal: AbortSignal,
+): Promise<readonly NodeRef[]> {
+  const { theirs, pods } = await readNodeContents(port, refs, signal);
+  return theirs.filter(({ node }) => pods.get(node)?.some(isEvictable));
+}
+
+/** A node whose instance is terminating stays cordoned, whatever becomes of the recovery. */
+export async function keepCordoned(port: KubernetesPort, refs: readonly NodeRef[], signal: AbortSignal): Promise<void> {
+  const nodes = (await port.list<Node>(kinds.node, {}, signal)).filter(
+    ({ metadata }) =>
+      metadata.annotations?.[cordonedByAnnotation] && refs.some(({ nodeUid }) => nodeUid === metadata.uid),
+  );
+  await forEachLimited(nodes, concurrency, (node) =>
+    patchNode(port, node, { metadata: { annotations: { [cordonedByAnnotation]: null } } }),
+  );
 }
 
 function isEvictable(pod: Pod): boolean {

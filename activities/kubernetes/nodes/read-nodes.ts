@@ -28,6 +28,9 @@ import { findAttachedInstance, readLeaseAges } from './terminated-instances.ts';
 /** Length limits for conditions, which are untrusted input. */
 const longest = { reason: 60, message: 200 };
 
+/** The kubelet says this after three minutes without an answer from a container runtime that has worked before. */
+const hungRuntime = /pleg was last seen active/;
+
 /** Uses only list calls, so the number of requests grows with pages, not nodes. */
 export async function readNodes(
   port: KubernetesPort,
@@ -84,6 +87,7 @@ export async function readNodes(
       message: vendorMessage(troubles[0]?.message ?? '', longest.message) || null,
       leaseAgeSeconds: age === undefined ? null : Math.round(age),
       ...(hasMissedHeartbeat(node) && { hasMissedHeartbeat: true }),
+      ...(condition?.status === 'False' && hungRuntime.test(condition.message ?? '') && { hasHungRuntime: true }),
       controlPlane: isControlPlane(node),
       pods: bound.length,
       statefulPods: bound.filter((pod) => controllerOf(pod)?.kind === 'StatefulSet').length,

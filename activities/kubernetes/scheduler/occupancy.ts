@@ -1,42 +1,12 @@
-/** What the cluster's pods already use of each node. */
+/** What the cluster's pods already use of each node, and which volumes it can attach. */
 
-import { ebsDriver } from '../../../contracts/ebs-driver.ts';
+import { autoModeDriver, ebsDriver, isEbsDriver } from '../../../contracts/ebs-driver.ts';
 import { groupBy } from '../../../lib/objects.ts';
-import { kinds } from '../api/kinds.ts';
-import { karpenterKinds, type NodePool } from '../api/node-objects.ts';
+import { computeTypeLabel, isAutoModePool } from '../api/node-objects.ts';
 import type { CsiNode, Node, PersistentVolume, Pod } from '../api/objects.ts';
 import { hasPodFinished, listPvcNames } from '../api/objects.ts';
-import { OptionalLists } from '../api/permissions.ts';
-import type { KubernetesPort } from '../api/port.ts';
 import { type Demand, getDemand, NodeCapacity } from './node-capacity.ts';
-
-/** What limits the existing nodes, and what can add more. */
-export interface NodeSupply {
-  readonly csiNodes?: readonly CsiNode[];
-  readonly nodePools?: readonly NodePool[];
-}
-
-export interface Occupants extends NodeSupply {
-  readonly pods: readonly Pod[];
-}
-
-export async function readNodeSupply(optional: OptionalLists): Promise<NodeSupply> {
-  const [csiNodes, nodePools] = await Promise.all([
-    optional.list<CsiNode>(kinds.csiNode),
-    optional.list<NodePool>(karpenterKinds.nodePool),
-  ]);
-  return { csiNodes, nodePools };
-}
-
-/** Lists every pod of the cluster, so callers ask only if a volume may change its zone. */
-export async function readOccupants(
-  port: KubernetesPort,
-  signal: AbortSignal,
-  optional = new OptionalLists(port, signal),
-): Promise<Occupants> {
-  const [pods, supply] = await Promise.all([port.list<Pod>(kinds.pod, {}, signal), readNodeSupply(optional)]);
-  return { pods, ...supply };
-}
+import type { Occupants } from './node-supply.ts';
 
 export class Occupancy {
   /** Both by node name. */
@@ -44,15 +14,17 @@ export class Occupancy {
   readonly #csiNodes: ReadonlyMap<string, CsiNode>;
   /** By the `namespace/name` of a PVC. */
   readonly #drivers = new Map<string, string | undefined>();
-  readonly #capacities = new Map<Node, NodeCapacity>();
+  readonly #registeredDrivers: ReadonlySet<string>;
+  readonly #hasAutoMode: boolean;
 
-  constructor({ pods, csiNodes = [] }: Occupants, volumes: Iterable<PersistentVolume>) {
+  constructor({ nodes, pods, csiNodes = [], nodePools = [] }: Occupants, volumes: Iterable<PersistentVolume>) {
+    this.#registeredDrivers = new Set(csiNodes.flatMap(({ spec }) => spec.drivers?.map(({ name }) => name) ?? []));
+    this.#hasAutoMode = nodePools.some(isAutoModePool) || nodes.some(isAutoModeNode);
     this.#pods = groupBy(pods, (pod) => (hasPodFinished(pod) ? undefined : pod.spec.nodeName));
     this.#csiNodes = new Map(csiNodes.map((one) => [one.metadata.name, one]));
     for (const { spec, status } of volumes) {
       if (status?.phase === 'Released') continue;
-      const driver = spec.awsElasticBlockStore ? ebsDriver : spec.csi?.driver;
-      this.#drivers.set(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`, driver);
+      this.#drivers.set(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`, getCsiDriver({ spec }));
     }
   }
 
@@ -73,10 +45,22 @@ export class Occupancy {
     return capacity;
   }
 
-  /** Always the same object, so it keeps the pods that a plan adds. */
-  getCapacity(node: Node): NodeCapacity {
-    const capacity = this.#capacities.get(node) ?? this.measure(node);
-    this.#capacities.set(node, capacity);
-    return capacity;
+  /** The scheduler does not check this, but the pod would never start. `like` is the node itself, or the model of a new one. */
+  explainMissingDriver(node: Node, like: Node | undefined, drivers: readonly string[]): string | null {
+    const csiNode = like && this.#csiNodes.get(like.metadata.name);
+    const missing = drivers.find((driver) => {
+      if (csiNode && this.#registeredDrivers.has(driver))
+        return !csiNode.spec.drivers?.some(({ name }) => name === driver);
+      return this.#hasAutoMode && isEbsDriver(driver) && isAutoModeNode(node) !== (driver === autoModeDriver);
+    });
+    return missing === undefined ? null : `no CSI driver ${missing}`;
   }
+}
+
+function isAutoModeNode({ metadata }: Node): boolean {
+  return metadata.labels?.[computeTypeLabel] === 'auto';
+}
+
+export function getCsiDriver({ spec }: Pick<PersistentVolume, 'spec'>): string | undefined {
+  return spec.awsElasticBlockStore ? ebsDriver : spec.csi?.driver;
 }

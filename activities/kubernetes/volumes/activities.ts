@@ -6,6 +6,7 @@ import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { KubernetesDefinition, PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters, KubernetesPort } from '../api/port.ts';
+import type { NodeCloud } from '../scheduler/node-supply.ts';
 import { findRevertedHolds } from '../workloads/hold-pod.ts';
 import { describeResumed, findResumed, pauseReconcilers, resumeReconcilers } from '../workloads/pause-reconcilers.ts';
 import type { ClaimActivities, ReadVolumeUsersInput, VolumeUser, VolumeUsers } from './contract.ts';
@@ -21,18 +22,21 @@ export interface ClaimDependencies {
   readonly clusters: Pick<KubernetesClusters, 'cluster'>;
   /** Default: the built-in ones. */
   operatorsOf?(cluster: string): readonly OperatorRow[];
+  nodeCloudOf?(cluster: string): NodeCloud;
   readonly pace?: ActivityRuntime;
 }
 
 export function createClaimActivities({
   clusters,
   operatorsOf,
+  nodeCloudOf,
   pace = activityRuntime,
 }: ClaimDependencies): ClaimActivities {
   const open = ({ cluster }: { readonly cluster: string }) => clusters.cluster(cluster);
   return {
     /** Safe to retry: reads only. */
-    readClaimFacts: async (input) => readClaimFacts(open(input), input, pace.signal(), operatorsOf?.(input.cluster)),
+    readClaimFacts: async (input) =>
+      readClaimFacts(open(input), input, pace.signal(), operatorsOf?.(input.cluster), nodeCloudOf?.(input.cluster)),
 
     /** Safe to retry: reads only. */
     readVolumeUsers: async (input) => readVolumeUsers(open(input), input, pace.signal()),

@@ -1,3 +1,4 @@
+import type { ZoneFit } from '../../../contracts/choose-zone.ts';
 import { getAttributesClassName } from '../../../contracts/ebs-volume-types.ts';
 import { explainSelfReplication, selfReplicatingAnnotation } from '../../../contracts/operators/self-replicating.ts';
 import { builtInOperators, type OperatorRow } from '../../../contracts/operators/table.ts';
@@ -20,9 +21,9 @@ import type {
 import { listPvcNames } from '../api/objects.ts';
 import { OptionalLists } from '../api/permissions.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
-import { NodePools } from '../scheduler/node-pools.ts';
-import { Occupancy, readOccupants } from '../scheduler/occupancy.ts';
-import { PodTopology } from '../scheduler/pod-topology.ts';
+import { type NodeCloud, type Occupants, readOccupants } from '../scheduler/node-supply.ts';
+import { getCsiDriver } from '../scheduler/occupancy.ts';
+import { type PendingPod, Placer } from '../scheduler/placer.ts';
 import type { NamespaceContents } from '../workloads/consumers.ts';
 import { consumersOf, type PlainConsumer } from '../workloads/consumers.ts';
 import type { BoundPeer, Consumer, PeerGroup } from '../workloads/contract.ts';
@@ -42,7 +43,6 @@ import {
   volumeState,
   zoneOfVolume,
 } from './volume-state.ts';
-import { type PlacedPod, type Surroundings, zoneFits } from './zone-fits.ts';
 
 const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
 
@@ -55,6 +55,7 @@ export async function readClaimFacts(
   { namespace, claim: name, volumeId, targetZone, batch = [] }: ReadClaimFactsInput,
   signal: AbortSignal,
   operators: readonly OperatorRow[] = builtInOperators,
+  cloud?: NodeCloud,
 ): Promise<ClaimFacts> {
   const optional = new OptionalLists(port, signal);
   const [found, { claims, volumes }, classes, nodes, attachments, drivers, events, contents] = await Promise.all([
@@ -89,11 +90,19 @@ export async function readClaimFacts(
   const kept = claims.filter(({ metadata }) => !batch.includes(metadata.name));
   const placed = placedPods(name, consumers, kept, volumes);
   const isOther = ({ metadata, spec }: Pod): boolean => metadata.namespace !== namespace || !podUsesClaim(spec, name);
-  const zones = zoneFits(nodes, placed, { topology: PodTopology.of(nodes, contents.pods.filter(isOther)) });
+  const driver = volume === null ? storageClass?.provisioner : getCsiDriver(volume);
+  const listFits = (cluster: Occupants): ZoneFit[] =>
+    new Placer({ ...cluster, pods: cluster.pods.filter(isOther) }, volumes).listZoneFits({
+      pods: placed,
+      drivers: driver ? [driver] : [],
+    });
+  const zones = listFits({ nodes, pods: contents.pods });
   const home = volume && zoneOfVolume(volume);
   const fitsAtHome =
     volume !== null && (home === null || zones.some(({ zone, fittingNodes }) => zone === home && fittingNodes > 0));
-  const stays = placed.length === 0 || (fitsAtHome && (targetZone ?? home) === home);
+  const isUnscheduled = contents.pods.some((pod) => !isOther(pod) && !pod.spec.nodeName);
+  // Otherwise all pods of the cluster must be read.
+  const stays = placed.length === 0 ? zones.length > 0 : fitsAtHome && !isUnscheduled && (targetZone ?? home) === home;
   return {
     ...(mayHaveClass && { attributesClasses: await listAttributesClasses(port, signal) }),
     namespaceFound: found !== null,
@@ -111,31 +120,9 @@ export async function readClaimFacts(
     attachments: attachments
       .filter(({ spec }) => volume !== null && spec.source.persistentVolumeName === volume.metadata.name)
       .map(attachmentState),
-    zones: stays
-      ? zones
-      : zoneFits(nodes, placed, await readSurroundings(port, optional, nodes, volumes, isOther, signal)),
+    zones: stays ? zones : listFits(await readOccupants(optional, cloud)),
     warnings: warningsOf(events, name, consumers),
     ...optional.summarize(),
-  };
-}
-
-async function readSurroundings(
-  port: KubernetesPort,
-  optional: OptionalLists,
-  nodes: readonly Node[],
-  volumes: readonly PersistentVolume[],
-  isOther: (pod: Pod) => boolean,
-  signal: AbortSignal,
-): Promise<Surroundings> {
-  const [occupants, namespaces] = await Promise.all([
-    readOccupants(port, signal, optional),
-    optional.list(kinds.namespace),
-  ]);
-  const pods = occupants.pods.filter(isOther);
-  return {
-    topology: PodTopology.of(nodes, pods, namespaces),
-    occupancy: new Occupancy({ ...occupants, pods }, volumes),
-    pools: new NodePools(nodes, occupants.nodePools),
   };
 }
 
@@ -227,7 +214,7 @@ function placedPods(
   consumers: readonly PlainConsumer[],
   claims: readonly PersistentVolumeClaim[],
   volumes: readonly PersistentVolume[],
-): PlacedPod[] {
+): PendingPod[] {
   const places = (names: readonly string[]): (readonly NodeSelectorTerm[])[] =>
     names.flatMap((name) => {
       const bound = claims.find(({ metadata }) => metadata.name === name)?.spec.volumeName;

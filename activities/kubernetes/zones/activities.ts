@@ -5,6 +5,7 @@ import { activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { AutoscalingDependencies } from '../node-groups/activities.ts';
 import { readGroupHold } from '../node-groups/group-hold.ts';
 import { findBusyNodeGroup } from '../node-groups/hold-groups.ts';
+import type { NodeCloud } from '../scheduler/node-supply.ts';
 import type { ZoneActivities, ZoneGroup } from './contract.ts';
 import { fenceZone, unfenceZone } from './fence.ts';
 import { releaseZoneVolumes, returnZoneVolumes } from './hold-volumes.ts';
@@ -15,6 +16,7 @@ import { ZoneState } from './zone-state.ts';
 
 export interface ZoneDependencies extends AutoscalingDependencies {
   readonly ec2: Ec2Regions;
+  nodeCloudOf?(cluster: string): NodeCloud;
 }
 
 export function createZoneActivities(dependencies: ZoneDependencies): ZoneActivities {
@@ -22,7 +24,8 @@ export function createZoneActivities(dependencies: ZoneDependencies): ZoneActivi
   const open = ({ cluster }: { readonly cluster: string }) => clusters.cluster(cluster);
   return {
     /** Safe to retry: reads only. */
-    surveyZone: async (input) => surveyZone(open(input), input.zone, input.groups ?? [], pace.signal()),
+    surveyZone: async (input) =>
+      surveyZone(open(input), input.zone, input.groups ?? [], pace.signal(), dependencies.nodeCloudOf?.(input.cluster)),
 
     /** Safe to retry: reads only. */
     readZoneVolumes: async (input) => readZoneVolumes(ec2.region(input.region), input, pace.signal()),
@@ -71,13 +74,23 @@ function toZoneGroup(group: Group, zone: string, nodeGroups: readonly ManagedNod
     ...{ name, min, max, desired, zones },
     memberIds: members.map(({ instanceId }) => instanceId),
     zoneMemberIds: members.filter((member) => member.zone === zone).map(({ instanceId }) => instanceId),
-    nodeTemplate: Object.fromEntries(
-      Object.entries(group.tags).flatMap(([key, value]) =>
-        key.startsWith(nodeTemplatePrefix) ? [[key.slice(nodeTemplatePrefix.length), value]] : [],
-      ),
+    nodeTemplate: describeNewNode(
+      group,
+      nodeGroups.find(({ autoScalingGroups }) => autoScalingGroups.includes(name)),
     ),
     heldBy: hold?.recoveryId ?? null,
     desiredBeforeHold: hold?.former.desired ?? null,
     obstacle: busy === undefined ? suspension : `EKS managed node group ${busy.name} is ${busy.status}`,
   };
+}
+
+/** EKS does not copy the labels and taints of a managed node group to the tags. */
+function describeNewNode({ tags }: Group, managed: ManagedNodeGroup | undefined): Record<string, string> {
+  const { labels = {}, taints = [] } = managed ?? {};
+  const tagged = Object.entries(tags).filter(([key]) => key.startsWith(nodeTemplatePrefix));
+  return Object.fromEntries([
+    ...tagged.map(([key, value]) => [key.slice(nodeTemplatePrefix.length), value]),
+    ...Object.entries(labels).map(([key, value]) => [`label/${key}`, value]),
+    ...taints.map(({ key, value, effect }) => [`taint/${key}`, `${value}:${effect}`]),
+  ]);
 }

@@ -23,6 +23,7 @@ import {
 } from '../../runtime/input-fields.ts';
 import type { PersistentVolume } from '../api/objects.ts';
 import type { Startup } from '../health/contract.ts';
+import type { Placement } from '../scheduler/contract.ts';
 import type { StorageClassState } from '../volumes/contract.ts';
 
 export interface ZoneNode {
@@ -68,7 +69,7 @@ export interface ZonePvc {
   readonly manualSteps?: readonly string[];
   /** The replicas of its StatefulSet; 1 for other workloads. */
   readonly replicas: number;
-  readonly obstacle?: { readonly cause: string; readonly next: string };
+  readonly obstacle?: { readonly cause: string; readonly next: string; readonly isOverLimit?: true };
   readonly volume?: MovableVolume;
 }
 
@@ -77,8 +78,14 @@ export interface ZoneSurvey {
   readonly unread?: readonly string[];
   /** Every zone that has a node, sorted. */
   readonly zones: readonly string[];
-  /** The other zones that have a Ready, schedulable worker node. */
+  /** The other zones that have a Ready, schedulable worker node, or can get one. */
   readonly healthyZones: readonly string[];
+  /** The pods without a volume in the zone. Its doubts also concern the others. Absent in reads that earlier releases recorded. */
+  readonly stateless?: Placement & {
+    readonly newNodes: readonly NonNullable<MovableVolume['newNode']>[];
+    /** The uids of the controllers whose running pods have no other node. */
+    readonly keptOwners: readonly string[];
+  };
   readonly nodes: readonly ZoneNode[];
   /** When the first node of the zone stopped being Ready, in epoch milliseconds. */
   readonly failedAt: number | null;
@@ -136,7 +143,7 @@ export interface ZoneGroup {
   readonly desiredBeforeHold: number | null;
   /** Why the group cannot launch instances now. */
   readonly obstacle: string | null;
-  /** Its tags for the Cluster Autoscaler that describe a new node, without their prefix. */
+  /** The labels and taints of a new node, from EKS and from the tags for the Cluster Autoscaler, in the format of those tags. */
   readonly nodeTemplate?: Readonly<Record<string, string>>;
 }
 
@@ -223,6 +230,8 @@ export const zoneInputs = {
     limitSeconds: seconds,
     /** Fences the nodes that have joined the zone. */
     recoveryId: z.exactOptional(recoveryId),
+    /** The uids of controllers whose pods keep running while their node responds. */
+    keptOwners: z.exactOptional(texts),
     /** Ignores the pods that use none of these PVCs. */
     onlyPvcs: z.exactOptional(z.literal(true)),
   }),

@@ -36,7 +36,7 @@ const pauses = { firstMs: 500, longestMs: 3_000, perLook: 4 } as const;
  */
 export async function stopZonePods(
   port: KubernetesPort,
-  { cluster, zone, pvcs, limitSeconds, recoveryId, onlyPvcs }: StopZonePodsInput,
+  { cluster, zone, pvcs, limitSeconds, recoveryId, onlyPvcs, keptOwners = [] }: StopZonePodsInput,
   pace: ActivityRuntime,
 ): Promise<StoppedPvcs> {
   const moving = new Set(pvcs);
@@ -50,6 +50,7 @@ export async function stopZonePods(
     targets ??= new Set(
       state.zonePods
         .filter((pod) => controllerOf(pod) !== undefined && listZonal(pod).every((key) => moving.has(key)))
+        .filter((pod) => !(state.isReachable(pod) && keptOwners.includes(controllerOf(pod)?.uid ?? '')))
         .filter((pod) => !onlyPvcs || listZonal(pod).length > 0)
         .map(({ metadata }) => metadata.uid),
     );

@@ -25,7 +25,8 @@ import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts'
 import { OptionalLists } from '../api/permissions.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
-import { readNodeSupply } from '../scheduler/occupancy.ts';
+import { type NodeCloud, type NodeSupply, readNodeSupply } from '../scheduler/node-supply.ts';
+import { withoutDemands } from '../scheduler/place-workloads.ts';
 import { hasPodAffinity } from '../scheduler/pod-topology.ts';
 import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../volumes/volume-state.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
@@ -33,9 +34,8 @@ import { listManualSteps } from '../workloads/manual-steps.ts';
 import { PeerIndex } from '../workloads/peers.ts';
 import { otherClaimsOf, templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { NodeGroup, ZonePvc, ZoneSurvey } from './contract.ts';
+import { type Destination, DisplacedPods, type VolumeUsers, withoutNode } from './displaced-pods.ts';
 import { isVolumeHeld, withoutVolumeHold } from './hold-volumes.ts';
-import type { DisplacedPods, Place, PlacementObjects } from './placement.ts';
-import { Placement } from './placement.ts';
 import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
 
 /** The plan data of this many PVCs is about 2.5 MB, and fits into a Temporal payload because it is compressed. */
@@ -45,7 +45,7 @@ const maxListed = 20;
 
 type Obstacle = NonNullable<ZonePvc['obstacle']>;
 
-export interface SurveyedObjects extends PlacementObjects {
+export interface SurveyedObjects extends NodeSupply {
   /** StatefulSets, Deployments and CronJobs, in that order. */
   readonly workloads: readonly Workload[];
   readonly storageClasses: readonly StorageClass[];
@@ -69,21 +69,20 @@ export async function surveyZone(
   zone: string,
   groups: readonly NodeGroup[],
   signal: AbortSignal,
+  cloud?: NodeCloud,
 ): Promise<ZoneSurvey> {
   const optional = new OptionalLists(port, signal);
-  const [state, statefulSets, deployments, cronJobs, storageClasses, attributesClasses, supply, namespaces] =
-    await Promise.all([
-      ZoneState.read(port, zone, signal),
-      port.list<Workload>(kinds.statefulSet, {}, signal),
-      port.list<Workload>(kinds.deployment, {}, signal),
-      optional.list<Workload>(kinds.cronJob),
-      port.list<StorageClass>(kinds.storageClass, {}, signal),
-      listAttributesClasses(port, signal),
-      readNodeSupply(optional),
-      optional.list(kinds.namespace),
-    ]);
+  const [state, statefulSets, deployments, cronJobs, storageClasses, attributesClasses, supply] = await Promise.all([
+    ZoneState.read(port, zone, signal),
+    port.list<Workload>(kinds.statefulSet, {}, signal),
+    port.list<Workload>(kinds.deployment, {}, signal),
+    optional.list<Workload>(kinds.cronJob),
+    port.list<StorageClass>(kinds.storageClass, {}, signal),
+    listAttributesClasses(port, signal),
+    readNodeSupply(optional, cloud),
+  ]);
   const workloads = [...statefulSets.map((one) => ({ ...one, kind: 'StatefulSet' })), ...deployments, ...cronJobs];
-  const survey = summarizeZone(state, { workloads, storageClasses, attributesClasses, groups, ...supply, namespaces });
+  const survey = summarizeZone(state, { workloads, storageClasses, attributesClasses, groups, ...supply });
   return { ...survey, ...optional.summarize() };
 }
 
@@ -97,21 +96,23 @@ export function summarizeZone(state: ZoneState, objects: SurveyedObjects): ZoneS
     members: set.map((usage) => ({ usage, ...describeReplication(state, usage), ...describeApplication(usage) })),
     obstacle: set.map((usage) => findObstacle(state, usage)).find((one) => one !== null),
   }));
-  const placement = new Placement(
+  const displaced = new DisplacedPods(
     state,
     objects,
     sets.filter(({ obstacle }) => obstacle === undefined),
   );
+  const healthyZones = displaced.placer.listUsableZones();
   // Self-replicating members usually stay, so they must not take the room of others. A pod with an affinity follows its neighbours, and a CronJob follows the applications.
   const getTurn = ({ members, pods }: (typeof sets)[number]): number => {
     if (members.every(({ usage }) => usage.workload?.spec.jobTemplate)) return 3;
     return members.some(({ selfReplicating }) => selfReplicating !== null) ? 2 : Number(pods.some(hasPodAffinity));
   };
-  const getPriority = ({ pods }: DisplacedPods): number => pods[0]?.spec.priority ?? 0;
+  const getPriority = ({ pods }: VolumeUsers): number => pods[0]?.spec.priority ?? 0;
   const pvcs: ZonePvc[] = [];
   let movable = 0;
   for (const set of sets.sort((one, other) => getTurn(one) - getTurn(other) || getPriority(other) - getPriority(one))) {
-    const place = set.obstacle ?? (movable + set.members.length > maxPvcsPerRun ? overLimit : placement.place(set));
+    const place =
+      set.obstacle ?? (movable + set.members.length > maxPvcsPerRun ? overLimit : displaced.placeVolumes(set));
     if (!('cause' in place)) movable += set.members.length;
     for (const { usage, ...replication } of set.members) {
       const { namespace = '', name } = usage.claim.metadata;
@@ -125,7 +126,8 @@ export function summarizeZone(state: ZoneState, objects: SurveyedObjects): ZoneS
   const classNames = new Set(pvcs.map(({ volume }) => volume?.pv.spec.storageClassName));
   return {
     zones: [...new Set(state.objects.nodes.flatMap((node) => zoneOf(node) ?? []))].sort(),
-    healthyZones: placement.zones,
+    healthyZones,
+    stateless: displaced.placeOthers(),
     nodes: nodes.map((node) => ({
       name: node.metadata.name,
       instanceId: instanceIdOf(node),
@@ -166,7 +168,7 @@ function toDefinition(volume: PersistentVolume, { zone }: ZoneState): Persistent
   return withoutVolumeHold({ ...pv, apiVersion: 'v1', kind: 'PersistentVolume' } as PersistentVolume, zone);
 }
 
-function describePods(set: readonly Usage[]): DisplacedPods {
+function describePods(set: readonly Usage[]): VolumeUsers {
   const [first] = set.flatMap(({ pods }) => pods);
   const [{ key = '', workload } = {}] = set;
   const byUser = new Map(set.flatMap(listNextPods).map((pod) => [pod.metadata.name, pod]));
@@ -183,13 +185,9 @@ function describePods(set: readonly Usage[]): DisplacedPods {
 function listNextPods(usage: Usage): readonly Pod[] {
   const { pods, workload } = usage;
   const template = workload && templateOf(workload);
-  if (!template) return pods.map(({ metadata: { deletionTimestamp: _, ...metadata }, spec }) => ({ metadata, spec }));
+  if (!template) return pods.map(withoutNode);
   const { name, namespace = '' } = workload.metadata;
-  if (!isInUse(usage)) {
-    // The PVC of a scaled-down replica needs a matching kind of node, but takes no CPU or memory from running pods.
-    const { nodeSelector = {}, tolerations = [], affinity: { nodeAffinity = {} } = {} } = template.spec;
-    return [{ metadata: { name, namespace }, spec: { nodeSelector, tolerations, affinity: { nodeAffinity } } }];
-  }
+  if (!isInUse(usage)) return [{ metadata: { name, namespace }, spec: withoutDemands(template.spec) }];
   const { priority = 0, preemptionPolicy = '', overhead = {}, ...current } = pods[0]?.spec ?? {};
   const withInjected = (field: 'containers' | 'initContainers'): Container[] => {
     const byName = new Map(current[field]?.map((one) => [one.name, one]));
@@ -245,6 +243,7 @@ function groupIntoSets(usages: readonly Usage[]): readonly (readonly Usage[])[] 
 const overLimit: Obstacle = {
   cause: `one run moves at most ${maxPvcsPerRun} PVCs`,
   next: 'Re-run to move the remaining PVCs.',
+  isOverLimit: true,
 };
 
 function findObstacle(state: ZoneState, { key, claim, volume, pods }: Usage): Obstacle | null {
@@ -329,7 +328,7 @@ function indexApplications(
 function describeVolume(
   state: ZoneState,
   usage: Usage,
-  place: Place,
+  place: Destination,
   { attributesClasses }: SurveyedObjects,
 ): NonNullable<ZonePvc['volume']> {
   const { claim, volume, pods, workload } = usage;

@@ -4,6 +4,7 @@ import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import type { RecycleBins } from '../../aws/recycle-bin/port.ts';
 import type { S3Regions } from '../../aws/s3/port.ts';
 import type { BulkClusters, KubernetesClusters } from '../../kubernetes/api/port.ts';
+import type { NodeCloud } from '../../kubernetes/scheduler/node-supply.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { BackupStore } from '../../velero/api/contract.ts';
 import type { SignedFiles } from '../../velero/api/download.ts';
@@ -28,6 +29,8 @@ export interface RestoreDependencies {
   readonly allowedCustomResources?: (cluster: string) => readonly string[];
   /** Default: the built-in ones. */
   readonly operatorsOf?: (cluster: string) => readonly OperatorRow[];
+  /** Absent: only NodePools can add nodes. */
+  readonly nodeCloudOf?: (cluster: string) => NodeCloud;
   /** The EKS name of a cluster, if the inventory has it. */
   readonly awsClusterName?: (cluster: string) => string | undefined;
   /** Whether the inventory sets one for the cluster's restored volumes. */

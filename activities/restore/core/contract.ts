@@ -7,6 +7,7 @@ import type { VolumeShape } from '../../aws/ec2/contract.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { KubernetesObject, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { type FailingObject, failingObjects, type Startup } from '../../kubernetes/health/contract.ts';
+import type { Placement } from '../../kubernetes/scheduler/contract.ts';
 import type { StorageClassState } from '../../kubernetes/volumes/contract.ts';
 import type { PeerVolume, Reconciler } from '../../kubernetes/workloads/contract.ts';
 import type { CopiedHistory } from '../../offsite/contract.ts';
@@ -365,6 +366,8 @@ export interface NeutralisedCopy {
 
 /** The plan of a restore. Its size is bounded, and the objects are in `list`. */
 export interface RestoreSurvey extends ApplicationPlan {
+  /** Absent if no pod will start. */
+  readonly placement?: Placement;
   readonly gaps?: BackupGaps;
   readonly backup: BackupSummary;
   /** SHA-256 of the planned tarball. Absent in results of earlier releases. */
@@ -565,6 +568,8 @@ export interface Readiness extends Startup {
     /** Workloads that were saved with no replicas, or were already failing. */
     readonly idle: readonly string[];
     readonly idleCount: number;
+    /** In a drill: workloads that are not Ready, and refer to something outside it. Absent if there are none. */
+    readonly untestable?: readonly UntestableWorkload[];
   };
   /** Custom controllers, Services, and workloads that the plan kept unchanged; absent if there are none. */
   readonly others?: { readonly ready: number; readonly missing: readonly string[] };
@@ -860,3 +865,10 @@ export type RestoreSelectionInput = Pick<
   | 'restoreStatus'
   | 'includeFinished'
 >;
+
+export interface UntestableWorkload {
+  readonly namespace: string;
+  readonly name: string;
+  /** A host, or the Secret that names one. */
+  readonly needs: string;
+}

@@ -13,6 +13,7 @@ import type { BackupStoreActivities } from './contract.ts';
 import { listHeldBack, recordHeldBack } from './held-back-records.ts';
 import { ensureIngressClass } from './ingress-class.ts';
 import { ensureReadOnlyLocation, removeReadOnlyLocation, waitSynced } from './location.ts';
+import { placeLiveWorkloads } from './place-live.ts';
 
 import { surveyStoredBackup } from './survey-stored.ts';
 
@@ -61,6 +62,9 @@ export function createBackupStoreActivities({
      */
     surveyStoredBackup: (input) =>
       surveyStoredBackup(deps, input, openStandby(input.fromCluster ?? input.cluster, input.cluster)),
+
+    /** Safe to retry: reads only. */
+    placeLiveWorkloads: (input) => placeLiveWorkloads(deps, input),
 
     /** Safe to retry: reads only. */
     async readTarget({ cluster: name, veleroNamespace: namespace, backup }) {

@@ -2,8 +2,10 @@
  * Restores another cluster's backup from its bucket. Objects that could act outside the target are neutralised until
  * an operator promotes them.
  */
+
 import { z } from 'zod';
 import type { NeededSnapshots } from '../../aws/snapshot-sharing/contract.ts';
+import type { Placement } from '../../kubernetes/scheduler/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
 import {
   anyNamespace,
@@ -50,8 +52,6 @@ export interface StoredSurvey extends RestoreSurvey {
   readonly movedVolumeCount: number;
   /** Up to 50 workloads that move to another zone. */
   readonly movedWorkloads: readonly string[];
-  /** Up to 50 workloads whose required zones have no node after the mapping. */
-  readonly unplacedWorkloads: readonly string[];
   /** Present for an off-site copy. */
   readonly relocation?: Relocation;
 }
@@ -96,6 +96,7 @@ export interface BackupStoreActivities {
   listHeldBack(input: ListHeldBackInput): Promise<readonly PendingRestore[]>;
   findStoredBackup(input: FindStoredInput): Promise<FoundStoredBackup>;
   surveyStoredBackup(input: SurveyStoredInput): Promise<StoredSurvey>;
+  placeLiveWorkloads(input: PlaceLiveInput): Promise<Placement>;
   readTarget(input: Input<typeof backupStoreInputs.readTarget>): Promise<TargetFacts>;
   ensureReadOnlyLocation(input: LocationInput): Promise<'created' | 'as it was'>;
   removeReadOnlyLocation(input: LocationInput): Promise<string>;
@@ -178,6 +179,15 @@ export const backupStoreInputs = {
       z.object({ sourceRegion: region, snapshots: z.array(copiedSnapshot), histories: selection.offsiteHistories }),
     ),
   }),
+  placeLiveWorkloads: z.strictObject({
+    ...ofCluster,
+    fromCluster: name,
+    namespaces: texts,
+    modifiers: selection.modifiers,
+    zones: labels,
+    /** For off-site copies, whose zones are mapped by default: the source's region to the target's. */
+    regions: z.exactOptional(labels),
+  }),
   readTarget: z.strictObject({ ...veleroPlace, backup: text }),
   ensureReadOnlyLocation: location,
   removeReadOnlyLocation: location,
@@ -196,3 +206,4 @@ export type SurveyStoredInput = Input<typeof backupStoreInputs.surveyStoredBacku
 export type LocationInput = Input<typeof backupStoreInputs.ensureReadOnlyLocation>;
 export type RecordHeldBackInput = Input<typeof backupStoreInputs.recordHeldBack>;
 export type ListHeldBackInput = Input<typeof backupStoreInputs.listHeldBack>;
+export type PlaceLiveInput = Input<typeof backupStoreInputs.placeLiveWorkloads>;

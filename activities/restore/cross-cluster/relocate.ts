@@ -1,8 +1,12 @@
 /** Adapts a backup to the region and account of its off-site copy: snapshot IDs, zones, StorageClasses and KMS keys. Pure. */
+
 import { inTreeEbs, isEbsDriver } from '../../../contracts/ebs-driver.ts';
 import { fieldsOf, objectsOf, ownValue } from '../../../lib/objects.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import { zoneOf } from '../../kubernetes/nodes/scheduling.ts';
+import type { Occupants } from '../../kubernetes/scheduler/node-supply.ts';
+import { Placer } from '../../kubernetes/scheduler/placer.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import { parseVolumeInfos, parseVolumeRecords, type VolumeInfo } from '../../velero/api/volume-infos.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
@@ -62,8 +66,18 @@ export function listVolumeZones(saved: readonly SavedObject[]): string[] {
   );
 }
 
+/** A standby that is scaled to zero will have the zones of its node groups. */
+export function listTargetZones(target: Occupants): readonly string[] {
+  const usable = new Placer(target).listUsableZones();
+  if (usable.length > 0) return usable;
+  return [
+    ...target.nodes.flatMap((node) => zoneOf(node) ?? []),
+    ...(target.groups ?? []).flatMap(({ zones }) => zones),
+  ];
+}
+
 /**
- * Gives each zone without nodes a zone that has some: the one with the same letter, or else the least used one, so
+ * Gives each zone that the target lacks one of the target's: the one with the same letter, or else the least used one, so
  * that replicas stay apart. `given` is the operator's mapping, and is not part of the result.
  */
 export function chooseZones(sourceZones: readonly string[], targetZones: readonly string[], given: Mapping): Mapping {

@@ -3,10 +3,8 @@ import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import { readyCondition } from '../../kubernetes/api/node-objects.ts';
-import type { Node, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import { zoneOf } from '../../kubernetes/nodes/scheduling.ts';
 import { getStoredBackup } from '../../velero/api/stored-backups.ts';
 import {
   type NativeSnapshot,
@@ -24,6 +22,7 @@ import { describeSaved } from '../core/saved-objects.ts';
 import { isClusterIdentity } from '../plan/cluster-identity.ts';
 import { findDependents, isHeldBack, writesArchive } from '../plan/held-back.ts';
 import { defaultNamespaceObjects } from '../plan/namespaces.ts';
+import { createOccupantsReader } from '../plan/placement.ts';
 import { resolveSelection } from '../plan/resolve-selection.ts';
 import { planSaved, sortRequirements } from '../survey.ts';
 import { readModifiers } from '../transform/modifiers.ts';
@@ -39,6 +38,7 @@ import { scanReferences } from './references.ts';
 import {
   chooseStorageClasses,
   chooseZones,
+  listTargetZones,
   listUncopiedClaims,
   listVolumeZones,
   mapClaimTemplates,
@@ -73,7 +73,7 @@ export async function surveyStoredBackup(
   );
   const cluster = deps.clusters.cluster(given.cluster);
   const snapshots = parseNativeSnapshots(infos, file);
-  const defaults = offsite && (await chooseMappings(cluster, given, meant, snapshots, pace.signal()));
+  const defaults = offsite && (await chooseMappings(deps, given, meant, snapshots));
   const zones = { ...defaults?.zones, ...given.neutralising.zones };
   const storageClasses = { ...defaults?.storageClasses, ...given.neutralising.storageClasses };
   const input = { ...given, neutralising: { ...given.neutralising, zones, storageClasses } };
@@ -201,7 +201,6 @@ export async function surveyStoredBackup(
     movedVolumes: toMove.slice(0, maxNamed),
     movedVolumeCount: toMove.length,
     movedWorkloads: moved.slice(0, maxNamed).map(({ saved: one }) => describeSaved(one)),
-    unplacedWorkloads: await findUnschedulableWorkloads(cluster, selected, input.neutralising.zones, pace.signal()),
   };
 }
 
@@ -239,17 +238,15 @@ function completeRequest(
 
 /** The zones and StorageClasses that the target lacks and the input does not map, each with a replacement. */
 async function chooseMappings(
-  cluster: KubernetesPort,
-  { namespaces, resources, selector, neutralising }: SurveyStoredInput,
+  deps: RestoreDependencies,
+  { cluster, namespaces, resources, selector, neutralising }: SurveyStoredInput,
   saved: readonly SavedObject[],
   snapshots: ReadonlyMap<string, NativeSnapshot>,
-  signal: AbortSignal,
 ): Promise<Pick<Relocation, 'zones' | 'storageClasses'>> {
-  const [nodes, live] = await Promise.all([
-    cluster.list<Node>(kinds.node, {}, signal),
-    cluster.list(kinds.storageClass, {}, signal),
+  const [occupants, live] = await Promise.all([
+    createOccupantsReader(deps, cluster)(),
+    deps.clusters.cluster(cluster).list(kinds.storageClass, {}, deps.pace.signal()),
   ]);
-  const usable = nodes.filter((node) => !node.spec.unschedulable && readyCondition(node)?.status === 'True');
   const volumes = snapshotVolumes(saved, snapshots);
   // The zones of all PVs count, so that restores of different namespaces get the same mapping.
   const sourceZones = [
@@ -257,12 +254,11 @@ async function chooseMappings(
     ...volumes.map(({ zone }) => zone),
     ...saved.flatMap((one) => listRequiredZones(one)),
   ];
-  const targetZones = (usable.length > 0 ? usable : nodes).flatMap((node) => zoneOf(node) ?? []);
   const isWhole = namespaces === null && resources === null && selector === null;
   const restored = saved.flatMap(({ resource, name }) => (isWhole && resource === storageClassResource ? name : []));
   const used = volumes.map(({ claim }) => claim.spec.storageClassName ?? '');
   return {
-    zones: chooseZones(sourceZones, targetZones, neutralising.zones),
+    zones: chooseZones(sourceZones, listTargetZones(occupants), neutralising.zones),
     storageClasses: chooseStorageClasses(used, restored, live, neutralising.storageClasses),
   };
 }
@@ -302,24 +298,4 @@ async function filterAbsentVolumes(cluster: KubernetesPort, volumes: readonly Sn
   const there = new Set((await cluster.list(kinds.volume, {}, signal)).map(({ metadata }) => metadata.name));
   const claims = await Promise.all(volumes.map(({ claim }) => cluster.read(kinds.claim, claim.metadata, signal)));
   return volumes.filter(({ volume }, index) => claims[index] === null && !there.has(volume.metadata.name));
-}
-
-/** Workloads whose required zones have no node. */
-async function findUnschedulableWorkloads(
-  cluster: KubernetesPort,
-  selected: readonly SavedObject[],
-  zones: ZoneMapping,
-  signal: AbortSignal,
-): Promise<string[]> {
-  const nodes = await cluster.list<Node>(kinds.node, {}, signal);
-  const there = new Set(nodes.map(zoneOf));
-  return selected
-    .flatMap((saved) => {
-      if (getSkipReason(saved, { usesCsiSnapshots: false }) !== null) return [];
-      const asked = listRequiredZones(saved).map((zone) => ownValue(zones, zone) ?? zone);
-      return asked.length === 0 || asked.some((zone) => there.has(zone))
-        ? []
-        : [`${describeSaved(saved)} requires ${asked.join(', ')}`];
-    })
-    .slice(0, maxNamed);
 }

@@ -1,8 +1,7 @@
-import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { getPvState } from '../../../contracts/finalizers.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
@@ -15,6 +14,7 @@ export interface ClaimOptions {
   readonly placed?: ReadonlyMap<string, string | undefined>;
   /** Source zone to target zone. */
   readonly zones?: Readonly<Record<string, string>> | undefined;
+  listUsableZones(): Promise<readonly string[]>;
   readonly signal: AbortSignal;
 }
 
@@ -24,7 +24,7 @@ export async function findClaimProblems(
   saved: readonly SavedObject[],
   planned: readonly PlannedObject[],
   volumes: ReadonlyMap<string, BackupMethod>,
-  { remapped, placed, zones: zoneMapping = {}, signal }: ClaimOptions,
+  { remapped, placed, zones: zoneMapping = {}, listUsableZones, signal }: ClaimOptions,
 ): Promise<{ findings: ClaimFinding[]; withData: number }> {
   const created = planned.filter(
     ({ resource, action }) => resource === 'persistentvolumeclaims' && action === 'create',
@@ -41,12 +41,7 @@ export async function findClaimProblems(
       .map((one) => [one.name, one.object as PersistentVolume]),
   );
   const classes = new Set((await cluster.list(kinds.storageClass, {}, signal)).map(({ metadata }) => metadata.name));
-  const nodes = await cluster.list<Node>(kinds.node, {}, signal);
-  const zones = new Set(
-    nodes
-      .filter((node) => !node.spec.unschedulable)
-      .flatMap(({ metadata }) => zoneLabels.flatMap((label) => metadata.labels?.[label] ?? [])),
-  );
+  const zones = new Set(await listUsableZones());
   const live = new Map(
     (await cluster.list<PersistentVolume>(kinds.volume, {}, signal)).map((volume) => [volume.metadata.name, volume]),
   );

@@ -7,7 +7,14 @@ import { workloadKinds } from '../../kubernetes/health/workloads.ts';
 import { imageReasons } from '../../kubernetes/nodes/scheduling.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
-import type { Expectation, PlannedObject, Readiness, ReadinessInput, RestoreSurvey } from '../core/contract.ts';
+import type {
+  Expectation,
+  PlannedObject,
+  Readiness,
+  ReadinessInput,
+  RestoreSurvey,
+  UntestableWorkload,
+} from '../core/contract.ts';
 import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { readList } from '../core/stored-list.ts';
@@ -74,7 +81,10 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
       if (describeProgress(unpulled) !== lastUnpulled) progressAt = pace.now();
       lastUnpulled = describeProgress(unpulled);
       if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
-      const missing = [...claims.missing, ...workloads.missing, ...others.gaps.map(({ detail }) => detail)];
+      const cutOff = (workloads.untestable ?? []).map(
+        ({ name, needs }) => `${name} is not Ready, and may need ${needs}`,
+      );
+      const missing = [...claims.missing, ...workloads.missing, ...cutOff, ...others.gaps.map(({ detail }) => detail)];
       const isOver = missing.length === 0 || pace.now() - progressAt >= stalledSeconds * 1000;
       return isOver ? { done: last } : { missing: [...missing.slice(0, 3), last.starting ?? []].flat().join('; ') };
     });
@@ -175,6 +185,7 @@ async function checkReadiness(
   const claims = { bound: 0, missing: [] as string[] };
   const workloads = { missing: [] as string[], idle: [] as string[] };
   const ready = new Set<string>();
+  const untestable: UntestableWorkload[] = [];
   const startups: Startup[] = [];
   const [commands, unbound]: [string[], string[]] = [[], []];
   for (const object of planned) {
@@ -187,6 +198,8 @@ async function checkReadiness(
     const standing = await checkWorkload(object);
     if (standing === undefined) continue;
     if (standing.kind === 'ready') ready.add(nameOf(object));
+    else if (standing.kind === 'untestable')
+      untestable.push({ namespace: object.namespace ?? '', name: object.name, needs: standing.needs });
     else workloads[standing.kind].push(`${nameOf(object)}: ${standing.detail}`);
     if (standing.kind !== 'missing') continue;
     commands.push(adviseDescribing(object));
@@ -205,7 +218,12 @@ async function checkReadiness(
   const { met, gaps } = await checkExpectations(expectations, live, ready);
   return {
     claims,
-    workloads: { ready: readyCount, ...workloads, idleCount: workloads.idle.length },
+    workloads: {
+      ready: readyCount,
+      ...workloads,
+      idleCount: workloads.idle.length,
+      ...(untestable.length > 0 && { untestable }),
+    },
     others: { met, gaps: [...gaps, ...keptGaps] },
     commands,
     unbound,

@@ -1,5 +1,6 @@
 /** Applies the shared health model to the PVCs and workloads of a restore. */
 
+import { drillLabel } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { describeRef, kinds } from '../../kubernetes/api/kinds.ts';
@@ -14,10 +15,12 @@ import type { PlannedObject } from '../core/contract.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { getsData } from '../plan/owner-index.ts';
 import type { LiveObjects } from './check-expectations.ts';
+import { findOutsideNeed } from './outside-needs.ts';
 
-/** `idle`: it runs no pods by design, or did not work before the loss, so it cannot be verified. */
+/** `idle`: it runs no pods by design, or did not work before the loss, so it cannot be verified. `untestable`: only in a drill. */
 export type RunStatus =
   | { readonly kind: 'ready' }
+  | { readonly kind: 'untestable'; readonly needs: string }
   | ({ readonly kind: 'missing' | 'idle'; readonly detail: string } & Startup);
 
 export interface RestoredHealth {
@@ -54,6 +57,9 @@ export async function readRestoredHealth(
   const workloads = new Map(groupWorkloads(state).map((one) => [describeRef(one.kind, one.object.metadata), one]));
   const existing = new Set(state.controllers.map(({ kind, object }) => describeRef(kind, object.metadata)));
   const optedOut = new Set((await list(kinds.namespace, '')).filter(isOptedOut).map(({ metadata }) => metadata.name));
+  const isolated = (await list(kinds.namespace, '')).flatMap(({ metadata }) =>
+    metadata.labels?.[drillLabel] ? metadata.name : [],
+  );
   const explainIgnored = (target: string, object: KubernetesObject, healthy: number): string | null =>
     isOptedOut(object) || optedOut.has(object.metadata.namespace ?? '')
       ? 'it is annotated to be ignored'
@@ -90,7 +96,15 @@ export async function readRestoredHealth(
       if (diagnosis === null)
         return kind !== kinds.pod && countReplicas(workload, 0).desired === 0 ? idle('it has no replicas') : ready;
       const ignored = explainIgnored(nameOf(object), workload.object, diagnosis.healthy ?? 0);
-      return ignored === null ? { ...missing(diagnosis.cause), ...mergeStartups([diagnosis]) } : idle(ignored);
+      if (ignored !== null) return idle(ignored);
+      const mayBeCutOff =
+        isolated.includes(object.namespace ?? '') &&
+        diagnosis.starting === undefined &&
+        [kinds.deployment, kinds.statefulSet].some((one) => one === kind);
+      const needs = mayBeCutOff ? await findOutsideNeed(workload.pods, { list }) : null;
+      return needs === null
+        ? { ...missing(diagnosis.cause), ...mergeStartups([diagnosis]) }
+        : { kind: 'untestable', needs };
     },
   };
 }

@@ -10,17 +10,13 @@ import { isUsableWorker, zoneOf } from '../../kubernetes/api/node-objects.ts';
 import {
   hasPodFinished,
   listPvcNames,
-  type Node,
   type PersistentVolume,
   type Pod,
   type Workload,
 } from '../../kubernetes/api/objects.ts';
-import { explainUnschedulable } from '../../kubernetes/nodes/scheduling.ts';
-import { NodePools } from '../../kubernetes/scheduler/node-pools.ts';
-import { Occupancy, type Occupants } from '../../kubernetes/scheduler/occupancy.ts';
-import { PodTopology } from '../../kubernetes/scheduler/pod-topology.ts';
+import type { Occupants } from '../../kubernetes/scheduler/node-supply.ts';
+import { Placer, type PodSet } from '../../kubernetes/scheduler/placer.ts';
 import { zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
-import { type PlacedPod, type Surroundings, zoneFits } from '../../kubernetes/volumes/zone-fits.ts';
 import { listMemberPvcs } from '../../kubernetes/workloads/pvc-sets.ts';
 import { templateOf } from '../../kubernetes/workloads/workload-reference.ts';
 import type { SavedObject } from '../core/saved-objects.ts';
@@ -44,16 +40,17 @@ export interface PlacementOptions {
   readonly zones?: Readonly<Record<string, string>>;
   readonly defaultedZones?: readonly string[];
   readonly modifiers?: Modifiers;
+  /** The CSI driver of each new volume, by `namespace/name` of its PVC. */
+  readonly drivers?: ReadonlyMap<string, string | undefined>;
   /** Called only if a zone must be chosen. */
   readOccupants(): Promise<Occupants>;
 }
 
 /** The PVCs that must share a zone. */
-interface PvcSet {
+interface PvcSet extends PodSet {
   readonly namespace: string;
   readonly members: readonly ZonalPvc[];
-  readonly pods: readonly PlacedPod[];
-  /** Its pods cannot run in the zone of `place`, and its volumes may go elsewhere. */
+  /** Its volumes may go elsewhere if its pods cannot run in the zone of `place`. */
   readonly isOpen: boolean;
   place: ZoneChange;
 }
@@ -118,7 +115,7 @@ function listSets(
   pvcs: readonly ZonalPvc[],
   users: readonly PvcUser[],
   { nodes }: LiveStorage,
-  { revertsWorkloads }: PlacementOptions,
+  { revertsWorkloads, drivers }: PlacementOptions,
 ): PvcSet[] {
   const usable = new Set(nodes.filter(isUsableWorker).map(zoneOf));
   const findSet = joinSets(users.map((user) => user.pvcs));
@@ -130,14 +127,13 @@ function listSets(
       currentZone === undefined || (usable.has(zone) && !usable.has(currentZone))
         ? { zone, reason: `PVC ${name} of the same pod is there` }
         : { zone: currentZone, reason: 'its current volume is there' };
-    const pods = (usersOf.get(key) ?? []).map((user) => ({ ...user, otherVolumePlaces: [] }));
+    const pods = usersOf.get(key) ?? [];
     // The live workload runs in its current zone, but the saved one may not.
-    const isRunning = place.zone === currentZone && !revertsWorkloads;
-    const fits =
-      usable.has(place.zone) && (isRunning || pods.every(({ pod }) => listSuitable(nodes, pod, place.zone).length > 0));
+    const isRunning = place.zone === currentZone && !revertsWorkloads && usable.has(place.zone);
     // An unknown pod may be pinned to a zone that has only been scaled to zero.
     const isUnknown = pods.length === 0 && !nodes.some((node) => zoneOf(node) === place.zone);
-    return { namespace, members, place, pods, isOpen: !kept && !fits && !isUnknown };
+    const needed = members.flatMap((member) => drivers?.get(`${namespace}/${member.name}`) ?? []);
+    return { namespace, members, place, pods, drivers: needed, isOpen: !kept && !isRunning && !isUnknown };
   });
 }
 
@@ -160,37 +156,33 @@ async function chooseZones(
     ({ metadata: { namespace, labels = {} } }) =>
       !podsIn.get(namespace)?.some(({ metadata }) => selects({ matchLabels: labels }, metadata.labels ?? {})),
   );
-  const surroundings = {
-    topology: PodTopology.of(nodes, [...pods, ...coming, ...sets.flatMap((set) => set.pods.map(({ pod }) => pod))]),
-    occupancy: new Occupancy({ ...occupants, pods }, volumes.values()),
-    pools: new NodePools(nodes, occupants.nodePools),
+  const pending = [...coming, ...sets.flatMap((set) => set.pods.map(({ pod }) => pod))];
+  const placer = new Placer({ ...occupants, nodes, pods: [...pods, ...pending] }, volumes.values());
+  const occupy = (set: PvcSet): void => {
+    if ('reasons' in placer.place({ ...set, zone: set.place.zone })) placer.leavePending(set, set.place.zone);
+  };
+  const findOtherZone = (set: PvcSet): ZoneChange | null => {
+    if (!set.isOpen) return null;
+    const fits = placer.listZoneFits(set);
+    const choice = chooseZone(fits, set.place.zone, null);
+    if (choice.kind !== 'chosen' || !choice.moved) return null;
+    // A small standby must grow anyway, and its replicas should stay in different zones.
+    const canGrow = fits.some(({ zone, needsNode, shortage }) => zone === set.place.zone && needsNode && !shortage);
+    return options.zones && (choice.warning || canGrow) ? null : choice;
   };
   const pause = createYielder();
+  const moving: PvcSet[] = [];
+  // Those that can stay in their zone get its room first.
   for (const set of sets.toSorted((one, other) => Number(one.isOpen) - Number(other.isOpen))) {
     await pause();
-    const choice = set.isOpen ? chooseZone(zoneFits(nodes, set.pods, surroundings), set.place.zone, null) : null;
-    // A small standby must grow anyway, and its autoscaler can follow the volume.
-    if (choice?.kind === 'chosen' && choice.moved && !(options.zones && choice.warning)) set.place = choice;
-    for (const pod of set.pods) assignNode(pod, set.place.zone, nodes, surroundings);
+    if (findOtherZone(set) === null) occupy(set);
+    else moving.push(set);
   }
-}
-
-/** A pod for which no node has room still counts for its zone. */
-function assignNode(
-  { pod, pvcs }: PlacedPod,
-  zone: string,
-  existing: readonly Node[],
-  { topology, occupancy, pools }: Required<Surroundings>,
-): void {
-  const nodes = [...listSuitable(existing, pod, zone), ...pools.listNodes(zone, pod.spec)];
-  const [demand, explain] = [occupancy.getDemand(pod, pvcs), topology.createFilter(pod)];
-  const node = nodes.find((one) => (explain(one) ?? occupancy.getCapacity(one).explainShortage(demand)) === null);
-  if (node !== undefined) occupancy.getCapacity(node).add(demand);
-  topology.add(pod, node ?? nodes[0] ?? null);
-}
-
-function listSuitable(nodes: readonly Node[], { spec }: Pod, zone: string): Node[] {
-  return nodes.filter((node) => zoneOf(node) === zone && explainUnschedulable(node, spec, []) === null);
+  for (const set of moving) {
+    await pause();
+    set.place = findOtherZone(set) ?? set.place;
+    occupy(set);
+  }
 }
 
 /** The selected PVCs, and the others that are bound in their namespace. */
@@ -249,7 +241,7 @@ function listUsers(
 }
 
 /** The plan reports a modifier that is invalid, or that only Velero can apply. */
-function tryModify(modifiers: Modifiers, resource: string, user: Pod | Workload): Pod | Workload {
+export function tryModify(modifiers: Modifiers, resource: string, user: Pod | Workload): Pod | Workload {
   try {
     return modifiers.modified(resource, user) as Pod | Workload;
   } catch (error) {

@@ -14,8 +14,9 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
-import { readOccupants } from '../../kubernetes/scheduler/occupancy.ts';
-import { getEbsVolumeId, getHandle, isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
+import { getCsiDriver } from '../../kubernetes/scheduler/occupancy.ts';
+import type { VolumeNeeds } from '../../kubernetes/scheduler/place-workloads.ts';
+import { getEbsVolumeId, getHandle, isEphemeral, zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { BackupGaps, PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
@@ -137,6 +138,25 @@ export class ClaimPlan {
   /** The zones that differ from those of the backup, by `namespace/name` in the cluster. */
   listZones(): ReadonlyMap<string, string | undefined> {
     return new Map([...this.#claims.values()].map(({ claim, zone }) => [claim, zone]));
+  }
+
+  /** By `namespace/name` in the cluster. A volume that is provisioned anew follows its pod, and has no entry. */
+  listVolumeNeeds(): ReadonlyMap<string, VolumeNeeds> {
+    const needs = new Map<string, VolumeNeeds>();
+    for (const { claim, data, saved, current, zone, binned, settings } of this.#claims.values()) {
+      const kept = this.#live.get(data.volumeName ?? current?.spec.volumeName ?? '');
+      if (kept !== undefined) needs.set(claim, { zone: zoneOfVolume(kept) ?? undefined, driver: getCsiDriver(kept) });
+      else if (saved.volume && (binned || settings || data.source === 'saved-volume')) {
+        const savedZone = zoneOfVolume(saved.volume) ?? undefined;
+        const mapped = ownValue(this.#input.zones, savedZone ?? '') ?? savedZone;
+        needs.set(claim, { zone: zone ?? binned?.zone ?? mapped, driver: findNewDriver(saved.volume, settings) });
+      }
+    }
+    return needs;
+  }
+
+  listLiveVolumes(): Iterable<PersistentVolume> {
+    return this.#live.values();
   }
 
   /** How each PV is restored, without those whose PVC must not get the backup's data from an engine. */
@@ -505,7 +525,8 @@ async function planVolumeSettings(
       ...input,
       modifiers: readModifiers(input.modifiers),
       revertsWorkloads: input.existing !== 'keep',
-      readOccupants: () => readOccupants(port, deps.pace.signal()),
+      drivers: new Map(assessed.map(({ one, settings }) => [one.claim, findNewDriver(one.saved.volume, settings)])),
+      readOccupants: sources.readOccupants,
     },
   );
   const reservesAll =
@@ -553,6 +574,10 @@ async function planVolumeSettings(
     });
   }
   return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
+}
+
+function findNewDriver(saved: PersistentVolume | undefined, settings: VolumeSettings = {}): string | undefined {
+  return saved && (findOtherDriver(saved, settings) || getCsiDriver(saved));
 }
 
 /** Whichever tool creates the volume. */

@@ -2,6 +2,7 @@ import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { LabelSelector } from '../../kubernetes/api/label-selector.ts';
 import type { Node, PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
+import type { Occupants } from '../../kubernetes/scheduler/node-supply.ts';
 import { getHandle, isEphemeral } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupMethod, NativeSnapshot, VolumeInfo } from '../../velero/api/volume-infos.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
@@ -17,6 +18,7 @@ const claims = 'persistentvolumeclaims';
 const volumes = 'persistentvolumes';
 
 export interface ClaimSources {
+  readOccupants(): Promise<Occupants>;
   /** PVs with an EBS snapshot that are left out, because an operator rebuilds their data. */
   readonly rebuiltVolumes?: readonly string[];
   readonly saved: readonly SavedObject[];

@@ -1,11 +1,12 @@
 import { parameterOf } from '../../../contracts/ebs-driver.ts';
+import { excludeFromBackupLabel, marks } from '../../../contracts/marks.ts';
 import { quantityGiB } from '../../../contracts/quantity.ts';
 import { readLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import { type Kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from '../../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
-import { listClaimsAndVolumes, sourceOf } from '../../kubernetes/volumes/volume-state.ts';
+import { isEphemeral, listClaimsAndVolumes, sourceOf } from '../../kubernetes/volumes/volume-state.ts';
 import type { BackupObject } from '../api/objects.ts';
 import { veleroKinds } from '../api/objects.ts';
 import { readResourcePolicies } from '../api/resource-policies.ts';
@@ -47,9 +48,16 @@ export async function readBackupInventory(
   const specs = [...backups.map(({ spec }) => spec), ...schedules.map(({ spec }) => spec.template ?? {})];
   const policies = await readResourcePolicies(cluster, veleroNamespace ?? '', specs, signal);
   const mounted = new Set(pods.flatMap(mountedClaims));
+  const optedOut = new Set(namespaces.filter(isOptedOut).map(({ metadata }) => metadata.name));
+  const toScopeClaim = (claim: PersistentVolumeClaim): ScopeClaim => ({
+    ...scopeClaim(claim, byName, mounted, rates),
+    ...((isOptedOut(claim) || isEphemeral(claim) || optedOut.has(claim.metadata.namespace ?? '')) && {
+      isOptedOut: true,
+    }),
+  });
   return {
     namespaces: namespaces.map(({ metadata: { name } }) => name).sort(),
-    claims: claims.map((claim) => scopeClaim(claim, byName, mounted, rates)).sort(byPath),
+    claims: claims.map(toScopeClaim).sort(byPath),
     schedules: schedules.map((schedule) => summarizeSchedule(schedule, backups, now, policies)),
     backups: backups
       .map((backup) => toListedBackup(backup, policies))
@@ -68,6 +76,10 @@ async function readClassRates(cluster: KubernetesPort, signal: AbortSignal): Pro
       Number(parameterOf({ parameters }, 'volumeInitializationRate')),
     ]),
   );
+}
+
+function isOptedOut({ metadata: { labels, annotations } }: KubernetesObject): boolean {
+  return labels?.[excludeFromBackupLabel] === 'true' || annotations?.[marks.backup] === 'not-needed';
 }
 
 function mountedClaims({ metadata: { namespace }, spec }: Pod): string[] {

@@ -12,6 +12,7 @@ const neutralResults: Readonly<Record<string, unknown>> = {
   listBinnedSnapshots: { snapshots: [] },
   listBinnedVolumes: { volumes: [] },
   listHeldBack: [],
+  placeLiveWorkloads: { placed: 0, unplaced: [], doubts: [] },
   readNodeWorkloads: [],
 };
 

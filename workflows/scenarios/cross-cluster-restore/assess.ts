@@ -18,6 +18,7 @@ import {
   surveyUntilSettled,
 } from '../../shared/velero/proxies.ts';
 import { chooseEngineOptions, pickDataOptions } from '../../shared/velero/selection.ts';
+import { checkPlacement } from '../../shared/volumes/placement.ts';
 import { findSnapshots } from '../../shared/volumes/proxies.ts';
 import { assessClaimData, findEarlierState } from '../namespace-restore/part.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
@@ -156,7 +157,7 @@ export async function assess(
 ): Promise<CrossFacts> {
   if (!admitted.input.move) return assessRestore(admitted, context, 'restore');
   const facts = await assessRestore(admitted, context, 'move');
-  return { ...facts, move: await assessMove(admitted.input, facts.source) };
+  return { ...facts, move: await assessMove(admitted.input, facts.source, admitted.settings.region) };
 }
 
 /** What the target lacks for the latest backup. Part of a planner. */
@@ -179,7 +180,21 @@ export async function surveyFailover(
     detail: `the backup has no data for PVC ${claim}`,
     next: 'Back up its volume with snapshots or a file-system backup.',
   }));
-  return [...[...refused, ...shared].map((one) => ({ ...one, isUnmet: true })), ...(survey?.requirements ?? [])];
+  const ofNodes = checkPlacement(survey?.placement, { blocking: true })
+    .filter(({ met }) => !met)
+    .map(
+      ({ detail, fix = '', blocking }): Requirement => ({
+        detail,
+        next: fix,
+        isUnmet: blocking,
+        ...(!blocking && { isUnchecked: true }),
+      }),
+    );
+  return [
+    ...[...refused, ...shared].map((one) => ({ ...one, isUnmet: true })),
+    ...ofNodes,
+    ...(survey?.requirements ?? []),
+  ];
 }
 
 /** Null if the drill reports cannot be read, which must not block a recovery. */

@@ -3,6 +3,7 @@ import type { SnapshotSearchResult } from '../../../activities/aws/ec2/contract.
 import type { SharingPlan } from '../../../activities/aws/snapshot-sharing/contract.ts';
 import type { PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
 import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
+import type { Placement } from '../../../activities/kubernetes/scheduler/contract.ts';
 import type { Reconciler, WorkloadRef, Writers } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { OffsiteCopySummary, OffsiteLocation, OffsiteTarget } from '../../../activities/offsite/contract.ts';
 import type { NamespaceOfClaims } from '../../../activities/restore/core/contract.ts';
@@ -53,6 +54,7 @@ export interface MoveFacts {
   readonly destination?: OffsiteTarget;
   readonly source: Writers;
   readonly target: Writers;
+  readonly placement: Placement;
   readonly failingBefore: readonly FailingObject[];
 }
 

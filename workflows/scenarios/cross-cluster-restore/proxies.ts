@@ -28,7 +28,7 @@ export const { readBackupStore, readBackupPolicy } = proxyReads<InventoryActivit
 export const { findStoredBackup, readTarget, listNeutralised, listHeldBack } =
   proxyReads<BackupStoreActivities>(reading);
 export const { listOffsiteCopies, readOffsiteCopy, readOffsiteTargets } = proxyReads<OffsiteActivities>(surveying);
-export const { surveyStoredBackup } = proxyReads<BackupStoreActivities>(surveying);
+export const { surveyStoredBackup, placeLiveWorkloads } = proxyReads<BackupStoreActivities>(surveying);
 export const { ensureReadOnlyLocation, recordHeldBack, promoteNeutralised } =
   proxyActivities<BackupStoreActivities>(changing);
 export const { readSnapshotSharing } = proxyReads<SnapshotSharingActivities>(surveying);

@@ -1,5 +1,6 @@
 import type { EtcdClusterFacts, HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
 import { warnOfUnreadable } from '../../../contracts/etcd-snapshots.ts';
+import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../lib/text.ts';
@@ -17,7 +18,14 @@ export function decide({ input }: Admitted<EtcdBackupInput>, facts: BackupFacts,
   const { controlPlane, etcd } = facts;
   const { region, bucket } = controlPlane;
   if (controlPlane.kind === 'eks')
-    return refuse('etcd-out-of-reach', `${cluster} is an EKS cluster, whose etcd is managed by AWS`);
+    return {
+      ...refuse('etcd-out-of-reach', `${cluster} is an EKS cluster, whose etcd is managed by AWS`),
+      ...adviseRecovery(
+        'cluster-backup',
+        { cluster },
+        (command) => `Back up its objects and volumes instead: ${command}`,
+      ),
+    };
   if (bucket === null)
     return refuse(
       'precondition-unmet',

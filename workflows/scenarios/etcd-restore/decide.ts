@@ -1,4 +1,5 @@
 import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
+import { createRerun } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../lib/text.ts';
@@ -38,11 +39,12 @@ export function decide(
     verdict.code === 'etcd-healthy' &&
     (input.snapshot ?? 'latest') !== 'latest'
   ) {
-    return refuse(
+    const refusal = refuse(
       'option-not-supported',
       `${input.snapshot} was not restored, because etcd is healthy: ${verdict.message}`,
       'To roll a healthy cluster back to this snapshot, start again with `force: true`.',
     );
+    return { ...refusal, nextActions: [createRerun('etcd-restore', input, { force: true })] };
   }
   const usesVelero = input.fallback === 'velero' && findUnreachableReason(input.cluster, facts) !== null;
   const fromVelero = usesVelero && 'etcd is unreachable, so namespaces are restored from Velero';
@@ -70,7 +72,11 @@ function chooseRemedy(
   const outOfReach = findUnreachableReason(cluster, facts);
   if (outOfReach !== null && admitted.input.fallback === 'velero')
     return planVeleroFallback(admitted.input, outOfReach, facts, now);
-  if (controlPlane.kind === 'eks') return refuse('etcd-out-of-reach', outOfReach ?? '');
+  if (controlPlane.kind === 'eks')
+    return {
+      ...refuse('etcd-out-of-reach', outOfReach ?? ''),
+      nextActions: [createRerun('etcd-restore', admitted.input, { fallback: 'velero' })],
+    };
   const silent = classifyUnreachableHosts(admitted.input, facts);
   if ('kind' in silent) return silent;
   const hosts = reachedHosts(facts);

@@ -7,6 +7,7 @@ import type {
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
 import { formatList, formatTime, plural } from '../../../lib/text.ts';
 import { listVersionWarnings } from '../../shared/velero/health.ts';
+import { checkPlacement } from '../../shared/volumes/placement.ts';
 import {
   checkSnapshots,
   planVolumeFromSnapshot,
@@ -65,6 +66,7 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
     },
     preconditions: [
       ...listClaimPreconditions(survey),
+      ...checkPlacement(survey.placement, { blocking: survey.placement?.unplaced.some(({ losesPods }) => losesPods) }),
       ...volumePreconditions(survey, facts),
       ...dryRunPreconditions(survey),
       ...listVersionWarnings(facts.health),

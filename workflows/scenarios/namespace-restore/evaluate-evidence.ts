@@ -42,7 +42,7 @@ export function evaluateBound({ bound, missing, unused = 0 }: Readiness['claims'
 
 /** A workload that was saved with no replicas passes, with a note that it was not shown to run. */
 export function evaluateReady(
-  { ready, missing, idle, idleCount }: Readiness['workloads'],
+  { ready, missing, idle, idleCount, untestable = [] }: Readiness['workloads'],
   expected: number,
   { others = { ready: 0, missing: [] }, next }: Pick<Readiness, 'others' | 'next'> = {},
 ): CheckResult {
@@ -60,6 +60,9 @@ export function evaluateReady(
     ...resting,
   ].join('; ');
   if (missing.length + others.missing.length > 0) return { outcome: 'disproved', detail, ...(next && { next }) };
-  const checked = ready + idleCount;
-  return checked + others.ready > 0 && checked >= expected ? { outcome: 'proved', detail } : inconclusive(detail);
+  // The drill reports each untestable workload in a check of its own.
+  const checked = ready + idleCount + untestable.length;
+  return ready + idleCount + others.ready > 0 && checked >= expected
+    ? { outcome: 'proved', detail }
+    : inconclusive(detail);
 }

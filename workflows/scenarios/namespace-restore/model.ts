@@ -16,6 +16,7 @@ import type {
   RestoreSurvey,
   StoredList,
   UnreachableWebhook,
+  UntestableWorkload,
 } from '../../../activities/restore/core/contract.ts';
 import type { HookPod } from '../../../activities/restore/finish/contract.ts';
 import type { BackupStore } from '../../../activities/velero/api/contract.ts';
@@ -216,6 +217,7 @@ export interface KastenPlanData extends CommonRestorePlanData {
 
 /** State that the steps record. */
 export interface RestoreStepState extends VolumeStepState, PeerSnapshotState, MarkStepState {
+  untestable?: readonly UntestableWorkload[];
   /** The current attempt of each wave, from 1. */
   attempts: number[];
   /** Restore names, in order of creation. */

@@ -9,6 +9,9 @@ import { stageOrRefuse, stagingSeconds, stagingUndo } from '../../shared/volumes
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { listVeleroModifiers, restoreName, restoreSpec } from './restore-object.ts';
 
+const expectedErrors =
+  'Velero also reports this phase if it cannot store its results in a read-only bucket, as in a drill, or if Rekindle has excluded an object. The comparison of every object with the backup decides the result';
+
 /** Velero fails a running Restore when it restarts. This limits the automatic retries. */
 const maxAttempts = 3;
 
@@ -35,7 +38,8 @@ export async function runRestore(
     await createRestore({ cluster, veleroNamespace, name, spec, ...getApprovedContent(work), recoveryId, workflowId });
     const ended = await waitForRestore(work, context, name, wave);
     if (ended.phase === 'Completed' || ended.phase === 'PartiallyFailed') {
-      return `${name}: ${ended.phase}, ${plural(ended.itemsRestored, 'item')}, ${plural(ended.errors, 'error')}, ${plural(ended.warnings, 'warning')}`;
+      const summary = `${name}: ${ended.phase}, ${plural(ended.itemsRestored, 'item')}, ${plural(ended.errors, 'error')}, ${plural(ended.warnings, 'warning')}`;
+      return ended.phase === 'Completed' ? summary : `${summary}. ${expectedErrors}`;
     }
     // A failed Restore cannot be resumed, so a retry creates a new one.
     memory.attempts[index] = attempt + 1;

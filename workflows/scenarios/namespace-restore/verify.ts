@@ -58,6 +58,7 @@ export function runningChecks(
       }),
     );
     memory.filledClaims = readiness.filledClaims.filter((claim) => !readiness.retainedClaims?.includes(claim));
+    if (readiness.workloads.untestable) memory.untestable = readiness.workloads.untestable;
     return readiness;
   });
   const { claims, workloads } = work.expected;

@@ -9,7 +9,7 @@ import type { NodeFacts } from './model.ts';
  *
  * - `alive`       Ready
  * - `dead`        NotReady with a stale Lease, and the instance is stopped, terminated, missing or impaired; or see `isKubeletGone`;
- *                 or its kubelet hangs, see `findHungNodes`
+ *                 or its kubelet or container runtime hangs, see `findHungNodes`
  * - `partitioned` NotReady with a stale Lease, but the instance is healthy, so its pods may still run
  * - `settling`    Kubernetes and EC2 disagree, or EC2 does not report the instance
  * - `ill`         NotReady with a live kubelet, which a new instance may not fix
@@ -50,11 +50,14 @@ export function classifyNodes(facts: NodeFacts, named: readonly string[] = []): 
 }
 
 /**
- * The silent nodes on healthy instances, if they are too few for a network partition. Next to dead nodes only the named ones count, so
+ * The silent or stuck nodes on healthy instances, if they are too few for a common cause. Next to dead nodes only the named ones count, so
  * that their approval does not delay the replacement of the dead ones.
  */
 function findHungNodes(classified: readonly ClassifiedNode[], named: readonly string[]): readonly ClassifiedNode[] {
-  const silent = classified.filter(({ state, machine }) => state === 'partitioned' && machine?.state === 'running');
+  const silent = classified.filter(
+    ({ state, machine, node }) =>
+      (state === 'partitioned' || (state === 'ill' && node.hasHungRuntime)) && machine?.state === 'running',
+  );
   const areFew = (some: readonly ClassifiedNode[]): boolean => {
     const hasOwnZone = (zone: string): boolean =>
       classified.every((one) => one.node.zone !== zone || some.includes(one));

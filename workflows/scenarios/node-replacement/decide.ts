@@ -1,4 +1,4 @@
-import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
+import { type Advice, adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
@@ -113,10 +113,7 @@ function planReplacement(
   if (replaced.length + outsideGroups.length + terminated.length === 0 && !growing) {
     const overview = `${summarizeStates(classified)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
     const verdict = decideWithoutWork(extent, [...aside, ...missing, ...listKubeletMessages(classified)], overview);
-    const autoScalingGroups = scope === 'cluster' ? listUnlistedGroups(classified) : [];
-    if (verdict.kind !== 'refuse' || autoScalingGroups.length === 0) return verdict;
-    const advise = (command: string): string => `To replace the dead nodes of these groups, run: ${command}`;
-    return { ...verdict, ...adviseRecovery('node-replacement', { cluster: input.cluster, autoScalingGroups }, advise) };
+    return verdict.kind === 'refuse' ? { ...verdict, ...adviseOnSkipped(input, classified) } : verdict;
   }
   const involved = groups.filter(
     ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
@@ -153,6 +150,32 @@ function planReplacement(
       : 'no node is dead';
   const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
   return { kind: 'proceed', reason: [reason, summarizeStates(classified), ...missing].join('; '), work, draft };
+}
+
+/** The run that would replace nodes which this one skips. */
+function adviseOnSkipped(
+  { cluster, autoScalingGroups }: NodeReplacementInput,
+  classified: readonly ClassifiedNode[],
+): Partial<Advice> {
+  const unlisted = autoScalingGroups === undefined ? listUnlistedGroups(classified) : [];
+  if (unlisted.length > 0) {
+    const describe = (command: string): string => `To replace the dead nodes of these groups, run: ${command}`;
+    return adviseRecovery('node-replacement', { cluster, autoScalingGroups: unlisted }, describe);
+  }
+  const drainNodes = classified.flatMap((one) =>
+    isDrainable(one) && one.node.troubles?.length ? (one.node.name ?? []) : [],
+  );
+  if (drainNodes.length === 0) return {};
+  const input = {
+    cluster,
+    drainNodes: drainNodes.slice(0, smallestWave),
+    ...(autoScalingGroups && { autoScalingGroups }),
+  };
+  return adviseRecovery(
+    'node-replacement',
+    input,
+    (command) => `Fix the reported condition, or drain and replace the nodes with: ${command}`,
+  );
 }
 
 /** The Auto Scaling groups of dead workers that the inventory lacks. */

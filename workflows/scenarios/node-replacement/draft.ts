@@ -64,7 +64,7 @@ export function draftPlan(parts: DraftParts): PlanDraft {
       ...(drained.length === 0
         ? []
         : [
-            `these live nodes are drained within their PodDisruptionBudgets, and their instances terminated: ${drained.map(({ node }) => node).join(', ')}`,
+            `these live nodes are drained within their PodDisruptionBudgets, and their instances terminated with any pods that they fail to stop: ${drained.map(({ node }) => node).join(', ')}`,
           ]),
       ...(members > 0 && ready * 2 <= members
         ? [`only ${ready} of ${members} control-plane nodes are Ready: see etcd-restore first`]
@@ -101,7 +101,7 @@ function listApprovalReasons(parts: DraftParts, replaced: readonly ClassifiedNod
     ...(hung.length === 0
       ? []
       : [
-          `the kubelet of ${describeNodes(hung)} does not respond, and terminating the instance ends any pods that still run there`,
+          `the ${hung.every(({ node }) => node.hasHungRuntime) ? 'container runtime' : 'kubelet'} of ${describeNodes(hung)} does not respond, and terminating the instance ends any pods that still run there`,
         ]),
     ...(isMassFailure ? [`mass failure: ${describeShare(open, parts)}`] : []),
   ];

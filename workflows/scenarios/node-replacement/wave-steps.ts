@@ -1,3 +1,4 @@
+import { patched } from '@temporalio/workflow';
 import { formatList } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ReplacementPlanData, Wave } from './model.ts';
@@ -121,9 +122,11 @@ function terminateStep({ work, wave, context, number, title, target }: WaveConte
     run: async () => {
       const identity = identityOf(work, context);
       const ended = await retireMachines({ ...identity, nodes, as: kind, limitSeconds: limits.terminated });
-      // Instances that were only impaired are terminated by now, so their nodes can be fenced.
-      if (kind === 'dead') await fenceNodes({ ...identity, nodes: toNodeRefs(wave) });
-      return ended;
+      if (kind === 'drained' && !patched('clears-drained-nodes')) return ended;
+      // Instances that were still running are terminated by now, so their nodes can be fenced.
+      await fenceNodes({ ...identity, nodes: toNodeRefs(wave) });
+      // A dead wave does this in a step of its own, which an operator can skip.
+      return kind === 'dead' ? ended : `${ended}; ${await removeNodes(work, wave, context)}`;
     },
   };
 }
@@ -137,16 +140,19 @@ function emptyStep({ work, wave, context, number, title, target }: WaveContext):
     expectedSeconds: 40,
     skippable: true,
     undo: null,
-    run: async () => {
-      const cleared = await clear(work, wave, context, 'all');
-      const started = await waitPodsStarted({
-        cluster: work.cluster,
-        atMost: work.startingPods,
-        limitSeconds: limits.started,
-      });
-      return `${cleared}; ${started}`;
-    },
+    run: () => removeNodes(work, wave, context),
   };
+}
+
+/** The end of every terminated instance: its volumes are released, and its pods and its Node are deleted. */
+async function removeNodes(work: ReplacementPlanData, wave: Wave, context: ScenarioContext): Promise<string> {
+  const cleared = await clear(work, wave, context, 'all');
+  const started = await waitPodsStarted({
+    cluster: work.cluster,
+    atMost: work.startingPods,
+    limitSeconds: limits.started,
+  });
+  return `${cleared}; ${started}`;
 }
 
 function clear(

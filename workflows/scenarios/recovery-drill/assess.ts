@@ -5,7 +5,7 @@ import { usesOffsiteCopies } from '../../../contracts/backup-source.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
-import { ownValue } from '../../../lib/objects.ts';
+import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { admitRecovery } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -23,7 +23,7 @@ import {
 } from '../cross-cluster-restore/part.ts';
 import type { RecoveryDrillInput } from './contract.ts';
 
-import { checkClusterIsolation } from './isolation.ts';
+import { checkClusterIsolation, listSkippedWorkloads } from './isolation.ts';
 import type { DrillFacts } from './model.ts';
 import { newRecord } from './model.ts';
 import {
@@ -115,7 +115,12 @@ async function collectFacts(
   const etcdHosts = input.kind === 'etcd' ? (await readControlPlane({ cluster })).hosts : [];
   if (!apart || !free || !allowed || (store.bucket === null && !usesCopies))
     return { ...none, ground, etcdHosts, names };
-  const { restore, restoreFacts } = await planRestore(input, { names, store, recoveryId: context.recoveryId }, context);
+  const skipWorkloads = listSkippedWorkloads(input, ground, namespaces);
+  const { restore, restoreFacts } = await planRestore(
+    { ...input, skipWorkloads },
+    { names, store, recoveryId: context.recoveryId },
+    context,
+  );
   if (restore.kind === 'proceed' && restore.work.kind === 'restore') {
     const { backup } = restore.work.restore;
     const target = `${restoreTarget({ namespaces }, `${backup} of ${source}`)}, in ${cluster}`;
@@ -147,7 +152,7 @@ async function planRestore(
     ...(Object.keys(renamed).length > 0 && { namespaceMapping: renamed }),
     ...(input.backupSource !== undefined && { backupSource: input.backupSource }),
     ...(input.initializationRateMiBps && { initializationRateMiBps: input.initializationRateMiBps }),
-    modifiers: isolationModifiers,
+    modifiers: [...isolationModifiers, ...listSkipRules(input.skipWorkloads ?? [])],
   };
   const request = { slug: crossClusterRestore.slug, input: wanted as unknown as Record<string, unknown> };
   const admitted = (await admitRecovery(request)) as Admitted<CrossClusterRestoreInput>;
@@ -196,6 +201,21 @@ type Rule = NonNullable<CrossClusterRestoreInput['modifiers']>[number];
 
 function rule(groupResource: string, patch: object): Rule {
   return { conditions: { groupResource }, mergePatches: [{ patchData: JSON.stringify(patch) }] };
+}
+
+function listSkipRules(workloads: readonly string[]): Rule[] {
+  return [
+    ...groupBy(
+      workloads.map((path) => path.split('/')),
+      ([namespace = '']) => namespace,
+    ),
+  ].flatMap(([namespace, own]) => {
+    const resourceNameRegex = `^(${own.map(([, name = '']) => name.replaceAll('.', '\\.')).join('|')})$`;
+    return ['deployments.apps', 'statefulsets.apps'].map((groupResource) => ({
+      ...rule(groupResource, { spec: { replicas: 0 } }),
+      conditions: { groupResource, resourceNameRegex, namespaces: [namespace] },
+    }));
+  });
 }
 
 /**

@@ -21,6 +21,8 @@ export interface RecoveryDrillInput extends RecoveryInput, InitializationInput {
   readonly backupSource?: BackupSource;
   /** Default: the critical namespaces of the inventory. */
   readonly namespaces?: readonly string[];
+  /** Restored without replicas, as `namespace/name`. */
+  readonly skipWorkloads?: readonly string[];
   /** The failure to inject; default: none. Requires `drill: true` on the drill cluster. */
   readonly kind?: DrillKind;
 }

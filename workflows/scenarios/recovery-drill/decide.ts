@@ -6,7 +6,7 @@ import { getStore, identifyCrossRestore } from '../cross-cluster-restore/part.ts
 import { noCancelWarning } from '../namespace-restore/part.ts';
 import { chaosOf } from './chaos/victim.ts';
 import type { RecoveryDrillInput } from './contract.ts';
-import { checkClusterIsolation } from './isolation.ts';
+import { checkClusterIsolation, describeSkippedWorkloads, listSkippedWorkloads } from './isolation.ts';
 import type { DrillFacts, DrillPlanData } from './model.ts';
 
 /** Plans the drill, or refuses if the drill cluster is unsuitable. Pure. */
@@ -66,7 +66,9 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
   }
   // A drill is never promoted.
   const { followUp: _followUp, ...rehearsal } = restore.work;
+  const skipped = listSkippedWorkloads(input, ground, Object.keys(names));
   const work: DrillPlanData = {
+    ...(skipped.length > 0 && { skipped }),
     ...{ source, cluster, names, isolation },
     store: (!facts.usesCopies && getStore({ source: store })) || rehearsal.location.store,
     restore: rehearsal,
@@ -79,9 +81,9 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
 }
 
 function draftOf(
-  { source, cluster, names, restore, leftovers, previous, chaos }: DrillPlanData,
+  { source, cluster, names, restore, leftovers, previous, chaos, skipped }: DrillPlanData,
   base: PlanDraft,
-  { store, earlier }: DrillFacts,
+  { store, earlier, ground }: DrillFacts,
 ): PlanDraft {
   const credential = store.readCredential;
   const renamed = Object.entries(names).filter(([from, to]) => from !== to);
@@ -111,6 +113,12 @@ function draftOf(
           ]),
     ],
     warnings: [
+      ...(ground?.probed
+        ? [
+            `The isolation check opens a TCP connection to each of these, and sends nothing: ${ground.probed.join(', ')}`,
+          ]
+        : []),
+      ...describeSkippedWorkloads(skipped),
       ...(chaos === null ? [] : [`Failure injected in ${cluster}: ${chaos.victim}`]),
       ...(approvalBecause === undefined ? [] : [`A real recovery would require approval: ${approvalBecause}`]),
       ...(renamed.length === 0

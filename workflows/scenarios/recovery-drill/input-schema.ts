@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { backupSourceDescription, backupSources } from '../../../contracts/backup-source.ts';
-import { label, subdomain } from '../../../contracts/name-schemas.ts';
+import { label, skippedWorkloads, subdomain } from '../../../contracts/name-schemas.ts';
 import { initializationFields, recoveryInputFields } from '../../../contracts/recovery/input-schema.ts';
 import { drillKinds } from './contract.ts';
 
@@ -20,6 +20,11 @@ export const inputSchema = z
       .max(100, 'at most 100 namespaces')
       .optional()
       .describe('Namespaces to restore. Default: the critical namespaces in the inventory.'),
+    skipWorkloads: skippedWorkloads
+      .optional()
+      .describe(
+        'Deployments and StatefulSets (`namespace/name`) to restore without replicas, because they cannot run in isolation. Added to `drills.skipWorkloads` of the inventory.',
+      ),
     kind: z
       .enum(drillKinds)
       .optional()

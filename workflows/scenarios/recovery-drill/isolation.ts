@@ -8,7 +8,7 @@ type Clusters = Pick<RecoveryDrillInput, 'cluster' | 'drillCluster'>;
 /** Checks that the drill cluster and the source share neither an API server nor nodes, whatever their names are. */
 export function checkClusterIsolation(
   { cluster: source, drillCluster: cluster }: Clusters,
-  { sameCluster, sharedNodes, nodes, unreachableSource }: DrillClusterFacts,
+  { sameCluster, sharedNodes, nodes, unreachableSource, isScaledToZero }: DrillClusterFacts,
 ): readonly DrillFinding[] {
   if (unreachableSource !== undefined) {
     const { nodesElsewhere, nodes: all } = unreachableSource;
@@ -24,7 +24,13 @@ export function checkClusterIsolation(
         ? `${cluster} and ${source} are the same cluster: kube-system has the same UID`
         : `${cluster} and ${source} are different clusters: their kube-system UIDs differ`,
     },
-    { question: 'other nodes', ...otherNodes(source, cluster, sharedNodes, nodes) },
+    isScaledToZero
+      ? {
+          question: 'other nodes',
+          outcome: 'proved',
+          detail: `${cluster} has no node, and its NodePools launch new ones`,
+        }
+      : { question: 'other nodes', ...otherNodes(source, cluster, sharedNodes, nodes) },
   ];
 }
 
@@ -55,4 +61,20 @@ export function evaluateProbe(question: string, { from, control, endpoints }: Pr
     return { question, outcome: 'unknown', detail: `${from} could not probe ${untold.join(', ') || 'any endpoint'}` };
   const tried = endpoints.map(({ endpoint }) => endpoint).join(', ');
   return { question, outcome: 'proved', detail: `${from} reaches its own API server, and none of ${tried}` };
+}
+
+/** Those of the input and of the inventory that are in the drilled namespaces. */
+export function listSkippedWorkloads(
+  input: RecoveryDrillInput,
+  ground: DrillClusterFacts,
+  namespaces: readonly string[],
+): string[] {
+  const all = new Set([...(input.skipWorkloads ?? []), ...(ground.skipWorkloads ?? [])]);
+  return [...all].filter((path) => namespaces.some((name) => path.startsWith(`${name}/`))).sort();
+}
+
+export function describeSkippedWorkloads(skipped: readonly string[] = []): string[] {
+  return skipped.length === 0
+    ? []
+    : [`Not tested, because \`skipWorkloads\` keeps them at 0 replicas: ${skipped.join(', ')}`];
 }

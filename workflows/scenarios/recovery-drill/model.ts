@@ -36,6 +36,8 @@ export interface DrillPlanData {
   /** The source cluster's Velero backup store, or that of its off-site copies. */
   readonly store: BackupStore;
   readonly restore: CrossPlanData & { readonly kind: 'restore' };
+  /** The workloads that stay at 0 replicas; absent if there are none. */
+  readonly skipped?: readonly string[];
   /** Ids of drills that ended without cleaning up. */
   readonly leftovers: readonly string[];
   /** The isolation checks that ran during the assessment. */

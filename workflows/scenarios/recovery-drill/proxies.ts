@@ -9,8 +9,8 @@ import { longestScanSeconds } from '../../shared/database-checks/proxies.ts';
 
 /** Timeouts in seconds. */
 export const limits = {
-  /** Covers pulling the image and applying NetworkPolicies to a new pod. */
-  probe: 120,
+  /** Covers launching a node, pulling the image and applying NetworkPolicies to a new pod. */
+  probe: 240,
   /** The pod is already running. */
   probeRestored: 60,
   /** For all checks together. Each also has its own timeout in the inventory. */

@@ -1,23 +1,50 @@
+import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import type { DrillMeasures } from '../../../contracts/recovery/drill.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
+import { describeSkippedWorkloads } from './isolation.ts';
 import type { DrillPlanData, DrillStepState } from './model.ts';
 
 /** The evidence that the steps collected, the comparison with the targets, and the clean-up check. */
-export function verify(
-  { cluster }: DrillPlanData,
-  memory: DrillStepState,
-  { settings }: ScenarioContext,
-): readonly Check[] {
+export function verify(work: DrillPlanData, memory: DrillStepState, { settings }: ScenarioContext): readonly Check[] {
   const { record } = memory;
-  const all = [...memory.evidence, ...checkTargets(record, settings), toCleanupEvidence(cluster, record.cleanup)];
+  const all = [...memory.evidence, ...checkTargets(record, settings), toCleanupEvidence(work.cluster, record.cleanup)];
   return [
     ...all.map((one) => ({ claim: one.claim, target: one.target, run: async () => one })),
-    ...listNoteChecks(memory.notes),
+    ...listUntestableChecks(work, memory),
+    ...listNoteChecks([...describeSkippedWorkloads(work.skipped), ...(memory.notes ?? [])]),
   ];
+}
+
+/** Only the operator can say that the outside address is the cause, so the drill is inconclusive until then. */
+function listUntestableChecks(
+  { source, cluster, names, skipped = [] }: DrillPlanData,
+  { restore }: DrillStepState,
+): Check[] {
+  const namespaces = Object.keys(names);
+  const found = (restore.untestable ?? []).map(({ namespace, name, needs }) => ({
+    path: `${namespaces.find((from) => names[from] === namespace) ?? namespace}/${name}`,
+    needs,
+  }));
+  const input = {
+    cluster: source,
+    drillCluster: cluster,
+    namespaces,
+    skipWorkloads: [...skipped, ...found.map(({ path }) => path)],
+  };
+  return found.map(({ path, needs }) => {
+    const about = { claim: 'ready', target: `workload ${path}`, source: 'GET pods, configmaps, secrets' } as const;
+    const detail = `not testable in isolation: it is not Ready, and refers to ${needs}, which a drill cannot reach`;
+    const describe = (command: string): string =>
+      `If it needs that to start, add ${path} to \`drills.skipWorkloads\` of ${source} in the inventory, or run: ${command}`;
+    return {
+      ...about,
+      run: async () => ({ ...about, outcome: 'unknown', detail, ...adviseRecovery('recovery-drill', input, describe) }),
+    };
+  });
 }
 
 /** One check for each target that the inventory sets. */

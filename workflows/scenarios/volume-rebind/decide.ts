@@ -149,7 +149,10 @@ function refusePvc(admitted: RebindRequest, facts: RebindFacts): Refusal | null 
     const earlier = findEarlierData(facts, listClusterTagNames(admitted, facts));
     const where = suggestOtherVolumes(facts, null) || earlier.detail;
     const message = `PVC ${namespace}/${pvc} is ${observed.claim?.phase} and was never bound to a volume${where}`;
-    return refuse('claim-never-bound', message);
+    return {
+      ...refuse('claim-never-bound', message),
+      ...(earlier.source && { alternatives: [{ force: true, ...earlier.source }] }),
+    };
   }
   const owner = findOtherOwner(observed, namespace, pvc);
   if (owner !== null) {

@@ -1,6 +1,6 @@
 import type { ZonePvc, ZoneVolume } from '../../../activities/kubernetes/zones/contract.ts';
 import { cloudNativePg } from '../../../contracts/operators/table.ts';
-import { adviseRecovery } from '../../../contracts/recovery/advice.ts';
+import { adviseRecovery, createRerun } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { describePassedOver, selectRestorePoints, toleratedSkewMs } from '../../../contracts/restore-points/select.ts';
@@ -37,7 +37,10 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     const cause = survey.zones.some((other) => other !== zone)
       ? `no zone other than ${zone} has a Ready, schedulable worker node`
       : `every node of ${cluster} is in ${zone}`;
-    return refuse('no-healthy-zone', `${cause}, so its workloads have nowhere to go`);
+    return refuse(
+      'no-healthy-zone',
+      `${cause}, and no known group or NodePool can launch one elsewhere, so its workloads have nowhere to go`,
+    );
   }
   // A misspelt name would move a PVC that the operator wants to keep in place.
   const known = new Set(survey.pvcs.map(keyOf));
@@ -70,6 +73,7 @@ export function decide(admitted: Admitted<ZoneEvacuationInput>, facts: ZoneFacts
     left,
     storageClasses: survey.storageClasses,
     owners: survey.owners,
+    ...(survey.stateless?.keptOwners.length && { keptOwners: survey.stateless.keptOwners }),
     snapshotTimeoutSeconds,
     // A snapshot in a lost zone may never leave 0%.
     ...(input.snapshotTimeoutSeconds === undefined && {
@@ -145,11 +149,18 @@ function planMoves(
       // In a healthy zone the primary moves with a fresh snapshot, or the run asks.
       if (pvc.replicaPvcs !== undefined && !isChosen && !(looksHealthy && takesSnapshots))
         return explainLeftPrimary(input, pvc);
+      if (pvc.obstacle?.isOverLimit)
+        return {
+          cause: pvc.obstacle.cause,
+          next: pvc.obstacle.next,
+          nextActions: [createRerun('zone-evacuation', input, {})],
+        };
       if (pvc.obstacle !== undefined || takesSnapshots || byId.get(pvc.volume?.volumeId ?? '')?.snapshot)
         return pvc.obstacle;
       return {
         cause: `PVC ${keyOf(pvc)} has no completed snapshot`,
         next: 'Re-run without `"snapshotTimeoutSeconds": 0`.',
+        nextActions: [createRerun('zone-evacuation', input, { snapshotTimeoutSeconds: undefined })],
       };
     };
     const obstacle = set.map(explainLeft).find((one) => one !== undefined);
@@ -189,7 +200,7 @@ function planSet(
 }
 
 /**
- * Adds the nodes that the moved PVCs need, and then one for each further member in the zone: to its own group if that
+ * Adds the nodes that the displaced pods need, and then one for each further member in the zone: to its own group if that
  * spans other zones, and otherwise to the groups of the healthy zones in turn. Members that an earlier run has fenced were replaced by that run.
  */
 function planCapacity(
@@ -205,7 +216,8 @@ function planCapacity(
     zones.some((one) => one !== zone && survey.healthyZones.includes(one)),
   );
   const usable = elsewhere.filter((group) => explainUnusable(group) === null);
-  const needed = new Map(moves.flatMap(({ newNode }) => (newNode ? [[newNode.index, newNode.group] as const] : [])));
+  const newNodes = [...moves.flatMap(({ newNode }) => newNode ?? []), ...(survey.stateless?.newNodes ?? [])];
+  const needed = new Map(newNodes.map(({ index, group }) => [index, group]));
   const counts = new Map(
     [...groupBy([...needed.values()], (name) => name)].map(([name, { length }]) => [name, length]),
   );
@@ -355,5 +367,6 @@ export function identifyPlan(work: ZonePlanData): unknown {
       snapshot?.snapshotId ?? null,
     ]),
     left: work.left.map(({ pvc }) => pvc),
+    keptOwners: work.keptOwners,
   };
 }

@@ -3,6 +3,7 @@ import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.
 import { checkZone, isOutageShift } from '../../../contracts/zone-health.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
+import { checkPlacement } from '../../shared/volumes/placement.ts';
 import {
   type EvacuationPlanData,
   formatNames,
@@ -22,7 +23,7 @@ export function describeOutage(zone: string, { survey, status, volumes }: ZoneFa
   const { state, because } = checkZone({
     nodes: survey.nodes.length,
     readyNodes: survey.nodes.filter(({ isReady }) => isReady).length,
-    omitted: hidden === 0 ? null : plural(hidden, 'volume'),
+    volumes: { used: volumes.length, omitted: hidden },
     state: status.zones.find(({ name }) => name === zone)?.state ?? null,
     isShifted: shifts.some((shift) => shift.zone === zone && isOutageShift(shift)),
   });
@@ -49,12 +50,15 @@ export function draftEvacuation(
       (moves.length === 0 ? '' : `, and move ${plural(moves.length, 'PVC')} to ${targets}`) +
       (left.length === 0 ? '' : `; leave ${plural(left.length, 'PVC')} in the zone`),
     recoveryPoint: estimateDataLoss(work, now),
-    preconditions: [],
+    preconditions: checkPlacement(facts.survey.stateless),
     warnings: [
       ...[...groupBy(left, ({ cause }) => cause)].map(
         ([cause, all]) =>
           `not moved, so the result will be partial: PVC ${formatNames(all.map(({ pvc }) => pvc))}: ${cause}`,
       ),
+      ...(work.keptOwners
+        ? [`pods that have no other node keep running in ${zone}, so the result will be partial`]
+        : []),
       ...listVolumeWarnings(work, facts),
       ...(moves.length > 0
         ? [`a PVC gets its old volume back if its pod cannot be scheduled within ${duration(work.readyTimeoutSeconds)}`]

@@ -65,6 +65,8 @@ export interface EvacuationPlanData {
   readonly storageClasses: readonly StorageClassState[];
   /** The uids of the controllers of the zone's pods. */
   readonly owners: readonly string[];
+  /** Those of them whose pods keep running, because they have no other node. */
+  readonly keptOwners?: readonly string[];
   readonly snapshotTimeoutSeconds: number;
   /** Absent if the operator has set that timeout. */
   readonly snapshotPatience?: SnapshotPatience;

@@ -10,6 +10,8 @@ import { createMemory } from './model.ts';
 import { steps } from './steps.ts';
 import { checks, getOutcomeScope, listRestorePoints, reportDataLoss } from './verify.ts';
 
+export { previewZoneLoss, type ZoneLoss } from './preview.ts';
+
 export const scenario: Scenario<ZoneEvacuationInput, ZoneFacts, ZonePlanData, ZoneStepState> = {
   slug: 'zone-evacuation',
   plansInActivity: true,

@@ -22,11 +22,17 @@ import { limits, stopZonePods } from './proxies.ts';
 
 /** Records which of `work.moves` have no writer, and returns their number. */
 export async function stopPods(
-  { cluster, zone, moves }: EvacuationPlanData,
+  { cluster, zone, moves, keptOwners }: EvacuationPlanData,
   memory: ZoneStepState,
   options: Omit<StopZonePodsInput, 'cluster' | 'zone' | 'pvcs'>,
 ): Promise<number> {
-  const result = await stopZonePods({ cluster, zone, pvcs: moves.map(keyOf), ...options });
+  const result = await stopZonePods({
+    cluster,
+    zone,
+    pvcs: moves.map(keyOf),
+    ...(keptOwners && { keptOwners }),
+    ...options,
+  });
   const stopped = new Set('stopped' in result ? result.stopped : result);
   const stopping = new Set('stopping' in result ? result.stopping : []);
   for (const move of moves) {

@@ -1,6 +1,7 @@
 import type { EarlierDrills } from '../../../activities/drills/contract.ts';
 import type { Notice, NoticedRecovery } from '../../../contracts/notifications/contract.ts';
 import { hashJson } from '../../../lib/canonical-json.ts';
+import { formatList } from '../../../lib/text.ts';
 import type { FailureFacts } from '../../engine/failure.ts';
 import { type ClusterReadiness, describeTarget, provedForDays } from '../readiness/contract.ts';
 import { workflowId } from './contract.ts';
@@ -13,8 +14,7 @@ const mostReasons = 10;
 export type Finding = Pick<Notice, 'kind' | 'title' | 'lines' | 'urgent'>;
 
 /**
- * Reports resources that are not recoverable or could not be checked; null if there are none. Late or unverified
- * backups page no one: `rekindle readiness` shows them.
+ * Reports resources that are not recoverable or could not be checked; null if there are none.
  */
 export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targets' | 'reasons'>): Finding | null {
   const names = found.targets
@@ -29,6 +29,31 @@ export function readinessFinding(found: Pick<ClusterReadiness, 'cluster' | 'targ
     .map(({ targets, detail, next }) => `${targets.slice(0, mostNamed).join(', ')}: ${detail}. ${next}`);
   const title = `${found.cluster} is not recoverable: ${names.slice(0, mostNamed).join(', ')}${more}`;
   return { kind: 'readiness', title, lines, urgent: true };
+}
+
+/** Reports stopped or late backups and unprotected PVCs, and pages no one. Null if there are none. */
+export function protectionFinding(
+  found: Pick<ClusterReadiness, 'cluster' | 'targets' | 'reasons' | 'unprotected'>,
+): Finding | null {
+  const { cluster, targets, reasons, unprotected } = found;
+  const names = [
+    ...targets.filter(({ fresh, recoverable }) => fresh === 'no' || recoverable === 'partly').map(describeTarget),
+    ...(unprotected?.targets ?? []).map((name) => describeTarget({ kind: 'claim', name })),
+  ].sort();
+  if (names.length === 0) return null;
+  const gaps = [
+    ...reasons.filter(({ question }) => question !== 'proved'),
+    ...(unprotected?.count ? [unprotected] : []),
+  ];
+  const lines = gaps
+    .slice(0, mostReasons)
+    .map((gap) => `${formatList(gap.targets, mostNamed)}: ${gap.detail}. ${gap.next}`);
+  return {
+    kind: 'readiness',
+    title: `${cluster} has gaps in its backups: ${formatList(names, mostNamed)}`,
+    lines,
+    urgent: false,
+  };
 }
 
 /** The finding for a readiness check that failed. */

@@ -1,4 +1,4 @@
-import { isCancellation, proxyActivities } from '@temporalio/workflow';
+import { isCancellation, patched, proxyActivities } from '@temporalio/workflow';
 import type { InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { DrillActivities } from '../../../activities/drills/contract.ts';
 import type { Notice, NotificationSettings } from '../../../contracts/notifications/contract.ts';
@@ -13,6 +13,7 @@ import {
   type Finding,
   failedCheckFinding,
   incidentOf,
+  protectionFinding,
   readinessFinding,
   resolvedFinding,
 } from './findings.ts';
@@ -34,12 +35,13 @@ export async function clusterWatch({ cluster, drillCluster }: WatchInput): Promi
   const drill = drillCluster === null ? null : await drillOf(cluster, drillCluster, settings);
   const wrong = [readiness, drill].filter((one) => one !== null);
   if (settings.notifications !== undefined) await notify(cluster, wrong, settings.notifications);
-  return { notReady: readiness !== null, drillOverdue: drill !== null };
+  return { notReady: readiness?.urgent === true, drillOverdue: drill !== null };
 }
 
 async function readinessOf(cluster: string): Promise<Finding | null> {
   try {
-    return readinessFinding(await clusterReadiness({ cluster, proofs: null }));
+    const found = await clusterReadiness({ cluster, proofs: null });
+    return readinessFinding(found) ?? (patched('notifies-of-backup-gaps') ? protectionFinding(found) : null);
   } catch (error) {
     if (isCancellation(error)) throw error;
     return failedCheckFinding(cluster, failureFacts(error));

@@ -11,6 +11,8 @@ export interface Answer {
   /** Omits the target's name, so that targets with the same problem share one reason. */
   readonly detail: string;
   readonly next: string;
+  /** Carries out the advice. */
+  readonly command?: string;
 }
 
 export interface AnsweredTarget extends Pick<TargetReadiness, 'kind' | 'name' | 'source' | 'ageSeconds' | 'provedAt'> {
@@ -63,11 +65,14 @@ export interface FreshnessTargets {
   readonly intervalSeconds: number | null;
   readonly overdueSince: string | null;
   readonly scheduled: boolean;
+  /** Why no new backups are being taken, if that is known. */
+  readonly stopped?: Pick<Answer, 'detail' | 'next' | 'command'> | undefined;
 }
 
 /** Whether the newest backup is recent enough. */
 export function checkFreshness(ageSeconds: number | null, wanted: FreshnessTargets): Answer {
   const { scenario, targetSeconds, intervalSeconds, overdueSince, scheduled } = wanted;
+  if (wanted.stopped !== undefined) return { outcome: 'no', ...wanted.stopped };
   if (ageSeconds === null) return unknown('the age of its newest copy is unknown', `Start ${scenario}.`);
   const old = `its newest copy is ${formatAge(ageSeconds)} old`;
   const again = `Check the last run of ${scenario} (\`rekindle list --scenario ${scenario}\`), then start it.`;

@@ -82,6 +82,8 @@ export interface Reason {
   readonly detail: string;
   /** Advice. */
   readonly next: string;
+  /** Carries out the advice; absent if no single command does. */
+  readonly command?: string;
   /** At most 20 names such as `namespace shop`. `count` is the total. */
   readonly targets: readonly string[];
   readonly count: number;
@@ -121,10 +123,31 @@ export interface ClusterReadiness {
   readonly offsite?: OffsiteOutlook;
   /** Whether restored EBS volumes reach full speed within the RTO target. Absent without that target. */
   readonly initialization?: Outlook;
+  /** The PVCs outside the critical namespaces that have no usable copy. Absent if no PVC is outside them. */
+  readonly unprotected?: Outlook;
+  /** One for each critical namespace, in priority order. Absent in results of earlier releases. */
+  readonly applications?: readonly ApplicationLosses[];
   /** Absent if the cluster has no standby. */
   readonly standbys?: readonly StandbyOutlook[];
   /** One for each WAL archive in the critical namespaces; absent if there are none. `targets` has its Cluster. */
   readonly archives?: readonly Outlook[];
+}
+
+/**
+ * What a disaster would cost now: the seconds of writes that its recovery loses, or
+ * - `everything`: there is no copy to recover from
+ * - `blocked`: the recovery would be refused, or would leave the application down
+ */
+export type Loss = number | 'everything' | 'blocked' | 'unknown';
+
+export interface ApplicationLosses {
+  readonly name: string;
+  /** Of its worst PVC. Null if it has none. */
+  readonly volume: Loss | null;
+  readonly namespace: Loss;
+  /** Of the worst zone, if no fresh snapshot completes. */
+  readonly zone: Loss;
+  readonly region: Loss;
 }
 
 /** The expected outcome of one disaster, if it happened now. */
@@ -163,6 +186,7 @@ export interface StandbyOutlook extends Outlook {
 
 /** The outlooks of a result, each with the disaster that it describes. */
 export function listOutlooks({
+  unprotected,
   recycleBin,
   zones = [],
   offsite,
@@ -171,6 +195,9 @@ export function listOutlooks({
   archives = [],
 }: ClusterReadiness): readonly (Outlook & { readonly title: string })[] {
   return [
+    ...(unprotected === undefined
+      ? []
+      : [{ ...unprotected, title: 'If a PVC outside the critical namespaces is lost' }]),
     ...(recycleBin === undefined ? [] : [{ ...recycleBin, title: 'If a volume is deleted' }]),
     ...(initialization === undefined ? [] : [{ ...initialization, title: 'If a volume is restored from a snapshot' }]),
     ...zones.map((one) => ({ ...one, title: `If ${one.zone === null ? 'a zone' : `zone ${one.zone}`} is lost` })),

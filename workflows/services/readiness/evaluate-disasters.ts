@@ -1,4 +1,5 @@
 import type { RetentionRule, RuleTag } from '../../../activities/aws/recycle-bin/contract.ts';
+import { marks } from '../../../contracts/marks.ts';
 import { describeWindow, type WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatList, plural } from '../../../lib/text.ts';
@@ -8,7 +9,14 @@ import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { formatAge } from '../../shared/velero/coverage.ts';
 import type { ClusterReadiness, OffsiteOutlook, Outlook, ZoneOutlook } from './contract.ts';
 import { archiveAdvice } from './evaluate-pvcs.ts';
-import type { CriticalVolume, DisasterFacts, ReadinessFacts } from './facts.ts';
+import type {
+  BackupPreviews,
+  CriticalVolume,
+  DisasterFacts,
+  EvacuationPreview,
+  OffsiteFacts,
+  ReadinessFacts,
+} from './facts.ts';
 
 /** Per outlook, in `targets` and in the text. */
 const maxTargets = 200;
@@ -22,10 +30,12 @@ export function evaluateDisasters(
   cluster: string,
   facts: Facts,
   now: number,
-): Required<Pick<ClusterReadiness, 'recycleBin' | 'zones' | 'offsite'>> & Pick<ClusterReadiness, 'archives'> {
-  const { archives } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
+): Required<Pick<ClusterReadiness, 'recycleBin' | 'zones' | 'offsite'>> &
+  Pick<ClusterReadiness, 'archives' | 'unprotected'> {
+  const { archives, others } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
   return {
     ...(archives && { archives: archives.map(evaluateArchive) }),
+    ...(others && { unprotected: evaluateOthers(others) }),
     recycleBin: evaluateRecycleBin(facts),
     zones: evaluateZones(cluster, facts, now),
     offsite: evaluateOffsite(facts, now),
@@ -34,6 +44,19 @@ export function evaluateDisasters(
 
 function outlook(state: Outlook['state'], detail: string, next = '', targets: readonly string[] = []): Outlook {
   return { state, detail, next, targets: targets.slice(0, maxTargets), count: targets.length };
+}
+
+function evaluateOthers({ count, unprotected }: NonNullable<BackupPreviews['others']>): Outlook {
+  if (unprotected.kind === 'silence') return unread('their copies', unprotected);
+  if (unprotected.answer.length === 0)
+    return outlook('ok', `${plural(count, 'such PVC has', 'such PVCs have')} a usable copy`);
+  const next = `Add their namespaces to a backup Schedule. If the data needs no backup, annotate the PVC or its namespace with ${marks.backup}=not-needed.`;
+  return outlook(
+    'gap',
+    `no usable backup or snapshot exists of ${listNames(unprotected.answer)}`,
+    next,
+    unprotected.answer,
+  );
 }
 
 function evaluateArchive(archive: WalArchive): Outlook {
@@ -52,7 +75,7 @@ function listNames(names: readonly string[]): string {
   return formatList(names, maxNamed);
 }
 
-function secondsSince(at: string, now: number): number {
+export function secondsSince(at: string, now: number): number {
   return Math.max(0, Math.round((now - Date.parse(at)) / 1000));
 }
 
@@ -105,43 +128,89 @@ function evaluateZones(cluster: string, facts: Facts, now: number): ZoneOutlook[
       failed ?? outlook('unknown', 'no Ready node has a zone', 'Check the label topology.kubernetes.io/zone.');
     return [{ ...none, zone: null, nodes: null, pvcs: 0, dataLossSeconds: null }];
   }
-  const snapshots = (backups.kind === 'answer' ? backups.answer.snapshots : []).filter(({ inRegion }) => inRegion);
-  const takenAt = new Map(snapshots.map((snapshot) => [snapshot.claim, snapshot.takenAt]));
+  const evacuations = backups.kind === 'answer' ? backups.answer.evacuations : backups;
   return zones.map((zone) => {
-    const ages = known
-      .filter((volume) => volume.zone === zone)
-      .map(({ claim }) => {
-        const at = takenAt.get(claim) ?? null;
-        return { claim, seconds: at === null ? null : secondsSince(at, now) };
-      });
-    const here = nodes?.filter((one) => one === zone).length ?? null;
-    const stranded = ages.filter(({ seconds }) => seconds === null).map(({ claim }) => claim);
-    const worst = ages.reduce((most, { seconds }) => Math.max(most, seconds ?? 0), 0);
-    const target = facts.recoveryPointTargetSeconds;
-    const late = ages.filter(({ seconds }) => target !== null && (seconds ?? 0) > target).map(({ claim }) => claim);
-    const describe = (): Outlook => {
-      if (nodes !== null && here === nodes.length)
-        return outlook('gap', 'no other zone has a Ready node', 'Add a node group in another zone.');
-      if (stranded.length > 0) {
-        const detail = `${listNames(stranded)} could not be moved: no EBS snapshot of known age exists`;
-        return outlook('gap', detail, 'Start cluster-backup with EBS snapshots.', stranded);
-      }
-      if (late.length > 0) {
-        const detail = `${listNames(late)} would lose up to ${formatAge(worst)} of writes, but the RPO target is ${formatAge(target ?? 0)}`;
-        return outlook('gap', detail, 'Schedule cluster-backup more often.', late);
-      }
-      const data =
-        ages.length === 0
-          ? 'it has no critical EBS volume'
-          : `${plural(ages.length, 'critical PVC')} would move, losing up to ${formatAge(worst)} of writes`;
-      const detail = `${here} of ${plural(nodes?.length ?? 0, 'Ready node')} would be lost; ${data}`;
-      const input = JSON.stringify({ zone });
-      const next = `Preview it with \`rekindle start zone-evacuation --cluster ${cluster} --input '${input}' --dry-run --wait\`.`;
-      return failed ?? outlook('ok', detail, next);
+    const counts = {
+      zone,
+      nodes: nodes?.filter((one) => one === zone).length ?? null,
+      pvcs: known.filter((one) => one.zone === zone).length,
     };
-    const isKnown = stranded.length === 0 && volumes.kind === 'answer' && notInEc2(known) === null;
-    return { ...describe(), zone, nodes: here, pvcs: ages.length, dataLossSeconds: isKnown ? worst : null };
+    const command = `rekindle recover zone ${zone} --cluster ${cluster} --dry-run`;
+    const plan = evacuations?.kind === 'answer' ? evacuations.answer.find((one) => one.zone === zone) : undefined;
+    if (plan === undefined) {
+      const unplanned = outlook('unknown', 'its evacuation was not planned', `Run \`${command}\`.`);
+      return {
+        ...(evacuations?.kind === 'silence' ? unread('its evacuation plan', evacuations) : unplanned),
+        ...counts,
+        dataLossSeconds: null,
+      };
+    }
+    const { gap, moved, dataLossSeconds } = evaluateEvacuation(plan, facts, now);
+    const data =
+      moved === 0
+        ? 'no critical PVC would move'
+        : `${plural(moved, 'critical PVC')} would move, losing up to ${formatAge(dataLossSeconds ?? 0)} of writes`;
+    const fine = outlook(
+      'ok',
+      `${counts.nodes} of ${plural(nodes?.length ?? 0, 'Ready node')} would be lost; ${data}`,
+      `Preview it with \`${command}\`.`,
+    );
+    return { ...(gap ?? failed ?? fine), ...counts, dataLossSeconds };
   });
+}
+
+/** Reads the evacuation's plan for the critical namespaces. */
+function evaluateEvacuation(
+  plan: EvacuationPreview,
+  { controlPlane, recoveryPointTargetSeconds: target }: Facts,
+  now: number,
+): { readonly gap: Outlook | null; readonly moved: number; readonly dataLossSeconds: number | null } {
+  const critical = new Set(controlPlane.criticalNamespaces.map(({ name }) => name));
+  const isCritical = ({ pvc }: { readonly pvc: string }): boolean => critical.has(pvc.split('/')[0] ?? '');
+  const moved = plan.moved
+    .filter(isCritical)
+    .map(({ pvc, dataAt }) => ({ pvc, seconds: dataAt === null ? null : secondsSince(dataAt, now) }));
+  const left = plan.left.filter((one) => isCritical(one) && !one.hasReplicas);
+  const unsaved = moved.filter(({ seconds }) => seconds === null).map(({ pvc }) => pvc);
+  const late = moved.filter(({ seconds }) => target !== null && (seconds ?? 0) > target).map(({ pvc }) => pvc);
+  const worst = Math.max(0, ...moved.map(({ seconds }) => seconds ?? 0));
+  const findGap = (): Outlook | null => {
+    if (plan.refusal) return outlook('gap', plan.refusal.cause, 'Add a node group in another zone.');
+    if (left[0])
+      return outlook(
+        'gap',
+        `${left[0].pvc} would stay in the zone: ${left[0].cause}`,
+        left[0].next,
+        left.map(({ pvc }) => pvc),
+      );
+    if (unsaved.length > 0)
+      return outlook(
+        'gap',
+        `${listNames(unsaved)} could not be moved: no EBS snapshot exists`,
+        'Start cluster-backup with EBS snapshots.',
+        unsaved,
+      );
+    if (late.length > 0) {
+      const detail = `${listNames(late)} would lose up to ${formatAge(worst)} of writes, but the RPO target is ${formatAge(target ?? 0)}`;
+      return outlook('gap', detail, 'Schedule cluster-backup more often.', late);
+    }
+    if (plan.unplaced[0]) return outlook('gap', plan.unplaced[0].cause, plan.unplaced[0].next);
+    return plan.doubts[0]
+      ? outlook('unknown', plan.doubts[0], 'Check that suitable nodes would be launched in other zones.')
+      : null;
+  };
+  const isTotal = plan.refusal !== undefined || left.length + unsaved.length > 0;
+  return { gap: findGap(), moved: moved.length, dataLossSeconds: isTotal ? null : worst };
+}
+
+/** The age of the newest intact off-site copy, by namespace and by `namespace/name` of a PVC. */
+export function listOffsiteAges(copies: OffsiteFacts['copies'], now: number): ReadonlyMap<string, number> {
+  const newest = new Map<string, number>();
+  for (const { takenAt, namespaces, claims } of copies) {
+    const age = secondsSince(takenAt, now);
+    for (const name of [...namespaces, ...claims]) newest.set(name, Math.min(age, newest.get(name) ?? age));
+  }
+  return newest;
 }
 
 /** The off-site RPO is the age of the newest intact copy of the worst-covered critical namespace or PVC. */
@@ -155,11 +224,7 @@ function evaluateOffsite(facts: Facts, now: number): OffsiteOutlook {
       outlook('gap', 'no backup policy has off-site copies', 'Add `copies` to a backup policy in the inventory.'),
     );
   if (backups.kind === 'silence') return without(unread('the critical PVCs', backups));
-  const newest = new Map<string, number>();
-  for (const { takenAt, namespaces, claims } of copies) {
-    const age = secondsSince(takenAt, now);
-    for (const name of [...namespaces, ...claims]) newest.set(name, Math.min(age, newest.get(name) ?? age));
-  }
+  const newest = listOffsiteAges(copies, now);
   const critical = [
     ...controlPlane.criticalNamespaces.map(({ name }) => name),
     ...claimsWithData(backups.answer.standing.claims).map(pathOf),

@@ -1,4 +1,4 @@
-import { maxBackupErrors } from '../../../contracts/backup-scope.ts';
+import { includesNamespace, maxBackupErrors } from '../../../contracts/backup-scope.ts';
 import { computeCoverage, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
 import {
   type Answer,
@@ -6,13 +6,14 @@ import {
   checkFreshness,
   checkPlan,
   checkRecentRestore,
+  type FreshnessTargets,
   newestProof,
   no,
   partly,
   unknown,
   yes,
 } from './answer.ts';
-import type { BackupPreview, ReadinessFacts } from './facts.ts';
+import type { BackupPreview, BackupPreviews, ReadinessFacts } from './facts.ts';
 
 const mostErrors = 3;
 
@@ -37,11 +38,15 @@ export function evaluateNamespaces(facts: ReadinessFacts, now: number): readonly
   // PVCs are evaluated separately.
   const sources = { standing: { ...standing, namespaces: names, claims: [] }, saved: {}, completedSnapshots: [] };
   return computeCoverage(sources, now).map((covered) => {
-    const { namespace, backup, ageSeconds } = covered;
-    const recoverable = checkRestorable(namespace, backup, seen);
+    const { namespace } = covered;
+    const preview = seen.find(({ namespaces }) => namespaces.includes(namespace));
+    const backup = preview?.skipped ? preview.name : covered.backup;
+    const startedAt = standing.backups.find(({ name }) => name === backup)?.startedAt;
+    const ageSeconds = startedAt ? Math.max(0, Math.round((now - Date.parse(startedAt)) / 1000)) : null;
+    const stopped = explainStopped(covered, backups.answer, preview);
     return answer(namespace, backup, ageSeconds, {
-      recoverable,
-      fresh: backup === null ? null : checkBackupAge(covered, facts),
+      recoverable: checkRestorable(namespace, backup, preview),
+      fresh: backup === null ? null : checkBackupAge({ ...covered, ageSeconds }, facts, stopped),
     });
   });
 }
@@ -69,10 +74,9 @@ const noCriticalNamespaces: AnsweredTarget = {
   },
 };
 
-function checkRestorable(namespace: string, backup: string | null, backups: readonly BackupPreview[]): Answer {
+function checkRestorable(namespace: string, backup: string | null, seen: BackupPreview | undefined): Answer {
   if (backup === null)
     return no('no completed backup contains it', 'Start cluster-backup with a policy that includes it.');
-  const seen = backups.find(({ name }) => name === backup);
   if (seen === undefined) {
     const next = 'Back up several namespaces with one policy, or start a dry run of namespace-restore for it.';
     return unknown('its backup was not checked, because there are too many backups', next);
@@ -97,12 +101,57 @@ function checkRestorable(namespace: string, backup: string | null, backups: read
   return partly(`${backup} has errors (${description})`, 'Fix the errors, then start cluster-backup.');
 }
 
-function checkBackupAge(covered: NamespaceCoverage, { recoveryPointTargetSeconds }: ReadinessFacts): Answer {
+function checkBackupAge(
+  covered: NamespaceCoverage,
+  { recoveryPointTargetSeconds }: ReadinessFacts,
+  stopped: FreshnessTargets['stopped'],
+): Answer {
   return checkFreshness(covered.ageSeconds, {
+    stopped,
     scenario: 'cluster-backup',
     targetSeconds: recoveryPointTargetSeconds,
     intervalSeconds: null,
     overdueSince: covered.overdueSince,
     scheduled: covered.schedules.length > 0,
   });
+}
+
+function explainStopped(
+  { namespace, schedules: active, overdueSince }: NamespaceCoverage,
+  { standing, veleroNamespace = 'velero' }: BackupPreviews,
+  preview: BackupPreview | undefined,
+): FreshnessTargets['stopped'] {
+  const velero = veleroNamespace === 'velero' ? 'velero' : `velero -n ${veleroNamespace}`;
+  const schedules = standing.schedules.filter(({ namespaces }) => includesNamespace(namespaces, namespace));
+  const stop = (detail: string, purpose: string, command: string) => ({
+    detail,
+    next: `${purpose} with \`${command}\`.`,
+    command,
+  });
+  const paused = schedules.find((one) => one.paused);
+  if (paused !== undefined && active.length === 0)
+    return stop(`its Schedule ${paused.name} is paused`, 'Resume it', `${velero} schedule unpause ${paused.name}`);
+  const [first] = schedules;
+  if (first !== undefined && schedules.every(({ phase }) => phase === 'FailedValidation'))
+    return stop(
+      `Velero rejects its Schedule ${first.name}`,
+      'Find the cause',
+      `${velero} schedule describe ${first.name}`,
+    );
+  if (first?.narrowedTo && active.length === 0)
+    return stop(
+      `its Schedule ${first.name} covers only a part (${first.narrowedTo})`,
+      'Check it',
+      `${velero} schedule describe ${first.name}`,
+    );
+  const newest = standing.backups.find(({ namespaces }) => includesNamespace(namespaces, namespace));
+  const inspect = `${velero} backup describe ${newest?.name}`;
+  if (preview?.skipped !== undefined) return stop(describeSkipped(preview.skipped), 'Find the cause', inspect);
+  return overdueSince !== null && newest?.phase.startsWith('Failed')
+    ? stop(`its last backup, ${newest.name}, is ${newest.phase}`, 'Find the cause', inspect)
+    : undefined;
+}
+
+export function describeSkipped([newest]: readonly string[]): string {
+  return `a restore passes over its newer backups (${newest})`;
 }

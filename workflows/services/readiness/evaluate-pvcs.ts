@@ -7,6 +7,7 @@ import { explainUnsaved } from '../../shared/velero/coverage.ts';
 import {
   type Answer,
   type AnsweredTarget,
+  checkPlan,
   checkPlanAndPreconditions,
   newestProof,
   no,
@@ -14,12 +15,12 @@ import {
   unknown,
   yes,
 } from './answer.ts';
+import { describeSkipped } from './evaluate-namespaces.ts';
 import type { BackupPreview, BackupPreviews, ClaimSnapshot, ReadinessFacts } from './facts.ts';
 
 const inBackup = 'Start cluster-backup. Its plan shows how each PVC is backed up, or why it cannot be.';
 
-const byVolumeRebind =
-  'Start cluster-backup. Until then, namespace-restore restores the PVC without its data; volume-rebind restores the data.';
+const byVolumeRebind = 'Start cluster-backup. Until then, volume-rebind restores that copy.';
 
 /**
  * Evaluates the PVCs with data in the critical namespaces. Backup age is evaluated per namespace, in `namespaces`.
@@ -36,25 +37,34 @@ export function evaluatePvcs(
   const { standing, completedSnapshots, snapshots } = backups.answer;
   const bySnapshot = new Map(snapshots.map((one) => [one.claim, one]));
   const byNamespace = new Map(namespaces.map((one) => [one.name, one]));
-  const accounts = new Map(backups.answer.backups.map((backup) => [backup.name, indexVolumes(backup)]));
+  const accounts = new Map(
+    backups.answer.backups
+      .map(indexVolumes)
+      .flatMap((one) => one.backup.namespaces.map((name) => [name, one] as const)),
+  );
   const completed = new Set(completedSnapshots.kind === 'answer' ? completedSnapshots.answer : []);
   const oldest = recoveryPointTargetSeconds === null ? null : now - recoveryPointTargetSeconds * 1000;
   const answerOf = (claim: ScopeClaim): Answer => {
     const path = `${claim.namespace}/${claim.name}`;
     const source = byNamespace.get(claim.namespace)?.source ?? null;
-    if (source === null) {
-      return orBySnapshot(no('no completed backup contains its namespace', inBackup), bySnapshot.get(path), oldest);
-    }
-    const account = accounts.get(source);
+    const orByRebind = (answer: Answer): Answer => {
+      const found = orBySnapshot(answer, bySnapshot.get(path), oldest);
+      const rebind = backups.answer.rebinds?.find((one) => one.claim === path);
+      const plan = rebind && found.outcome === 'partly' ? checkPlan(rebind.plan) : yes;
+      return plan.outcome === 'yes' ? found : plan;
+    };
+    if (source === null) return orByRebind(no('no completed backup contains its namespace', inBackup));
+    const account = accounts.get(claim.namespace);
     if (account === undefined) return unknown('the backup of its namespace was not checked', inBackup);
     const { backup, saved, findings } = account;
     const copy = checkCopy(saved.get(path), backup, completedSnapshots, completed);
-    if (copy.outcome !== 'yes') return orBySnapshot(copy, bySnapshot.get(path), oldest);
+    if (copy.outcome !== 'yes') return orByRebind(copy);
     const example = storage.find((one) => one.claim === path);
     const plan = example === undefined ? yes : checkPlanAndPreconditions(example.plan);
     if (plan.outcome !== 'yes') {
       return { ...plan, detail: `as a sample of all PVCs on ${example?.storage}: ${plan.detail}` };
     }
+    if (backup.skipped !== undefined) return partly(describeSkipped(backup.skipped), inBackup);
     const finding = findings.get(path);
     return finding === undefined
       ? yes
@@ -66,8 +76,15 @@ export function evaluatePvcs(
       const { namespace, name } = claim;
       const { source = null, ageSeconds = null, provedAt = null } = byNamespace.get(namespace) ?? {};
       const own = newestProof(proofs, { kind: 'claim', name: `${namespace}/${name}` });
+      const path = `${namespace}/${name}`;
+      const other = accounts.get(namespace)?.saved.get(path)?.succeeded ? undefined : bySnapshot.get(path);
+      const otherAge = other?.takenAt ? Math.max(0, Math.round((now - Date.parse(other.takenAt)) / 1000)) : null;
       return {
-        ...{ kind: 'claim', name: `${namespace}/${name}`, source, ageSeconds, provedAt: own ?? provedAt },
+        kind: 'claim',
+        name: path,
+        source: other?.name ?? source,
+        ageSeconds: other ? otherAge : ageSeconds,
+        provedAt: own ?? provedAt,
         answers: {
           recoverable: withArchive(
             answerOf(claim),

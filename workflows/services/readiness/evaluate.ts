@@ -1,3 +1,4 @@
+import { plural } from '../../../lib/text.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import type { AnsweredTarget } from './answer.ts';
 import { checkFreshness, checkPlan, checkPlanAndPreconditions, checkRecentRestore, no, partly, yes } from './answer.ts';
@@ -16,12 +17,14 @@ export function evaluateReadiness(cluster: string, facts: ReadinessFacts, now: n
     ...(etcd === null ? [] : [evaluateEtcd(etcd, facts, now)]),
     ...withOtherTools([...namespaces, ...claims], facts, now),
   ];
+  const others = facts.backups.kind === 'answer' ? facts.backups.answer.others : undefined;
   return {
     version: 1,
     cluster,
     madeAt: new Date(now).toISOString(),
     ...scoreOf(targets),
     excluded: [
+      ...(others ? [`${plural(others.count, 'PVC')} outside the critical namespaces: not part of the score`] : []),
       ...(etcd === null ? ['etcd: AWS manages the EKS control plane'] : []),
       ...(claims.length === 0 && facts.backups.kind === 'answer' ? ['PVCs: the critical namespaces have none'] : []),
     ],

@@ -5,6 +5,7 @@ import type { BackupInventory, SavedVolume, StoredRestoreTest } from '../../../a
 import type { WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
+import type { ZoneLoss } from '../../scenarios/zone-evacuation/part.ts';
 import type { Proof, StandbyOutlook } from './contract.ts';
 
 /** The preview of an etcd restore, and the newest snapshot. */
@@ -23,6 +24,8 @@ export interface BackupPreview {
   readonly name: string;
   readonly namespaces: readonly string[];
   readonly plan: ReadResult<PlanPreview>;
+  /** The newer backups that the restore passes over, each with the reason. Absent unless one of them has finished. */
+  readonly skipped?: readonly string[];
   /** Namespaces that it should contain but does not. */
   readonly empty: readonly string[];
   readonly findings: readonly ClaimFinding[];
@@ -57,7 +60,19 @@ export interface KastenPreview {
   readonly plan: ReadResult<PlanPreview>;
 }
 
+export type RebindPreview = Pick<StoragePreview, 'claim' | 'plan'>;
+
+export interface EvacuationPreview extends ZoneLoss {
+  readonly zone: string;
+}
+
 export interface BackupPreviews {
+  /** These three are absent in results of earlier releases. */
+  readonly veleroNamespace?: string;
+  readonly rebinds?: readonly RebindPreview[];
+  readonly evacuations?: ReadResult<readonly EvacuationPreview[]>;
+  /** The PVCs outside the critical namespaces that were not opted out. Absent if there are none. */
+  readonly others?: { readonly count: number; readonly unprotected: ReadResult<readonly string[]> };
   readonly standbys?: readonly StandbyOutlook[];
   readonly kasten?: readonly KastenPreview[];
   /** Those in the critical namespaces. */

@@ -17,6 +17,7 @@ import { findCoveringBackups } from '../../shared/velero/coverage.ts';
 import { checkPlan } from './answer.ts';
 import { findSnapshots, readBackupStanding, readRestoreTests, readSavedVolumes, readVeleroSettings } from './assess.ts';
 import type { BackupPreview, BackupPreviews, ClaimSnapshot, KastenPreview } from './facts.ts';
+import { findUnprotected, previewEvacuations, previewRebinds } from './preview-losses.ts';
 import { previewStandbys } from './standbys.ts';
 
 /** Each backup is downloaded in full. Beyond this limit, only those of the highest-priority namespaces are checked. */
@@ -45,11 +46,18 @@ export async function previewBackups(
     covered.set(backup, [...(covered.get(backup) ?? []), namespace]);
   }
   const backups: BackupPreview[] = [];
-  for (const [name, namespaces] of [...covered].slice(0, mostBackups)) {
-    context.report(`backup ${name}`);
+  const groups = [...covered].slice(0, mostBackups);
+  for (const [newest, namespaces] of groups) {
+    context.report(`backup ${newest}`);
+    const preview = await planRestore(cluster, newest, namespaces, context);
+    // One namespace may be the reason for an older backup, which the others would not get on their own.
+    if (preview.name !== newest && namespaces.length > 1 && groups.length + namespaces.length <= mostBackups) {
+      groups.push(...namespaces.map((one): [string, string[]] => [newest, [one]]));
+      continue;
+    }
     const { recoveryId, workflowId } = context;
-    const volumes = await tryRead(() => readSavedVolumes({ ...place, recoveryId, workflowId, backup: name }));
-    backups.push({ name, namespaces, volumes, ...(await planRestore(cluster, name, namespaces, context)) });
+    const volumes = await tryRead(() => readSavedVolumes({ ...place, recoveryId, workflowId, backup: preview.name }));
+    backups.push({ namespaces, volumes, ...preview });
   }
   const volumes = backups.flatMap((backup) => (backup.volumes.kind === 'answer' ? backup.volumes.answer : []));
   const { settings } = context;
@@ -57,6 +65,10 @@ export async function previewBackups(
   const standbys = await previewStandbys(cluster, critical, context);
   return {
     ...{ standing, backups, ...others, ...(standbys.length > 0 && { standbys }) },
+    ...(await findUnprotected(cluster, whole, critical, context)),
+    veleroNamespace,
+    rebinds: await previewRebinds(cluster, standing, critical, context),
+    evacuations: await tryRead(() => previewEvacuations(cluster, context)),
     completedSnapshots: await tryRead(() => listCompletedSnapshots(settings.region, volumes)),
   };
 }
@@ -118,15 +130,20 @@ const restoreOfStandIn: typeof namespaceRestore = {
   },
 };
 
+/** Plans `latest`, as an operator would. `newest` is the last finished backup of the namespaces. */
 async function planRestore(
   cluster: string,
-  backup: string,
+  newest: string,
   namespaces: readonly string[],
   context: ScenarioContext,
-): Promise<Omit<BackupPreview, 'name' | 'namespaces' | 'volumes'>> {
-  const surveys: Omit<BackupPreview, 'name' | 'namespaces' | 'volumes' | 'plan'>[] = [];
+): Promise<Omit<BackupPreview, 'namespaces' | 'volumes'>> {
+  const surveys: Omit<BackupPreview, 'namespaces' | 'volumes' | 'plan'>[] = [];
   const input = {
-    ...{ cluster, backup, namespaces, dryRun: true },
+    cluster,
+    backup: 'latest',
+    tool: 'velero' as const,
+    namespaces,
+    dryRun: true,
     namespaceMapping: Object.fromEntries(namespaces.map((name) => [name, standIn])),
     // This engine exercises the storage location. If that is unavailable, no new backups are being saved either.
     engine: 'velero' as const,
@@ -135,10 +152,18 @@ async function planRestore(
     previewWithFacts(restoreOfStandIn, input, context, ({ velero }) => {
       const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = velero?.survey ?? {};
       const unserved = velero?.survey?.samples.unserved ?? [];
-      surveys.push({ empty, findings, errors, ...(unserved.length > 0 && { unserved }) });
+      const name = velero?.survey?.backup.name ?? newest;
+      surveys.push({
+        name,
+        ...(name !== newest && { skipped: velero?.found.others ?? [] }),
+        empty,
+        findings,
+        errors,
+        ...(unserved.length > 0 && { unserved }),
+      });
     }),
   );
-  return { plan, ...(surveys[0] ?? { empty: [], findings: [], errors: [] }) };
+  return { plan, ...(surveys[0] ?? { name: newest, empty: [], findings: [], errors: [] }) };
 }
 
 /** The EBS snapshots of these volumes that EC2 reports as completed. */

@@ -98,9 +98,17 @@ function reasonsOf(targets: readonly AnsweredTarget[]): Reason[] {
       if (answer === null) continue;
       const readiness = readinessBy(question, answer);
       if (readiness === 'ready') continue;
-      const { detail, next } = answer;
+      const { detail, next, command } = answer;
       const key = JSON.stringify([question, detail, next]);
-      const known = found.get(key) ?? { readiness, question, detail, next, targets: [], count: 0 };
+      const known = found.get(key) ?? {
+        readiness,
+        question,
+        detail,
+        next,
+        ...(command && { command }),
+        targets: [],
+        count: 0,
+      };
       if (known.targets.length < mostNamed) known.targets.push(describeTarget(target));
       found.set(key, { ...known, count: known.count + 1 });
     }

@@ -13,6 +13,7 @@ import {
 } from './assess.ts';
 import type { ClusterReadiness, ReadinessInput } from './contract.ts';
 import { evaluateReadiness } from './evaluate.ts';
+import { evaluateApplications } from './evaluate-applications.ts';
 import { evaluateDisasters } from './evaluate-disasters.ts';
 import { byPriority } from './evaluate-namespaces.ts';
 import { evaluateSizes } from './evaluate-sizes.ts';
@@ -31,7 +32,8 @@ export function clusterReadiness(input: ReadinessInput): Promise<ClusterReadines
     const { standbys, standing } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
     const outlooks = evaluateDisasters(cluster, { ...facts, ...disasters }, Date.now());
     const sizes = evaluateSizes(standing?.claims ?? [], facts.settings);
-    return { ...scored, runbook, ...outlooks, ...sizes, ...(standbys && { standbys }) };
+    const applications = evaluateApplications({ ...facts, ...disasters }, scored.targets, Date.now());
+    return { ...scored, applications, runbook, ...outlooks, ...sizes, ...(standbys && { standbys }) };
   });
 }
 
@@ -48,7 +50,7 @@ async function collectFacts(
   // Admission resolves the cluster's settings.
   const { settings } = await admitRecovery({ slug: 'cluster-recovery', input: { cluster, dryRun: true } });
   const context: ScenarioContext = { ...ownIdentity(), settings, report, ...readOnlyContext };
-  report('etcd and the backups');
+  report(controlPlane.kind === 'eks' ? 'the backups' : 'etcd and the backups');
   const critical = byPriority(controlPlane.criticalNamespaces);
   const [etcd, backups] = await Promise.all([
     controlPlane.kind === 'eks' ? null : previewEtcdRestore(cluster, context),

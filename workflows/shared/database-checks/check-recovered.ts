@@ -58,7 +58,7 @@ export async function checkRecovered(data: RecoveredData, settings: RunSettings)
 
 export function listUncheckedNotes(claims: readonly string[]): string[] {
   if (claims.length === 0) return [];
-  return [`The contents of PVC ${formatList(claims)} were not checked, because no data check applies`];
+  return [`The contents of PVC ${formatList(claims.toSorted())} were not checked, because no data check applies`];
 }
 
 /** The polling interval and count while waiting for restarted pods. */

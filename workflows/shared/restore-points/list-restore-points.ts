@@ -1,10 +1,12 @@
 import { patched } from '@temporalio/workflow';
 import type { VeleroHealth, VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
+import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import { ownIdentity } from '../../engine/read-only-workflow.ts';
 import { type ReadResult, tryRead } from '../../engine/retries.ts';
+import type { ScenarioContext } from '../../engine/scenario.ts';
 import { listBackupChanges } from '../velero/proxies.ts';
 import { type BackupsInput, type ClusterBackups, completeDepth, type RestoreProof } from './contract.ts';
 import type { PointFacts, VeleroFacts } from './found-point.ts';
@@ -31,7 +33,7 @@ export async function listRestorePoints(input: BackupsInput, report: (what: stri
   const depth = input.complete === true ? { keep: completeDepth } : {};
   report('Velero');
   const health = await tryRead(() => readVeleroHealth({ ...place, ...ownIdentity(), limitSeconds: healthSeconds }));
-  const velero = await readVeleroFacts(place, health, namespace, depth);
+  const velero = await readVeleroFacts(place, health, namespace, depth, ownIdentity());
   report('volume copies');
   const { claims, namespaces } = velero.standing;
   const copies = await listVolumeCopies({
@@ -49,6 +51,29 @@ export async function listRestorePoints(input: BackupsInput, report: (what: stri
   report('changes between backups');
   const changes = await listBackupChanges({ ...place, ...ownIdentity(), namespace, fromBucket: isAbsent(health) });
   return { ...listing, changes };
+}
+
+/** For a planner: what the listing knows about the copies of these PVCs, given as `namespace/name`. */
+export async function readPvcCopies(
+  cluster: string,
+  paths: readonly string[],
+  { settings, recoveryId, workflowId }: ScenarioContext,
+): Promise<PointFacts> {
+  const { veleroNamespace } = await readVeleroSettings({ cluster });
+  const [place, identity, wanted] = [{ cluster, veleroNamespace }, { recoveryId, workflowId }, new Set(paths)];
+  const health = await tryRead(() => readVeleroHealth({ ...place, ...identity, limitSeconds: healthSeconds }));
+  const velero = await readVeleroFacts(place, health, null, {}, identity);
+  const claims = velero.standing.claims.filter((claim) => wanted.has(pathOf(claim)));
+  const namespaces = [...new Set(claims.map(({ namespace }) => namespace))];
+  const copies = await listVolumeCopies({
+    place,
+    velero: !isAbsent(health),
+    settings,
+    claims,
+    saved: velero.saved,
+    namespaces,
+  });
+  return { ...velero, ...copies, standing: { ...velero.standing, claims, namespaces } };
 }
 
 /** Each costs an activity. */
@@ -86,6 +111,7 @@ async function readVeleroFacts(
   health: ReadResult<VeleroHealth>,
   namespace: string | null,
   depth: { readonly keep?: number },
+  identity: RecoveryIdentity,
 ): Promise<VeleroFacts> {
   const withoutVelero = isAbsent(health);
   const whole = await readBackupStanding({ ...place, ...depth, ...(withoutVelero && { withoutVelero }) });
@@ -102,7 +128,7 @@ async function readVeleroFacts(
   const read = async (backup: string) => {
     // Only the Velero server signs download URLs, and each attempt would wait a minute.
     if (!answers) throw new Error('Velero does not respond');
-    return readSavedVolumes({ ...place, ...ownIdentity(), backup });
+    return readSavedVolumes({ ...place, ...identity, backup });
   };
   return {
     standing,

@@ -2,6 +2,7 @@
 
 import type { BackupStoreFacts } from '../../../../activities/admission/contract.ts';
 import type { Writers } from '../../../../activities/kubernetes/workloads/contract.ts';
+import type { ModifierRule } from '../../../../activities/restore/core/contract.ts';
 import { usesOffsiteCopies } from '../../../../contracts/backup-source.ts';
 import { describeColdVolume, mergeInitializations, shareRegionalRate } from '../../../../contracts/ebs-timing.ts';
 import type { RunSettings } from '../../../../contracts/recovery/input.ts';
@@ -11,10 +12,11 @@ import { describeObject, formatList, plural } from '../../../../lib/text.ts';
 import { findFailingWorkloads } from '../../../engine/outcome.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import { chooseRate } from '../../../shared/volumes/initialization.ts';
+import { checkPlacement } from '../../../shared/volumes/placement.ts';
 import type { CrossClusterRestoreInput } from '../contract.ts';
 import type { CrossFacts, CrossPlanData, MoveFacts, MovePlanData } from '../model.ts';
 import { getStore } from '../model.ts';
-import { readBackupPolicy, readOffsiteTargets, surveyWriters } from '../proxies.ts';
+import { placeLiveWorkloads, readBackupPolicy, readOffsiteTargets, surveyWriters } from '../proxies.ts';
 import { estimateTransfer, warnOfFullCopies } from './transfer.ts';
 
 /** Fields that describe the move or this run, and are not passed to its restore. */
@@ -24,22 +26,34 @@ const ownFields: ReadonlySet<string> = new Set([
 ]);
 
 /** The only assessment of this scenario that contacts the source. */
-export async function assessMove(input: CrossClusterRestoreInput, store: BackupStoreFacts): Promise<MoveFacts> {
+export async function assessMove(
+  input: CrossClusterRestoreInput,
+  store: BackupStoreFacts,
+  targetRegion: string,
+): Promise<MoveFacts> {
   const { fromCluster, toCluster, namespaces = [], policy: name = 'default' } = input;
   const policy = await readBackupPolicy({ cluster: fromCluster, policy: name });
   const access = ownValue(store.offsite ?? {}, toCluster);
   const usesCopies = usesOffsiteCopies(input.backupSource, access);
   const targets =
     usesCopies && policy.hasCopies ? await readOffsiteTargets({ cluster: fromCluster, policy: name, namespaces }) : [];
-  const [source, target, failingBefore] = await Promise.all([
+  const [source, target, failingBefore, placement] = await Promise.all([
     surveyWriters({ cluster: fromCluster, namespaces }),
     surveyWriters({ cluster: toCluster, namespaces }),
     findFailingWorkloads({ cluster: fromCluster, namespaces, age: 'any' }),
+    placeLiveWorkloads({
+      cluster: toCluster,
+      fromCluster,
+      namespaces,
+      modifiers: (input.modifiers ?? []) as readonly ModifierRule[],
+      zones: input.zoneMapping ?? {},
+      ...(usesCopies && { regions: { [store.region]: targetRegion } }),
+    }),
   ]);
   const destination = targets.find((one) => access?.destinations.includes(one.destination));
   const lacksCopies = `policy ${name} has no \`copies\` in the region and account of ${toCluster}`;
   const copyProblem = usesCopies ? (destination === undefined ? lacksCopies : destination.problem) : null;
-  return { policy, copyProblem, source, target, failingBefore, ...(destination && { destination }) };
+  return { policy, copyProblem, source, target, failingBefore, placement, ...(destination && { destination }) };
 }
 
 /** `facts` are those of a restore from the latest backup, which show what the target lacks. Pure. */
@@ -92,7 +106,7 @@ export function decideMove(
     source: toRefs(source),
     target: toRefs(target),
     baselines: { cluster: fromCluster, region: facts.source.region, bucket: facts.source.artefactBucket },
-    ...(sizesGiB.length > 0 && { transfer: estimateTransfer(sizesGiB, move.destination) }),
+    ...((sizesGiB.length > 0 || facts.survey === null) && { transfer: estimateTransfer(sizesGiB, move.destination) }),
     restoreInput: Object.fromEntries(Object.entries(input).filter(([name]) => !ownFields.has(name))),
   };
   const overwrites =
@@ -116,11 +130,9 @@ export function decideMove(
           : []),
         ...source.warnings.map((warning) => `${fromCluster}: ${warning}`),
         ...target.warnings.map((warning) => `${toCluster}: ${warning}`),
-        ...(facts.survey === null
-          ? [
-              `${toCluster} has no earlier backup to read, so images, roles and references are checked only after the stop`,
-            ]
-          : (facts.survey.requirements ?? []).flatMap(({ isUnmet, detail }) => (isUnmet ? [] : detail))),
+        ...(facts.survey?.requirements ?? []).flatMap(({ isUnmet, isUnchecked, detail }) =>
+          isUnmet || isUnchecked ? [] : detail,
+        ),
         `Switch DNS to ${toCluster} yourself`,
       ],
     },
@@ -135,7 +147,6 @@ function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFac
     detail: problems.slice(0, 10).join('; ') || 'no problem was found',
   });
   const uncovered = namespaces.filter((name) => policy.namespaces?.includes(name) === false);
-  const unmet = survey?.requirements?.filter(({ isUnmet }) => isUnmet) ?? [];
   const otherTool = policy.kasten === undefined ? [] : [`policy ${policy.name} uses Kasten K10`];
   return [
     check(
@@ -155,13 +166,39 @@ function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFac
       ],
       'Stop these workloads yourself, then re-run.',
     ),
-    check(
-      `${toCluster} has what the application needs`,
-      [
-        ...unmet.map(({ detail }) => detail),
-        ...(survey?.sharedVolumes ?? []).map((one) => `the backup has no data for PVC ${one}`),
-      ],
-      `${[...new Set(unmet.map(({ next }) => next))].join(' ')} If the application has changed since backup ${survey?.backup.name}, take a new one.`.trim(),
-    ),
+    checkRequirements(toCluster, survey),
+    ...checkPlacement(move.placement, { blocking: true }),
   ];
+}
+
+function checkRequirements(toCluster: string, survey: CrossFacts['survey']): Precondition {
+  const name = `${toCluster} has what the application needs`;
+  if (survey === null) {
+    const detail = 'images, roles and references are unknown, because there is no backup yet';
+    return {
+      name,
+      blocking: false,
+      met: false,
+      detail,
+      fix: 'The move checks them with its first backup, before it stops anything.',
+    };
+  }
+  const { requirements = [], sharedVolumes, backup } = survey;
+  const unmet = [
+    ...requirements.filter(({ isUnmet }) => isUnmet),
+    ...sharedVolumes.map((one) => ({ detail: `the backup has no data for PVC ${one}`, next: '' })),
+  ];
+  const open = unmet.length > 0 ? unmet : requirements.filter(({ isUnchecked }) => isUnchecked);
+  const fixes = [...new Set(open.map(({ next }) => next))].join(' ');
+  return {
+    name,
+    blocking: unmet.length > 0 || open.length === 0,
+    met: open.length === 0,
+    detail:
+      open
+        .slice(0, 10)
+        .map(({ detail }) => detail)
+        .join('; ') || 'no problem was found',
+    fix: `${fixes} If the application has changed since backup ${backup.name}, take a new one.`.trim(),
+  };
 }

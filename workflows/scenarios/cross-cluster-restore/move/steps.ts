@@ -22,7 +22,7 @@ import { acquireScopes, releaseScopes } from '../../../engine/retries.ts';
 import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { listNoteChecks } from '../../../engine/scenario.ts';
 import { waitWhileStarting } from '../../../engine/slow-starts.ts';
-import { checkRecovered } from '../../../shared/database-checks/check-recovered.ts';
+import { checkRecovered, listUncheckedNotes } from '../../../shared/database-checks/check-recovered.ts';
 import { isUsable } from '../../../shared/velero/find-backup.ts';
 import { readVeleroSettings } from '../../../shared/velero/proxies.ts';
 import { findRevertedHolds } from '../../../shared/volumes/proxies.ts';
@@ -162,7 +162,26 @@ function listEarlyBackupSteps(run: Run): Step[] {
         }
       },
     },
+    {
+      id: 'check-target',
+      title: 'Check the target again',
+      target: run.work.cluster,
+      effect: 'read',
+      expectedSeconds: 3,
+      precedesDowntime: true,
+      skippable: true,
+      undo: null,
+      run: () => checkTarget(run),
+    },
   ];
+}
+
+/** The early backup shows what the application needs today, and may have taken hours. */
+async function checkTarget({ work, context }: Run): Promise<string> {
+  const input = { ...work.restoreInput, move: true, policy: work.policy } as CrossClusterRestoreInput;
+  const preview = await previewBySlug('cross-cluster-restore', input, context);
+  if (preview.kind !== 'refused') return 'nothing blocks the move';
+  throw failure('drifted', preview.message, `Nothing has been stopped. ${preview.next} Then decide \`retry\`.`);
 }
 
 function stop({ work, holder }: Run, cluster: string, writers: MovePlanData['source']): Promise<string> {
@@ -254,7 +273,9 @@ async function restoreFinalBackup(run: Run): Promise<string> {
   );
   stopWhenCancelled();
   if (result.status !== 'recovered') throw describeFailedChild(child.workflowId, result);
-  state.notes = result.notes ?? [];
+  // The restore starts no pod, and the move checks the data itself.
+  const unchecked = listUncheckedNotes(work.claims);
+  state.notes = (result.notes ?? []).filter((note) => !unchecked.includes(note));
   const restored = await surveyWriters({ cluster, namespaces });
   const present = new Set([
     ...restored.workloads.map(describeObject),

@@ -8,7 +8,7 @@ const concurrentCopies = 20;
 
 /** Snapshots run side by side, so the largest volume decides. */
 export function estimateTransfer(sizesGiB: readonly number[], destination: MoveFacts['destination']): MoveTransfer {
-  const largest = Math.max(...sizesGiB);
+  const largest = Math.max(0, ...sizesGiB);
   const snapshot = estimateChangesSeconds(largest);
   if (destination === undefined) return { earlySeconds: snapshot, finalSeconds: snapshot, isFull: false };
   const { fullCopies, completionMinutes } = destination;

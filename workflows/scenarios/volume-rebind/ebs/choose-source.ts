@@ -60,7 +60,10 @@ export function chooseExistingVolume(admitted: Admitted<VolumeRebindInput>, fact
       : { kind: 'none', own: facts.ec2Volume };
   }
   const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
-  if (choice?.kind === 'refused') return stopWithRefusal(choice.code, choice.message);
+  if (choice?.kind === 'refused') {
+    const alternatives = choice.volumeIds.map((id) => ({ volumeId: id }));
+    return { kind: 'stop', verdict: { ...refuse(choice.code, choice.message), alternatives } };
+  }
   // An existing volume may be one that the deleted volume had replaced.
   const candidates = [
     ...(choice?.kind === 'chosen' ? [toVolumeCandidate(choice.volume.volumeId, choice.volume.createdAt)] : []),

@@ -16,7 +16,12 @@ export type VolumeChoice =
       readonly reason: string;
       readonly doubts: readonly string[];
     }
-  | { readonly kind: 'refused'; readonly code: RefusalCode; readonly message: string };
+  | {
+      readonly kind: 'refused';
+      readonly code: RefusalCode;
+      readonly message: string;
+      readonly volumeIds: readonly string[];
+    };
 
 /** Existing volumes, attached or not, newest first. */
 export function listExistingVolumes({ volumes }: Pick<RebindFacts, 'volumes'>): readonly VolumeCandidate[] {
@@ -69,6 +74,7 @@ function pickVolume(
   return {
     kind: 'refused',
     code: 'volume-ambiguous',
+    volumeIds: volumes.map(({ volumeId }) => volumeId),
     message: `${volumes.length} existing volumes may belong to it: ${volumes.map(describeVolume).join('; ')}`,
   };
 }

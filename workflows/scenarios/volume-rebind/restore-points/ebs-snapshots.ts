@@ -101,11 +101,12 @@ export function refuseUnclearOwner(best: PointOf<'ebs-snapshot'>, points: readon
     const listed = peers.map(
       ({ snapshotId, clusters }) => `${snapshotId} (${clusters.join(', ') || 'no cluster tag'})`,
     );
-    return refuse('snapshot-ambiguous', `snapshots from different clusters match equally well: ${listed.join(', ')}`);
+    const message = `snapshots from different clusters match equally well: ${listed.join(', ')}`;
+    return { ...refuse('snapshot-ambiguous', message), alternatives: peers.map(({ snapshotId }) => ({ snapshotId })) };
   }
   if (snapshot.clusters.length === 0 || rankMatch(snapshot) >= 2) return null;
   const message = `${best.id} belongs to a PVC of the same name in cluster ${snapshot.clusters.join(', ')}`;
-  return refuse('snapshot-foreign-cluster', message);
+  return { ...refuse('snapshot-foreign-cluster', message), alternatives: [{ snapshotId: best.id }] };
 }
 
 /** Why the chosen one of `points` is taken to be the PVC's. `doubt` requires approval. */

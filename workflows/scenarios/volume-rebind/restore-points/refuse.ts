@@ -3,7 +3,7 @@
 import { listPassedOver, sortNewestFirst } from '../../../../contracts/restore-points/select.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import { suggestOtherVolumes } from '../ebs/other-volumes.ts';
+import { listOtherVolumes, suggestOtherVolumes } from '../ebs/other-volumes.ts';
 import type { RebindFacts, RebindRequest, Refusal } from '../model.ts';
 import { findEbsOption } from '../options.ts';
 import { storageRoute } from '../storage.ts';
@@ -26,7 +26,7 @@ export function refuseWithoutPoint(
   const copy = choice.eligible.find((one) => one.kind === 'tool-copy');
   if (copy?.code !== undefined) return refuse(copy.code, `${target} is in ${copy.label}, but ${copy.obstacle}`);
   const missing = `backup: ${backup} has no usable file-system backup, moved snapshot or K10 copy of ${target}; pass a snapshot as snapshotId`;
-  const { code, message } =
+  const { code, message, alternatives } =
     backup === undefined ? refuseWithoutSnapshot(input, facts, choice) : refuse('no-backup', missing);
   const givenUp = listPassedOver({ ...choice, candidates: choice.points }, null, { asOf }).flatMap(
     ({ point, cause }) => (cause === 'abandoned' && code === 'no-snapshot' ? point : []),
@@ -42,7 +42,9 @@ export function refuseWithoutPoint(
           `an earlier rollback abandoned the data in ${listIds(givenUp)}; to restore it regardless, pass one as snapshotId or backup`,
         ]),
   ];
-  return refuseTooEarly(input, choice, code) ?? refuse(code, lines.join('; '));
+  return (
+    refuseTooEarly(input, choice, code) ?? { ...refuse(code, lines.join('; ')), ...(alternatives && { alternatives }) }
+  );
 }
 
 function refuseWithoutSnapshot(input: VolumeRebindInput, facts: RebindFacts, { eligible, best }: PointChoice): Refusal {
@@ -64,9 +66,18 @@ function refuseWithoutSnapshot(input: VolumeRebindInput, facts: RebindFacts, { e
     snapshotId === undefined
       ? refuse('no-snapshot', `no snapshot of ${target} was found in account ${accountId}, ${region}`)
       : refuse('snapshot-unknown', `snapshot ${snapshotId} was not found in account ${accountId}, ${region}`);
-  const { code, message } =
-    (best?.kind === 'ebs-snapshot' && refuseUnclearOwner(best, eligible)) ||
-    (newest?.code === undefined ? notFound : refuse(newest.code, newest.obstacle ?? ''));
+  const {
+    code,
+    message,
+    alternatives: ofSnapshots = [],
+  } = (best?.kind === 'ebs-snapshot' && refuseUnclearOwner(best, eligible)) ||
+  (newest?.code === undefined ? notFound : refuse(newest.code, newest.obstacle ?? ''));
   const volumes = suggestOtherVolumes(facts, facts.ec2Volume?.volumeId ?? null);
-  return refuse(code, `${target}: ${message}${volumes}${suggestOtherSnapshots(message, snapshotId, facts, eligible)}`);
+  const ofVolumes = listOtherVolumes(facts, facts.ec2Volume?.volumeId ?? null).map(({ volumeId }) => ({ volumeId }));
+  const alternatives = [...ofSnapshots, ...(snapshotId === undefined ? ofVolumes : [])];
+  const refusal = refuse(
+    code,
+    `${target}: ${message}${volumes}${suggestOtherSnapshots(message, snapshotId, facts, eligible)}`,
+  );
+  return { ...refusal, ...(alternatives.length > 0 && { alternatives }) };
 }
