@@ -6,6 +6,7 @@ import {
   clearNodes,
   drainNodes,
   fenceNodes,
+  hasRoomElsewhere,
   limits,
   raiseCapacity,
   retireMachines,
@@ -50,7 +51,7 @@ export function identityOf({ cluster, region }: ReplacementPlanData, { recoveryI
 function launchStep({ work, wave, context, number, title }: WaveContext): Step {
   return {
     id: `launch-${number}`,
-    title: `${title}: launch replacements and wait until they are Ready`,
+    title: `${title}: launch replacements and wait until ${isHung(wave) ? 'the pods have room' : 'they are Ready'}`,
     target: wave.groups.map(({ name, desired }) => `${name} to ${desired}`).join(', '),
     effect: 'create',
     expectedSeconds: 120,
@@ -60,9 +61,20 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
     run: async () => {
       const groups = wave.groups.map(({ name, desired }) => ({ name, desired }));
       await raiseCapacity({ ...identityOf(work, context), groups });
+      if (mayTerminateEarly(wave) && (await hasRoomElsewhere({ cluster: work.cluster, nodes: toNodeRefs(wave) })))
+        return 'other nodes have room for the pods while the replacements launch';
       return waitForReplacements(work, wave.groups, context);
     },
   };
+}
+
+function isHung({ nodes }: Wave): boolean {
+  return nodes.every((node) => node.isHung);
+}
+
+/** A hung node keeps its volumes until its instance has ended, so each second of the launch would be downtime. */
+function mayTerminateEarly(wave: Wave): boolean {
+  return isHung(wave) && patched('terminates-hung-nodes-early');
 }
 
 function fenceStep({ work, wave, context, number, title, target }: WaveContext): Step {
@@ -147,6 +159,7 @@ function emptyStep({ work, wave, context, number, title, target }: WaveContext):
 /** The end of every terminated instance: its volumes are released, and its pods and its Node are deleted. */
 async function removeNodes(work: ReplacementPlanData, wave: Wave, context: ScenarioContext): Promise<string> {
   const cleared = await clear(work, wave, context, 'all');
+  if (mayTerminateEarly(wave)) await waitForReplacements(work, wave.groups, context);
   const started = await waitPodsStarted({
     cluster: work.cluster,
     atMost: work.startingPods,
