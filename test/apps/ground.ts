@@ -43,7 +43,7 @@ export async function openGround(sandbox: Sandbox, { hasStandby = false } = {}) 
     writeFileSync(context.path('logs', `${makeUnique(workflowId.replaceAll('/', '_'))}.json`), text);
     if (!shown.result) await runRekindle(temporal.env, 'cancel', workflowId);
     const { status = 'unfinished', ...result } = shown.result ?? shown.request ?? { waits: shown.waits };
-    return { status, result, asked };
+    return { status, result, asked, plan: shown.plan ?? shown.report?.plan };
   }
 
   return {
@@ -53,6 +53,10 @@ export async function openGround(sandbox: Sandbox, { hasStandby = false } = {}) 
     /** A pair of clusters has one failover or drill at a time. */
     useStandby: pLimit(1),
     recover,
+    rekindle: (...args: string[]) => runRekindle(temporal.env, ...args),
+    /** Starts an entry of `nextActions` or `undo`. */
+    start: ({ scenario, input: { approval: _, ...input } }) =>
+      recover('start', scenario, '--input', JSON.stringify(input), '--wait'),
     async close() {
       await worker.kill();
       await temporal.close();

@@ -1,9 +1,11 @@
 /** `npm run test:apps`: installs applications with Helm, recovers them from each disaster, and prints a table of verdicts. */
+
 import { resolve } from 'node:path';
 import pLimit from 'p-limit';
 import { temporarySandbox } from '../../sandbox/temporary-sandbox.ts';
 import bringUpToDate from '../built.ts';
 import { readOptions } from '../read-options.ts';
+import { findDisagreements } from './agreement.ts';
 import { cases } from './cases.ts';
 import { deployers } from './deployers.ts';
 import { enlargeNodes, openGround } from './ground.ts';
@@ -19,6 +21,7 @@ const usage = `npm run test:apps [-- [DIR] options]
   --cases A,B       run these on every application: ${allCases.join(', ')}
                     By default, five applications get all of them, the others the first four,
                     and a file RELEASE+VARIANT.yaml only loses a volume.
+  --agreement       instead, compare each recovery with what readiness and a dry run predicted
   --deploy TOOL     helm4 (default), helm3, or apply for kubectl apply --server-side
   --parallel N      applications at once (default 4)
   --sandbox DIR     use this sandbox, and leave it running`;
@@ -31,6 +34,7 @@ const { values, positionals } = readOptions(
       only: text,
       cases: text,
       sandbox: text,
+      agreement: { type: 'boolean' },
       deploy: { ...text, default: 'helm4' },
       parallel: { ...text, default: '4' },
     },
@@ -64,9 +68,9 @@ function planRows() {
   const sample = [1, 2, 3, 4, 5].map((fifth) => stock[Math.ceil((stock.length * fifth) / 5) - 1]);
   const getDefaults = (one) =>
     stock.includes(one) ? allCases.slice(0, sample.includes(one) ? undefined : 4) : ['volume'];
-  return applications.map((application) => ({
+  return (values.agreement ? stock : applications).map((application) => ({
     application,
-    names: chosen || getDefaults(application),
+    names: values.agreement ? [] : chosen || getDefaults(application),
     limits: readManifest(application.file, 'default').limits,
     verdicts: {},
   }));
@@ -95,6 +99,23 @@ async function runRelease(ground, release) {
   }
 }
 
+/** The applications of a batch share their readiness checks. */
+async function runAgreement(sandbox, batchSize = 12) {
+  for (let from = 0; from < rows.length; from += batchSize) {
+    const batch = rows.slice(from, from + batchSize);
+    const found = await findDisagreements(
+      sandbox,
+      batch.map(({ application }) => application),
+    );
+    for (const [index, { application, verdicts }] of batch.entries()) {
+      const agrees = found[index].length === 0;
+      verdicts.agreement = agrees ? 'right' : 'wrong prediction';
+      counts[agrees ? 'passed' : 'failed'] += 1;
+      log([`${application.name}: ${verdicts.agreement}`, ...found[index]].join('\n             '));
+    }
+  }
+}
+
 bringUpToDate();
 const { sandbox, remove } = temporarySandbox('apps', log, values.sandbox);
 try {
@@ -106,14 +127,16 @@ try {
   const releases = new Set(longestFirst.map(({ application }) => application.release));
   await pLimit(Number(values.parallel)).map(releases, (release) => runRelease(ground, release));
   await ground.close();
+  if (values.agreement) await runAgreement(sandbox);
 } finally {
   await remove();
 }
 
-const header = ['Application', ...allCases, 'Limits of the sandbox'];
+const columns = values.agreement ? ['agreement'] : allCases;
+const header = ['Application', ...columns, 'Limits of the sandbox'];
 const cells = rows.map(({ application, verdicts, limits }) => [
   application.name,
-  ...allCases.map((name) => verdicts[name] ?? ''),
+  ...columns.map((name) => verdicts[name] ?? ''),
   limits.join('; '),
 ]);
 log('done\n');

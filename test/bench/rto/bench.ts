@@ -69,7 +69,7 @@ export async function benchRto(names: readonly string[], tools: readonly string[
   }
   const heading = renderHeading('rto');
   // The scripts mostly wait, so two sandboxes can share the machine.
-  await forEachLimited(tools.includes('runbook') ? cases : [], 2, async (one) => {
+  await forEachLimited(tools.includes('runbook') ? cases.filter(({ isEks }) => !isEks) : [], 2, async (one) => {
     baselines.set(one, await inSandbox(one, measureRunbook));
   });
   const rows = cases.map((one) => {
@@ -110,7 +110,7 @@ async function inSandbox<T>(one: RtoCase, measure: (one: RtoCase, bench: Bench) 
   const { sandbox, remove } = temporarySandbox('bench', () => {}, undefined);
   let ground: BenchGround | undefined;
   try {
-    await sandbox.up({ hosts: one.losesEtcd ? 3 : 1 });
+    await sandbox.up({ hosts: one.losesEtcd ? 3 : 1, extras: one.isEks ? ['eks'] : [] });
     const TEMPORAL_ADDRESS = await delayTemporal(sandbox.context.state.knownPort('temporal'));
     ground = await openBenchGround(withDefaultHeartbeats(sandbox), { TEMPORAL_ADDRESS });
     const { start, temporal } = ground;
@@ -157,7 +157,10 @@ async function measureRekindle(one: RtoCase, bench: Bench): Promise<Measured> {
 
   const launchSeconds =
     outage.deadNodes.length === 0 ? 0 : waits.launch - (approvedAt - (outage.launchedAt ?? approvedAt)) / 1000;
-  const floor = computeFloor({ volumes: outage.lostVolumes.length, launchSeconds });
+  const floor = computeFloor({
+    volumes: outage.lostVolumes.length,
+    launchSeconds: outage.isHung ? waits.terminate : launchSeconds,
+  });
   const [available, verification] = [(availableAt - approvedAt) / 1000, (endedAt - availableAt) / 1000];
   console.log(
     `${one.title}: ratio to floor ${(available / floor).toFixed(2)} (available after ${available.toFixed(1)} s, floor ${floor.toFixed(1)} s); ` +

@@ -1,4 +1,5 @@
 /** The outages of `npm run bench -- rto`. Each one happens in a new sandbox. */
+
 import { SuspendProcessesCommand } from '@aws-sdk/client-auto-scaling';
 import type { V1Node, V1Pod } from '@kubernetes/client-node';
 import { forEachLimited } from '../../../lib/concurrency.ts';
@@ -14,6 +15,7 @@ import * as clusterRecovery from '../../../workflows/scenarios/cluster-recovery/
 import * as nodeReplacement from '../../../workflows/scenarios/node-replacement/contract.ts';
 import * as volumeRebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { type ClaimWorld, lose, worldOfLight } from '../../worlds/claim-world.ts';
+import { hangRuntime } from '../../worlds/nodes/hung-runtime.ts';
 import { terminateNodeOf } from '../../worlds/nodes/terminated-node.ts';
 import { deployInZone, listZoneNodes, waitForZoneNodes } from '../../worlds/nodes/zone-workloads.ts';
 import { applyAwsTiming, waits } from './conditions.ts';
@@ -36,6 +38,8 @@ export interface Outage {
   readonly deadNodes: readonly string[];
   /** When Auto Scaling began to replace them, in epoch milliseconds. Absent if it waits for the recovery. */
   readonly launchedAt?: number;
+  /** The instance must end before its volumes are free. Another node has room. */
+  readonly isHung?: true;
 }
 
 export interface RtoCase {
@@ -44,6 +48,8 @@ export interface RtoCase {
   readonly hasScript?: true;
   /** Three control-plane hosts, which lose their etcd data. */
   readonly losesEtcd?: true;
+  /** Managed node groups, with their drain hook. The runbook has no steps for it. */
+  readonly isEks?: true;
   /** The number of lost volumes or nodes, and the number that the runbook's time is extrapolated from. */
   readonly size: number;
   readonly sample: number;
@@ -114,6 +120,20 @@ async function loseNodes(stage: Stage, size: number): Promise<Outage> {
   return { ...recovery, pods, lostVolumes: [], deadNodes };
 }
 
+async function hangNode(stage: Stage): Promise<Outage> {
+  await deploy(stage, 'hung', 1);
+  const pods = (await listPods(stage)).filter(({ metadata }) => metadata.namespace === 'hung');
+  const { nodeName } = pods[0].spec;
+  await hangRuntime(stage.sandbox, stage.access, nodeName);
+  await applyAwsTiming(stage.access.front);
+  const recovery = {
+    workflowType: nodeReplacement.workflowType,
+    workflowId: nodeReplacement.workflowId({ cluster }),
+    input: { cluster },
+  };
+  return { ...recovery, pods, lostVolumes: [], deadNodes: [nodeName], isHung: true };
+}
+
 /** Auto Scaling keeps its defaults, so it replaces the terminated instances while etcd is down. */
 async function loseEverything(stage: Stage, size: number): Promise<Outage> {
   const { sandbox, access } = stage;
@@ -137,6 +157,7 @@ export const rtoCases: Readonly<Record<string, RtoCase>> = {
     strike: (stage, size) => loseVolumes(stage, size, (world) => terminateNodeOf(stage.access, world)),
   },
   volumes: { title: '100 lost volumes', hasScript: true, size: 100, sample: 2, strike: loseVolumes },
+  'hung-node': { title: 'A hung managed node', isEks: true, size: 1, sample: 1, strike: hangNode },
   nodes: { title: 'A third of 100 nodes', size: 34, sample: 2, strike: loseNodes },
   cluster: {
     title: 'Control plane, a zone and 2 volumes',

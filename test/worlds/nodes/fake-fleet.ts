@@ -256,6 +256,10 @@ class FakeRegion implements AutoScalingRegion {
     this.#launch(name);
   }
 
+  async completeHook() {
+    this.calls.effects.push('complete hook');
+  }
+
   async terminateAndShrink(name: string, ids: readonly string[]) {
     this.calls.effects.push('terminate');
     this.ended.push(...ids);

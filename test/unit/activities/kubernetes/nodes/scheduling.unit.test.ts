@@ -1,8 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Node, NodeSelectorTerm, PodSpec } from '../../../../../activities/kubernetes/api/objects.ts';
 import { explainUnschedulable } from '../../../../../activities/kubernetes/nodes/scheduling.ts';
-import { PodTopology } from '../../../../../activities/kubernetes/scheduler/pod-topology.ts';
-import { zoneFits } from '../../../../../activities/kubernetes/volumes/zone-fits.ts';
+import { Placer } from '../../../../../activities/kubernetes/scheduler/placer.ts';
 import { chooseZone } from '../../../../../contracts/choose-zone.ts';
 
 const zone = 'topology.kubernetes.io/zone';
@@ -127,7 +126,9 @@ describe('the zones', () => {
       { ...node('4'), metadata: { name: 'without-zone' } },
     ];
     const placed = (spec: PodSpec) => ({ pod: { metadata: { name: 'c' }, spec }, otherVolumePlaces: [] });
-    expect(zoneFits(nodes, [placed({}), placed({ nodeSelector: { disk: 'ssd' } })])).toEqual([
+    expect(
+      new Placer({ nodes, pods: [] }).listZoneFits({ pods: [placed({}), placed({ nodeSelector: { disk: 'ssd' } })] }),
+    ).toMatchObject([
       { zone: 'a', nodes: 2, fittingNodes: 1, fittingAlone: 1, reasons: ['node selector disk=ssd'] },
       { zone: 'b', nodes: 1, fittingNodes: 0, fittingAlone: 0, reasons: ['not ready'] },
     ]);
@@ -141,8 +142,8 @@ describe('the zones', () => {
     const metadata = { namespace: 'shop', name: 'db', labels: { app: 'db' } };
     const terms = [{ topologyKey, labelSelector: { matchLabels: metadata.labels } }];
     const spec = { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: terms } } };
-    const fits = zoneFits(nodes, [{ pod: { metadata, spec }, otherVolumePlaces: [] }], {
-      topology: PodTopology.of(nodes, [{ metadata, spec: { nodeName: 'b' } }]),
+    const fits = new Placer({ nodes, pods: [{ metadata, spec: { nodeName: 'b' } }] }).listZoneFits({
+      pods: [{ pod: { metadata, spec } }],
     });
     expect(chooseZone(fits, 'a', null)).toMatchObject({ zone: expected });
     expect(chooseZone(fits, 'a', 'b').warning).toEqual(

@@ -1,8 +1,11 @@
 import { expect, it } from 'vitest';
-import { NodePools } from '../../../../../activities/kubernetes/scheduler/node-pools.ts';
+import { Placer } from '../../../../../activities/kubernetes/scheduler/placer.ts';
 import { createObjects, zoneLabel } from '../../../workflows/scenarios/zone-evacuation/zone-facts.ts';
 
-const { nodes } = createObjects([]);
+const full = createObjects([]).nodes.map((node) => ({
+  ...node,
+  status: { ...node.status, allocatable: { pods: '0' } },
+}));
 const [arch, generation] = ['kubernetes.io/arch', 'karpenter.k8s.aws/instance-generation'];
 const template = (spec, labels) => ({ spec: { template: { metadata: { labels }, spec } } });
 const requiring = (key, operator, ...values) => template({ requirements: [{ key, operator, values }] });
@@ -42,6 +45,9 @@ it.each([
     'bc',
   ],
 ])('finds the zones of a NodePool, given %s', (_title, pool, pod, expected) => {
-  const pools = new NodePools(nodes, [{ metadata: { name: 'db' }, ...pool }]);
-  expect([...'abcd'].filter((letter) => pools.listNodes(`us-east-1${letter}`, pod).length > 0).join('')).toBe(expected);
+  const placer = new Placer({ nodes: full, pods: [], nodePools: [{ metadata: { name: 'db' }, ...pool }] });
+  const pods = [{ pod: { metadata: { name: 'db' }, spec: pod } }];
+  expect([...'abcd'].filter((letter) => 'zone' in placer.place({ pods, zone: `us-east-1${letter}` })).join('')).toBe(
+    expected,
+  );
 });

@@ -47,7 +47,6 @@ const survey: StoredSurvey = {
   movedVolumes: [],
   movedVolumeCount: 0,
   movedWorkloads: [],
-  unplacedWorkloads: [],
 };
 const facts: CrossFacts = {
   velero: { veleroNamespace: 'velero', criticalNamespaces: [] },
@@ -169,30 +168,17 @@ describe('a restore into another cluster', () => {
     expect(condition).toMatchObject({ met: false, blocking: true, detail: expect.stringContaining('shop/data') });
   });
 
-  it('names a few of many objects that are neutralised, and the workloads that go elsewhere or nowhere', () => {
+  it('names a few of many objects that are neutralised, and the workloads that go elsewhere', () => {
     const many = {
       ...survey,
       neutralisedCount: 3,
       movedWorkloads: ['Deployment shop/web'],
-      unplacedWorkloads: ['x in z'],
     };
-    const { warnings, preconditions } = proceeding({ survey: many }).draft;
+    const { warnings } = proceeding({ survey: many }).draft;
     expect(warnings.slice(-2)).toEqual([
       expect.stringMatching(/^3 objects will be neutralised.*suspended; \.\.\.$/),
       'Workloads moved to another zone: Deployment shop/web',
     ]);
-    const placed = ({ name }: { name: string }) => name.startsWith('nodes exist in the zones that workloads');
-    expect(preconditions.find(placed)).toMatchObject({
-      met: false,
-      blocking: false,
-      detail: expect.stringContaining('x in z'),
-    });
-    const plain = proceeding().draft;
-    expect(plain.warnings.at(-1)).toMatch(/suspended$/);
-    expect(plain.preconditions.find(placed)).toMatchObject({
-      met: true,
-      detail: 'no workload requires a zone without nodes',
-    });
   });
 
   it('says so when nothing is neutralised', () => {
@@ -259,7 +245,16 @@ describe('what the restore itself demands', () => {
   });
 
   it('names workloads without a place, which blocks nothing', () => {
-    const { draft } = proceeding({ survey: { ...survey, unplacedWorkloads: ['Deployment shop/web asks for z'] } });
+    const { draft } = proceeding({
+      survey: {
+        ...survey,
+        placement: {
+          placed: 0,
+          doubts: [],
+          unplaced: [{ workload: 'Deployment shop/web', pods: 1, reasons: ['node selector z'] }],
+        },
+      },
+    });
     expect(draft.preconditions).toContainEqual(
       expect.objectContaining({ met: false, blocking: false, detail: expect.stringContaining('Deployment shop/web') }),
     );
