@@ -5,6 +5,7 @@ import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { readyPods } from '../../sandbox/seed/wait-for-workload.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/node-replacement/contract.ts';
 import { endedMachines, wronglyEnded } from '../worlds/nodes/ended-machines.ts';
+import { hangRuntime } from '../worlds/nodes/hung-runtime.ts';
 import { statefulSetOn } from '../worlds/nodes/node-pods.ts';
 import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/nodes/node-world.ts';
 import { settled } from '../worlds/settled-pods.ts';
@@ -12,7 +13,7 @@ import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { afterNodeTerminated } from './situations/terminated-node.ts';
 
 /** One of two instances of a group died, or lives and is to be drained. */
-function situation(which: 'dead' | 'drained', cancelledIn?: string): Situation {
+function situation(which: 'dead' | 'drained' | 'hung', cancelledIn?: string): Situation {
   const end: RecoveryStatus = cancelledIn === undefined ? 'recovered' : 'cancelled';
   return {
     // One of its own for each case: the worker of the next case, already armed, must not strike this one.
@@ -23,10 +24,11 @@ function situation(which: 'dead' | 'drained', cancelledIn?: string): Situation {
       if (which === 'dead') await world.kill(1);
       const before = await world.read();
       const [first = '', second = ''] = world.instances;
+      if (which === 'hung') await hangRuntime(sandbox, access, world.nodeOf(first));
       const replaced = [first];
       const mark = await access.front.journalMark();
       return {
-        input: which === 'dead' ? world.input : { ...world.input, drainNodes: [world.nodeOf(first)] },
+        input: which !== 'drained' ? world.input : { ...world.input, drainNodes: [world.nodeOf(first)] },
         async problems(result) {
           if (result.status !== end) return [`the run ended ${JSON.stringify(result)} instead of ${end}`];
           // A stopped run ends what it launched and what was no Ready node yet.
@@ -97,6 +99,7 @@ const situations = {
   'node-terminated': afterNodeTerminated('node-replacement'),
   'fence-only': fenceOnly,
   'node-dead': situation('dead'),
+  'node-hung': situation('hung'),
   'node-drained': situation('drained'),
   'cancelled-early': situation('dead', 'waitReplacements'),
   'cancelled-fencing': situation('dead', 'fenceNodes'),
@@ -118,13 +121,14 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   entries: {
     readNodes: everyTime,
     readNodeWorkloads: [{ situation: 'fence-only' }],
+    hasRoomElsewhere: [{ situation: 'node-hung' }],
     readGroups: everyTime,
     readVcpuQuota: everyTime,
     holdGroups: everyTime,
     raiseCapacity: everyTime,
     waitReplacements: everyTime,
     fenceNodes: [...everyTime, { situation: 'node-dead', call: 2 }],
-    retireMachines: [...everyTime, ...drained],
+    retireMachines: [...everyTime, ...drained, { situation: 'node-hung' }],
     clearNodes: [...everyTime, { situation: 'node-terminated' }, { situation: 'node-dead', call: 2 }],
     waitPodsStarted: everyTime,
     waitPodsRescheduled: [{ situation: 'fence-only' }, { situation: 'fence-only', call: 2, points: ['before'] }],

@@ -1,18 +1,18 @@
 /** The first next action of a refusal leads to a good result. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
-import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
+import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
 import { deployLightWorkloads, readMark } from '../../../sandbox/seed/light-workloads.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { makeUnique } from '../../apps/installation.ts';
 import { recoverApproving } from '../../worlds/follow-advice.ts';
-import { openRecoveryGround } from '../../worlds/recovery-in-namespace.ts';
+import { openRecoveryGround, type RecoveryGround } from '../../worlds/recovery-in-namespace.ts';
 import { plainBackup } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();
-let access;
-let ground;
+let access: ClusterAccess;
+let ground: RecoveryGround;
 beforeAll(async () => {
   [access, ground] = await Promise.all([
     openCluster(sandbox.context),

@@ -1,4 +1,5 @@
 /** Predictions against outcomes on EKS's managed nodes. The real scheduler judges the placement. */
+
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startupSecondsAnnotation } from '../../../sandbox/cluster/kwok-stages.ts';
@@ -7,6 +8,7 @@ import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
 import { podsOf, readyPods } from '../../../sandbox/seed/wait-for-workload.ts';
 import { openCriticalGround, readReadiness } from '../../apps/agreement.ts';
+import type { Ground } from '../../apps/ground.ts';
 import { patience } from '../../apps/installation.ts';
 import { hangRuntime } from '../../worlds/nodes/hung-runtime.ts';
 import { skipGracePeriod } from '../../worlds/nodes/terminated-node.ts';
@@ -33,8 +35,8 @@ const generated = fc
   )
   .map((one, index) => ({ ...one, namespace: `generated-${index}`, key: `example.com/generated-${index}` }));
 
-let ground;
-let api;
+let ground: Ground;
+let api: Ground['prod']['api'];
 beforeAll(async () => {
   await sandbox.up({ extras: ['eks', 'velero'] });
   ground = await openCriticalGround(sandbox, [...generated.map(({ namespace }) => namespace), ...inZone]);

@@ -1,7 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { beats } from '../../../sandbox/controllers/nodes/decide-node.ts';
-import { partitionedFile, writePartitioned } from '../../../sandbox/controllers/nodes/partitioned-instances.ts';
+import {
+  partitionedFile,
+  readPartitioned,
+  writePartitioned,
+} from '../../../sandbox/controllers/nodes/partitioned-instances.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import type { ClusterAccess } from '../../../sandbox/seed/cluster-access.ts';
@@ -18,7 +22,8 @@ export async function hangRuntime(
 ) {
   const readNode = () => api.get(resources.nodes, { name });
   const instanceId = instanceOf(await readNode());
-  writePartitioned(partitionedFile(sandbox.dir, 'prod'), [instanceId]);
+  const file = partitionedFile(sandbox.dir, 'prod');
+  writePartitioned(file, [...readPartitioned(file), instanceId]);
   await waitFor('the end of the usual heartbeat', async () => !beats(await readNode()), { timeoutMs: 60_000 });
   const condition = {
     type: 'Ready',
