@@ -9,7 +9,7 @@ import { quantityGiB } from '../../../contracts/quantity.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
-import { plural } from '../../../lib/text.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
@@ -414,7 +414,7 @@ async function surveyPointInTime(
   return { dataAt, doubts: doubts.slice(0, maxListed) };
 }
 
-/** The snapshots that the restore needs and that only the Recycle Bin has. */
+/** The snapshots that the restore needs and that only the Recycle Bin has. It warns of those that are gone for good. */
 async function findBinnedSnapshots(
   planned: readonly PlannedEntry[],
   { infos }: ClaimSources,
@@ -430,7 +430,15 @@ async function findBinnedSnapshots(
   if (missing.size === 0) return {};
   const binned = await bin.listSnapshots();
   if (binned instanceof RekindleError) return { warnings: [describeUnread(binned, plural(missing.size, 'snapshot'))] };
-  return { binnedSnapshots: binned.flatMap(({ snapshotId }) => (missing.has(snapshotId) ? snapshotId : [])).sort() };
+  const binnedSnapshots = binned.flatMap(({ snapshotId }) => (missing.has(snapshotId) ? snapshotId : [])).sort();
+  const lost = planned.flatMap(([, { claim, data, history, savedVolumeName }]) => {
+    const id = findEbsSnapshotId(infos.get(savedVolumeName)) ?? '';
+    return data.source === 'snapshot' && !history?.isOther && missing.has(id) && !binnedSnapshots.includes(id)
+      ? `${id} of PVC ${claim}`
+      : [];
+  });
+  const warning = `The result will be partial: EC2 does not list snapshot ${formatList(lost)}. Choose another backup, or an off-site copy`;
+  return { binnedSnapshots, ...(lost.length > 0 && { warnings: [warning] }) };
 }
 
 /** A database whose data and log volumes differ in age may not start, or may be corrupt. */

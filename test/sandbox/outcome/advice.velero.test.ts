@@ -1,4 +1,5 @@
 /** The first next action of a refusal leads to a good result. */
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { boundVolume } from '../../../sandbox/seed/bound-volume.ts';
 import { type ClusterAccess, openCluster } from '../../../sandbox/seed/cluster-access.ts';
@@ -8,6 +9,7 @@ import { makeUnique } from '../../apps/installation.ts';
 import { recoverApproving } from '../../worlds/follow-advice.ts';
 import { openRecoveryGround, type RecoveryGround } from '../../worlds/recovery-in-namespace.ts';
 import { plainBackup } from '../../worlds/restores/velero-world.ts';
+import { runRekindle } from '../cli/run-rekindle.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
 const sandbox = sharedSandbox();
@@ -32,7 +34,7 @@ const restore =
   (options) =>
   async ({ namespace }) => {
     await plainBackup(access, namespace, { includedNamespaces: [namespace] });
-    await removeNamespace(access, namespace);
+    await sandbox.break('namespace-deleted', { namespace });
     return { scenario: 'namespace-restore', input: { cluster: 'prod', namespaces: [namespace], ...options } };
   };
 
@@ -58,4 +60,22 @@ it.concurrent.for([
 
   expect(result.status, JSON.stringify(result)).toBe('recovered');
   expect(readMark(sandbox.context, (await boundVolume(access.api, app.namespace, app.name)).handle)).toBe(app.mark);
+});
+
+it('predicts that a backup whose snapshot was deleted cannot restore its PVC', async () => {
+  const [{ namespace }] = await deployLightWorkloads(access, makeUnique('advice'), 1);
+  await plainBackup(access, namespace, { includedNamespaces: [namespace] });
+  await removeNamespace(access, namespace);
+
+  const { stdout } = await runRekindle(
+    ground.temporal.env,
+    'recover',
+    'namespace',
+    namespace,
+    '-c',
+    'prod',
+    '--dry-run',
+  );
+
+  expect(stdout).toMatch(/^! The result will be partial: EC2 does not list snapshot snap-/m);
 });
