@@ -18,6 +18,7 @@ export const featureNames = [
   'config-restore',
   'recovery-drill-source',
   'recovery-drill',
+  'cleanup',
 ] as const;
 
 export type Feature = (typeof featureNames)[number];
@@ -67,6 +68,7 @@ export const features: Readonly<Record<Feature, FeatureFacts>> = {
     escalates: true,
     isOptIn: true,
   },
+  cleanup: { allows: 'delete PVs, and change their reclaim policies', needs: ['cluster-backup'], isOptIn: true },
 };
 
 export function getGroup(feature: Feature): string {

@@ -4,6 +4,10 @@ export const labelDefinitions: Readonly<Record<string, readonly [usedOn: string,
     'Annotation that you set on an object or namespace',
     '`ignore` excludes it from the outcome check.',
   ],
+  'rekindle.io/backup': [
+    'Annotation that you set on a PVC or namespace',
+    '`not-needed` keeps readiness from reporting it as unprotected.',
+  ],
   'rekindle.io/hold-allowed': [
     'Annotation that you set on a workload, or on a pod that an operator owns directly',
     '`true` confirms that its operator is paused, so Rekindle may stop it.',
@@ -31,6 +35,7 @@ export const labelDefinitions: Readonly<Record<string, readonly [usedOn: string,
     'Annotation of a PV or PVC',
     'Where its data came from, and which data earlier rollbacks abandoned.',
   ],
+  'rekindle.io/leftover': ['Label of a Released PV', 'A recovery replaced its volume, and excluded it from backups.'],
   'rekindle.io/member-removed': ['Annotation of a PV', 'Its database member was replaced, so its data is outdated.'],
   'rekindle.io/last-node': [
     'Annotation of a PV that an evacuation moved back',

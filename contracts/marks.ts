@@ -15,6 +15,8 @@ export const marks = {
   lineage: 'rekindle.io/lineage',
   /** On a restored PV or PVC: the recovery that has made it the PVC's volume for good. */
   committed: 'rekindle.io/committed-by',
+  /** Label of a Released PV that a recovery has excluded from backups. */
+  leftover: 'rekindle.io/leftover',
   /** On the PV of a database member that was removed: `<uid of its PVC>/<time>`. */
   memberRemoved: 'rekindle.io/member-removed',
   /** On a PV that an evacuation moved back: the node that its volume may still be attached to. */

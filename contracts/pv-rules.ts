@@ -5,7 +5,8 @@ interface Pv {
 
 /** The reclaim policy that the PV had before a recovery set it to Retain. */
 export function getFormerPolicy({ metadata, spec }: Pv): string {
-  return metadata.annotations?.['rekindle.io/former-reclaim-policy'] ?? spec.persistentVolumeReclaimPolicy ?? 'Retain';
+  const { persistentVolumeReclaimPolicy: policy = 'Retain' } = spec;
+  return policy === 'Retain' ? (metadata.annotations?.['rekindle.io/former-reclaim-policy'] ?? policy) : policy;
 }
 
 /** Matches `pvc-<uid>`, the unique name that provisioners give a PV. Only a restore of that PV repeats it. */

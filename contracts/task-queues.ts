@@ -25,6 +25,7 @@ const priorityKeys: Readonly<Partial<Record<Slug, number>>> = {
   'config-backup': 4,
   'consistency-check': 4,
   'recovery-drill': 5,
+  cleanup: 5,
 };
 
 /** Activities and child recoveries inherit it. Within one priority, clusters take turns. */

@@ -18,6 +18,7 @@ import { nodeInputs } from '../activities/kubernetes/nodes/contract.ts';
 import { outcomeInputs } from '../activities/kubernetes/outcome/contract.ts';
 import { claimInputs } from '../activities/kubernetes/volumes/contract.ts';
 import { zoneInputs } from '../activities/kubernetes/zones/contract.ts';
+import { leftoverInputs } from '../activities/leftovers/contract.ts';
 import { notificationInputs } from '../activities/notifications/contract.ts';
 import { offsiteInputs } from '../activities/offsite/contract.ts';
 import { operatorInputs } from '../activities/operators/core/contract.ts';
@@ -42,6 +43,7 @@ export const activityInputs = {
   coordination: coordinationInputs,
   claims: claimInputs,
   volumeSets: volumeSetInputs,
+  leftovers: leftoverInputs,
   operators: operatorInputs,
   nodes: nodeInputs,
   karpenter: karpenterInputs,

@@ -31,6 +31,7 @@ import { createOutcomeActivities } from '../activities/kubernetes/outcome/activi
 import type { NodeCloud } from '../activities/kubernetes/scheduler/node-supply.ts';
 import { createClaimActivities } from '../activities/kubernetes/volumes/activities.ts';
 import { createZoneActivities } from '../activities/kubernetes/zones/activities.ts';
+import { createLeftoverActivities } from '../activities/leftovers/activities.ts';
 import { createNotificationActivities } from '../activities/notifications/activities.ts';
 import { outbox } from '../activities/notifications/client.ts';
 import { createOffsiteActivities } from '../activities/offsite/activities.ts';
@@ -162,6 +163,7 @@ export function createAllActivities(
       regions: volumes,
       instancesOf: (name) => machines.region(findCluster(inventory, name).region),
     }),
+    leftovers: createLeftoverActivities({ clusters, regions: volumes, stores: artefacts, keys }),
     operators: createOperatorActivities({
       clusters,
       regions: volumes,

@@ -29,6 +29,7 @@ jobs:
           - matrix -- --scenario cluster-backup
           - matrix -- --scenario cluster-recovery
           - matrix -- --scenario config-backup
+          - matrix -- --scenario cleanup
           - matrix -- --scenario consistency-check
           - matrix -- --scenario cross-cluster-restore
           - matrix -- --scenario etcd-backup

@@ -35,7 +35,6 @@ import { listCopiedNamespaces, neutraliseCopy } from './plan/namespace-copy.ts';
 import { changingActions, findEmptyNamespaces, readNamespaceStates } from './plan/namespaces.ts';
 import { databaseResource, planOperators } from './plan/operators.ts';
 import { getsData, OwnerIndex } from './plan/owner-index.ts';
-import { createOccupantsReader, placeRestoredWorkloads } from './plan/placement.ts';
 import { planObjects } from './plan/plan-objects.ts';
 import { resolveResourceNames, resolveSelection, statusKinds } from './plan/resolve-selection.ts';
 import { buildExclusionRules } from './plan/select-objects.ts';
@@ -59,6 +58,7 @@ import { getSyncSource } from './velero/find-backup.ts';
 import { snapshotVolumes } from './velero/snapshot-volumes.ts';
 import { countExpected, findMissingPods } from './verify/readiness.ts';
 import { readSinceBackup } from './volumes/deleted-database.ts';
+import { createOccupantsReader, placeRestoredWorkloads } from './volumes/place-pods.ts';
 import { ClaimPlan, maxVolumes } from './volumes/plan-claims.ts';
 
 const maxErrors = 20;

@@ -11,6 +11,7 @@ import { runEachSet } from './each-set.ts';
 import { FencedZone } from './fenced-zone.ts';
 import { startSet, stopClients, stopSet } from './holds.ts';
 import { readSet } from './read.ts';
+import { recordReplacedVolumes } from './replaced.ts';
 import { revertSet } from './revert.ts';
 
 export interface VolumeSetDependencies extends Pick<ClaimDependencies, 'clusters' | 'pace'> {
@@ -27,7 +28,7 @@ export function createVolumeSetActivities({
   instancesOf,
   pace = activityRuntime,
 }: VolumeSetDependencies): VolumeSetActivities {
-  const open = ({ cluster, region, recoveryId, workflowId }: SetsInput, own = pace): SetContext => {
+  const open = ({ cluster, region, recoveryId, workflowId }: Omit<SetsInput, 'sets'>, own = pace): SetContext => {
     const port = clusters.cluster(cluster);
     return {
       port,
@@ -62,6 +63,9 @@ export function createVolumeSetActivities({
 
     /** Safe to retry: writes the same annotation again. */
     commitVolumeSets: (input) => run(input, commitSet),
+
+    /** Safe to retry: skips the PVs that it has labelled. */
+    recordReplacedVolumes: (input) => recordReplacedVolumes(open(input), input),
 
     /** Safe to retry: does nothing unless this recovery is a holder. */
     startVolumeSets: (input) => run(input, startSet),

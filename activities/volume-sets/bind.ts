@@ -1,12 +1,14 @@
 /** The transitions to `bound` and to `committed`. */
 
 import { marks } from '../../contracts/marks.ts';
-import { setLimits } from '../../contracts/volume-sets.ts';
+import { getPvcKey, setLimits } from '../../contracts/volume-sets.ts';
 import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
 import { kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
+import { includeInBackups } from '../kubernetes/volumes/leftover-label.ts';
 import { recreateClaim } from '../kubernetes/volumes/recreate-claim.ts';
+import { getHandle } from '../kubernetes/volumes/volume-state.ts';
 import { waitClaimBound } from '../kubernetes/volumes/waits.ts';
 import { findRevertedHolds } from '../kubernetes/workloads/hold-pod.ts';
 import { ensureNamespace } from '../restore/core/ensure-namespace.ts';
@@ -72,11 +74,17 @@ export async function commitSet(context: SetContext, set: VolumeSet): Promise<Se
     const name = getNewPvName(pvc);
     // A driver that restores a VolumeSnapshot may not have created the PV yet.
     if (name === undefined) await port.patch(kinds.claim, { namespace: pvc.namespace, name: pvc.name }, patch);
-    else await port.patch(kinds.volume, { name }, patch);
+    else await includeInBackups(port, await port.patch(kinds.volume, { name }, patch));
     // A spare volume must not keep the workload stopped.
     await catchFailure(deleteFailedAttempts(context, pvc));
   }
-  return { revertedHolds, detail: revertedHolds.join('; ') };
+  const pvcs = Object.fromEntries(set.pvcs.map((pvc) => [getPvcKey(pvc), { committed: describeOldVolume(set, pvc) }]));
+  return { revertedHolds, pvcs, detail: revertedHolds.join('; ') };
+}
+
+function describeOldVolume({ id }: VolumeSet, { oldPv, bind }: SetPvc): NonNullable<PvcFacts['committed']> {
+  if (bind === 'swap-pv') return { set: id, ...(oldPv?.definition && { oldVolumeId: getHandle(oldPv.definition) }) };
+  return { set: id, ...(oldPv && { oldPvName: oldPv.name }) };
 }
 
 /** A second PV of a volume could be bound to another PVC, or delete the volume. With Retain, its deletion keeps the volume. */

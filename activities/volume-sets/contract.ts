@@ -5,6 +5,7 @@
 
 import { z } from 'zod';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
+import type { ReplacedVolume } from '../../contracts/recovery/report.ts';
 import { maxSetsPerCall } from '../../contracts/volume-sets.ts';
 import type { Code } from '../../errors/codes.ts';
 import { createVolumeSchema } from '../aws/ec2/contract.ts';
@@ -102,6 +103,21 @@ export const volumeSetInputs = {
   commitVolumeSets: sets,
   startVolumeSets: sets,
   revertVolumeSets: sets,
+  recordReplacedVolumes: z.strictObject({
+    ...ofCluster,
+    ...identity,
+    region,
+    pvcs: z.array(
+      z.strictObject({
+        namespace: name,
+        pvc: objectName,
+        oldVolumeId: text.optional(),
+        oldPvName: objectName.optional(),
+      }),
+    ),
+    /** EC2 may omit the volumes of an impaired zone. */
+    isZoneFenced: z.boolean(),
+  }),
 };
 
 export type SetPvc = Input<typeof setPvc>;
@@ -118,6 +134,8 @@ export interface PvcFacts {
   readonly hasFailedAttempts?: boolean;
   /** Its PV keeps every new pod off it. */
   readonly isHeld?: boolean;
+  /** From the commit. An old PV that is kept is named instead of its volume. */
+  readonly committed?: { readonly set: string; readonly oldVolumeId?: string; readonly oldPvName?: string };
   /** The VolumeSnapshot that it was created from. */
   readonly snapshotName?: string;
 }
@@ -149,4 +167,10 @@ export interface SetFailure {
 /** In the order of the input. */
 export type SetOutcomes = readonly (SetResult | SetFailure)[];
 
-export type VolumeSetActivities = Record<keyof typeof volumeSetInputs, (input: SetsInput) => Promise<SetOutcomes>>;
+export type RecordInput = Input<typeof volumeSetInputs.recordReplacedVolumes>;
+
+type TransitionName = Exclude<keyof typeof volumeSetInputs, 'recordReplacedVolumes'>;
+
+export interface VolumeSetActivities extends Record<TransitionName, (input: SetsInput) => Promise<SetOutcomes>> {
+  recordReplacedVolumes(input: RecordInput): Promise<readonly ReplacedVolume[]>;
+}

@@ -3,27 +3,28 @@ export const commands = {
   recover: 'Plan, approve and follow a recovery in one command',
   start: 'Start a recovery, backup or drill',
   run: 'Run a recovery locally, without a Temporal service',
+  backups: 'List restore points and unprotected PVCs',
+  'host-files': 'List and extract files saved from control-plane hosts',
   list: 'List running and recent recoveries',
   show: 'Show the state, plan and steps of a recovery',
   watch: 'Follow one recovery, or all running recoveries',
   approve: 'Approve or reject a recovery plan',
   pause: 'Pause a recovery after its current step',
   resume: 'Resume a paused recovery',
+  decide: 'Retry, skip or abort a blocked step',
   cancel: 'Cancel a recovery and roll back where possible',
   terminate: 'Terminate a stuck run without rollback',
-  decide: 'Retry, skip or abort a blocked step',
   report: 'Print, export or verify a recovery report',
+  cleanup: 'Delete the old volumes of finished recoveries',
   evidence: 'Export the reports and approvals of a period for an audit',
+  readiness: 'Check whether clusters can be recovered now',
   schedules: 'Manage scheduled backups and drills',
   runbook: 'Generate the disaster recovery runbook of a cluster',
-  backups: 'List restore points and unprotected PVCs',
-  'host-files': 'List and extract files saved from control-plane hosts',
-  readiness: 'Check whether clusters can be recovered now',
-  doctor: 'Check the configuration, connections and permissions',
-  migrate: 'Migrate the open runs of earlier releases',
   init: 'Generate the inventory, keys and permissions of a cluster',
+  doctor: 'Check the configuration, connections and permissions',
   rbac: 'Print the Kubernetes permissions of a cluster',
   config: 'Validate the inventory',
+  migrate: 'Migrate the open runs of earlier releases',
   worker: 'Run a recovery worker',
   server: 'Run the HTTP API and web console',
   agent: 'Run the etcd agent on a control-plane host',
@@ -32,16 +33,30 @@ export const commands = {
 
 export type CommandName = keyof typeof commands;
 
+/** The heading that each of these commands starts. */
+export const headings: Partial<Readonly<Record<CommandName, string>>> = {
+  recover: 'Recover:',
+  list: 'Follow and steer:',
+  report: 'After a recovery:',
+  readiness: 'Prepare:',
+  init: 'Install and operate:',
+};
+
 const claim = 'volume-rebind/prod/shop/data-db-0';
 
-/** Shown at the end of each command's `--help`. A test parses every example. */
+/** Shown at the start of each command's `--help`. A test parses every example. */
 export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>> = {
   recover: [
     'rekindle recover pvc data-db-0 -n shop',
+    'rekindle recover pvc data-db-0 -n shop --as-of 2h',
+    'rekindle recover namespace shop',
     'rekindle recover namespace shop --as-of 2h --dry-run',
     'rekindle recover zone us-east-1a -c prod --incident INC-42',
+    'rekindle recover nodes',
+    'rekindle recover etcd',
     'rekindle recover cluster',
   ],
+  cleanup: ['rekindle cleanup --dry-run', 'rekindle cleanup -n shop --older-than 2d'],
   start: [
     'rekindle start volume-rebind -c prod -n shop --pvc data-db-0 --dry-run --wait',
     'rekindle start volume-rebind -c prod -i pvc.json --reason "volume deleted" --incident INC-42',
@@ -89,7 +104,7 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
   'codec-server': ['rekindle codec-server --token-file secrets/codec-token --ui-origin https://temporal.example.com'],
 };
 
-export function formatExamples(name: CommandName): string {
-  const lines = examples[name] ?? [];
-  return lines.length === 0 ? '' : `\nExamples:\n${lines.map((line) => `  ${line}`).join('\n')}`;
+export function formatExamples(name: CommandName, subcommand = ''): string {
+  const lines = (examples[name] ?? []).filter((line) => line.includes(`rekindle ${name} ${subcommand}`.trim()));
+  return lines.length === 0 ? '' : `Examples:\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }

@@ -1,4 +1,5 @@
 /** Runs a recovery on a Temporal and a worker inside this process. */
+
 import { approvalFor } from '../../config/approval.ts';
 import type { Settings } from '../../config/settings.ts';
 import { loadSettings } from '../../config/settings.ts';
@@ -14,15 +15,15 @@ import { ClientError } from '../recoveries/client-error.ts';
 import { type ListedRecovery, toListedRecovery, visibilityQuery } from '../recoveries/listed-recovery.ts';
 import { Steering } from '../recoveries/steering.ts';
 import { openSession, type Session, withSession } from '../session.ts';
-import { type FollowOutcome, follow } from './follow.ts';
+import { awaitsOperator, type FollowOutcome, follow } from './follow.ts';
 import { deadlineOf, embeddedLimits, type RecoveryOptions, type UnfinishedOptions } from './options.ts';
 import { createScreen, describeNextStep, exitCode, removeServiceCommands, withRunCommands } from './outcome.ts';
-import { printJson, printStderr, printText, UsageError } from './output.ts';
+import { display, printJson, printStderr, printText, UsageError } from './output.ts';
 import { createPainter, type Painter } from './painters.ts';
 import { promptOperator } from './prompt.ts';
 import { readRecovery } from './read-recovery.ts';
 import { printable } from './render/format.ts';
-import { renderResult } from './render/progress.ts';
+import { renderResult } from './render/result.ts';
 
 /** The exit code that shells report for Ctrl-C. */
 const interruptedCode = 130;
@@ -81,9 +82,11 @@ async function recover(
   });
   const json = options.output === 'json';
   const screen = createScreen(json ? process.stderr : process.stdout);
-  const shown = createPainter({ ...screen, withCommands: false });
+  const prompts = process.stdin.isTTY && screen.size() !== null;
+  let shown = createPainter({ ...screen, withCommands: false });
   const painter: Painter = {
-    paint: (progress) => shown.paint(withRunCommands(progress)),
+    // The prompt prints the plan or the blocked step.
+    paint: (progress) => (prompts && awaitsOperator(progress) ? undefined : shown.paint(withRunCommands(progress))),
     trouble: (message) => shown.trouble(removeServiceCommands(message)),
     finish: (progress) => shown.finish(withRunCommands(progress)),
   };
@@ -93,6 +96,8 @@ async function recover(
   const limits = { untilPerson: true, signal, deadline: deadlineOf(options.timeout) };
   let followed: FollowOutcome;
   do {
+    // A redraw of the previous frame would erase the end of the plan.
+    if (prompts) shown = createPainter({ ...screen, withCommands: false });
     // No run id: a recovery with a long history continues as a new run.
     followed = await follow(recoveries, workflowId, painter, undefined, limits);
   } while (
@@ -117,6 +122,8 @@ async function recover(
   const result = withRunCommands(followed.result);
   process.exitCode = exitCode(result.status);
   if (json) return printJson({ workflowId, runId, result, report: await recoveries.report(workflowId) });
+  // The last frame has shown the result.
+  if (screen.size() !== null && !display.isVerbose) return;
   const labelled = { slug: scenario.slug, plan: followed.last?.plan ?? null };
   printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
   printText(renderResult(printable(result), screen.style, labelled).join('\n'));

@@ -1,6 +1,6 @@
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import { awaitsOperator, type FollowOutcome } from './follow.ts';
-import { printStderr } from './output.ts';
+import { printWrapped } from './output.ts';
 import { createPainter, type Painter, type Screen } from './painters.ts';
 import { printable } from './render/format.ts';
 import { renderNextActions } from './render/progress.ts';
@@ -24,7 +24,7 @@ export async function followWithPrompts(
     });
     if (followed.kind === 'ended' || followed.why !== 'person' || followed.last === null) return followed;
     if (!(await prompt(followed.last))) {
-      printStderr(renderNextActions(printable(followed.last), screen.style).join('\n'));
+      printWrapped(renderNextActions(printable(followed.last), screen.style), process.stderr);
       return followed;
     }
     // A redraw of the previous frame would erase the end of the plan.

@@ -9,13 +9,14 @@ import { sandboxHint } from '../../config/settings.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ClientError } from '../recoveries/client-error.ts';
 import { expandPathArguments, refuseInvalidArguments } from './check-arguments.ts';
-import { UsageError } from './output.ts';
+import { display, printWrapped, UsageError } from './output.ts';
 import { printable } from './render/format.ts';
 
 /** Commands that use `rekindle server` when one is configured. */
 const throughServer = [
   'recover',
   'start',
+  'cleanup',
   'list',
   'show',
   'watch',
@@ -32,6 +33,7 @@ export async function prepareAction(command: Command, acting: Command): Promise<
   refuseInvalidArguments();
   expandPathArguments(acting);
   const { envFile, server } = command.opts<{ envFile?: string; server?: string }>();
+  display.isVerbose = command.getOptionValue('verbose') === true;
   if (envFile !== undefined) loadEnvironmentFile(envFile);
   if (server !== undefined) chooseServer(server);
   refuseWithServer(acting, server !== undefined);
@@ -40,7 +42,7 @@ export async function prepareAction(command: Command, acting: Command): Promise<
 }
 
 export function reportFailure(error: unknown): void {
-  process.stderr.write(`rekindle: ${printable(formatError(error))}\n`);
+  printWrapped(`rekindle: ${printable(formatError(error))}`.split('\n'), process.stderr);
   const hint = error instanceof ConfigError || isUnreachable(error) ? sandboxHint() : null;
   if (hint !== null) process.stderr.write(`${hint}\n`);
   process.exitCode = 1;

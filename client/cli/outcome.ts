@@ -7,10 +7,11 @@ import type { RunReader } from '../recoveries/recovery-source.ts';
 import { commands } from './commands.ts';
 import { type FollowLimits, type FollowOutcome, follow, isTransient } from './follow.ts';
 import { followWithPrompts, type Prompt } from './follow-with-prompts.ts';
-import { type OutputOptions, printJson, printStderr, printText, styleOf } from './output.ts';
+import { display, type OutputOptions, printJson, printStderr, printText, printWrapped, styleOf } from './output.ts';
 import { createPainter, type Painter, type Screen } from './painters.ts';
 import { printable } from './render/format.ts';
-import { renderPlan, renderResult } from './render/progress.ts';
+import { renderBriefPlan, renderPlan } from './render/plan.ts';
+import { renderResult } from './render/result.ts';
 
 /** The worker that finished the recovery may be restarting. */
 const reportAttempts = 3;
@@ -46,7 +47,9 @@ export async function followToEnd(
   const result = ended instanceof ClientError || ended.kind === 'left' ? null : ended.result;
   const last = ended instanceof ClientError ? null : ended.last;
   if (!json && result?.status === 'planned' && last?.plan) {
-    printText(renderPlan(printable(last.plan), screen.style, printable(last)).join('\n'));
+    const [plan, source] = printable([last.plan, last] as const);
+    if (display.isVerbose) printWrapped(renderPlan(plan, screen.style, source));
+    else if (screen.size() === null) printWrapped(renderBriefPlan(plan, screen.style, source, Infinity));
   }
   if (json) {
     const report = await fetchReport(recoveries, workflowId, runId);
@@ -60,7 +63,7 @@ export async function followToEnd(
     });
   } else if (result !== null && screen.size() === null) {
     const run = last ?? { slug: workflowId.split('/')[0] ?? '', plan: null };
-    printText(renderResult(printable(result), screen.style, run).join('\n'));
+    printText(renderResult(printable(result), screen.style, printable(run)).join('\n'));
   }
   if (failure !== null) throw failure;
   if (left === null) {
@@ -101,7 +104,17 @@ export function createScreen(stream: NodeJS.WriteStream): Screen {
 
 // The Temporal of `rekindle run` exists only inside that command, so its advice cannot name `approve`, `show` or `worker`.
 
-const worksWithoutTemporal: readonly string[] = ['run', 'init', 'doctor', 'config', 'runbook', 'host-files'];
+const worksWithoutTemporal: readonly string[] = [
+  'run',
+  'recover',
+  'cleanup',
+  'init',
+  'rbac',
+  'doctor',
+  'config',
+  'runbook',
+  'host-files',
+];
 const others = Object.keys(commands).filter((name) => !worksWithoutTemporal.includes(name));
 
 /** Matches a command that needs a Temporal service. */

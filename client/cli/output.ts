@@ -2,6 +2,7 @@ import { Option } from 'commander';
 import { readTerminalOptions } from '../../config/environment/environment.ts';
 import { toDisplayJson } from '../../lib/sanitize.ts';
 import { coloured, plain, printable, type Style } from './render/format.ts';
+import { wrapLines } from './render/wrap.ts';
 
 export interface OutputOptions {
   readonly output: 'text' | 'json';
@@ -9,6 +10,19 @@ export interface OutputOptions {
 
 export function outputOption(): Option {
   return new Option('-o, --output <format>', 'Output format').choices(['text', 'json']).default('text');
+}
+
+/** Set once, by `--verbose`. */
+export const display = { isVerbose: false };
+
+/** A pipe has no limit, so that `grep` finds whole lines. */
+export function widthOf(stream: NodeJS.WriteStream): number {
+  return stream.isTTY ? stream.columns || 80 : Infinity;
+}
+
+/** For prose, which a terminal would break inside words. */
+export function printWrapped(lines: readonly string[], stream: NodeJS.WriteStream = process.stdout): void {
+  stream.write(`${wrapLines(lines, widthOf(stream)).join('\n')}\n`);
 }
 
 export function printJson(value: unknown): void {
@@ -28,11 +42,12 @@ export function printWarning(message: string): void {
   printStderr(printable(`rekindle: warning: ${message}`));
 }
 
-/** Prints which resource a check of `cluster` is reading, whenever that changes. */
+/** Prints which resource a check of `cluster` is reading, whenever that changes. A terminal gets only the first line. */
 export function createCheckReporter(cluster: string): (resource: string) => void {
   let last = '';
   return (resource) => {
-    if (resource !== last) printStderr(printable(`${cluster}: checking ${resource}`));
+    const isShown = last === '' || display.isVerbose || !process.stderr.isTTY;
+    if (resource !== last && isShown) printStderr(printable(`${cluster}: checking ${resource}`));
     last = resource;
   };
 }

@@ -1,7 +1,9 @@
 import type { Progress } from '../../contracts/recovery/progress.ts';
+import { display } from './output.ts';
 import type { Style } from './render/format.ts';
 import { fitToScreen, printable, type ScreenSize } from './render/format.ts';
-import { heartbeat, renderChanges, renderProgress } from './render/progress.ts';
+import { heartbeat, renderBriefProgress, renderChanges, renderProgress } from './render/progress.ts';
+import { wrapLines } from './render/wrap.ts';
 
 export interface Screen {
   /** Null if the output is not a terminal, in which case nothing is redrawn. */
@@ -24,6 +26,15 @@ export function createPainter(screen: Screen): Painter {
   return screen.size() === null ? new LogPainter(screen) : new TerminalPainter(screen);
 }
 
+/** The state of a recovery on a terminal. */
+export function renderFrame(progress: Progress, screen: Screen): string[] {
+  const { style, withCommands } = screen;
+  const [shown, width] = [printable(progress), screen.size()?.columns ?? Infinity];
+  return display.isVerbose
+    ? wrapLines(renderProgress(shown, Date.now(), style, withCommands), width)
+    : renderBriefProgress(shown, Date.now(), style, width, withCommands);
+}
+
 /** For a terminal: redraws the whole state. */
 class TerminalPainter implements Painter {
   #drawn = 0;
@@ -35,7 +46,7 @@ class TerminalPainter implements Painter {
   }
 
   paint(progress: Progress): void {
-    this.#last = renderProgress(printable(progress), Date.now(), this.#screen.style, this.#screen.withCommands);
+    this.#last = renderFrame(progress, this.#screen);
     this.#draw(this.#fitted(this.#last));
   }
 
@@ -44,8 +55,7 @@ class TerminalPainter implements Painter {
   }
 
   finish(progress: Progress | null): void {
-    if (progress !== null)
-      this.#draw(renderProgress(printable(progress), Date.now(), this.#screen.style, this.#screen.withCommands));
+    if (progress !== null) this.#draw(renderFrame(progress, this.#screen));
   }
 
   #fitted(lines: readonly string[]): readonly string[] {

@@ -6,9 +6,9 @@ import { sanitizeLine } from '../../lib/sanitize.ts';
 import { ClientError } from '../recoveries/client-error.ts';
 import type { Steerer } from '../recoveries/recovery-source.ts';
 import { removeServiceCommands } from './outcome.ts';
-import { printStderr, styleOf } from './output.ts';
+import { display, printStderr, printWrapped, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
-import { renderBriefPlan, renderPlan } from './render/progress.ts';
+import { renderBriefPlan, renderPlan } from './render/plan.ts';
 
 /** The blank lines around a plan, and the question. */
 const promptLines = 3;
@@ -27,7 +27,7 @@ export async function promptOperator(
   const { about, details, words, answers } = question;
   const choices = [...Object.keys(answers), ...(details === undefined ? [] : ['details']), 'later'];
   const ask = async (lines: readonly string[]): Promise<string> => {
-    printStderr(['', ...lines].join('\n'));
+    printWrapped(['', ...lines], process.stderr);
     const typed = (await promptLine(`\n${words} [${choices.join('/')}] `, signal))?.toLowerCase() ?? '';
     return ownValue(abbreviations, typed) ?? typed;
   };
@@ -36,7 +36,7 @@ export async function promptOperator(
   const send = ownValue(answers, given);
   if (send === undefined) return false;
   try {
-    printStderr(sanitizeLine(await send()));
+    printWrapped([sanitizeLine(await send())], process.stderr);
   } catch (error) {
     // For example, a self-approval under the four-eyes policy.
     if (!(error instanceof ClientError && error.code === 'rejected')) throw error;
@@ -89,6 +89,7 @@ function buildQuestion(progress: Progress, steering: Steerer, actor: string): Qu
 
 /** The summary of the plan, for a prompt on standard error. */
 export function fitPlan(plan: Plan, progress: Progress): string[] {
+  if (display.isVerbose) return renderPlan(printable(plan), styleOf(process.stderr), printable(progress));
   const { columns, rows } = process.stderr;
   return renderBriefPlan(
     printable(plan),

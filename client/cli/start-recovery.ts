@@ -5,7 +5,7 @@ import type { StartedRecovery } from '../recoveries/listed-recovery.ts';
 import { actorOf, loadLocalSettings, withRecoveries } from './backend.ts';
 import { deadlineOf, type RecoveryOptions, type UnfinishedOptions } from './options.ts';
 import { followToEnd } from './outcome.ts';
-import { printJson, printStderr, printText } from './output.ts';
+import { display, printJson, printStderr, printText } from './output.ts';
 import { promptOperator } from './prompt.ts';
 import { readRecovery } from './read-recovery.ts';
 
@@ -30,7 +30,7 @@ export async function start(slug: string, options: StartOptions, { confirm = fal
     const started = await recoveries.start(scenario, input);
     const { workflowId, runId } = started;
     const say = json ? printStderr : printText;
-    say(`started ${workflowId} (run ${runId})`);
+    if (!confirm || !process.stdout.isTTY || display.isVerbose) say(`started ${workflowId} (run ${runId})`);
     if (environment.uiUrl !== null && settings !== undefined) {
       say(uiAddress(environment.uiUrl, settings.inventory.temporal.namespace, started));
     }

@@ -3,6 +3,7 @@ import type { Slug } from '../../contracts/catalogue.ts';
 import { label } from '../../contracts/names.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { parseWorkflowId } from '../../contracts/recovery/stored-report.ts';
+import type { CleanupInput } from '../../workflows/scenarios/cleanup/contract.ts';
 import type { ClusterBackupInput } from '../../workflows/scenarios/cluster-backup/contract.ts';
 import type { ClusterRecoveryInput } from '../../workflows/scenarios/cluster-recovery/contract.ts';
 import type { ConfigBackupInput } from '../../workflows/scenarios/config-backup/contract.ts';
@@ -18,6 +19,7 @@ import type { ZoneEvacuationInput } from '../../workflows/scenarios/zone-evacuat
 
 /** The input of each scenario with exact types: `{ ... } satisfies ScenarioInputs['volume-rebind']`. */
 export interface ScenarioInputs {
+  readonly cleanup: CleanupInput;
   readonly 'cluster-backup': ClusterBackupInput;
   readonly 'cluster-recovery': ClusterRecoveryInput;
   readonly 'config-backup': ConfigBackupInput;

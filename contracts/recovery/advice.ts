@@ -37,6 +37,16 @@ export function mergeNextActions(all: readonly Pick<Advice, 'nextActions'>[]): P
   return distinct.size === 0 ? {} : { nextActions: [...distinct.values()].slice(0, maxNextActions) };
 }
 
+/** The report's `replacedVolumes` has the rest. */
+const maxUndoActions = 50;
+
+export function mergeUndo(all: readonly { readonly undo?: readonly NextAction[] }[]): {
+  readonly undo?: readonly NextAction[];
+} {
+  const undo = all.flatMap((one) => one.undo ?? []).slice(0, maxUndoActions);
+  return undo.length === 0 ? {} : { undo };
+}
+
 /** They describe one run, and not what it recovers. */
 const runFields: readonly string[] = [
   'dryRun',

@@ -8,6 +8,7 @@ import { duration, plural } from '../../lib/text.ts';
 import { getInitializationSeconds, type Initialization, initializationRates } from '../ebs-timing.ts';
 import type { Consequence, Plan, PlanStep } from './plan.ts';
 import type { Progress, RequestField, TimelineEntry } from './progress.ts';
+import { describeCause, describeLoss, describeRestarts, describeRestore, getStepKind, labelStep } from './wording.ts';
 
 export const summaryLabels = {
   problem: 'What is broken',
@@ -53,7 +54,7 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
   const risk = scenario === 'cluster-recovery' ? 'terminate instances and replace PVCs and PVs' : 'delete resources';
   const answers: Readonly<Record<SummaryTopic, Answer>> = {
     problem: describeProblem(plan, scenario, source),
-    action: known(describeAction(plan, scenario)),
+    action: known(plan.restore ? describeRestore(plan.restore) : plan.summary, plan.items),
     dataLoss: describeDataLoss(plan),
     downtime: withDataTimes(describeDowntime(plan, scenario, pending), plan),
     deletions: describeConsequences(deletions, pending && `Unknown: may ${risk}`, pending),
@@ -64,6 +65,21 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
     label: summaryLabels[topic],
     ...answers[topic],
   }));
+}
+
+/** These steps recreate only the PV or PVC object of a restore, and keep its volume. */
+const bindSteps: readonly string[] = ['swap-volume-object', 'recreate-claim', 'replace-pvc'];
+
+/** The answers that say something new, in few words. Pure. */
+export function summarizeBriefly(plan: Plan, source: PlanSource): readonly SummaryEntry[] {
+  const steps = plan.steps
+    .filter((step) => !(plan.restore && bindSteps.includes(getStepKind(step))))
+    .map((step) => ({ ...step, title: labelStep(step) }));
+  const final = new Set(plan.restore ? [] : plan.steps.flatMap(({ pointOfNoReturn }) => pointOfNoReturn ?? []));
+  return summarizePlan({ ...plan, steps }, source).flatMap((entry) => {
+    if (entry.topic === 'irreversible') return final.size === 0 ? [] : { ...entry, text: joinFirst([...final], '; ') };
+    return entry.topic === 'deletions' && (entry.state === 'none' || plan.items) ? [] : entry;
+  });
 }
 
 /** Where, who and why, which an approver reads before the plan. Empty if none is known. Pure. */
@@ -184,25 +200,11 @@ function joinFirst(parts: readonly string[], separator: string): string {
   return [...parts.slice(0, maxNamed), ...more].join(separator);
 }
 
-/** The stored summary of a restore has fixed wording, which reports keep. */
-function describeAction({ summary, steps, recoveryPoint: { seconds } }: Plan, scenario: string): string {
-  if (!restoresObjects.includes(scenario)) return summary;
-  const text = summary.replace(
-    /: (create \d+ objects?, overwrite \d+, delete and recreate \d+)/,
-    (_all, counts: string) => {
-      const changes = counts.split(', ').filter((one) => !/ 0\b/.test(one));
-      return changes.length === 0 ? '' : `: ${changes.join(', ')}`;
-    },
-  );
-  const replaced = steps.filter(({ id }) => id.startsWith('replace-pvc-')).map(({ target }) => target);
-  if (scenario !== 'namespace-restore' || replaced.length === 0 || seconds === null) return text;
-  return `Rolls back ${joinFirst(replaced, ', ')} and discards ${duration(seconds)} of writes. ${text}`;
-}
-
 function describeProblem(plan: Plan, scenario: string, { timeline = [] }: PlanSource): Answer {
   if (scenario === 'recovery-drill') return none('Nothing: this is a drill');
   if (scenario === 'consistency-check') return none('No known failure: this is a check');
   if (plan.recoveryPoint.ifLostNow) return none('No known failure: this is a backup');
+  if (plan.restore) return known(describeCause(plan.restore));
   const problems = (plan.children ?? []).map(({ workflowId, problem }) => `${problem} (${workflowId})`);
   const [first] = problems;
   if (first !== undefined)
@@ -219,12 +221,15 @@ function findReason({ hash }: Plan, timeline: readonly TimelineEntry[]): string 
   return index === -1 ? undefined : /^Reason: (.+)/s.exec(timeline[index + 1]?.what ?? '')?.[1];
 }
 
-function describeDataLoss({ recoveryPoint: { seconds, basis, losses = [], ifLostNow } }: Plan): Answer {
+function describeDataLoss(plan: Plan): Answer {
+  const { seconds, basis, losses = [], ifLostNow } = plan.recoveryPoint;
   if (ifLostNow) {
     const exposure = `If the cluster failed now: ${seconds === null ? 'unknown' : duration(seconds)}, ${basis}`;
     return { state: 'none', text: 'None', items: [exposure, ...losses] };
   }
-  return seconds === null ? unknown(`Unknown: ${basis}`, losses) : known(`${duration(seconds)}, ${basis}`, losses);
+  return seconds === null
+    ? unknown(`Unknown: ${basis}`, losses)
+    : known(describeLoss(plan) ?? `${duration(seconds)}, ${basis}`, losses);
 }
 
 function describeDowntime(plan: Plan, scenario: string, pending: string): Answer {
@@ -232,7 +237,7 @@ function describeDowntime(plan: Plan, scenario: string, pending: string): Answer
   const has = (prefix: string) => steps.some(({ id }) => id.startsWith(prefix));
   const estimate = duration(recoveryTimeSeconds);
   if (scenario === 'recovery-drill') return none('None in the source cluster');
-  if (scenario === 'consistency-check' || recoveryPoint.ifLostNow) return none('None');
+  if (scenario === 'consistency-check' || scenario === 'cleanup' || recoveryPoint.ifLostNow) return none('None');
   if (downtimeSeconds !== undefined) return known(`About ${duration(downtimeSeconds)}, after the first copy`);
   if (pending !== '') return unknown(`Unknown (not planned yet: ${pending})`);
   if (scenario === 'zone-evacuation' && has('unfence-zone')) return none('None');
@@ -241,7 +246,7 @@ function describeDowntime(plan: Plan, scenario: string, pending: string): Answer
   if (scenario === 'etcd-restore' && has('remove-member')) return none('None while the other members keep the quorum');
   if (scenario === 'node-replacement' && steps.every(({ id, effect }) => effect === 'read' || isScaleUp(id)))
     return none(`No workload is stopped. New nodes are ready in about ${estimate}`);
-  return known(`About ${estimate} for the affected workloads`);
+  return known(`About ${estimate} for ${describeRestarts(plan.restore)}`);
 }
 
 function withDataTimes(downtime: Answer, { assumptions = [], initialization }: Plan): Answer {

@@ -96,6 +96,8 @@ export interface UnplannedStep {
 /** What `decide` contributes to the plan; the engine adds steps, durations and the hash. */
 export interface PlanDraft {
   readonly summary: string;
+  /** The resources that the summary counts. */
+  readonly items?: readonly string[];
   /** What is broken. Default: the verdict's reason. */
   readonly problem?: string;
   /** The child recoveries that are already planned. */
@@ -113,7 +115,23 @@ export interface PlanDraft {
   readonly approvedByStep?: true;
 }
 
+/** A restore from one source, as `wording.ts` needs it. */
+export interface RestoreOutline {
+  readonly cause: 'volume-lost' | 'binding-lost' | 'rollback' | 'objects-lost';
+  /** The PVCs that get another volume, as `namespace/name`. */
+  readonly pvcs: readonly string[];
+  readonly source: { readonly kind: 'snapshot' | 'backup' | 'volume'; readonly name: string };
+  /** ISO 8601. Null if the data is not that of one earlier time. */
+  readonly dataAt: string | null;
+  /** `StatefulSet shop/db` */
+  readonly restarts: readonly string[];
+  readonly objects?: Readonly<Record<'create' | 'update' | 'recreate', number>>;
+}
+
 export interface Plan extends PlanDraft {
+  readonly restore?: RestoreOutline;
+  /** The indexes of the warnings that describe nothing unusual. Only the details show them. */
+  readonly routineWarnings?: readonly number[];
   /** Hex SHA-256 of the data that decides what will be done, without display text. Equal hashes mean the same effects on the same targets. */
   readonly hash: string;
   /** The scenario that created the plan, which may be a child of the recovery that shows it. Absent in plans of earlier releases. */

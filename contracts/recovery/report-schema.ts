@@ -18,11 +18,14 @@ const problem = z.object({
   next: text.describe('Advice for the operator.'),
 });
 
+const actions = z.array(z.object({ scenario: text, input: z.looseObject({ cluster: text }) }));
+
 export const remarks = {
   notes: z.exactOptional(texts).describe('What is imperfect and does not count as a problem.'),
   nextActions: z
-    .exactOptional(z.array(z.object({ scenario: text, input: z.looseObject({ cluster: text }) })))
+    .exactOptional(actions)
     .describe('The recoveries that the result advises. Each input can be started as it is.'),
+  undo: z.exactOptional(actions).describe('The recoveries that bring the replaced data back, in order.'),
 };
 
 const result = z.discriminatedUnion('status', [
@@ -40,6 +43,7 @@ const plan = z.object({
   hash: text.describe('SHA-256 of the data that determines what the plan does.'),
   scenario: z.exactOptional(text),
   summary: text,
+  items: z.exactOptional(texts).describe('The resources that the summary counts.'),
   problem: z.exactOptional(text).describe('What is broken.'),
   children: z
     .exactOptional(
@@ -67,6 +71,21 @@ const plan = z.object({
     z.object({ name: text, blocking: z.boolean(), met: z.boolean(), detail: text, fix: z.exactOptional(text) }),
   ),
   warnings: texts,
+  routineWarnings: z
+    .exactOptional(z.array(z.int()))
+    .describe('The indexes of the warnings that describe nothing unusual.'),
+  restore: z
+    .exactOptional(
+      z.object({
+        cause: z.enum(['volume-lost', 'binding-lost', 'rollback', 'objects-lost']),
+        pvcs: texts,
+        source: z.object({ kind: z.enum(['snapshot', 'backup', 'volume']), name: text }),
+        dataAt: when.nullable(),
+        restarts: texts,
+        objects: z.exactOptional(z.object({ create: z.int(), update: z.int(), recreate: z.int() })),
+      }),
+    )
+    .describe('The facts of a restore from one source.'),
   approvalBecause: z.exactOptional(text),
   approvedByStep: z.exactOptional(z.literal(true)),
   steps: z.array(
@@ -211,6 +230,19 @@ export const reportSchema = z.object({
       ),
     )
     .describe('The child recoveries that this run started.'),
+  replacedVolumes: z
+    .exactOptional(
+      z.array(
+        z.object({
+          namespace: text,
+          pvc: text,
+          volumeId: text,
+          oldVolumeId: z.exactOptional(text),
+          snapshotIds: texts,
+        }),
+      ),
+    )
+    .describe('The PVCs that got another volume, and what that left behind.'),
   effectsOf: z.exactOptional(z.string()).describe('After a takeover: the recovery id on the changed resources.'),
   restoredFrom: z.exactOptional(texts).describe('Keys of the restore points that were restored and verified.'),
   drill: z.exactOptional(drill).describe('Only for recovery-drill.'),

@@ -63,6 +63,18 @@ export interface ReportPoint {
   readonly basis: string;
 }
 
+/** A PVC that got another volume, and what that left behind. `rekindle cleanup` touches nothing else. */
+export interface ReplacedVolume {
+  readonly namespace: string;
+  readonly pvc: string;
+  /** The EBS ID or CSI handle of the new volume. */
+  readonly volumeId: string;
+  /** Absent if the PVC had no volume, or if it was deleted. */
+  readonly oldVolumeId?: string;
+  /** The EBS snapshots that the recovery took or copied. */
+  readonly snapshotIds: readonly string[];
+}
+
 /** The record of one recovery, for audits and post-mortems. `version` increases with incompatible changes. */
 export interface Report extends ReportHead {
   readonly version: 1;
@@ -87,6 +99,7 @@ export interface Report extends ReportHead {
   readonly children?: readonly ChildRun[];
   /** Keys of the restore points that were restored and verified. */
   readonly restoredFrom?: readonly string[];
+  readonly replacedVolumes?: readonly ReplacedVolume[];
   /** After a takeover: the recovery id on the changed resources. */
   readonly effectsOf?: string;
   /** Only for a drill. */

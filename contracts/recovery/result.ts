@@ -1,6 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import { ownValue } from '../../lib/objects.ts';
-import type { Advice } from './advice.ts';
+import type { Advice, NextAction } from './advice.ts';
 import type { Plan } from './plan.ts';
 
 /** A resource that needs attention, with advice. */
@@ -17,10 +17,12 @@ export interface Problem {
  */
 export type RecoveryResult = Remarks & Ending;
 
-/** Both fields are absent when they are empty. */
+/** The fields are absent when they are empty. */
 export interface Remarks extends Pick<Advice, 'nextActions'> {
   /** What is imperfect and does not count as a problem, such as a workload that was already failing before the loss. */
   readonly notes?: readonly string[];
+  /** The recoveries that bring the replaced data back, in order. */
+  readonly undo?: readonly NextAction[];
 }
 
 type Ending =
@@ -76,6 +78,7 @@ const labelsByScenario: Readonly<Record<string, Partial<typeof labels>>> = {
   'config-backup': { recovered: 'Completed', partial: 'Completed with problems' },
   'consistency-check': checkLabels,
   'recovery-drill': checkLabels,
+  cleanup: { recovered: 'Cleaned up', partial: 'Partly cleaned up' },
 };
 
 /**

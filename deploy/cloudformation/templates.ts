@@ -257,6 +257,7 @@ const trustWorkerRole = {
 /** Parameter, policy file and purpose of each optional policy. */
 const optionalPolicies = [
   ['SnapshotFetch', 'snapshot-fetch', 'Copy snapshots from other regions and restore archived ones.'],
+  ['Cleanup', 'cleanup', 'Delete the old volumes and snapshots of finished recoveries.'],
   ['ChaosDrills', 'chaos-drills', 'Stop instances and delete volumes in drills. Never for production.'],
 ] as const;
 

@@ -14,6 +14,7 @@ export const volumeCodes = {
     'The PV belongs to another PVC. Save the manifest of this PVC, delete it, and recreate it without `spec.volumeName`.',
   ),
   // Confirming the loss
+  'nothing-to-clean-up': nothingToDo('Nothing can be deleted now. The notes say why anything is kept.'),
   'volume-not-lost': nothingToDo(
     'The volume is not lost, so nothing was changed. If its data is lost anyway, re-run with `force`.',
   ),

@@ -44,7 +44,7 @@ export function attachClusterPolicy(
   region?: string,
 ): Promise<void> {
   const cluster = { ...findCluster(context, name), ...(region !== undefined && { region }) };
-  const principal = hasAccounts(context) ? clusterRole(cluster).arn : 'orchestrator';
+  const principal = hasAccounts(context) || isInstalled(context) ? clusterRole(cluster).arn : 'orchestrator';
   return frontAdmin(context).attachPolicy({ principal, policy, cluster });
 }
 

@@ -21,6 +21,8 @@ export function groupsOf(slug: string): readonly string[] {
   const options: Readonly<Record<string, readonly string[]>> = {
     // Its layers are recovered by these.
     'cluster-recovery': recoveries,
+    // A rebind leaves something to clean up.
+    cleanup: ['cluster-backup', 'volume-rebind'],
     'config-backup': ['config-restore'],
     // What it breaks on purpose is recovered by these.
     'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', 'namespace-restore-existing', ...recoveries],

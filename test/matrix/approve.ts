@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkflowHandle } from '@temporalio/client';
 import { approveUpdate, decideUpdate, progressQuery } from '../../contracts/recovery/messages.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
@@ -46,4 +47,16 @@ export async function abortWhenAsked(handle: WorkflowHandle, timeoutMs: number):
   await handle.executeUpdate(decideUpdate, {
     args: [{ actor: 'matrix', stepId: operatorRequest.stepId, decision: 'abort' }],
   });
+}
+
+/** Approves the plans of every run with that id, until the returned function is called. */
+export function approveEveryRun(handle: WorkflowHandle): () => void {
+  let isOver = false;
+  const approve = async () => {
+    for (; !isOver; await sleep(1000)) await approveWhenAsked(handle, 900_000, () => isOver).catch(() => {});
+  };
+  void approve();
+  return () => {
+    isOver = true;
+  };
 }

@@ -74,6 +74,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   extras: ['regions'],
   situations,
   entries: {
+    placeLiveWorkloads: [{ situation: 'move', points: ['after'] }],
     surveyWriters: [{ situation: 'move', points: ['after'] }],
     // The first call stops the target, and the second one the source.
     stopWriters: [{ situation: 'move', call: 2 }],

@@ -9,6 +9,7 @@ import { hangRuntime } from '../worlds/nodes/hung-runtime.ts';
 import { statefulSetOn } from '../worlds/nodes/node-pods.ts';
 import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/nodes/node-world.ts';
 import { settled } from '../worlds/settled-pods.ts';
+import { approveEveryRun } from './approve.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { afterNodeTerminated } from './situations/terminated-node.ts';
 
@@ -19,12 +20,14 @@ function situation(which: 'dead' | 'drained' | 'hung', cancelledIn?: string): Si
     // One of its own for each case: the worker of the next case, already armed, must not strike this one.
     workflowId: (name) => `${workflowId({ cluster: 'prod' })}/${name}`,
     ...(cancelledIn === undefined ? {} : { cancelledIn }),
-    async prepare({ sandbox, access }, name) {
+    async prepare({ sandbox, access, temporal }, name) {
       const world = await nodeWorld(sandbox, access, name);
       if (which === 'dead') await world.kill(1);
       const before = await world.read();
       const [first = '', second = ''] = world.instances;
       if (which === 'hung') await hangRuntime(sandbox, access, world.nodeOf(first));
+      const run = temporal.client.workflow.getHandle(`${workflowId({ cluster: 'prod' })}/${name}`);
+      const stopApproving = which === 'hung' ? approveEveryRun(run) : undefined;
       const replaced = [first];
       const mark = await access.front.journalMark();
       return {
@@ -48,7 +51,10 @@ function situation(which: 'dead' | 'drained' | 'hung', cancelledIn?: string): Si
             ...lost.map((id) => `${id} was ended`),
           ];
         },
-        remove: world.remove,
+        remove() {
+          stopApproving?.();
+          return world.remove();
+        },
       };
     },
   };

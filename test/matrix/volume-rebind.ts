@@ -287,6 +287,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
       { situation: 'pod-rolled-back', points: ['effect'] },
       atTransition('two-volumes', pvDeletion),
     ],
+    recordReplacedVolumes: everyTime,
     commitVolumeSets: [...everyTime, atTransition('two-volumes')],
     startVolumeSets: [...everyTime, atTransition('two-volumes')],
     waitClaimBound: [{ situation: 'ceph-late', points: ['effect'] }],

@@ -28,6 +28,7 @@ export const tierPrefixes = {
   ],
   integration: [
     'test/sandbox/applications/recovered.',
+    'test/sandbox/cleanup/',
     'test/sandbox/cluster-recovery/batch.',
     'test/sandbox/config-backup/saved.',
     'test/sandbox/consistency-check/checked.',

@@ -16,6 +16,7 @@ import { failureFacts } from '../../workflows/engine/failure.ts';
 import type { PlannerInput, PlannerName, PlannerResult } from '../../workflows/engine/planner.ts';
 import { previewPlan } from '../../workflows/engine/preview-plan.ts';
 import { readOnlyContext, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
+import { scenario as cleanup } from '../../workflows/scenarios/cleanup/part.ts';
 import { assessLayer } from '../../workflows/scenarios/cluster-recovery/assess.ts';
 import { layers } from '../../workflows/scenarios/cluster-recovery/contract.ts';
 import { scenario as clusterRecovery } from '../../workflows/scenarios/cluster-recovery/part.ts';
@@ -32,6 +33,7 @@ import { DirectCalls } from './direct-calls.ts';
 type AnyScenario = Scenario<RecoveryInput, unknown, unknown, unknown>;
 
 const scenarios: readonly AnyScenario[] = [
+  cleanup,
   clusterRecovery,
   crossClusterRestore,
   namespaceRestore,

@@ -1,6 +1,6 @@
 import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
 import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
-import { mergeNextActions } from '../../contracts/recovery/advice.ts';
+import { mergeNextActions, mergeUndo } from '../../contracts/recovery/advice.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Admitted, RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 import type { Acted } from '../../contracts/recovery/messages.ts';
@@ -167,7 +167,11 @@ export class RecoveryRun {
     const { state } = this.journal;
     const { remarks = {} } = state;
     const notes = [...new Set([...(remarks.notes ?? []), ...(added.notes ?? [])])].slice(0, maxNotes);
-    state.remarks = { ...(notes.length > 0 && { notes }), ...mergeNextActions([remarks, added]) };
+    state.remarks = {
+      ...(notes.length > 0 && { notes }),
+      ...mergeNextActions([remarks, added]),
+      ...mergeUndo([remarks, added]),
+    };
   }
 
   /** The result of a run that a step ended, after the rollback. */

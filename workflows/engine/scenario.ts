@@ -63,7 +63,7 @@ export const readOnlyContext: Pick<
 };
 
 /** Scenario-specific additions to the report. */
-export interface ReportAddition extends Partial<Pick<Report, 'layers' | 'recoveryPoints'>> {
+export interface ReportAddition extends Partial<Pick<Report, 'layers' | 'recoveryPoints' | 'replacedVolumes'>> {
   /** The events of its child recoveries. */
   readonly timeline?: readonly TimelineEntry[];
   /** The actual data loss, if the plan could not know it. */
@@ -110,6 +110,11 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   run(): Promise<string>;
 }
 
+export interface PlanOutline extends Pick<Plan, 'restore'> {
+  /** The warnings of the draft that describe nothing unusual. */
+  readonly routine: readonly (string | null)[];
+}
+
 /** One verification check. If it throws, its outcome is `unknown`. */
 export interface Check {
   readonly claim: Claim;
@@ -148,6 +153,8 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   /** The part of the assessment that needs host agents. It runs in the workflow, because only a workflow can call them. */
   assessHosts?(admitted: Admitted<Input>, context: ScenarioContext): Promise<Facts>;
   decide(admitted: Admitted<Input>, facts: Facts, now: number): Verdict<Work>;
+  /** What lets a plan be shown briefly. Only for a scenario that plans in an activity. Pure. */
+  outline?(work: Work, facts: Facts, admitted: Admitted<Input>): PlanOutline;
   /** Tries the planned changes without making them, and returns further preconditions. */
   dryRun?(work: Work, context: ScenarioContext): Promise<readonly Precondition[]>;
   /**

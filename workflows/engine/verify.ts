@@ -1,5 +1,5 @@
 import { isCancellation, patched } from '@temporalio/workflow';
-import { mergeNextActions } from '../../contracts/recovery/advice.ts';
+import { mergeNextActions, mergeUndo } from '../../contracts/recovery/advice.ts';
 import type { Evidence, Problem, Remarks } from '../../contracts/recovery/result.ts';
 import { failureFacts } from './failure.ts';
 import type { Check } from './scenario.ts';
@@ -35,8 +35,11 @@ export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<
 function combineOutcomes(outcomes: readonly Outcome[]): Verification {
   const all = outcomes.map(({ found }) => found);
   return {
-    evidence: all.flatMap(({ notes: _notes, nextActions: _actions, ...one }) => (one.outcome === undefined ? [] : one)),
+    evidence: all.flatMap(({ notes: _notes, nextActions: _actions, undo: _undo, ...one }) =>
+      one.outcome === undefined ? [] : one,
+    ),
     notes: all.flatMap(({ notes = [] }) => notes),
+    ...mergeUndo(all),
     ...mergeNextActions(all.filter(({ outcome, notes = [] }) => outcome !== 'proved' || notes.length > 0)),
   };
 }

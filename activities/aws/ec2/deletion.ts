@@ -88,3 +88,20 @@ function mergeDeletions(outcomes: readonly DeletedVolumes[]): DeletedVolumes {
     alreadyGone: outcomes.flatMap((outcome) => outcome.alreadyGone),
   };
 }
+
+/** EC2 accepts this many values in the filters of a call. */
+export const maxFilterValues = 200;
+
+/** Those of the volumes that are neither deleted nor being deleted, by ID. */
+export async function findExistingVolumes(
+  ec2: Ec2Region,
+  ids: readonly string[],
+  signal: AbortSignal,
+): Promise<Map<string, Ec2Volume>> {
+  const found: Ec2Volume[] = [];
+  for (let from = 0; from < ids.length; from += maxFilterValues)
+    found.push(...(await ec2.volumesLike({ 'volume-id': ids.slice(from, from + maxFilterValues) }, signal)));
+  return new Map(
+    found.filter(({ state }) => state !== 'deleting' && state !== 'deleted').map((one) => [one.volumeId, one]),
+  );
+}

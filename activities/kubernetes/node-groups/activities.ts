@@ -10,6 +10,7 @@ import {
 import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { KubernetesClusters } from '../api/port.ts';
+import { hasRoomElsewhere } from '../scheduler/spare-room.ts';
 import type { AutoscalingActivities, GroupFacts } from './contract.ts';
 import { readGroupHold } from './group-hold.ts';
 import { findBusyNodeGroup, holdGroups, raiseCapacity, requireNoNodeGroupUpdate } from './hold-groups.ts';
@@ -39,6 +40,9 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
     return latest !== undefined && latest.at > pace.now() - freshMs ? latest.message : null;
   };
   return {
+    /** Safe to retry: reads only. */
+    hasRoomElsewhere: async ({ cluster, nodes }) => hasRoomElsewhere(clusters.cluster(cluster), nodes, pace.signal()),
+
     /** Safe to retry: reads only. */
     async readGroups(input) {
       const region = regions.region(input.region);

@@ -55,6 +55,7 @@ export interface GroupsView {
 }
 
 export interface AutoscalingActivities {
+  hasRoomElsewhere(input: Input<typeof autoscalingInputs.hasRoomElsewhere>): Promise<boolean>;
   readGroups(input: ReadGroupsInput): Promise<GroupsView>;
   holdGroups(input: HoldGroupsInput): Promise<string>;
   raiseCapacity(input: RaiseCapacityInput): Promise<string>;
@@ -81,6 +82,7 @@ const groups = <Fields extends z.core.$ZodLooseShape>(fields: Fields) =>
   z.array(z.object({ name: autoScalingGroup, ...fields }));
 
 export const autoscalingInputs = {
+  hasRoomElsewhere: z.strictObject({ ...ofCluster, nodes: z.array(objectName) }),
   readGroups: z.strictObject({
     ...place,
     /** Null: the cluster's groups in the inventory, and those of its EKS managed node groups. */

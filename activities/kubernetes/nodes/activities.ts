@@ -8,7 +8,6 @@ import { fenceNodes, unfenceNodes } from './fencing.ts';
 import { readNodeWorkloads } from './node-workloads.ts';
 import { readNodes } from './read-nodes.ts';
 import { waitPodsRescheduled, waitPodsStarted } from './rescheduled-pods.ts';
-import { hasRoomElsewhere } from './spare-room.ts';
 
 export interface NodeDependencies {
   readonly clusters: KubernetesClusters;
@@ -24,14 +23,6 @@ export function createNodeActivities({ clusters, regions, pace = activityRuntime
 
     /** Safe to retry: reads only. Lists pods, VolumeAttachments, PVCs and ReplicaSets. */
     readNodeWorkloads: async ({ cluster, nodes }) => readNodeWorkloads(clusters.cluster(cluster), nodes, pace.signal()),
-
-    /** Safe to retry: reads only. Lists nodes and pods. */
-    hasRoomElsewhere: async ({ cluster, nodes }) =>
-      hasRoomElsewhere(
-        clusters.cluster(cluster),
-        nodes.map(({ node }) => node),
-        pace.signal(),
-      ),
 
     /**
      * Safe to retry: skips nodes that this recovery has tainted. @throws RekindleError `machine-alive` if a node is

@@ -125,7 +125,6 @@ export interface RescheduledNode {
 export interface NodeActivities {
   readNodes(input: Input<typeof nodeInputs.readNodes>): Promise<NodesView>;
   readNodeWorkloads(input: Input<typeof nodeInputs.readNodeWorkloads>): Promise<readonly NodeWorkloads[]>;
-  hasRoomElsewhere(input: Input<typeof nodeInputs.hasRoomElsewhere>): Promise<boolean>;
   fenceNodes(input: FenceInput): Promise<string>;
   unfenceNodes(input: Input<typeof ofRecovery>): Promise<string>;
   clearNodes(input: ClearNodesInput): Promise<string>;
@@ -144,7 +143,6 @@ const workloads = z.array(z.object({ kind: text, namespace: name, name: text, po
 export const nodeInputs = {
   readNodes: z.strictObject({ ...ofCluster, named: z.array(objectName) }),
   readNodeWorkloads: z.strictObject({ ...ofCluster, nodes: z.array(objectName) }),
-  hasRoomElsewhere: z.strictObject({ ...ofCluster, nodes }),
   fenceNodes: z.strictObject({ ...marked, region }),
   unfenceNodes: ofRecovery,
   clearNodes: z.strictObject({

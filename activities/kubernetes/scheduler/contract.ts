@@ -18,3 +18,26 @@ export interface Placement {
   /** What the prediction assumes and cannot know. */
   readonly doubts: readonly string[];
 }
+
+export interface ZoneGroup {
+  readonly name: string;
+  readonly min: number;
+  readonly max: number;
+  readonly desired: number;
+  readonly zones: readonly string[];
+  /** Members that count toward the desired capacity. */
+  readonly memberIds: readonly string[];
+  /** Those of them that are in the zone. */
+  readonly zoneMemberIds: readonly string[];
+  readonly heldBy: string | null;
+  /** The desired capacity before that recovery changed it. */
+  readonly desiredBeforeHold: number | null;
+  /** Why the group cannot launch instances now. */
+  readonly obstacle: string | null;
+  /** The labels and taints of a new node, from EKS and from the tags for the Cluster Autoscaler, in the format of those tags. */
+  readonly nodeTemplate?: Readonly<Record<string, string>>;
+}
+
+export interface NodeGroup extends Required<Pick<ZoneGroup, 'name' | 'zones' | 'memberIds' | 'nodeTemplate'>> {
+  readonly canLaunch: boolean;
+}

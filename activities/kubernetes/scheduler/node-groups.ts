@@ -4,7 +4,7 @@ import { quantityBytes } from '../../../contracts/quantity.ts';
 import { instanceIdOf } from '../api/node-objects.ts';
 import type { Node, Taint } from '../api/objects.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
-import type { NodeGroup } from '../zones/contract.ts';
+import type { NodeGroup } from './contract.ts';
 import { type LaunchZones, locationLabel } from './launch-zones.ts';
 import type { Occupants } from './node-supply.ts';
 import { hostLabel } from './pod-topology.ts';

@@ -6,7 +6,7 @@ import { kinds } from '../api/kinds.ts';
 import { isAutoModePool, isUsableWorker, karpenterKinds, type NodeClass, type NodePool } from '../api/node-objects.ts';
 import type { CsiNode, KubernetesObject, Node, Pod } from '../api/objects.ts';
 import type { OptionalLists } from '../api/permissions.ts';
-import type { NodeGroup, ZoneGroup } from '../zones/contract.ts';
+import type { NodeGroup, ZoneGroup } from './contract.ts';
 
 /** What only AWS knows about one cluster. */
 export interface NodeCloud {

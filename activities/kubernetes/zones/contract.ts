@@ -23,7 +23,7 @@ import {
 } from '../../runtime/input-fields.ts';
 import type { PersistentVolume } from '../api/objects.ts';
 import type { Startup } from '../health/contract.ts';
-import type { Placement } from '../scheduler/contract.ts';
+import type { NodeGroup, Placement, ZoneGroup } from '../scheduler/contract.ts';
 import type { StorageClassState } from '../volumes/contract.ts';
 
 export interface ZoneNode {
@@ -128,25 +128,6 @@ export interface ZoneVolume {
   readonly tags: Readonly<Record<string, string>>;
 }
 
-export interface ZoneGroup {
-  readonly name: string;
-  readonly min: number;
-  readonly max: number;
-  readonly desired: number;
-  readonly zones: readonly string[];
-  /** Members that count toward the desired capacity. */
-  readonly memberIds: readonly string[];
-  /** Those of them that are in the zone. */
-  readonly zoneMemberIds: readonly string[];
-  readonly heldBy: string | null;
-  /** The desired capacity before that recovery changed it. */
-  readonly desiredBeforeHold: number | null;
-  /** Why the group cannot launch instances now. */
-  readonly obstacle: string | null;
-  /** The labels and taints of a new node, from EKS and from the tags for the Cluster Autoscaler, in the format of those tags. */
-  readonly nodeTemplate?: Readonly<Record<string, string>>;
-}
-
 export interface FreshSnapshots {
   /** By volume ID. */
   readonly completed: Readonly<Record<string, ZoneSnapshot>>;
@@ -202,7 +183,8 @@ const nodeGroup = z.strictObject({
   ...{ name: text, zones: texts, memberIds: texts, canLaunch: z.boolean() },
   nodeTemplate: z.record(z.string(), z.string()),
 });
-export type NodeGroup = Input<typeof nodeGroup>;
+
+export type { NodeGroup, ZoneGroup };
 
 export const zoneInputs = {
   surveyZone: z.strictObject({ ...ofZone, groups: z.exactOptional(z.array(nodeGroup)) }),

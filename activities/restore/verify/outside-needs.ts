@@ -50,7 +50,10 @@ function hasRunInVain(pod: Pod): boolean {
   const isStateless = listPvcNames(pod).length === 0;
   return statuses.some(
     ({ ready, restartCount = 0, state }) =>
-      !ready && (restartCount > 0 || (isStateless && state?.running !== undefined)),
+      !ready &&
+      (restartCount > 0 ||
+        state?.waiting?.reason === 'CrashLoopBackOff' ||
+        (isStateless && state?.running !== undefined)),
   );
 }
 

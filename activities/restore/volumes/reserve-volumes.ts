@@ -9,6 +9,7 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim } from '../../kubernetes/api/objects.ts';
 import { findMissingPermissions, type KubernetesPermission } from '../../kubernetes/api/permissions.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { includeInBackups } from '../../kubernetes/volumes/leftover-label.ts';
 import { getHandle } from '../../kubernetes/volumes/volume-state.ts';
 import { applyObject } from '../apply/apply-object.ts';
 import type { ApplySources } from '../apply/opened-plan.ts';
@@ -89,7 +90,10 @@ async function reserveVolume(
   const { claimRef } = volume.spec;
   if (claimRef !== undefined && (claimRef.namespace !== namespace || claimRef.name !== name))
     throw drifted(`PV ${volumeName} was assigned to PVC ${claimRef.namespace}/${claimRef.name}`);
-  if (claimRef !== undefined && (claimRef.uid === undefined || claimRef.uid === claim?.metadata.uid)) return volume;
+  if (claimRef !== undefined && (claimRef.uid === undefined || claimRef.uid === claim?.metadata.uid)) {
+    await includeInBackups(port, volume);
+    return volume;
+  }
   if (source === 'retained' && !isRetained(volume)) throw drifted(`the reclaim policy of PV ${volumeName} changed`);
   const { uid = '', resourceVersion = '' } = volume.metadata;
   const reference = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', namespace, name };
@@ -98,6 +102,7 @@ async function reserveVolume(
     spec: { claimRef: { ...reference, uid: null, resourceVersion: null } },
   };
   await port.patch(kinds.volume, { name: volumeName }, patch, { uid, resourceVersion });
+  await includeInBackups(port, volume);
   return volume;
 }
 

@@ -7,18 +7,22 @@ import { watchAll } from '../follow.ts';
 import { deadlineOf, exitCodeHelp, timeoutOption } from '../options.ts';
 import { createScreen, exitCode, followToEnd } from '../outcome.ts';
 import {
+  display,
   type OutputOptions,
   outputOption,
   printJson,
   printStderr,
   printText,
   printWarning,
+  printWrapped,
   styleOf,
   UsageError,
 } from '../output.ts';
+import { renderFrame } from '../painters.ts';
 import { printable } from '../render/format.ts';
 import { renderListed } from '../render/list.ts';
-import { renderPlan, renderProgress } from '../render/progress.ts';
+import { renderPlan } from '../render/plan.ts';
+import { renderProgress } from '../render/progress.ts';
 import { withFullId } from '../short-id.ts';
 
 interface RunOptions extends OutputOptions {
@@ -97,7 +101,11 @@ async function show(recoveries: HistorySource, workflowId: string, { output, run
     const asked = shown.standstill === 'awaiting-approval';
     const plan = shown.plan === null || asked ? [] : ['', ...renderPlan(shown.plan, style, shown)];
     const end = failure === null ? [] : ['', style.bad(printable(failure))];
-    printText([...renderProgress(shown, Date.now(), style), ...plan, ...end].join('\n'));
+    const isBrief = process.stdout.isTTY && !display.isVerbose;
+    const state = isBrief
+      ? renderFrame(progress, createScreen(process.stdout))
+      : [...renderProgress(shown, Date.now(), style), ...plan];
+    printWrapped([...state, ...end]);
   }
   const ended = progress?.result?.status ?? listed.result;
   if (!running || ended !== null) process.exitCode = exitCode(ended);

@@ -1,21 +1,24 @@
 import { writeFile } from 'node:fs/promises';
 import { Command } from 'commander';
-import { readinessExitCodes, worst } from '../../../workflows/services/readiness/contract.ts';
+import { quote } from '../../../lib/shell-quote.ts';
+import { type ClusterReadiness, readinessExitCodes, worst } from '../../../workflows/services/readiness/contract.ts';
 import { ReadinessClient } from '../../readiness/readiness.ts';
 import { readinessPage } from '../../reports/html/readiness-page.ts';
 import { addCheckOptions, type CheckOptions, withCheckSession } from '../check-session.ts';
 import {
   createCheckReporter,
+  display,
   type OutputOptions,
   outputOption,
   printJson,
   printStderr,
-  printText,
+  printWrapped,
   styleOf,
   UsageError,
 } from '../output.ts';
 import { printable } from '../render/format.ts';
 import { renderReadiness } from '../render/readiness.ts';
+import { renderFixes, renderLosses } from '../render/readiness-answer.ts';
 
 interface ReadinessOptions extends OutputOptions, CheckOptions {
   readonly page?: string;
@@ -48,10 +51,24 @@ async function show({ output, page, ...options }: ReadinessOptions): Promise<voi
       printStderr(printable(`page written to ${page}`));
     }
     if (output === 'json') printJson({ readiness, clusters: found });
-    else {
-      const style = styleOf(process.stdout);
-      printText(found.map((one) => renderReadiness(printable(one), style).join('\n')).join('\n\n'));
-    }
+    else
+      printWrapped(
+        printable(found)
+          .flatMap((one) => ['', ...render(one, options)])
+          .slice(1),
+      );
     process.exitCode = readinessExitCodes[readiness];
   });
+}
+
+function render(found: ClusterReadiness, { eks, context, region }: CheckOptions): string[] {
+  const style = styleOf(process.stdout);
+  const flags = Object.entries({ eks, context, region }).flatMap(([name, value]) =>
+    value ? [`--${name}`, ...[value].flat().map(quote)] : [],
+  );
+  const initCommand = flags.length === 0 ? undefined : `rekindle init ${flags.join(' ')}`;
+  return [
+    ...renderLosses(found, style),
+    ...(display.isVerbose ? renderReadiness(found, style) : renderFixes(found, style, initCommand)),
+  ];
 }

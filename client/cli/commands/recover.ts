@@ -33,6 +33,18 @@ const targets: Readonly<Record<string, Target>> = {
   etcd: { slug: 'etcd-restore', summary: 'Replace failed etcd members, or restore a snapshot' },
 };
 
+const commonFlags: readonly string[] = [
+  'cluster',
+  'namespace',
+  'namespaces',
+  'dry-run',
+  'as-of',
+  'backup',
+  'existing',
+  'drain-nodes',
+  'end',
+];
+
 const behaviour =
   'Shows the plan, asks for approval and follows the recovery. Without a terminal it approves nothing and exits 5. Where no Temporal is configured, it runs one itself, like `run`.' +
   `\n\n${exitCodeHelp}`;
@@ -46,7 +58,7 @@ export function recoverCommand(): Command {
 function targetCommand(name: string, { slug, summary, argument }: Target): Command {
   const command = new Command(name).summary(summary).description(`${summary} (scenario ${slug}).\n\n${behaviour}`);
   if (argument !== undefined) command.addArgument(new Argument(argument.usage, argument.help));
-  addRecoveryOptions(command).addOption(timeoutOption()).addOption(unfinishedOption()).optionsGroup('Scenario flags:');
+  addRecoveryOptions(command).addOption(timeoutOption()).addOption(unfinishedOption());
   for (const [field, schema] of listFlagFields({ schema: inputSchemas[slug] })) {
     if (field === argument?.field) continue;
     const help = schema.description?.replace('Required without `asOf`.', 'Default: `latest`.');
@@ -54,6 +66,7 @@ function targetCommand(name: string, { slug, summary, argument }: Target): Comma
       command.addOption(flag);
     }
   }
+  for (const option of command.options) if (commonFlags.includes(option.name())) option.helpGroup('Common flags:');
   if (argument !== undefined) command.hook('preAction', () => setArgumentField(command, argument.field));
   return command.action(() => recover(slug, command.opts()));
 }

@@ -3,10 +3,19 @@ import type { Decision, Progress } from '../../../contracts/recovery/progress.ts
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { terminationWarning } from '../../recoveries/terminate.ts';
 import { actorOf, type RecoveryBackend, withRecoveries } from '../backend.ts';
-import { type OutputOptions, outputOption, printJson, printStderr, printText, styleOf, UsageError } from '../output.ts';
+import {
+  type OutputOptions,
+  outputOption,
+  printJson,
+  printStderr,
+  printText,
+  printWrapped,
+  styleOf,
+  UsageError,
+} from '../output.ts';
 import { fitPlan, promptLine } from '../prompt.ts';
 import { printable } from '../render/format.ts';
-import { renderPlan } from '../render/progress.ts';
+import { renderPlan } from '../render/plan.ts';
 import { findAwaitingApproval, withFullId } from '../short-id.ts';
 
 interface SteerOptions extends OutputOptions {
@@ -165,7 +174,7 @@ async function readPlan(progress: Progress, decision: string): Promise<string> {
     );
   }
   for (let lines: readonly string[] = fitPlan(plan, progress); ; lines = details) {
-    printStderr(lines.join('\n'));
+    printWrapped(lines, process.stderr);
     const reply = (await promptLine(`\n${decision} this plan? [y/N/details] `)) ?? '';
     if (/^y(es)?$/i.test(reply)) return plan.hash;
     if (!/^d(etails)?$/i.test(reply)) throw new UsageError('nothing was sent; the plan is still awaiting approval.');

@@ -1,14 +1,3 @@
-import { Help } from 'commander';
-import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
-import type { Plan } from '../../../contracts/recovery/plan.ts';
-import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
-import {
-  describeRequest,
-  listUnplannedSteps,
-  type PlanSource,
-  type SummaryEntry,
-  summarizePlan,
-} from '../../../contracts/recovery/plan-summary.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import {
   type ChildProgress,
@@ -18,11 +7,14 @@ import {
   type StepProgress,
   type StepState,
 } from '../../../contracts/recovery/progress.ts';
-import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
-import { duration, plural } from '../../../lib/text.ts';
+import { labelStep } from '../../../contracts/recovery/wording.ts';
+import { duration } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { columns } from './format.ts';
+import { renderBriefPlan, renderPlan } from './plan.ts';
+import { renderResult } from './result.ts';
+import { hang, wrapLines } from './wrap.ts';
 
 const marks: Readonly<Record<StepState, string>> = {
   pending: '.',
@@ -34,7 +26,43 @@ const marks: Readonly<Record<StepState, string>> = {
   left: '=',
 };
 
-/** The whole state of a recovery, for `show` and for each frame of `watch`. `now` in milliseconds since the epoch. */
+/** The state of a recovery for a terminal, without the details of what has gone well. */
+export function renderBriefProgress(
+  progress: Progress,
+  now: number,
+  style: Style,
+  width: number,
+  withCommands = true,
+): string[] {
+  const { plan, result, standstill, workflowId } = progress;
+  const isPlanOnly = plan !== null && (standstill === 'awaiting-approval' || result?.status === 'planned');
+  const hasBegun = progress.steps.some(({ state }) => state !== 'pending');
+  const lines = [
+    ...(result?.status === 'planned' ? [] : [headline(progress, now, style)]),
+    ...(hasBegun ? briefStepLines(progress, now, style, width) : []),
+    ...(isPlanOnly ? renderBriefPlan(plan, style, progress, width) : []),
+    ...listWaitsOutsideSteps(progress).map((line) => `waiting: ${line}`),
+    ...renderNextActions(progress, style, withCommands),
+    ...(result === null ? [] : [...(hasBegun ? [''] : []), ...renderResult(result, style, progress)]),
+    ...(result !== null && hasBegun && withCommands ? [`report: rekindle report ${workflowId}`] : []),
+  ];
+  return wrapLines(lines, width);
+}
+
+function briefStepLines({ steps, children = [] }: Progress, now: number, style: Style, width: number): string[] {
+  const labelWidth = Math.min(width - 16, Math.max(...steps.map((step) => labelStep(step).length)));
+  return steps.flatMap((step) => {
+    const { id, state, detail } = step;
+    const line = hang(` ${marks[state]} `, `${labelStep(step).padEnd(labelWidth)}  ${took(step, now)}`, width);
+    return [
+      ...line.map((part) => styleStepLine(part, state, style)),
+      ...(state === 'done' || detail === '' ? [] : [`     ${detail}`]),
+      ...children.filter(({ stepId }) => stepId === id).flatMap((child) => childLines(child, '     ')),
+    ];
+  });
+}
+
+/** The whole state of a recovery, for `--verbose` and pipes. `now` in milliseconds since the epoch. */
 export function renderProgress(progress: Progress, now: number, style: Style, withCommands = true): string[] {
   const { plan, result } = progress;
   return [
@@ -125,128 +153,6 @@ export function renderNextActions(progress: Progress, style: Style, withCommands
     return ['', `next: rekindle approve ${workflowId} --plan ${plan.hash}`];
   }
   return standstill === 'paused' ? ['', `next: rekindle resume ${workflowId}`] : [];
-}
-
-/** The plan as an approver sees it: the summary, then preconditions, warnings, and each step's effect and rollback. */
-export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): string[] {
-  const summary = summarizePlan(plan, source);
-  const request = describeRequest(source);
-  const hasPlaceholders = listUnplannedSteps(plan).length > 0;
-  return [
-    `${style.bold('plan')} ${plan.hash}`,
-    ...(request === '' ? [] : [`  ${request}`]),
-    ...summary.flatMap((entry) => summaryLines(entry, style)),
-    `  estimated duration: ${hasPlaceholders ? 'unknown' : duration(plan.recoveryTimeSeconds)}`,
-    ...(plan.approvalBecause === undefined ? [] : [`  approval required: ${plan.approvalBecause}`]),
-    ...plan.preconditions.map(
-      (one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${one.name}: ${explainPrecondition(one)}`,
-    ),
-    ...plan.warnings.map((warning) => `  ${style.warn('!')} ${warning}`),
-    ...columns([
-      ['  step', 'effect', 'target', 'rollback'],
-      ...plan.steps.map((step) => [`  ${step.title}`, step.effect, step.target, step.undo ?? '-']),
-    ]),
-    ...plan.steps
-      .filter(({ pointOfNoReturn }) => pointOfNoReturn !== null)
-      .map(({ title, pointOfNoReturn }) => `  ${style.warn('point of no return')}: ${title} (${pointOfNoReturn})`),
-  ];
-}
-
-/** The warnings of a restore that only list what it creates or leaves to controllers. */
-const objectListing = /^(\d+ objects? (to create|skipped):|Full list of objects)/;
-
-/**
- * The plan for a prompt, wrapped to `width`, without steps and met preconditions. Losses, the reason for the approval
- * and unmet preconditions are always shown. Other warnings beyond `height` lines are counted.
- */
-export function renderBriefPlan(
-  plan: Plan,
-  style: Style,
-  source: PlanSource,
-  width: number,
-  height = Number.POSITIVE_INFINITY,
-): string[] {
-  const summary = summarizePlan(plan, source);
-  const margin = Math.max(...summary.map(({ label }) => label.length)) + 2;
-  const hang = (head: string, indent: number, text: string, paint = style.bold): string[] =>
-    new Help()
-      .boxWrap(text, width - indent)
-      .split('\n')
-      .map((line, index) => (index === 0 ? paint(head.padEnd(indent)) : ' '.repeat(indent)) + line);
-  const warnings = [
-    ...(plan.recoveryPoint.losses ?? []).map((loss) => `Loses: ${loss}`),
-    ...(plan.approvalBecause === undefined ? [] : [`Approval required: ${plan.approvalBecause}`]),
-    ...plan.preconditions.filter(({ met }) => !met).map((one) => `Not met: ${one.name}: ${explainPrecondition(one)}`),
-  ];
-  const lines = [
-    ...hang(`Plan ${plan.hash.slice(0, 12)}`, margin, describeRequest(source)),
-    ...summary.flatMap(({ label, state, text }) =>
-      hang(label, margin, text, state === 'unknown' ? style.warn : style.bold),
-    ),
-    ...warnings.flatMap((warning) => hang('!', 2, warning, style.warn)),
-  ];
-  const own = plan.warnings.filter((warning) => !objectListing.test(warning));
-  let shown = 0;
-  for (const wrapped of own.map((warning) => hang('!', 2, warning, style.warn))) {
-    if (lines.length + wrapped.length >= height) break;
-    lines.push(...wrapped);
-    shown += 1;
-  }
-  const omitted = [
-    ...(shown < own.length ? [plural(own.length - shown, 'more warning')] : []),
-    ...(own.length < plan.warnings.length ? ['the lists of objects'] : []),
-  ];
-  return omitted.length === 0
-    ? lines
-    : [...lines, `${style.warn('!')} Answer \`details\` for ${omitted.join(' and ')}`];
-}
-
-/** A terminal has room for every item, so a list is printed in full unless its line already contains it. */
-function summaryLines({ label, state, text, items }: SummaryEntry, style: Style): string[] {
-  const listed = items.every((item) => text.includes(item)) ? [] : items;
-  return [
-    `  ${label.toLowerCase()}: ${state === 'unknown' ? style.warn(text) : text}`,
-    ...listed.map((item) => `    ${style.warn('-')} ${item}`),
-  ];
-}
-
-/** What is wrong comes first, with the commands that it advises. The notes follow. */
-export function renderResult(result: RecoveryResult, style: Style, run: Pick<Progress, 'slug' | 'plan'>): string[] {
-  const { notes = [], nextActions = [] } = result;
-  const lines = renderEnding(result, style, run);
-  // `rekindle run` prints the same arguments under its own name.
-  const isShown = (command: string): boolean =>
-    lines.some((line) => line.includes(command.replace('rekindle start', '')));
-  const commands = nextActions.map(formatStartCommand).filter((command) => !isShown(command));
-  return [...lines, ...commands.map((command) => `next: ${command}`), ...notes.map((note) => `note: ${note}`)];
-}
-
-function renderEnding(result: RecoveryResult, style: Style, { slug, plan }: Pick<Progress, 'slug' | 'plan'>): string[] {
-  const label = resultLabel(slug, result.status, plan).toLowerCase();
-  switch (result.status) {
-    case 'recovered':
-      return [`${style.good(label)}: ${result.summary}`];
-    case 'planned':
-      return [`${style.good('planned')}: ${result.summary}. Nothing was changed.`];
-    case 'nothing-to-do':
-      return [`${style.good(label)} (${result.reason}): ${result.message}`, result.next];
-    case 'refused':
-      return [`${style.warn(label)} (${result.reason}): ${result.message}`, `next: ${result.next}`];
-    case 'partial':
-      return [
-        style.bad(label),
-        ...result.problems.flatMap(({ code, target, message, next }) => [
-          `  ${code}  ${target}: ${message}`,
-          `    next: ${next}`,
-        ]),
-      ];
-    case 'cancelled':
-      return [
-        `${style.warn(label)}: ${result.reason}`,
-        ...result.undone.map((line) => `  rolled back    ${line}`),
-        ...result.left.map((line) => `  left in place  ${line}`),
-      ];
-  }
 }
 
 /** Log lines for the changes between two progress snapshots. `before` is null at first. */

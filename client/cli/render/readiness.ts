@@ -13,7 +13,7 @@ import { columns, formatMinute } from './format.ts';
 /** `-o json` is not truncated. */
 const maxRows = 40;
 
-const readinessLabels: Readonly<Record<Readiness, string>> = {
+export const readinessLabels: Readonly<Record<Readiness, string>> = {
   ready: 'ready',
   partly: 'partly ready',
   'not-ready': 'NOT READY',
@@ -74,5 +74,3 @@ function rowOf({ kind, name, readiness, source, ageSeconds, provedAt }: TargetRe
     provedAt === null ? 'never' : formatMinute(provedAt),
   ];
 }
-
-/** One line per check, with its fix below it. */

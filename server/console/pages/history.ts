@@ -28,7 +28,13 @@ const searchBudgetMs = 3_000;
 const dayMs = 86_400_000;
 
 /** Their times say nothing about how long a recovery takes. */
-const notRecoveries: readonly string[] = ['cluster-backup', 'etcd-backup', 'config-backup', 'consistency-check'];
+const notRecoveries: readonly string[] = [
+  'cluster-backup',
+  'etcd-backup',
+  'config-backup',
+  'consistency-check',
+  'cleanup',
+];
 
 const resultFilters = {
   recovered: 'Succeeded',

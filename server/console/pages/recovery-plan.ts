@@ -1,6 +1,6 @@
 import { type Html, html, type Shown, withCode } from '../../../client/reports/html/html.ts';
 import { list, table } from '../../../client/reports/html/page.ts';
-import { explainPrecondition, type Plan } from '../../../contracts/recovery/plan.ts';
+import type { Plan } from '../../../contracts/recovery/plan.ts';
 import {
   describeRequest,
   listUnplannedSteps,
@@ -8,6 +8,7 @@ import {
   type SummaryEntry,
   summarizePlan,
 } from '../../../contracts/recovery/plan-summary.ts';
+import { listUnmet, splitWarnings } from '../../../contracts/recovery/wording.ts';
 import { duration, plural } from '../../../lib/text.ts';
 
 /** A text of this length takes at most two lines on a phone, so it needs no fold. */
@@ -29,9 +30,8 @@ function summaryRow({ topic, label, state, text, items }: SummaryEntry): Html {
 ${listed.length === 0 ? '' : list(listed.map(withCode))}</details>\n`;
 }
 
-function listWarnings({ warnings, preconditions }: Plan): readonly string[] {
-  const unmet = preconditions.filter(({ met }) => !met);
-  return [...unmet.map((one) => `Not met: ${one.name}: ${explainPrecondition(one)}`), ...warnings];
+function listWarnings(plan: Plan): readonly string[] {
+  return [...listUnmet(plan), ...splitWarnings(plan).unusual];
 }
 
 /** Tells the approver, above the buttons, that there are warnings below them. */
@@ -44,6 +44,7 @@ export function warningCount(plan: Plan): Shown {
 export function planDetails(plan: Plan): Html {
   const { hash, approvalBecause, preconditions, steps, recoveryTimeSeconds } = plan;
   const warnings = listWarnings(plan);
+  const { routine } = splitWarnings(plan);
   const met = preconditions.filter((one) => one.met).map(({ name, detail }) => withCode(`${name}: ${detail}`));
   const rows = steps.map(({ title, effect, target, undo }) => [
     withCode(title),
@@ -54,6 +55,7 @@ export function planDetails(plan: Plan): Html {
   const estimate = listUnplannedSteps(plan).length > 0 ? 'unknown' : duration(recoveryTimeSeconds);
   return html`${warnings.length === 0 ? '' : fold('plan-warnings', `Warnings (${warnings.length})`, html`<div id="plan-warnings-list">${list(warnings.map(withCode))}</div>`)}
 ${approvalBecause === undefined ? '' : fold('plan-reason', 'Why approval is required', html`<p>${withCode(approvalBecause)}</p>`)}
+${routine.length === 0 ? '' : fold('plan-notes', `Details (${routine.length})`, list(routine.map(withCode)))}
 ${met.length === 0 ? '' : fold('plan-preconditions', `Preconditions met (${met.length})`, list(met))}
 ${fold('plan-steps', `Steps and rollbacks (${steps.length})`, html`${table(`Estimated duration: ${estimate}`, ['Step', 'Effect', 'Target', 'Rollback'], rows)}<p class="quiet small">Plan <code>${hash}</code></p>`)}`;
 }

@@ -6,6 +6,7 @@ import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { OperatorRequest, Progress } from '../../../contracts/recovery/progress.ts';
 import { detailOf } from '../../../contracts/recovery/result.ts';
+import { formatUndoCommand } from '../../../contracts/recovery/wording.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Caller } from '../../auth/caller.ts';
 import { formatRoles, hasRole, type Role } from '../../auth/caller.ts';
@@ -60,7 +61,7 @@ function statusLine(progress: Progress, status: string, trouble: string | null):
   const { result, elapsedSeconds, cluster } = progress;
   if (trouble !== null) return html`<p>${badge({ mark: '✗', word: 'Failed', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
   if (result !== null)
-    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n${result.notes === undefined ? '' : section('notes', 'Notes', list(result.notes.map(withCode)))}`;
+    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n${result.notes === undefined ? '' : section('notes', 'Notes', list(result.notes.map(withCode)))}${result.undo === undefined ? '' : section('undo', 'Undo', list(result.undo.map((action) => html`<code>${formatUndoCommand(action)}</code>`)))}`;
   if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
   return runningStatus(progress);
 }

@@ -37,8 +37,8 @@ it('`npm run demo` restores the database, and the README’s command plans what 
   const [, command] = /^\$ rekindle (.+)/m.exec(transcript);
   const launcher = `'${process.execPath}' -- bin/rekindle.js --env-file '${join(directory, 'env')}'`;
   const { stdout } = await run('sh', '-c', `${launcher} ${command} --dry-run`);
-  expect(stdout).toContain(/What will be done +(.+? from snap-)/.exec(transcript)[1]);
-  expect(stdout).toMatch(/data loss: \d/);
+  expect(stdout).toContain(/Action +(.+? snap-)/.exec(transcript)[1]);
+  expect(stdout).toMatch(/Data loss +\d/);
 
   await npm('run', 'sandbox', '--', 'down');
   await expect(fetch(link)).rejects.toThrow();

@@ -16,6 +16,7 @@ const activityGroups = [
     'databases',
   ],
   ...['velero', 'offsite', 'etcd', 'restore', 'kasten', 'backup-tools', 'volume-staging', 'volume-sets', 'drills'],
+  'leftovers',
 ];
 
 /** Absolute paths of a machine's user, which do not belong into a repository. `/home/postgres` is in Zalando's image. */

@@ -11,6 +11,7 @@ import {
   tabulateDrills,
 } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels, resultLabel } from '../../../contracts/recovery/result.ts';
+import { formatUndoCommand } from '../../../contracts/recovery/wording.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { duration, formatTime } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
@@ -29,6 +30,10 @@ export function renderReport(report: Report): string {
       report.problems.map(
         (problem) => markdown`**${problem.code}** ${problem.target}: ${problem.message} Next: ${problem.next}`,
       ),
+    ),
+    ...list(
+      'Undo',
+      (report.result?.undo ?? []).map((action) => markdownLine(`\`${formatUndoCommand(action)}\``)),
     ),
     ...list('Notes', (report.result?.notes ?? []).map(markdownLine)),
     ...drillLines(report.drill, report.startedAt),

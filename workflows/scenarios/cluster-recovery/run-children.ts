@@ -1,7 +1,7 @@
 /** Starts the child recoveries of a layer, each as soon as its dependencies allow, and records their results. */
 
 import { condition, isCancellation } from '@temporalio/workflow';
-import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
+import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
@@ -159,7 +159,13 @@ function summarizeResult(
   result: PartResult,
 ): Pick<ChildOutcome, 'status' | 'detail' | 'next' | 'undone' | 'stays' | keyof Remarks> {
   const { status, notes } = result;
-  const ended = { status, detail: detailOf(result), ...(notes && { notes }), ...mergeNextActions([result]) };
+  const ended = {
+    status,
+    detail: detailOf(result),
+    ...(notes && { notes }),
+    ...mergeNextActions([result]),
+    ...mergeUndo([result]),
+  };
   if (result.status === 'refused') return { ...ended, next: result.next };
   if (result.status === 'cancelled') return { ...ended, undone: result.undone, stays: result.left };
   const [first] = result.status === 'partial' ? result.problems : [];

@@ -1,4 +1,4 @@
-import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
+import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.ts';
 import type { Claim, Evidence, Finding } from '../../../contracts/recovery/result.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { runConfiguredChecks } from '../../shared/database-checks/check-recovered.ts';
@@ -22,6 +22,7 @@ export function checks(work: ClusterPlanData, memory: ClusterStepState, context:
       ...outcomeOf(one),
       notes: one.notes ?? [],
       ...mergeNextActions([one]),
+      ...mergeUndo([one]),
     })),
   );
   const silent = layers

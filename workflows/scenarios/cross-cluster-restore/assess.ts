@@ -180,7 +180,7 @@ export async function surveyFailover(
     detail: `the backup has no data for PVC ${claim}`,
     next: 'Back up its volume with snapshots or a file-system backup.',
   }));
-  const ofNodes = checkPlacement(survey?.placement, { blocking: true })
+  const ofNodes = checkPlacement(survey?.placement, { isRequired: true })
     .filter(({ met }) => !met)
     .map(
       ({ detail, fix = '', blocking }): Requirement => ({

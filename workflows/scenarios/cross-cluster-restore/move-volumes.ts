@@ -1,6 +1,7 @@
 import type { SnapshotCandidate } from '../../../activities/aws/ec2/contract.ts';
 import type { SnapshotVolume } from '../../../activities/restore/core/contract.ts';
 import type { SetPvc, VolumeSet } from '../../../activities/volume-sets/contract.ts';
+import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
 import { getPvcKey } from '../../../contracts/volume-sets.ts';
 import { claimToCreate } from '../../shared/volumes/claim-object.ts';
@@ -42,7 +43,7 @@ function planVolumeMove(cluster: string, moved: SnapshotVolume, snapshot: Snapsh
       sizeGiB: made.sizeGiB,
       attributesClassName: claim.spec.volumeAttributesClassName,
     }),
-    formerPolicy: volume.spec.persistentVolumeReclaimPolicy ?? 'Retain',
+    formerPolicy: getFormerPolicy(volume),
     volume: made,
   };
 }

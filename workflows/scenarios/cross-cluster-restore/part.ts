@@ -3,6 +3,7 @@
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { getRestoreOutcomeScope } from '../../shared/velero/selection.ts';
+import { reportReplacements } from '../../shared/volumes/replaced.ts';
 import { dryRunVolumes, restoredFromVelero } from '../namespace-restore/part.ts';
 import { assess } from './assess.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
@@ -48,5 +49,6 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
     const promoted = [...new Set(neutralised?.map(({ namespace }) => namespace))];
     return promoted.length > 0 ? { namespaces: promoted } : getRestoreOutcomeScope(input, survey);
   },
+  report: (_work, memory) => reportReplacements(memory),
   restoredFrom: (work, memory) => (work.kind === 'restore' ? restoredFromVelero(work.restore, memory) : []),
 };

@@ -66,7 +66,9 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
     },
     preconditions: [
       ...listClaimPreconditions(survey),
-      ...checkPlacement(survey.placement, { blocking: survey.placement?.unplaced.some(({ losesPods }) => losesPods) }),
+      ...checkPlacement(survey.placement, {
+        isRequired: survey.placement?.unplaced.some(({ losesPods }) => losesPods),
+      }),
       ...volumePreconditions(survey, facts),
       ...dryRunPreconditions(survey),
       ...listVersionWarnings(facts.health),
@@ -179,7 +181,7 @@ export const noCancelWarning =
   'A Velero Restore cannot be cancelled: the objects that it has created are left in place.';
 
 /** Describes which engine restores which objects, and the effect of a cancel. */
-function describeEngines({ direct, waves }: RestorePlanData, { engines }: RestoreSurvey): readonly string[] {
+export function describeEngines({ direct, waves }: RestorePlanData, { engines }: RestoreSurvey): readonly string[] {
   if (direct === undefined && waves.length === 0) return [];
   if (engines === undefined) return [noCancelWarning];
   const { velero, whole, kinds } = engines;

@@ -3,10 +3,12 @@
 import { restoreTarget } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { getRestoreOutcomeScope } from '../../shared/velero/selection.ts';
+import { reportReplacements } from '../../shared/volumes/replaced.ts';
 import { dryRunVolumes } from './claim-data/verify.ts';
 import type { NamespaceRestoreInput } from './contract.ts';
 import { kastenChecks, kastenSteps } from './kasten/steps.ts';
 import type { KastenPlanData, RestorePlanData, RestoreStepState, ToolFacts } from './model.ts';
+import { outlinePlan } from './outline.ts';
 import { identifyPlan, restoredFromKasten, restoredFromVelero } from './plan-identity.ts';
 import { steps } from './steps.ts';
 import { assessTools } from './tools/assess.ts';
@@ -35,6 +37,8 @@ export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestorePlanDat
     assess: assessTools,
     decide: chooseTool,
     dryRun: async (work, context) => ('points' in work ? [] : dryRunVolumes(work, context)),
+    outline: (work, { velero }, { input }) =>
+      'points' in work || !velero ? { routine: [] } : outlinePlan(work, velero, input),
     identify: identifyPlan,
     scopes: ({ targets }) => targets?.map((name) => `namespaces/${name}`) ?? [''],
     memory: () => ({ attempts: [], restores: [], saved: null, judgement: null }),
@@ -42,6 +46,7 @@ export const scenario: Scenario<NamespaceRestoreInput, ToolFacts, RestorePlanDat
     verify: (work, ...rest) => ('points' in work ? kastenChecks(work, ...rest) : checks(work, ...rest)),
     outcomeScope: (input, { velero }, work) =>
       getRestoreOutcomeScope(input, work !== null && 'points' in work ? null : (velero?.survey ?? null)),
+    report: (_work, memory) => reportReplacements(memory),
     restoredFrom: (work, memory) =>
       'points' in work ? restoredFromKasten(work, memory) : restoredFromVelero(work, memory),
   };

@@ -7,6 +7,7 @@ import { checkRecovered } from '../../shared/database-checks/check-recovered.ts'
 import { createJoinedCheck } from '../../shared/operators/databases.ts';
 import { checkMembersJoined, limits as memberLimits } from '../../shared/operators/proxies.ts';
 import { limits, waitRestoredReady } from '../../shared/velero/proxies.ts';
+import { listReplacementChecks } from '../../shared/volumes/replaced.ts';
 import { listRevertChecks } from '../../shared/volumes/reverted-holds.ts';
 import { evaluateClaimData, listMismatchChecks } from './claim-data/verify.ts';
 import { evaluateBound, evaluateObjects, evaluateReady } from './evaluate-evidence.ts';
@@ -37,6 +38,7 @@ export function checks(work: RestorePlanData, memory: RestoreStepState, context:
     ...listDependentChecks(work),
     ...runningChecks(work, memory, context, patience),
     ...listNoteChecks(memory.copyRemarks?.notes, memory.copyRemarks),
+    ...listReplacementChecks(work.cluster, memory, context),
   ];
 }
 

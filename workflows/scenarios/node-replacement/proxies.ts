@@ -28,8 +28,8 @@ const margin = 30;
 /** The longest timeout that the input allows, plus the wait that follows it. */
 const longest = 7_200 + limits.empty;
 
-export const { hasRoomElsewhere, readNodes, readNodeWorkloads } = proxyReads<NodeActivities>(reading);
-export const { readGroups } = proxyReads<AutoscalingActivities>(reading);
+export const { readNodes, readNodeWorkloads } = proxyReads<NodeActivities>(reading);
+export const { hasRoomElsewhere, readGroups } = proxyReads<AutoscalingActivities>(reading);
 export const { readVcpuQuota } = proxyReads<QuotaActivities>(reading);
 export const { holdGroups, raiseCapacity } = proxyActivities<AutoscalingActivities>(changing);
 export const { fenceNodes } = proxyActivities<NodeActivities>(changing);

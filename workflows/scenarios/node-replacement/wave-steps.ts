@@ -61,7 +61,10 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
     run: async () => {
       const groups = wave.groups.map(({ name, desired }) => ({ name, desired }));
       await raiseCapacity({ ...identityOf(work, context), groups });
-      if (mayTerminateEarly(wave) && (await hasRoomElsewhere({ cluster: work.cluster, nodes: toNodeRefs(wave) })))
+      if (
+        mayTerminateEarly(wave) &&
+        (await hasRoomElsewhere({ cluster: work.cluster, nodes: wave.nodes.map(({ node }) => node) }))
+      )
         return 'other nodes have room for the pods while the replacements launch';
       return waitForReplacements(work, wave.groups, context);
     },

@@ -50,15 +50,19 @@ export function draftPlan(parts: DraftParts): PlanDraft {
       ...consumers.filter(hasIdleAutoscaler).map(({ kind, name, idleAutoscalers }) => {
         return `autoscaler ${idleAutoscalers.join(', ')} of ${kind} ${name} is inactive at 0 replicas, and resumes afterwards`;
       }),
-      formerPolicy === null || formerPolicy === 'Retain'
-        ? null
-        : `the new PV has the reclaim policy Retain; set it back to ${formerPolicy} after you have checked the data`,
+      warnOfRetain(formerPolicy),
       warnOfUncheckedData(workloads, consumers),
       ...parts.warnings,
       ...(parts.unread ?? []),
     ].filter((warning) => warning !== null),
     ...(doubts.length > 0 && { approvalBecause: doubts.join('; ') }),
   };
+}
+
+export function warnOfRetain(formerPolicy: string | null): string | null {
+  return formerPolicy === null || formerPolicy === 'Retain'
+    ? null
+    : `the new PV has the reclaim policy Retain; set it back to ${formerPolicy} after you have checked the data`;
 }
 
 /** Warns about checks that verification cannot make. */
@@ -79,7 +83,7 @@ function hasIdleAutoscaler({ idleAutoscalers, means, member }: Consumer): boolea
   return idleAutoscalers.length > 0 && means.kind === 'scale' && (member === undefined || member.refusal !== undefined);
 }
 
-function stopWarning({ workload, reconcilers, replicas, pod, deletesJob }: HeldWorkloadPlan): string {
+export function stopWarning({ workload, reconcilers, replicas, pod, deletesJob }: HeldWorkloadPlan): string {
   const target = `${workload.kind} ${workload.namespace}/${workload.name}`;
   if (deletesJob) return `${target} has not started and is deleted; its CronJob runs again on schedule`;
   if (workload.operator) return `${target} is paused, and all its pods are stopped`;

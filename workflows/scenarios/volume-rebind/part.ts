@@ -2,6 +2,7 @@
 
 import { kastenKey, snapshotKey } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
+import { listReplacementChecks, reportReplacements } from '../../shared/volumes/replaced.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { computeRecoveryPoint } from './draft.ts';
 import { identifyPlan } from './identify-plan.ts';
@@ -11,6 +12,7 @@ import { decideWithOperator } from './operator/decide.ts';
 import type { DatabasePlanData } from './operator/model.ts';
 import { listDatabaseSteps } from './operator/steps.ts';
 import { listDatabaseChecks } from './operator/verify.ts';
+import { outlinePlan } from './outline.ts';
 import { listParts } from './pod-batch.ts';
 import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
@@ -24,6 +26,7 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData
     target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
     assess: assessWithOperator,
     decide: decideWithOperator,
+    outline: (work, facts, admitted) => ('route' in work ? { routine: [] } : outlinePlan(work, facts, admitted)),
     identify: (work, facts, input) =>
       'route' in work
         ? work
@@ -40,6 +43,9 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData
         ),
       ),
       ...listDatabaseChecks(work, memory, context),
+      ...listReplacementChecks(work.cluster, memory, context, {
+        hasLostData: () => 'route' in work || work.dataFrom !== 'now' || work.source.kind === 'ebs-volume',
+      }),
     ],
     outcomeScope: ({ namespace, pvc }, _facts, work) => ({
       namespaces: [namespace],
@@ -49,10 +55,14 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData
     restoredFrom: (work, memory) =>
       listVolumes(work, memory).flatMap((one) => restoredFrom(withChosenSnapshot(one.work, one.memory))),
     report: (work, memory, startedAt) => {
-      if ('route' in work || memory.undeleted === undefined || work.dataFrom === 'now') return {};
+      if ('route' in work || memory.undeleted === undefined || work.dataFrom === 'now')
+        return reportReplacements(memory);
       const { dataFrom } = withChosenSnapshot(work, memory);
       const takenAt = dataFrom === 'unknown' ? null : dataFrom;
-      return { recoveryPoint: computeRecoveryPoint(memory.undeleted.point.id, takenAt, startedAt) };
+      return {
+        ...reportReplacements(memory),
+        recoveryPoint: computeRecoveryPoint(memory.undeleted.point.id, takenAt, startedAt),
+      };
     },
   };
 

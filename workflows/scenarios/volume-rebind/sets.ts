@@ -1,6 +1,7 @@
 /** The volume set of a rebind: its PVC, and the others of the pod that go back with it. Pure. */
 
 import type { SetPvc, VolumeSet } from '../../../activities/volume-sets/contract.ts';
+import { getFormerPolicy } from '../../../contracts/pv-rules.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
 import type { ClaimBinding } from '../../shared/volumes/claim-object.ts';
 import { claimToCreate } from '../../shared/volumes/claim-object.ts';
@@ -45,7 +46,7 @@ function planPvc(work: RebindPlanData, memory: RebindStepState): SetPvc {
     return { ...common, bind: 'replace-pvc', source, newPvc: toNewPvc({ snapshotName: memory.snapshotName ?? '' }) };
   }
   const { source, volumeObject: object } = work;
-  const formerPolicy = oldVolume?.reclaimPolicy ?? null;
+  const formerPolicy = oldVolume && getFormerPolicy(oldVolume.definition);
   const swapped = { ...common, bind: 'swap-pv', claimUid: work.claimUid ?? undefined, newPvc: toNewPvc() } as const;
   if (source.kind === 'ebs-volume') {
     const { kind, volumeId } = source;

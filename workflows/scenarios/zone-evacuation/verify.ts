@@ -10,6 +10,7 @@ import type { Check, ReportAddition, ScenarioContext } from '../../engine/scenar
 import { listNoteChecks } from '../../engine/scenario.ts';
 import { checkRecovered, concerns, listUncheckedNotes } from '../../shared/database-checks/check-recovered.ts';
 import { locateChecks } from '../../shared/database-checks/proxies.ts';
+import { listReplacementChecks, reportReplacements } from '../../shared/volumes/replaced.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import {
   type EndPlanData,
@@ -61,7 +62,11 @@ export function checks(work: ZonePlanData, memory: ZoneStepState, context: Scena
       ...advice,
     }));
   const { shiftFailure } = memory;
+  const complete = new Set(
+    reportDataLoss(work, memory).recoveryPoints?.flatMap(({ name, seconds }) => (seconds === 0 ? name : [])),
+  );
   return [
+    ...listReplacementChecks(cluster, memory, context, { zone, hasLostData: (key) => !complete.has(key) }),
     ...listNoteChecks(describeOlderSnapshots(work, memory)),
     ...listLeft(work, memory).map(({ pvc, cause, ...advice }) =>
       fail('restored', `PVC ${pvc}`, `it is still in ${zone}: ${cause}`, advice.next, advice),
@@ -251,6 +256,7 @@ export function reportDataLoss(work: ZonePlanData, memory: ZoneStepState): Repor
   );
   const [worst] = moved.toSorted((one, other) => (other.seconds ?? 0) - (one.seconds ?? 0));
   return {
+    ...reportReplacements(memory),
     recoveryPoints: [...left, ...moved],
     ...(worst && { recoveryPoint: { seconds: worst.seconds, basis: `PVC ${worst.name}: ${worst.basis}` } }),
   };

@@ -21,6 +21,7 @@ import type {
 import type { ColdVolume } from '../../../contracts/ebs-timing.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { InitializationSettings } from '../../../contracts/recovery/input.ts';
+import type { ReplacedVolume } from '../../../contracts/recovery/report.ts';
 import { creationAttempts, getPvcKey, maxSetsPerCall } from '../../../contracts/volume-sets.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
@@ -63,6 +64,8 @@ export interface VolumeStepState extends RevertStepState {
   volumeSets?: Record<string, SetState>;
   /** By `namespace/name`. */
   newVolumes?: Record<string, PvcFacts>;
+  /** For the report. */
+  replacedVolumes?: readonly ReplacedVolume[];
   /** The ids of the finished steps that a cancel after the commit would otherwise run. */
   forwardSteps?: string[];
 }

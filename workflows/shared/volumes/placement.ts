@@ -13,7 +13,7 @@ export function describeUnplaced({ workload, pods, reasons }: UnplacedWorkload):
 /** A doubt never counts as met, and never blocks. */
 export function checkPlacement(
   placement: Placement | undefined,
-  { blocking = false }: { readonly blocking?: boolean | undefined } = {},
+  { isRequired: blocking = false }: { readonly isRequired?: boolean | undefined } = {},
 ): Precondition[] {
   if (!placement) return [];
   const { placed, unplaced, doubts } = placement;

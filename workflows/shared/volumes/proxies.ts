@@ -97,3 +97,4 @@ export const { startStaging } = proxyActivities<StagingActivities>(changing);
 export const watchStaging: StagingActivities['watchStaging'] = (input) =>
   proxyActivities<StagingActivities>(waiting(input.limitSeconds + 4 * limits.stagingLook)).watchStaging(input);
 export const { removeStaging } = proxyActivities<StagingActivities>(undoing);
+export const { recordReplacedVolumes } = proxyActivities<VolumeSetActivities>(changing);

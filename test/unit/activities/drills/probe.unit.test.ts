@@ -26,7 +26,7 @@ it('probes the configured metadata endpoint instead of the default', async () =>
 });
 
 it.each([
-  ['shares their network', {}, 'drill/rekindle-drill-probe'],
+  ['shares their network', {}, 'pod drill/rekindle-drill-probe'],
   ['cannot stand for one on the host network', { hostNetwork: true }, null],
 ])('if no image has a shell, the probe pod %s', async (_title, spec, expected) => {
   const status = { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] };

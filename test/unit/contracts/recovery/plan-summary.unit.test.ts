@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../../../client/cli/render/format.ts';
-import { renderBriefPlan, renderPlan } from '../../../../client/cli/render/progress.ts';
+import { renderBriefPlan, renderPlan } from '../../../../client/cli/render/plan.ts';
 import type { Plan, PlanStep } from '../../../../contracts/recovery/plan.ts';
 import {
   listUnplannedSteps,
@@ -126,24 +126,31 @@ describe('a namespace restore', () => {
     ...{ summary: `Restore backup b into prod: ${counts}`, recoveryPoint: { seconds: 600, basis: 'b' }, ...more },
   });
 
-  it('omits zero counts', () => {
-    const { action } = summarize(plan('create 10 objects, overwrite 0, delete and recreate 2'));
-    expect(action.text).toBe('Restore backup b into prod: create 10 objects, delete and recreate 2');
-  });
-
-  it('opens with the rollback', () => {
-    const steps = [step('replace-pvc-1', { target: 'PVC shop/data' })];
-    const { action } = summarize(plan('create 0 objects, overwrite 0, delete and recreate 0', { steps }));
-    expect(action.text).toBe('Rolls back PVC shop/data and discards 10 min of writes. Restore backup b into prod');
+  it('words its facts without zero counts', () => {
+    const objects = { create: 10, update: 0, recreate: 2 };
+    const restore = {
+      cause: 'rollback',
+      pvcs: ['shop/data'],
+      source: { kind: 'backup', name: 'b' },
+      dataAt: '2026-01-01T12:00:00Z',
+      restarts: [],
+      objects,
+    };
+    const { problem, action, dataLoss } = summarize(plan('', { restore }));
+    expect([problem.text, action.text, dataLoss.text]).toEqual([
+      'The data of PVC shop/data is to be replaced',
+      'Restore backup b (create 10 objects, delete and recreate 2 objects)',
+      '10 min: all writes since 2026-01-01 12:00:00 UTC',
+    ]);
   });
 
   it('fits a screen by counting warnings, but never hides a loss or the reason for the approval', () => {
     const warnings = ['9 objects to create: many', ...Array.from({ length: 40 }, (_, index) => `warning ${index}`)];
     const recoveryPoint = { seconds: 1, basis: 'b', losses: ['a table'] };
-    const long = plan('', { warnings, recoveryPoint, approvalBecause: 'it is risky' });
+    const long = plan('', { warnings, routineWarnings: [0], recoveryPoint, approvalBecause: 'it is risky' });
     const lines = renderBriefPlan(long, plain, {}, 100, 27);
     expect(lines).toHaveLength(27);
-    expect(lines.at(-1)).toMatch(/^! Answer `details` for \d+ more warnings and the lists of objects$/);
-    expect(renderBriefPlan(long, plain, {}, 100, 3).join('\n')).toMatch(/Loses: a table\n.*it is risky\n.*40 more/);
+    expect(lines.at(-1)).toMatch(/^! Answer `details` for \d+ more warnings$/);
+    expect(renderBriefPlan(long, plain, {}, 100, 3).join('\n')).toMatch(/it is risky\n.*Loses: a table\n.*40 more/);
   });
 });

@@ -167,7 +167,7 @@ function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFac
       'Stop these workloads yourself, then re-run.',
     ),
     checkRequirements(toCluster, survey),
-    ...checkPlacement(move.placement, { blocking: true }),
+    ...checkPlacement(move.placement, { isRequired: true }),
   ];
 }
 

@@ -73,10 +73,6 @@ export function planClaimData(
   const clients = later.filter(({ workload }) => !holds.some((one) => one.workload.uid === workload.uid));
   const replaced = replacements.map(({ namespace, name }) => `${namespace}/${name}`);
   const undeleted = (claimData.binnedVolumes ?? []).map(planUndeletedVolume);
-  const names = [
-    ...newVolumes.map(({ object }) => object.name),
-    ...undeleted.flatMap(({ desired, hasPv }) => (hasPv ? [] : desired.metadata.name)),
-  ].join(', ');
   return {
     ...(reserved.count > 0 && {
       work: {
@@ -110,10 +106,18 @@ export function planClaimData(
       ...claimData.warnings,
       ...laterDoubts,
       ...claimData.doubts.slice(5).filter((doubt) => !claimData.warnings.includes(doubt)),
-      ...(names === '' ? [] : [`New PVs get the reclaim policy Retain: ${names}`]),
+      ...warnOfRetain({ newVolumes, undeleted }),
     ],
     isAllRetained: retainedCount > 0 && retainedCount === claimsWithData,
   };
+}
+
+export function warnOfRetain({ newVolumes = [], undeleted = [] }: Partial<ClaimVolumesPlanData> = {}): string[] {
+  const names = [
+    ...newVolumes.map(({ object }) => object.name),
+    ...undeleted.flatMap(({ desired, hasPv }) => (hasPv ? [] : desired.metadata.name)),
+  ];
+  return names.length === 0 ? [] : [`New PVs get the reclaim policy Retain: ${names.join(', ')}`];
 }
 
 /** A workload whose object is reverted is stopped as a whole, because that restarts all its pods. */
@@ -158,7 +162,7 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
       sizeGiB: volume.sizeGiB,
       attributesClassName: claim.spec.volumeAttributesClassName,
     }),
-    formerPolicy: saved.spec.persistentVolumeReclaimPolicy ?? 'Retain',
+    formerPolicy: getFormerPolicy(saved),
     ...(lineage && { lineage }),
   };
 }

@@ -122,7 +122,7 @@ export function planEbs(
       keeps ? null : `the PVC is recreated from ${found.basis}; its uid changes`,
       keeps ? null : warnOfDroppedOwners(found.definition),
       loss.kind !== 'lost' && input.force && (!('fresh' in source) || source.fresh?.replica)
-        ? `${nameOverride(input)} is set, so the current data is treated as lost; ${(isOther ? classifyLoss(facts.ec2Volume, null) : loss).basis}; that volume is not changed or deleted`
+        ? warnOfOverride(input, (isOther ? classifyLoss(facts.ec2Volume, null) : loss).basis)
         : null,
       own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
       ...released.map((one) => `Released PV ${one.name} is deleted once PV ${name} has its volume`),
@@ -136,6 +136,10 @@ export function planEbs(
       ? [work.newClaim.desired as KubernetesDefinition]
       : work.save;
   return { kind: 'proceed', reason: chosen.reason, work: { ...work, save }, draft };
+}
+
+export function warnOfOverride(input: RebindRequest['input'], state: string): string {
+  return `${nameOverride(input)} is set, so the current data is treated as lost; ${state}; that volume is not changed or deleted`;
 }
 
 /** Adds what must happen before the volume exists. */

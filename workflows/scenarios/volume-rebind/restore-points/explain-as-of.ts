@@ -59,7 +59,7 @@ export function explainAsOf(
   lineage: PvcLineage,
   { source, dataFrom }: RebindPlanData,
   now: number,
-): Amendment {
+): Amendment & { readonly routine?: readonly string[] } {
   const { asOf } = input;
   if (asOf === undefined) return {};
   const { timed, undated } = listTimedPoints(lineage, asOf);
@@ -67,15 +67,12 @@ export function explainAsOf(
   const used = { label: labelOf(source), dataAt: dataFrom };
   const shown = { ...selectAsOf([used, ...older], asOf), next: selectAsOf(timed, asOf).next };
   const { doubts = [], warnings = [] } = describeReplacedData(input, facts, dataFrom);
+  // A snapshot in the Recycle Bin has no time yet.
+  const choice = `${dataFrom === 'unknown' ? 'outside the Recycle Bin, ' : ''}${describeAsOf(shown, asOf)}`;
   return {
     doubts,
-    warnings: [
-      // A snapshot in the Recycle Bin has no time yet.
-      `${dataFrom === 'unknown' ? 'outside the Recycle Bin, ' : ''}${describeAsOf(shown, asOf)}`,
-      ...warnOfFutureAsOf(asOf, now),
-      ...undated,
-      ...warnings,
-    ],
+    warnings: [choice, ...warnOfFutureAsOf(asOf, now), ...undated, ...warnings],
+    routine: [choice, ...warnings],
   };
 }
 

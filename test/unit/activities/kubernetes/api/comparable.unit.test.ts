@@ -157,6 +157,7 @@ describe('what stands in the way of claims', () => {
     ];
     const found = await findClaimProblems(cluster, saved, objects, new Map([['pv', 'file-system']]), {
       remapped: false,
+      listUsableZones: async () => [],
       signal,
     });
     expect(found).toEqual({ withData: 1, findings: [expect.objectContaining({ claim: 'b/bare', code: 'no-data' })] });

@@ -2,10 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { detectImpairedZones } from '../../../../../activities/kubernetes/lost-volumes/impaired-zones.ts';
 import { checkZone } from '../../../../../contracts/zone-health.ts';
 
-const working = { nodes: 30, readyNodes: 30, omitted: null, state: 'available', isShifted: false };
+const working = { nodes: 30, readyNodes: 30, state: 'available', isShifted: false };
 
 it.each([
-  ['omitted instances, before Kubernetes has noticed', { omitted: 'its instances' }, 'impaired'],
+  ['omitted instances, before Kubernetes has noticed', { omitsInstances: true }, 'impaired'],
+  ['one missing volume', { volumes: { used: 1, omitted: 1 } }, 'working'],
+  ['most volumes missing', { volumes: { used: 5, omitted: 4 } }, 'impaired'],
   ['an announced impairment with a NotReady node', { state: 'impaired', readyNodes: 29 }, 'impaired'],
   ['an announced impairment with only volumes left', { state: 'unavailable', nodes: 0, readyNodes: 0 }, 'impaired'],
   ['a shift without a Ready node', { isShifted: true, readyNodes: 0 }, 'impaired'],

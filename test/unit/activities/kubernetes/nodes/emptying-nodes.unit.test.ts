@@ -67,11 +67,11 @@ describe('a dead node that Kubernetes does not free', () => {
     expect(await clear()).toBe('cleared 1 dead node');
   });
 
-  it('is emptied by force after it, DaemonSet pods by the end of their node', async () => {
+  it('is emptied by force after it, DaemonSet pods after their Node', async () => {
     addPod('web-1');
     addPod('agent-1', owned('DaemonSet'));
-    expect(await clear()).toContain('force-deleted 1 pod and 1 Node');
-    expect(api.effects).toEqual(['remove Pod apps/web-1', 'remove Node node-1']);
+    expect(await clear()).toContain('force-deleted 2 pods and 1 Node');
+    expect(api.effects).toEqual(['remove Pod apps/web-1', 'remove Node node-1', 'remove Pod apps/agent-1']);
   });
 
   it.each([

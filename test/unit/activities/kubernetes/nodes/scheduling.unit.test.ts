@@ -134,10 +134,7 @@ describe('the zones', () => {
     ]);
   });
 
-  it.each([
-    [zone, 'c'],
-    ['kubernetes.io/hostname', 'b'],
-  ])('are chosen so that anti-affinity by %s can be met, if need be with a new node', (topologyKey, expected) => {
+  it.each([zone, 'kubernetes.io/hostname'])('are chosen so that anti-affinity by %s is met', (topologyKey) => {
     const nodes = [...'bc'].map((name) => node(name, { labels: { [zone]: name, 'kubernetes.io/hostname': name } }));
     const metadata = { namespace: 'shop', name: 'db', labels: { app: 'db' } };
     const terms = [{ topologyKey, labelSelector: { matchLabels: metadata.labels } }];
@@ -145,9 +142,7 @@ describe('the zones', () => {
     const fits = new Placer({ nodes, pods: [{ metadata, spec: { nodeName: 'b' } }] }).listZoneFits({
       pods: [{ pod: { metadata, spec } }],
     });
-    expect(chooseZone(fits, 'a', null)).toMatchObject({ zone: expected });
-    expect(chooseZone(fits, 'a', 'b').warning).toEqual(
-      expected === 'b' ? null : expect.stringContaining('anti-affinity'),
-    );
+    expect(chooseZone(fits, 'a', null)).toMatchObject({ zone: 'c' });
+    expect(chooseZone(fits, 'a', 'b').warning).toEqual(expect.stringContaining('anti-affinity'));
   });
 });

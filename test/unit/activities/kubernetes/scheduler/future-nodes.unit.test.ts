@@ -110,9 +110,12 @@ describe('EKS Auto Mode', () => {
     expect(pvcs).toMatchObject([{ volume: { targetZone: 'us-east-1b' } }]);
   });
 
-  it.each([0, 1])('keeps a volume in its zone, with %i nodes elsewhere', (count) => {
+  it.each([
+    [0, zone],
+    [1, 'us-east-1b'],
+  ])('prefers a running node to a launch: with %i nodes, a volume goes to %s', (count, expected) => {
     const placer = new Placer({ nodes: [createNode('b', auto)].slice(0, count), pods: [], ...withSubnets() });
-    expect(chooseZone(placer.listZoneFits({ pods: [] }), zone, null)).toMatchObject({ zone });
+    expect(chooseZone(placer.listZoneFits({ pods: [] }), zone, null)).toMatchObject({ zone: expected, warning: null });
   });
 
   it.each([0, 1])('fails over into all zones of a standby with %i nodes', (count) => {
@@ -134,7 +137,7 @@ describe('EKS Auto Mode', () => {
     const { workloads } = createObjects([{ name: 'db' }]);
     const check = async (supply) =>
       checkPlacement(await placeWorkloads(workloads, new Map(), { nodes: [], pods: [], ...supply }, []), {
-        blocking: true,
+        isRequired: true,
       });
     expect(await check(withSubnets())).toMatchObject([{ met: true }]);
     expect(await check({ nodePools })).toMatchObject([{ met: false, blocking: false }]);

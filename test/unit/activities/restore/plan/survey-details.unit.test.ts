@@ -18,7 +18,11 @@ beforeEach(() => {
   world = new SavedBackup();
   for (const kind of [kinds.claim, kinds.volume, kinds.namespace, kinds.pod, service])
     world.cluster.add(kind, objectOf('other', { spec: {} }, { namespace: kind.namespaced ? 'other' : undefined }));
-  world.cluster.add(kinds.node, { metadata: { name: 'node', labels: { [zoneLabel]: 'a' } }, spec: {} });
+  world.cluster.add(kinds.node, {
+    metadata: { name: 'node', labels: { [zoneLabel]: 'a' } },
+    spec: {},
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  });
 });
 
 const survey = (change: Partial<SurveyInput> = {}) =>

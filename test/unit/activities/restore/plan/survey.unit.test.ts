@@ -36,14 +36,10 @@ describe('what stands in the way of a claim', () => {
 
   async function findings(data: BackupMethod, policy: string, released = false) {
     const cluster = new FakeKubernetes();
-    cluster.add(kinds.node, {
-      metadata: { name: 'n', labels: { 'topology.kubernetes.io/zone': 'us-east-1a' } },
-      spec: {},
-    });
     const spec = { persistentVolumeReclaimPolicy: policy };
     if (released) cluster.add(kinds.volume, { metadata: { name: 'pv-1' }, spec, status: { phase: 'Released' } });
     const saved = [claim({ storageClassName: 'gp3', volumeName: 'pv-1' }), volume(policy)];
-    const options = { remapped: false, signal };
+    const options = { remapped: false, listUsableZones: async () => ['us-east-1a'], signal };
     return findClaimProblems(cluster, saved, [planned], new Map([['pv-1', data]]), options);
   }
 

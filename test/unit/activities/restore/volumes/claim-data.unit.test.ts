@@ -86,7 +86,11 @@ beforeEach(() => {
   snapshotId = ec2.addSnapshot({ volumeId: savedId }).snapshotId;
   for (const kind of [kinds.claim, kinds.volume, kinds.namespace, kinds.pod])
     world.cluster.add(kind, { metadata: { name: 'other', ...(kind.namespaced && { namespace: 'other' }) }, spec: {} });
-  world.cluster.add(kinds.node, { metadata: { name: 'node', labels: zone }, spec: {} });
+  world.cluster.add(kinds.node, {
+    metadata: { name: 'node', labels: zone },
+    spec: {},
+    status: { conditions: [{ type: 'Ready', status: 'True' }] },
+  });
   save('NativeSnapshot');
 });
 

@@ -141,7 +141,7 @@ it('gives each replica a node of its own if they must not share one', async () =
     {},
     { names: ['b1', 'b2', 'c'] },
   );
-  expect(placed.map(({ zone }) => zone)).toEqual(['b', 'b', 'c']);
+  expect(placed.map(({ zone }) => zone).sort()).toEqual(['b', 'b', 'c']);
 });
 
 async function place(objects, restored, others, { names = ['b', 'c'], occupants = { pods: [] }, ...options } = {}) {

@@ -1,12 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { createPainter } from '../../../../../client/cli/painters.ts';
 import { columns, plain } from '../../../../../client/cli/render/format.ts';
-import {
-  headline,
-  renderNextActions,
-  renderProgress,
-  renderResult,
-} from '../../../../../client/cli/render/progress.ts';
+import { headline, renderNextActions, renderProgress } from '../../../../../client/cli/render/progress.ts';
+import { renderResult } from '../../../../../client/cli/render/result.ts';
 import type { Plan } from '../../../../../contracts/recovery/plan.ts';
 import type { Progress } from '../../../../../contracts/recovery/progress.ts';
 import { exitCodes } from '../../../../../contracts/recovery/result.ts';

@@ -411,8 +411,9 @@ describe('a planned move', () => {
   ])('copies 500 GiB before the stop, and estimates the downtime %s', (_title, destination, minutes, isFull) => {
     const { work, draft } = proceeding(moving({ source: writers(true, { sizesGiB: [500] }), destination }), input);
     const plan = buildPlan('cross-cluster-restore', work, draft, scenario.steps(work, {}, {}));
-    expect(plan.steps.slice(1, 5).map(({ id }) => id)).toEqual([
+    expect(plan.steps.slice(1, 6).map(({ id }) => id)).toEqual([
       'early-backup',
+      'check-target',
       'stop-target',
       'stop-source',
       'final-backup',

@@ -7,14 +7,20 @@ import { answer, backups, facts, now, silence } from './facts.ts';
 const hoursAgo = (hours) => new Date(now - hours * 3_600_000).toISOString();
 const volume = { claim: 'production/data', zone: 'us-east-1a', tags: { team: 'shop' } };
 const rule = { resourceType: 'EBS_VOLUME', status: 'available', tags: [], excludedTags: [] };
-const snapshot = { claim: 'production/data', name: 'snap-1', takenAt: hoursAgo(2), inRegion: true };
+const moving = (dataAt) => ({ moved: [{ pvc: 'production/data', dataAt }] });
+const idle = { zone: 'us-east-1b', moved: [], left: [], unplaced: [], doubts: [] };
 const copy = {
   region: 'us-west-2',
   takenAt: hoursAgo(3),
   namespaces: ['production', 'staging'],
   claims: ['production/data'],
 };
-const withSnapshots = (...snapshots) => ({ backups: answer({ ...backups, snapshots }) });
+const withPlan = (plan = {}) => ({
+  backups: answer({
+    ...backups,
+    evacuations: answer([{ ...idle, zone: 'us-east-1a', ...moving(hoursAgo(2)), ...plan }, idle]),
+  }),
+});
 const withCopies = (copies, unread = []) => ({ offsite: answer({ destinations: 1, copies, unread }) });
 
 const evaluate = (changes = {}) =>
@@ -22,7 +28,7 @@ const evaluate = (changes = {}) =>
     'prod',
     {
       ...facts,
-      ...withSnapshots(snapshot),
+      ...withPlan(),
       ...withCopies([copy]),
       volumes: answer([volume]),
       rules: answer([rule]),
@@ -66,13 +72,15 @@ describe('a lost zone', () => {
   });
 
   it.each([
-    ['no snapshot', withSnapshots(), 'gap', null],
-    ['a snapshot in another region', withSnapshots({ ...snapshot, inRegion: false }), 'gap', null],
-    ['a snapshot beyond the RPO', withSnapshots({ ...snapshot, takenAt: hoursAgo(25) }), 'gap', 90_000],
-    ['no other zone', { nodeZones: answer(['us-east-1a']) }, 'gap', 7_200],
+    ['no snapshot', withPlan(moving(null)), 'gap', null],
+    ['a snapshot beyond the RPO', withPlan(moving(hoursAgo(25))), 'gap', 90_000],
+    ['a refused evacuation', withPlan({ moved: [], refusal: { cause: 'no other zone' } }), 'gap', null],
+    ['a pod without a node', withPlan({ unplaced: [{ cause: 'no room', next: '' }] }), 'gap', 7_200],
+    ['a doubt', withPlan({ doubts: ['an empty group'] }), 'unknown', 7_200],
+    ['no plan', { backups: answer({ ...backups, evacuations: silence }) }, 'unknown', null],
     ['unreadable nodes', { nodeZones: silence }, 'unknown', 7_200],
-    ['unreadable volumes', { volumes: silence }, 'unknown', null],
-    ['a volume that EC2 omits', { volumes: answer([{ ...volume, zone: null, tags: null }]) }, 'unknown', null],
+    ['unreadable volumes', { volumes: silence }, 'unknown', 7_200],
+    ['a volume that EC2 omits', { volumes: answer([{ ...volume, zone: null, tags: null }]) }, 'unknown', 7_200],
     ['nothing readable', { volumes: silence, nodeZones: silence }, 'unknown', null],
   ])('with %s', (_name, changes, state, dataLossSeconds) => {
     expect(evaluate(changes).zones[0]).toMatchObject({ state, dataLossSeconds });

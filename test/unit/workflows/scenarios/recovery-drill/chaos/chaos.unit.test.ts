@@ -115,6 +115,6 @@ it.each([
   [['unknown', 'proved'], 'unknown', 'q0: seen'],
 ])('a clean-up with the findings %j is %s', async (found, outcome, detail) => {
   const cleanup = found.map((one, index) => ({ question: `q${index}`, outcome: one, detail: 'seen' }));
-  const checks = verify(work, { evidence: [], record: { cleanup } } as unknown as DrillStepState, context);
+  const checks = verify(work, { evidence: [], restore: {}, record: { cleanup } } as unknown as DrillStepState, context);
   expect(await Promise.all(checks.map(({ run }) => run()))).toMatchObject([{ claim: 'cleaned-up', outcome, detail }]);
 });

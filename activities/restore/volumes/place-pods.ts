@@ -9,8 +9,8 @@ import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject } from '../core/contract.ts';
 import type { SavedOf } from '../core/saved-objects.ts';
 import type { Modifiers } from '../transform/modifiers.ts';
-import { tryModify } from '../volumes/place-volumes.ts';
-import type { ClaimPlan } from '../volumes/plan-claims.ts';
+import { tryModify } from './place-volumes.ts';
+import type { ClaimPlan } from './plan-claims.ts';
 
 /** Reads at the first call only. */
 export function createOccupantsReader(

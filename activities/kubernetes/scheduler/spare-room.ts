@@ -1,8 +1,8 @@
 import { kinds } from '../api/kinds.ts';
 import { hasPodFinished, isNodeBoundPod, listPvcNames, type Node, type Pod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { Placer } from '../scheduler/placer.ts';
-import { zoneOf } from './scheduling.ts';
+import { zoneOf } from '../nodes/scheduling.ts';
+import { Placer } from './placer.ts';
 
 /** Whether the other nodes can take every pod of these. A pod with a PVC stays in its zone. */
 export async function hasRoomElsewhere(

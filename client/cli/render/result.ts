@@ -1,0 +1,53 @@
+import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
+import type { Progress } from '../../../contracts/recovery/progress.ts';
+import { type RecoveryResult, resultLabel } from '../../../contracts/recovery/result.ts';
+import { describeSuccess, formatUndoCommand, listPassedChecks } from '../../../contracts/recovery/wording.ts';
+import type { Style } from './format.ts';
+
+type Run = Pick<Progress, 'slug' | 'plan'> & Partial<Pick<Progress, 'evidence'>>;
+
+/** What is wrong comes first, with the commands that it advises. The notes follow. */
+export function renderResult(result: RecoveryResult, style: Style, run: Run): string[] {
+  const { notes = [], nextActions = [], undo = [] } = result;
+  const lines = renderEnding(result, style, run);
+  // `rekindle run` prints the same arguments under its own name.
+  const isShown = (command: string): boolean =>
+    [...lines, ...notes].some((line) => line.includes(command.replace('rekindle start', '')));
+  const commands = nextActions.map(formatStartCommand).filter((command) => !isShown(command));
+  const passed = listPassedChecks(run.evidence ?? []);
+  return [
+    ...lines,
+    ...commands.map((command) => `next: ${command}`),
+    ...(passed.length === 0 ? [] : [`verified: ${passed.join(', ')}`]),
+    ...notes.map((note) => `note: ${note}`),
+    ...undo.map((action) => `undo: ${formatUndoCommand(action)}`),
+  ];
+}
+
+function renderEnding(result: RecoveryResult, style: Style, { slug, plan }: Run): string[] {
+  const label = resultLabel(slug, result.status, plan).toLowerCase();
+  switch (result.status) {
+    case 'recovered':
+      return [`${style.good(label)}: ${describeSuccess(result.summary, plan)}`];
+    case 'planned':
+      return [`${style.good('planned')}: ${plan === null ? `${result.summary}. ` : ''}Nothing was changed.`];
+    case 'nothing-to-do':
+      return [`${style.good(label)} (${result.reason}): ${result.message}`, result.next];
+    case 'refused':
+      return [`${style.warn(label)} (${result.reason}): ${result.message}`, `next: ${result.next}`];
+    case 'partial':
+      return [
+        style.bad(label),
+        ...result.problems.flatMap(({ code, target, message, next }) => [
+          `  ${code}  ${target}: ${message}`,
+          `    next: ${next}`,
+        ]),
+      ];
+    case 'cancelled':
+      return [
+        `${style.warn(label)}: ${result.reason}`,
+        ...result.undone.map((line) => `  rolled back    ${line}`),
+        ...result.left.map((line) => `  left in place  ${line}`),
+      ];
+  }
+}

@@ -1,0 +1,32 @@
+/** Wraps text between words. A command stays on one line, so that it can be copied. */
+import { stripVTControlCharacters } from 'node:util';
+import { Help } from 'commander';
+
+const programs = '(?:rekindle|kubectl|velero|helm|aws)';
+/** In backticks, or from a colon or the margin to the end of the line. */
+const command = new RegExp(`\`${programs} [^\`]*\`|(?<=: |^)${programs} .*$`, 'g');
+/** A character for private use, which no wrapping takes for a space. */
+const glue = '\u{e000}';
+
+/** Continues below the end of `head`, which may be styled. */
+export function hang(head: string, text: string, width: number): string[] {
+  const indent = stripVTControlCharacters(head).length;
+  const help = Object.assign(new Help(), { minWidthToWrap: 10 });
+  return help
+    .boxWrap(
+      text.replaceAll(command, (whole) => whole.replaceAll(' ', glue)),
+      width - indent,
+    )
+    .replaceAll(glue, ' ')
+    .split('\n')
+    .map((line, index) => `${index === 0 ? head : ' '.repeat(indent)}${line}`.trimEnd());
+}
+
+/** A long line continues below its indentation and its label, such as `note:`. */
+export function wrapLines(lines: readonly string[], width: number): string[] {
+  return lines.flatMap((line) => {
+    if (stripVTControlCharacters(line).length <= width) return line;
+    const [head = ''] = /^ *(?:[a-z]+: |[!-] )?/.exec(line) ?? [];
+    return hang(head, line.slice(head.length), width);
+  });
+}

@@ -1,0 +1,86 @@
+/** The days after a rollback, with the commands that Rekindle prints. */
+
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { listRbac } from '../../../config/rbac.ts';
+import { formatUndoCommand } from '../../../contracts/recovery/wording.ts';
+import { attachClusterPolicy } from '../../../sandbox/aws/parts.ts';
+import { applyObjects } from '../../../sandbox/cluster/apply-objects.ts';
+import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
+import { readOrders, writeOrders } from '../../../sandbox/seed/orders-table.ts';
+import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
+import { removeNamespace } from '../../../sandbox/seed/remove-namespace.ts';
+import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
+import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
+import { type Ground, openGround } from '../../apps/ground.ts';
+import { makeUnique } from '../../apps/installation.ts';
+import { plainBackup } from '../../worlds/restores/velero-world.ts';
+import { sharedSandbox } from '../shared-sandbox.ts';
+
+const [sandbox, namespace, pvc] = [sharedSandbox(), makeUnique('undo'), 'data-db-0'];
+const patience = { timeout: 120_000, interval: 500 };
+let ground: Ground;
+beforeAll(async () => {
+  ground = await openGround(sandbox);
+  await applyObjects(sandbox.kubeconfigPath, 'prod', listRbac(['cleanup'], null));
+  await attachClusterPolicy(sandbox.context, 'prod', 'cleanup');
+});
+afterAll(() => Promise.all([ground.close(), removeNamespace(ground.prod, namespace)]));
+
+const database = () => podDatabase(sandbox.context, { cluster: 'prod', namespace, name: 'db-0' });
+const listPvs = async () =>
+  (await ground.prod.api.list(resources.volumes)).items.filter(({ spec }) => spec.claimRef?.namespace === namespace);
+const cleanUp = (status, age = '0s') => run(status, `cleanup -n ${namespace} -c prod --older-than ${age}`);
+
+async function run(status, command) {
+  const ran = await ground.recover(...command.replace(/^rekindle /, '').split(' '));
+  expect(ran.status, JSON.stringify(ran.result)).toBe(status);
+  return ran;
+}
+
+async function backUp() {
+  const name = makeUnique(namespace);
+  await plainBackup(ground.prod, name, { includedNamespaces: [namespace] });
+  await expect
+    .poll(() => ground.prod.cloud.snapshots({ 'tag:velero.io/backup': name }), patience)
+    .toMatchObject([{ State: 'completed' }]);
+}
+
+it('rolls back, undoes that, cleans up after a backup, and recovers again', { timeout: 900_000 }, async () => {
+  const { api, cloud } = ground.prod;
+  const { table, claims } = await deployDatabase(ground.prod, { namespace, snapshot: 'none' });
+  await backUp();
+  const newer = await writeOrders(database(), 150);
+
+  const rollback = await run('recovered', `recover namespace ${namespace} -c prod --as-of now`);
+  expect(await readOrders(database())).toEqual(table);
+  const excluded = (await listPvs()).filter(({ metadata }) => metadata.labels?.['velero.io/exclude-from-backup']);
+  expect(excluded).toMatchObject([{ status: { phase: 'Released' } }]);
+  const { handle: discarded, volume } = await whenBound(api, namespace, pvc);
+
+  await run('recovered', formatUndoCommand(rollback.result.undo[0]));
+  expect(await readOrders(database())).toEqual(newer);
+  await expect.poll(() => cloud.volume(discarded), patience).toMatchObject({ State: 'available' });
+  expect((await cleanUp('nothing-to-do')).result.notes.join()).toMatch(
+    new RegExp(`${discarded}[^:]*GiB[^:]*: the PVC has no usable backup`),
+  );
+
+  await backUp();
+  expect((await cleanUp('nothing-to-do', '7d')).result.notes.join()).toContain('younger than 7 days');
+  const reused = { metadata: { name: namespace }, spec: { ...volume.spec, claimRef: { namespace, name: 'analysis' } } };
+  await api.create(resources.volumes, reused);
+  expect((await cleanUp('recovered')).result.notes.join()).toContain(`PV ${namespace} is in use again`);
+  expect(await cloud.volume(discarded)).toMatchObject({ State: 'available' });
+
+  await api.delete(resources.volumes, reused.metadata);
+  await expect.poll(listPvs, patience).toHaveLength(1);
+  const { asked, plan } = await cleanUp('recovered');
+  expect([asked, plan.recoveryPoint.losses]).toEqual([true, [expect.stringContaining(discarded)]]);
+  await expect.poll(() => cloud.volume(discarded), patience).toBeUndefined();
+  expect(await listPvs()).toMatchObject([
+    { spec: { persistentVolumeReclaimPolicy: 'Delete', csi: { volumeHandle: claims[0].handle } } },
+  ]);
+
+  await sandbox.break('volume-deleted', { namespace, pvc });
+  expect((await run('recovered', `recover pvc ${pvc} -n ${namespace} -c prod`)).result.undo).toBeUndefined();
+  expect(await readOrders(database())).toEqual(newer);
+});

@@ -1,0 +1,35 @@
+import type { PlanOutline } from '../../engine/scenario.ts';
+import { describeHeld } from '../../shared/volumes/describe.ts';
+import { describeAsOfChoice } from './as-of.ts';
+import type { RestoringInput } from './assess.ts';
+import { warnOfRetain } from './claim-data/plan.ts';
+import { describeEngines, describeObjectActions } from './draft.ts';
+import type { RestoreFacts, RestorePlanData } from './model.ts';
+
+/** Pure. */
+export function outlinePlan(work: RestorePlanData, facts: RestoreFacts, input: RestoringInput): PlanOutline {
+  const { survey } = facts;
+  if (survey === null) return { routine: [] };
+  const { backup, counts, claimData } = survey;
+  const { create, update, recreate } = counts;
+  const { replacements = [], workloads = [], retainedCount = 0 } = work.claimData ?? {};
+  const hasOneSource = retainedCount === 0 && claimData?.otherSnapshots === undefined;
+  const harmless = { ...counts, update: 0, recreate: 0, keep: 0, conflict: 0, unserved: 0 };
+  return {
+    restore: {
+      cause: replacements.length > 0 ? 'rollback' : 'objects-lost',
+      pvcs: replacements.map(({ namespace, name }) => `${namespace}/${name}`),
+      source: { kind: 'backup', name: backup.name },
+      dataAt: hasOneSource ? backup.startedAt : null,
+      restarts: workloads.map(describeHeld),
+      objects: { create, update, recreate },
+    },
+    routine: [
+      ...describeObjectActions({ ...survey, counts: harmless }),
+      ...describeEngines(work, survey),
+      ...describeAsOfChoice(input, facts, survey, 0).warnings.slice(0, 1),
+      ...warnOfRetain(work.claimData),
+      ...((hasOneSource && claimData?.sources) || []),
+    ],
+  };
+}
