@@ -1,7 +1,12 @@
 /** What each application would lose today, and the fixes that matter most. */
 import { quote } from '../../../lib/shell-quote.ts';
 import { duration, formatList, plural } from '../../../lib/text.ts';
-import { type ClusterReadiness, type Loss, listOutlooks } from '../../../workflows/services/readiness/contract.ts';
+import {
+  type ApplicationLosses,
+  type ClusterReadiness,
+  type Loss,
+  listOutlooks,
+} from '../../../workflows/services/readiness/contract.ts';
 import { columns, type Style } from './format.ts';
 import { readinessLabels } from './readiness.ts';
 
@@ -35,17 +40,19 @@ function formatLoss(loss: Loss | null): string {
 /** `initCommand` is given to a user who has no inventory yet. */
 export function renderFixes(found: ClusterReadiness, style: Style, initCommand?: string): string[] {
   const fixes = listFixes(found, initCommand);
+  // The first fix of a target often settles its others.
+  const first = fixes.filter((fix) => fixes.find(({ title }) => title === fix.title) === fix).slice(0, maxFixes);
   const rest =
-    fixes.length > maxFixes ? `${plural(fixes.length - maxFixes, 'more finding')} and the details` : 'the details';
+    fixes.length > first.length
+      ? `${plural(fixes.length - first.length, 'more finding')} and the details`
+      : 'the details';
   return [
-    ...fixes
-      .slice(0, maxFixes)
-      .flatMap(({ title, detail, next }, index) => [
-        style.warn(`${index + 1}. ${title}`),
-        `   ${detail}`,
-        `   fix: ${next}`,
-        '',
-      ]),
+    ...first.flatMap(({ title, detail, next }, index) => [
+      style.warn(`${index + 1}. ${title}`),
+      `   ${detail}`,
+      `   fix: ${next}`,
+      '',
+    ]),
     `${style.bold(found.cluster)}: ${readinessLabels[found.readiness]}. Add --verbose for ${rest}.`,
   ];
 }
@@ -53,10 +60,12 @@ export function renderFixes(found: ClusterReadiness, style: Style, initCommand?:
 /** Missing and late backups come before the rarer disasters, and those before a missing drill. */
 function listFixes(found: ClusterReadiness, initCommand: string | undefined): Fix[] {
   const { reasons, applications = [], unprotected, offsite, recycleBin } = found;
-  const withoutBackup = applications.flatMap(({ name, namespace }) => (namespace === 'everything' ? name : []));
   const ofReasons = reasons.map(({ targets, count, detail, next, command, question }) => {
-    const missing =
-      question === 'recoverable' ? withoutBackup.filter((name) => targets.includes(`namespace ${name}`)) : [];
+    const lacksBackups = ({ namespace }: ApplicationLosses): boolean =>
+      question === 'fresh' ? initCommand !== undefined : namespace === 'everything';
+    const missing = applications
+      .filter(lacksBackups)
+      .flatMap(({ name }) => (targets.includes(`namespace ${name}`) ? name : []));
     const own = question === 'proved' ? initCommand : formatScheduleCommand(missing);
     const title = `${formatList(targets.slice(0, 1)) || found.cluster}${count > 1 ? ` and ${count - 1} more` : ''}`;
     return { title, detail, next: command ?? own ?? next, isUrgent: question !== 'proved' };

@@ -65,7 +65,7 @@ async function restore(provisioner, parameters) {
   const input = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr', backup: namespace, namespaces: [namespace] };
   const result = await runApproved(ground, cross, { ...input, storageClassMapping: { [namespace]: name } });
 
-  expect(result).toMatchObject({ status: 'recovered' });
+  expect(result).toEqual({ status: 'recovered', summary: expect.any(String) });
   const [pv] = await listVolumesOf(dr, namespace);
   expect(pv).toMatchObject({
     spec: { storageClassName: name, csi: { driver: provisioner } },

@@ -82,7 +82,7 @@ it('leaves the database running until its NodePool allows another zone', { timeo
   expect([await listZones(), await readOrders(database())]).toEqual([[zone], orders]);
 
   await allowZones([zone, 'us-east-1c']);
-  expect(await evacuate()).toMatchObject({ status: 'recovered' });
+  expect(await evacuate()).toEqual({ status: 'recovered', summary: expect.any(String) });
   expect([await listZones(), await readOrders(database())]).toEqual([['us-east-1c'], orders]);
 });
 
@@ -116,6 +116,6 @@ it('empties a node that Karpenter launches in the zone after the volumes have mo
   await changePool({ disruption: { budgets: [{ nodes: '0' }] } }, late);
   await allowZones(['us-east-1b'], late);
 
-  expect(await result).toMatchObject({ status: 'recovered' });
+  expect(await result).toEqual({ status: 'recovered', summary: expect.any(String) });
   expect(await listPodsInZone()).toEqual([]);
 });

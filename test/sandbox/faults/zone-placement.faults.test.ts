@@ -111,7 +111,7 @@ it('keeps every acknowledged row while snapshots are slow and Karpenter can laun
   );
   await access.front.finishSnapshots();
 
-  expect(result).toMatchObject({ status: 'recovered' });
+  expect(result).toEqual({ status: 'recovered', summary: expect.any(String) });
   expect(await volumeOf(namespace)).not.toBe(old);
   // The pod ran through the first snapshot.
   expect(acknowledged.length).toBeGreaterThan(100);
@@ -211,6 +211,6 @@ it('leaves PVCs their volumes if their pods cannot run elsewhere, so they lose n
   const back = { cluster: 'prod', namespace: 'moved', pvc: 'data-db-0', volumeId: old[2], force: true };
   const handle = await ground.start(rebind.workflowType, rebind.workflowId(back), back);
   await approveWhenAsked(handle, timeout);
-  expect(await resultOf(handle, timeout)).toMatchObject({ status: 'recovered' });
+  expect(await resultOf(handle, timeout)).toEqual({ status: 'recovered', summary: expect.any(String) });
   expect(await Promise.all(namespaces.map(waitForOrders))).toEqual(newer);
 });
