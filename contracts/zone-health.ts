@@ -43,7 +43,7 @@ export function checkZone(signals: ZoneSignals): { state: 'impaired' | 'degraded
   return { state: readyNodes * 2 < nodes || nodes === 0 || isAnnounced || isShifted ? 'degraded' : 'working', because };
 }
 
-/** A deleted volume is omitted too. An outage hides most volumes, and a single one counts only beside a lost node. */
+/** A deleted volume is omitted too. An outage hides most volumes, and a single one counts only together with a lost node. */
 function describeOmissions({ nodes, readyNodes, omitsInstances, volumes }: ZoneSignals): string | null {
   if (omitsInstances) return 'its instances';
   const { used = 0, omitted = 0 } = volumes ?? {};

@@ -40,7 +40,7 @@ export async function recordReplacedVolumes(
   const asked = found.flatMap(({ old }) => (!isZoneFenced && old?.startsWith('vol-') ? old : []));
   const [existing, snapshots] = await Promise.all([
     findExistingVolumes(ec2, asked, pace.signal()),
-    listOwnSnapshots(context),
+    found.some(({ volumeId }) => volumeId.startsWith('vol-')) ? listOwnSnapshots(context) : [],
   ]);
   // The snapshot of a peer belongs to no replaced PVC.
   const owners = snapshots.map(

@@ -28,12 +28,12 @@ export async function approveWhenAsked(
   );
 }
 
-/** Runs a scenario on `prod` to its end. The result has no notes. */
+/** Runs a scenario on `prod` to its end. The result has neither notes nor undo commands. */
 export async function runApproved(ground, { workflowType, workflowId }, options, timeout = 900_000) {
   const input = { cluster: 'prod', approval: 'automatic', ...options };
   const handle = await ground.start(workflowType, workflowId(input), input);
   await approveWhenAsked(handle, timeout);
-  const { notes: _notes, ...result } = await resultOf(handle, timeout);
+  const { notes: _notes, undo: _undo, ...result } = await resultOf(handle, timeout);
   return result;
 }
 

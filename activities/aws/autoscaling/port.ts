@@ -62,7 +62,7 @@ export interface AutoScalingRegion {
   resize(group: string, size: Partial<GroupSize>): Promise<void>;
   /** Terminates at most 100 members and decrements the desired capacity. */
   terminateAndShrink(group: string, instanceIds: readonly string[]): Promise<void>;
-  /** Lets a termination go on. Does nothing unless the instance waits for that hook. */
+  /** Lets a termination continue. Does nothing unless the instance waits for that hook. */
   completeHook(group: string, hook: string, instanceId: string): Promise<void>;
   tagMachines(instanceIds: readonly string[], tags: Readonly<Record<string, string>>): Promise<void>;
   /** `hard` forces the stop without waiting for the operating system. */

@@ -292,6 +292,11 @@ export class Placer {
   }
 }
 
+/** The pod as its controller will recreate it. */
+export function withoutNode({ metadata: { deletionTimestamp: _, ...metadata }, spec }: Pod): Pod {
+  return { metadata, spec: { ...spec, nodeName: '' } };
+}
+
 /** A planned node of unknown size is never full, so it must not draw all pods to its zone. */
 function getTier({ state, like, doubt }: Host): number {
   if (state === 'existing') return 0;

@@ -2,7 +2,7 @@ import { kinds } from '../api/kinds.ts';
 import { hasPodFinished, isNodeBoundPod, listPvcNames, type Node, type Pod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
-import { Placer } from './placer.ts';
+import { Placer, withoutNode } from './placer.ts';
 
 /** Whether the other nodes can take every pod of these. A pod with a PVC stays in its zone. */
 export async function hasRoomElsewhere(
@@ -22,8 +22,8 @@ export async function hasRoomElsewhere(
   });
   return pods
     .filter((pod) => isLeaving(pod) && !hasPodFinished(pod) && !isNodeBoundPod(pod))
-    .every(({ metadata: { deletionTimestamp: _, ...metadata }, spec }) => {
-      const zone = listPvcNames({ spec }).length > 0 ? zones.get(spec.nodeName ?? '') : undefined;
-      return 'zone' in placer.place({ pods: [{ pod: { metadata, spec: { ...spec, nodeName: '' } } }], zone });
+    .every((pod) => {
+      const zone = listPvcNames(pod).length > 0 ? zones.get(pod.spec.nodeName ?? '') : undefined;
+      return 'zone' in placer.place({ pods: [{ pod: withoutNode(pod) }], zone });
     });
 }

@@ -5,7 +5,7 @@ import { controllerOf, hasPodFinished, type Pod } from '../api/objects.ts';
 import type { NodeSupply } from '../scheduler/node-supply.ts';
 import { getCsiDriver } from '../scheduler/occupancy.ts';
 import { type Replica, sortReplicas, summarizePlaces } from '../scheduler/place-workloads.ts';
-import { Placer } from '../scheduler/placer.ts';
+import { Placer, withoutNode } from '../scheduler/placer.ts';
 import { describeSpread } from '../scheduler/pod-topology.ts';
 import { zoneOfVolume } from '../volumes/volume-state.ts';
 import type { MovableVolume, ZonePvc, ZoneSurvey } from './contract.ts';
@@ -92,10 +92,6 @@ export class DisplacedPods {
     const volume = this.#state.getVolume(pvc);
     return this.#targetZones.get(pvc) ?? (volume && zoneOfVolume(volume));
   }
-}
-
-export function withoutNode({ metadata: { deletionTimestamp: _, ...metadata }, spec }: Pod): Pod {
-  return { metadata, spec: { ...spec, nodeName: '' } };
 }
 
 function describeObstacle(reasons: readonly string[], pods: readonly Pod[]): NonNullable<ZonePvc['obstacle']> {

@@ -27,6 +27,7 @@ import type { KubernetesPort } from '../api/port.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
 import { type NodeCloud, type NodeSupply, readNodeSupply } from '../scheduler/node-supply.ts';
 import { withoutDemands } from '../scheduler/place-workloads.ts';
+import { withoutNode } from '../scheduler/placer.ts';
 import { hasPodAffinity } from '../scheduler/pod-topology.ts';
 import { getEbsVolumeId, listAttributesClasses, storageClassState } from '../volumes/volume-state.ts';
 import { detectDatabase } from '../workloads/database-detection.ts';
@@ -34,7 +35,7 @@ import { listManualSteps } from '../workloads/manual-steps.ts';
 import { PeerIndex } from '../workloads/peers.ts';
 import { otherClaimsOf, templateOf, templateUseOf, workloadUsesClaim } from '../workloads/workload-reference.ts';
 import type { NodeGroup, ZonePvc, ZoneSurvey } from './contract.ts';
-import { type Destination, DisplacedPods, type VolumeUsers, withoutNode } from './displaced-pods.ts';
+import { type Destination, DisplacedPods, type VolumeUsers } from './displaced-pods.ts';
 import { isVolumeHeld, withoutVolumeHold } from './hold-volumes.ts';
 import { keyOf, listPvcKeys, ZoneState } from './zone-state.ts';
 

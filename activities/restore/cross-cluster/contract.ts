@@ -52,6 +52,8 @@ export interface StoredSurvey extends RestoreSurvey {
   readonly movedVolumeCount: number;
   /** Up to 50 workloads that move to another zone. */
   readonly movedWorkloads: readonly string[];
+  /** Surveys that 0.2.0 recorded have this instead of `placement`. */
+  readonly unplacedWorkloads?: readonly string[];
   /** Present for an off-site copy. */
   readonly relocation?: Relocation;
 }

@@ -140,7 +140,7 @@ export class ClaimPlan {
     return new Map([...this.#claims.values()].map(({ claim, zone }) => [claim, zone]));
   }
 
-  /** By `namespace/name` in the cluster. A volume that is provisioned anew follows its pod, and has no entry. */
+  /** By `namespace/name` in the cluster. A newly provisioned volume follows its pod, and has no entry. */
   listVolumeNeeds(): ReadonlyMap<string, VolumeNeeds> {
     const needs = new Map<string, VolumeNeeds>();
     for (const { claim, data, saved, current, zone, binned, settings } of this.#claims.values()) {

@@ -54,6 +54,9 @@ it('moves every workload to the other zones while EC2 hides the zone', { timeout
     status: 'recovered',
     summary: expect.any(String),
     notes: [expect.stringContaining('No fresh snapshot completed'), expect.stringContaining('were not checked')],
+    undo: ['zone-evacuation', ...workloads.map(() => 'volume-rebind')].map((scenario) =>
+      expect.objectContaining({ scenario }),
+    ),
   });
   expect(await listEvacuationProblems(access, workloads, zone)).toEqual([]);
 });

@@ -211,6 +211,10 @@ it('leaves PVCs their volumes if their pods cannot run elsewhere, so they lose n
   const back = { cluster: 'prod', namespace: 'moved', pvc: 'data-db-0', volumeId: old[2], force: true };
   const handle = await ground.start(rebind.workflowType, rebind.workflowId(back), back);
   await approveWhenAsked(handle, timeout);
-  expect(await resultOf(handle, timeout)).toEqual({ status: 'recovered', summary: expect.any(String) });
+  expect(await resultOf(handle, timeout)).toEqual({
+    status: 'recovered',
+    summary: expect.any(String),
+    undo: [expect.anything()],
+  });
   expect(await Promise.all(namespaces.map(waitForOrders))).toEqual(newer);
 });

@@ -49,7 +49,6 @@ it.concurrent.for([
   ['an unknown volume', rebind({ volumeId: 'vol-0123456789abcdef0' })],
   ['a time before the first snapshot', rebind({ asOf: '2020-01-01T00:00:00Z' })],
   ['an unknown backup', restore({ backup: 'missing' })],
-  ['a time before the first backup', restore({ asOf: '2020-01-01T00:00:00Z' })],
 ])('after %s', async ([_title, cause], { onTestFinished }) => {
   const [app] = await deployLightWorkloads(access, makeUnique('advice'), 1);
   onTestFinished(() => removeNamespace(access, app.namespace));

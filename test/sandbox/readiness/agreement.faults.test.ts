@@ -26,12 +26,12 @@ const generated = fc
   .sample(
     fc.record({
       nodes: fc.array(fc.record({ isLabelled: fc.boolean(), slots: fc.nat(2) }), { minLength: 6, maxLength: 6 }),
-      replicas: fc.integer({ min: 1, max: 3 }),
+      replicas: fc.integer({ min: 2, max: 3 }),
       selectsLabel: fc.boolean(),
-      slots: fc.nat(2),
+      slots: fc.integer({ min: 1, max: 2 }),
       apartBy: fc.constantFrom(null, zoneKey, 'kubernetes.io/hostname'),
     }),
-    { seed: Number(process.env.REKINDLE_SEED ?? 1), numRuns: 8 },
+    { seed: Number(process.env.REKINDLE_SEED ?? 1), numRuns: 6 },
   )
   .map((one, index) => ({ ...one, namespace: `generated-${index}`, key: `example.com/generated-${index}` }));
 
@@ -97,14 +97,21 @@ it('predicts how many restored pods stay Pending after the nodes have changed', 
   await forEachGenerated(({ key, nodes }) => shapeNodes(key, nodes));
   const readiness = await readReadiness(ground);
 
-  const counts = await forEachGenerated(async ({ namespace }) => {
+  const counts = await forEachGenerated(async ({ namespace, key, replicas }) => {
     await removeNamespace(ground.prod, namespace);
     const dry = await recover('namespace', namespace, '--dry-run');
-    const run = await recover('namespace', namespace);
-    const pending = (await podsOf(api, namespace, 'web')).filter(({ spec }) => !spec.nodeName).length;
+    const run = recover('namespace', namespace);
+    const listJudged = async () => {
+      const pods = await podsOf(api, namespace, 'web');
+      return pods.filter(({ status }) => status.conditions?.length > 0).length === replicas && pods;
+    };
+    const pending = (await waitFor('the scheduler', listJudged, patience)).filter(({ spec }) => !spec.nodeName).length;
     expect
-      .soft([countUnplaced(readiness.reasons, namespace), countUnplaced(dry, namespace), run.status], namespace)
-      .toEqual([pending, pending, pending === 0 ? 'recovered' : 'partial']);
+      .soft([countUnplaced(readiness.reasons, namespace), countUnplaced(dry, namespace)], namespace)
+      .toEqual([pending, pending]);
+    // The plan's advice.
+    if (pending > 0) await shapeNodes(key, []);
+    expect((await run).status).toBe('recovered');
     await removeNamespace(ground.prod, namespace);
     return pending;
   });

@@ -118,6 +118,7 @@ function draftPlan(
       : `${base.summary}. The backup is from ${fromCluster}, and its bucket ${source.bucket} is used read-only`,
     preconditions: [
       ...base.preconditions,
+      ...(survey?.unplacedWorkloads ? [describeRecordedZones(survey.unplacedWorkloads)] : []),
       ...movePreconditions({
         moved: survey?.movedVolumes ?? [],
         count: survey?.movedVolumeCount ?? 0,
@@ -189,6 +190,20 @@ function checkVolumesNotShared(claims: readonly string[]): Precondition {
     fix: 'Exclude these PVCs with `selector` or `resources`, or choose a backup that contains their data.',
     met: claims.length === 0,
     detail: claims.length === 0 ? 'the backup has data for every retained volume' : detail,
+  };
+}
+
+/** A migrated run keeps the plan that was approved. */
+function describeRecordedZones(unplaced: readonly string[]): Precondition {
+  return {
+    name: 'nodes exist in the zones that workloads require',
+    blocking: false,
+    fix: 'Add nodes in these zones, or map them with `zoneMapping`.',
+    met: unplaced.length === 0,
+    detail:
+      unplaced.length === 0
+        ? 'no workload requires a zone without nodes'
+        : `${unplaced.join('; ')}, which has no nodes`,
   };
 }
 

@@ -81,6 +81,6 @@ it('names the writes that only the deleted volume and snapshot have', () => {
   );
 });
 
-it.each([true, false])('without its permission, only a dry run may go on (%s)', (dryRun) => {
+it.each([true, false])('without its permission, only a dry run is accepted (%s)', (dryRun) => {
   expect(plan({ mayDelete: false, dryRun }).draft.preconditions).toMatchObject([{ met: false, blocking: !dryRun }]);
 });
