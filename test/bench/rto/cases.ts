@@ -121,7 +121,7 @@ async function loseNodes(stage: Stage, size: number): Promise<Outage> {
 }
 
 async function hangNode(stage: Stage): Promise<Outage> {
-  await deploy(stage, 'hung', 1);
+  await deployInZone(stage.access, zone, () => deploy(stage, 'hung', 1));
   const pods = (await listPods(stage)).filter(({ metadata }) => metadata.namespace === 'hung');
   const { nodeName } = pods[0].spec;
   await hangRuntime(stage.sandbox, stage.access, nodeName);

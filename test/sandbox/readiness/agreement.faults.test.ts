@@ -51,7 +51,7 @@ const recover = (...args) => ground.recover('recover', ...args, '-c', 'prod');
 const forEachGenerated = (action) => Promise.all(generated.map(action));
 
 async function shapeNodes(key, shapes) {
-  const { items } = await api.list(resources.nodes, { labelSelector: 'eks.amazonaws.com/nodegroup' });
+  const { items } = await api.list(resources.nodes);
   for (const [index, { metadata }] of items.entries()) {
     const { isLabelled = true, slots = 6 } = shapes[index] ?? {};
     const room = { [key]: String(slots) };
@@ -126,7 +126,7 @@ it.each([
   'retires a managed node that cannot stop pods %s, without the 15 minutes of its hook',
   { timeout },
   async (_title, namespace, message) => {
-    const [{ name }] = await deployZoneWorkloads(ground.prod, namespace, 1, 'us-east-1c');
+    const [{ name }] = await deployZoneWorkloads(ground.prod, namespace, 1, 'us-east-1b');
     const [{ spec }] = await podsOf(api, namespace, name);
     await hangRuntime(sandbox, ground.prod, spec.nodeName, message);
 

@@ -94,7 +94,11 @@ it('approves nothing without a terminal, and a short id and hash then approve it
 });
 
 it('prints the plan of a dry run, and follows the inventory with --approval automatic', async () => {
-  expect(await recover('--dry-run')).toMatchObject({ code: 0, stdout: expect.stringContaining('estimated duration') });
+  expect(await recover('--dry-run')).toMatchObject({ code: 0, stdout: expect.stringMatching(/^Plan \w{12} /m) });
+  expect(await recover('--dry-run', '--verbose')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('estimated duration'),
+  });
   expect(world.ladder.calls).toEqual([]);
   const ran = await recover('--approval', 'automatic', '-o', 'json');
   expect([ran.code, JSON.parse(ran.stdout).result.status]).toEqual([0, 'recovered']);

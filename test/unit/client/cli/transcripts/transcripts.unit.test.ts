@@ -21,7 +21,7 @@ it.each(names)('%s fits the terminal, except for commands', async (name) => {
   const parts = render(name);
   await expect(`${parts.map((lines) => lines.join('\n')).join('\n\n')}\n`).toMatchFileSnapshot(`${name}.txt`);
   expect(
-    parts.flat().filter((line) => line.length > width && !/^ *(\w+: )?`?(rekindle|kubectl|velero) /.test(line)),
+    parts.flat().filter((line) => line.length > width && !/^ *(\w+: )?`?(rekindle|kubectl|velero|aws) /.test(line)),
   ).toEqual([]);
 });
 
