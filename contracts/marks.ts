@@ -36,3 +36,9 @@ export const drillLabel = 'rekindle.io/drill';
 
 /** With the value `true`, Velero skips the object. */
 export const excludeFromBackupLabel = 'velero.io/exclude-from-backup';
+
+/**
+ * Readiness maps all critical namespaces of a backup to this unused one. The plan is then that of a cluster that has lost
+ * them, and needs one list call per kind instead of one per kind and namespace.
+ */
+export const readinessNamespace = 'rekindle-readiness';

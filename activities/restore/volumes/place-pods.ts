@@ -1,5 +1,6 @@
 /** Whether the workloads that a restore creates or changes will have nodes. */
 
+import { readinessNamespace } from '../../../contracts/marks.ts';
 import type { Workload } from '../../kubernetes/api/objects.ts';
 import { OptionalLists } from '../../kubernetes/api/permissions.ts';
 import type { Placement } from '../../kubernetes/scheduler/contract.ts';
@@ -38,7 +39,9 @@ export async function placeRestoredWorkloads(
 ): Promise<Placement | undefined> {
   const { savedOf, modifiers, claims } = sources;
   const workloads = changed.flatMap((planned): Workload[] => {
-    const { resource, kind, namespace, name } = planned;
+    const { resource, kind, name } = planned;
+    // Readiness asks what would run in place of the originals, and not next to them.
+    const namespace = planned.namespace === readinessNamespace ? planned.from : planned.namespace;
     const saved = /^(deployments|statefulsets)\.apps$/.test(resource) ? savedOf(planned) : undefined;
     const { spec } = saved ? (tryModify(modifiers, resource, saved.object as Workload) as Workload) : {};
     return !spec?.template?.spec || spec.replicas === 0

@@ -3,7 +3,7 @@
 import { groupBy } from '../../../lib/objects.ts';
 import type { ApplicationLosses, Loss, TargetReadiness } from './contract.ts';
 import { listOffsiteAges, secondsSince } from './evaluate-disasters.ts';
-import { byPriority } from './evaluate-namespaces.ts';
+import { byPriority, listUnplaced } from './evaluate-namespaces.ts';
 import type { BackupPreviews, DisasterFacts, ReadinessFacts, RebindPreview } from './facts.ts';
 
 const worstFirst = ['everything', 'blocked', 'unknown'] as const;
@@ -31,6 +31,7 @@ export function evaluateApplications(
       volume: pvcs.length === 0 ? null : findWorst(ofVolumes),
       namespace: findWorst([
         ...own.map(getRestoreLoss),
+        backups.answer.backups.some((one) => listUnplaced(one, name).length > 0) ? 'blocked' : 0,
         ...ofVolumes.filter((loss, at) => loss === 'everything' && pvcs[at]?.recoverable === 'no'),
       ]),
       zone: getZoneLoss(name, evacuations, now),

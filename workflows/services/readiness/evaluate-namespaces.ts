@@ -1,5 +1,7 @@
+import type { UnplacedWorkload } from '../../../activities/kubernetes/scheduler/contract.ts';
 import { includesNamespace, maxBackupErrors } from '../../../contracts/backup-scope.ts';
 import { computeCoverage, type NamespaceCoverage } from '../../shared/velero/coverage.ts';
+import { addNodesAdvice, describeUnplaced } from '../../shared/volumes/placement.ts';
 import {
   type Answer,
   type AnsweredTarget,
@@ -85,6 +87,9 @@ function checkRestorable(namespace: string, backup: string | null, seen: BackupP
   const answer = checkPlan(plan);
   if (answer.outcome !== 'yes') return answer;
   if (empty.includes(namespace)) return no(`${backup} contains none of its objects`, 'Start cluster-backup.');
+  const unplaced = listUnplaced(seen, namespace);
+  if (unplaced.length > 0)
+    return partly(`after a restore, ${unplaced.map(describeUnplaced).join('; ')}`, addNodesAdvice);
   if (unserved.length > 0) {
     const objects = unserved.slice(0, mostErrors).join('; ');
     return partly(
@@ -99,6 +104,10 @@ function checkRestorable(namespace: string, backup: string | null, seen: BackupP
   if (errors.length === 0) return yes;
   const description = errors.slice(0, mostErrors).join('; ');
   return partly(`${backup} has errors (${description})`, 'Fix the errors, then start cluster-backup.');
+}
+
+export function listUnplaced({ unplaced = [] }: BackupPreview, namespace: string): UnplacedWorkload[] {
+  return unplaced.filter(({ workload }) => workload.includes(` ${namespace}/`));
 }
 
 function checkBackupAge(

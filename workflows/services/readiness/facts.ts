@@ -1,5 +1,6 @@
 import type { RetentionRule } from '../../../activities/aws/recycle-bin/contract.ts';
 import type { ControlPlane } from '../../../activities/etcd/cluster/contract.ts';
+import type { UnplacedWorkload } from '../../../activities/kubernetes/scheduler/contract.ts';
 import type { ClaimFinding } from '../../../activities/restore/core/contract.ts';
 import type { BackupInventory, SavedVolume, StoredRestoreTest } from '../../../activities/velero/backup/contract.ts';
 import type { WalArchive } from '../../../contracts/operators/wal-archive.ts';
@@ -31,6 +32,8 @@ export interface BackupPreview {
   readonly findings: readonly ClaimFinding[];
   /** Objects whose kind or API version the cluster no longer serves, as samples. */
   readonly unserved?: readonly string[];
+  /** The workloads whose running pods would find no node again. */
+  readonly unplaced?: readonly UnplacedWorkload[];
   /** The errors that the backup itself reports. */
   readonly errors: readonly string[];
   readonly volumes: ReadResult<readonly SavedVolume[]>;

@@ -1,6 +1,7 @@
 import type { VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
+import { readinessNamespace } from '../../../contracts/marks.ts';
 import { epoch } from '../../../contracts/restore-points/lineage.ts';
 import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
@@ -25,12 +26,6 @@ const mostBackups = 20;
 
 /** This many snapshots, with their tags, fit into one Temporal payload. */
 const snapshotsAtOnce = 400;
-
-/**
- * All critical namespaces of a backup are mapped to this unused one. The plan is then that of a cluster that has lost
- * them, and needs one list call per kind instead of one per kind and namespace.
- */
-const standIn = 'rekindle-readiness';
 
 /** A planner. `critical` must be in priority order. */
 export async function previewBackups(
@@ -125,7 +120,8 @@ const restoreOfStandIn: typeof namespaceRestore = {
   decide(admitted, facts, now) {
     const { velero } = facts;
     if (!velero?.survey) return namespaceRestore.decide(admitted, facts, now);
-    const { claimData: _ofTheCopy, ...survey } = velero.survey;
+    // A pod without a node counts only against its own namespace.
+    const { claimData: _ofTheCopy, placement: _, ...survey } = velero.survey;
     return namespaceRestore.decide(admitted, { ...facts, velero: { ...velero, survey } }, now);
   },
 };
@@ -144,7 +140,7 @@ async function planRestore(
     tool: 'velero' as const,
     namespaces,
     dryRun: true,
-    namespaceMapping: Object.fromEntries(namespaces.map((name) => [name, standIn])),
+    namespaceMapping: Object.fromEntries(namespaces.map((name) => [name, readinessNamespace])),
     // This engine exercises the storage location. If that is unavailable, no new backups are being saved either.
     engine: 'velero' as const,
   };
@@ -152,6 +148,7 @@ async function planRestore(
     previewWithFacts(restoreOfStandIn, input, context, ({ velero }) => {
       const { emptyNamespaces: empty = [], claims: findings = [], backupErrors: errors = [] } = velero?.survey ?? {};
       const unserved = velero?.survey?.samples.unserved ?? [];
+      const unplaced = velero?.survey?.placement?.unplaced.filter(({ losesPods }) => losesPods) ?? [];
       const name = velero?.survey?.backup.name ?? newest;
       surveys.push({
         name,
@@ -160,6 +157,7 @@ async function planRestore(
         findings,
         errors,
         ...(unserved.length > 0 && { unserved }),
+        ...(unplaced.length > 0 && { unplaced }),
       });
     }),
   );
@@ -208,7 +206,7 @@ async function previewKastenRestores(
       backup: 'latest',
       tool: 'kasten-k10',
       namespaces: [namespace],
-      namespaceMapping: { [namespace]: 'rekindle-readiness' },
+      namespaceMapping: { [namespace]: readinessNamespace },
       dryRun: true,
     } as const;
     let chosen = { point: newest.name, takenAt: newest.takenAt, claims: 0 };
