@@ -41,7 +41,7 @@ async function recoverInTerminal(answers: string[], environment = {}) {
 it('shows the plan once, asks once and follows to the result', async () => {
   const { code, output, prompts } = await recoverInTerminal(['y\n']);
   expect({ code, prompts }).toEqual({ code: 0, prompts: 1 });
-  expect(output.match(/What will be done/g)).toHaveLength(1);
+  expect(output.match(/Action/g)).toHaveLength(1);
   expect(output).toContain('Cluster prod, requested by jo, incident INC-42');
   expect(output.split('Approve this plan?')[1]).toContain('recovered');
   expect(world.ladder.calls).toContain('climb two');
@@ -51,8 +51,8 @@ it('prints the steps on request, and asks again', async () => {
   const { code, output } = await recoverInTerminal(['d\n', 'y\n']);
   const [brief, details] = output.split('Approve this plan?');
   expect(code).toBe(0);
-  expect(brief).not.toMatch(/step +effect/);
-  expect(details).toMatch(/step +effect/);
+  expect(brief).not.toMatch(/step: Climb/);
+  expect(details).toMatch(/step: Climb/);
 });
 
 it('does the same through a server', async () => {
