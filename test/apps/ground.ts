@@ -1,4 +1,5 @@
 /** The clusters of the application tests, and Rekindle as an operator sees it: a worker and the command line. */
+
 import { writeFileSync } from 'node:fs';
 import pLimit from 'p-limit';
 import { resources } from '../../sandbox/controllers/kubernetes/resource.ts';
@@ -7,6 +8,7 @@ import { openCluster } from '../../sandbox/seed/cluster-access.ts';
 import { openNamespace } from '../matrix/temporal-namespace.ts';
 import { startWorkerProcess } from '../matrix/worker/worker-process.ts';
 import { runRekindle } from '../sandbox/cli/run-rekindle.ts';
+import { recordEnd } from '../worlds/recovery-in-namespace.ts';
 import { makeUnique } from './installation.ts';
 
 export type Ground = Awaited<ReturnType<typeof openGround>>;
@@ -43,6 +45,7 @@ export async function openGround(sandbox: Sandbox, { hasStandby = false } = {}) 
     writeFileSync(context.path('logs', `${makeUnique(workflowId.replaceAll('/', '_'))}.json`), text);
     if (!shown.result) await runRekindle(temporal.env, 'cancel', workflowId);
     const { status = 'unfinished', ...result } = shown.result ?? shown.request ?? { waits: shown.waits };
+    recordEnd(workflowId, status);
     return { status, result, asked, plan: shown.plan ?? shown.report?.plan };
   }
 

@@ -129,10 +129,7 @@ export async function resultOf(handle: WorkflowHandle, timeoutMs = 300_000): Pro
   const result = () => client.withDeadline(deadline, () => handle.result() as Promise<RecoveryResult>);
   try {
     const ended = await waitFor(`the result of ${handle.workflowId}`, result, { timeoutMs, intervalMs: 500 });
-    const output = testOutputDirectory();
-    // The integration tier fails unless this file names every scenario.
-    if (output !== undefined && ended.status === 'recovered')
-      appendFileSync(join(output, 'recovered'), `${handle.workflowId.split('/')[0]}\n`);
+    recordEnd(handle.workflowId, ended.status);
     return ended;
   } catch (cause) {
     const stands = await client
@@ -140,4 +137,11 @@ export async function resultOf(handle: WorkflowHandle, timeoutMs = 300_000): Pro
       .then(whereItStands, () => 'no answer');
     throw new Error(`${cause instanceof Error ? cause.message : cause}\n${stands}`, { cause });
   }
+}
+
+/** The integration tier fails unless this file names every scenario. */
+export function recordEnd(workflowId: string, status: string): void {
+  const output = testOutputDirectory();
+  if (output !== undefined && status === 'recovered')
+    appendFileSync(join(output, 'recovered'), `${workflowId.split('/')[0]}\n`);
 }

@@ -50,14 +50,18 @@ async function countCordoned(): Promise<number> {
 
 it('moves every workload to the other zones while EC2 hides the zone', { timeout: longMs }, async () => {
   await zoneDown.break(sandbox, { cluster: 'prod', zone, snapshots: 'fail', lists: 'omit', announced: 'false' });
-  expect(await run({ snapshotTimeoutSeconds: 10 })).toEqual({
-    status: 'recovered',
-    summary: expect.any(String),
-    notes: [expect.stringContaining('No fresh snapshot completed'), expect.stringContaining('were not checked')],
-    undo: ['zone-evacuation', ...workloads.map(() => 'volume-rebind')].map((scenario) =>
-      expect.objectContaining({ scenario }),
-    ),
-  });
+  const { notes, undo, ...result } = await run({ snapshotTimeoutSeconds: 10 });
+  expect(result).toEqual({ status: 'recovered', summary: expect.any(String) });
+  // The DaemonSets get a note if Kubernetes has marked their nodes NotReady by then.
+  expect(notes.filter((note) => !/^DaemonSet kube-system\S+ \(its node is in an evacuated zone\)/.test(note))).toEqual([
+    expect.stringContaining('No fresh snapshot completed'),
+    expect.stringContaining('were not checked'),
+  ]);
+  expect(undo[0].input).toMatchObject({ zone, end: true });
+  // The seeded database may be in the zone too.
+  expect(undo.flatMap(({ input }) => (input.namespace === 'stores' ? input.volumeId : []))).toEqual(
+    workloads.map(({ volumeId }) => volumeId),
+  );
   expect(await listEvacuationProblems(access, workloads, zone)).toEqual([]);
 });
 
