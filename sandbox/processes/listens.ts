@@ -4,7 +4,8 @@ import { connect } from 'node:net';
 export function listens(port: number | undefined): Promise<boolean> {
   if (port === undefined) return Promise.resolve(false);
   return new Promise((resolve) => {
-    const socket = connect({ host: '127.0.0.1', port, timeout: 1_000 });
+    // A closed port refuses at once. A short timer can expire first on a busy machine.
+    const socket = connect({ host: '127.0.0.1', port, timeout: 10_000 });
     const end = (answer: boolean) => {
       socket.destroy();
       resolve(answer);
