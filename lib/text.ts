@@ -36,3 +36,7 @@ export function describeObject({
 }: Readonly<Record<'kind' | 'namespace' | 'name', string>>): string {
   return `${kind} ${namespace}/${name}`;
 }
+
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}

@@ -289,6 +289,7 @@ export async function planSaved(
   );
   const requirements = sortRequirements([...operators.requirements, ...application.requirements]);
   const placement = await placeRestoredWorkloads(changed, {
+    replacesOriginals: input.replacesOriginals === true,
     savedOf,
     claims,
     readOccupants,

@@ -45,7 +45,7 @@ export const headings: Partial<Readonly<Record<CommandName, string>>> = {
 const claim = 'volume-rebind/prod/shop/data-db-0';
 
 /** Shown at the start of each command's `--help`. A test parses every example. */
-export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>> = {
+export const examples: Readonly<Record<CommandName, readonly string[]>> = {
   recover: [
     'rekindle recover pvc data-db-0 -n shop',
     'rekindle recover pvc data-db-0 -n shop --as-of 2h',
@@ -89,7 +89,11 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
     'rekindle host-files show s3://acme-rekindle/hosts/prod/cp-1/RECOVERY_ID.json -o json',
     'rekindle host-files extract s3://acme-rekindle/hosts/prod/cp-1/RECOVERY_ID.json --to cp-1',
   ],
-  readiness: ['rekindle readiness -c prod', 'rekindle readiness --page readiness.html'],
+  readiness: [
+    'rekindle readiness --eks Shop_Prod --region eu-central-1',
+    'rekindle readiness -c prod',
+    'rekindle readiness --page readiness.html',
+  ],
   migrate: ['rekindle migrate --dry-run', 'rekindle migrate -o json'],
   init: [
     'rekindle init --eks Shop_Prod --region eu-central-1',
@@ -98,6 +102,8 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
     'rekindle init --bucket rekindle-artefacts --region eu-central-1',
   ],
   rbac: ['rekindle rbac -c prod', 'rekindle rbac -c dr --features recovery-drill'],
+  doctor: ['rekindle doctor', 'rekindle doctor -o json'],
+  worker: ['rekindle worker'],
   config: ['rekindle config check'],
   server: ['rekindle server', 'rekindle server --tls-cert server.crt --tls-key server.key --client-ca clients-ca.crt'],
   agent: ['rekindle agent --config /etc/rekindle/agent.yaml'],
@@ -105,6 +111,6 @@ export const examples: Partial<Readonly<Record<CommandName, readonly string[]>>>
 };
 
 export function formatExamples(name: CommandName, subcommand = ''): string {
-  const lines = (examples[name] ?? []).filter((line) => line.includes(`rekindle ${name} ${subcommand}`.trim()));
+  const lines = examples[name].filter((line) => line.includes(`rekindle ${name} ${subcommand}`.trim()));
   return lines.length === 0 ? '' : `Examples:\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }

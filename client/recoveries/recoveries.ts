@@ -1,4 +1,5 @@
 /** Starts, reads and controls recoveries in Temporal. The CLI, the library and the HTTP server all use this folder. */
+
 import { setMaxListeners } from 'node:events';
 import {
   type Client,
@@ -26,6 +27,7 @@ import { type CheckOptions, checkRun, countWorkers, listLastEvents, type RunChec
 import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { type RecordedReport, readRecordedReport } from '../reports/recorded-report.ts';
 import { ClientError, createUnreadableError, isUnreadable } from './client-error.ts';
+import { readLastStep } from './last-step.ts';
 import {
   type ListedRecovery,
   type ScopedFilter,
@@ -137,6 +139,12 @@ export class Recoveries {
       // `#translating` rejects an unauthenticated answer.
       return findAuthenticityProblem(progress) === null ? withWaits(this.#client, run, progress) : progress;
     });
+  }
+
+  /** For display while no worker answers. Null if it cannot be read. */
+  readLastStep(workflowId: string, runId?: string): Promise<string | null> {
+    const read = (): Promise<string | null> => readLastStep(this.#client, workflowId, runId);
+    return this.#client.withDeadline(Date.now() + this.#answerLimitMs, read).catch(() => null);
   }
 
   async report(workflowId: string, runId?: string): Promise<Report> {

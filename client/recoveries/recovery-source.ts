@@ -6,7 +6,8 @@ import type { Steering } from './steering.ts';
 export type RecoverySource = Pick<
   Recoveries,
   'start' | 'list' | 'describe' | 'progress' | 'report' | 'reportMarkdown' | 'result'
->;
+> &
+  Partial<Pick<Recoveries, 'readLastStep'>>;
 
 export type RunReader = Pick<Recoveries, 'progress' | 'report' | 'result'>;
 

@@ -4,11 +4,12 @@
  */
 
 import { sanitizeLine } from '../../lib/sanitize.ts';
-import { duration, plural } from '../../lib/text.ts';
+import { capitalize, duration, plural } from '../../lib/text.ts';
 import { getInitializationSeconds, type Initialization, initializationRates } from '../ebs-timing.ts';
 import type { Consequence, Plan, PlanStep } from './plan.ts';
 import type { Progress, RequestField, TimelineEntry } from './progress.ts';
-import { describeCause, describeLoss, describeRestarts, describeRestore, getStepKind, labelStep } from './wording.ts';
+import { type OutlineWords, wordOutline } from './wording/outline.ts';
+import { getStepKind, isDeletionReversible, labelStep, listDeleted } from './wording/steps.ts';
 
 export const summaryLabels = {
   problem: 'What is broken',
@@ -28,6 +29,8 @@ interface Answer {
   readonly text: string;
   /** The complete list behind `text`; empty if there is no list. */
   readonly items: readonly string[];
+  /** A brief view may omit it. */
+  readonly isRoutine?: true;
 }
 
 export interface SummaryEntry extends Answer {
@@ -52,13 +55,16 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
   const { deletions, irreversible, unplanned } = listConsequences(plan, scenario);
   const pending = unplanned.join(', ');
   const risk = scenario === 'cluster-recovery' ? 'terminate instances and replace PVCs and PVs' : 'delete resources';
+  const words = plan.outline && wordOutline(plan.outline, plan.recoveryPoint.seconds);
+  const deleted = describeConsequences(deletions, pending && `Unknown: may ${risk}`, pending);
+  const permanent = describeConsequences(irreversible, pending && 'Unknown in part', pending);
   const answers: Readonly<Record<SummaryTopic, Answer>> = {
-    problem: describeProblem(plan, scenario, source),
-    action: known(plan.restore ? describeRestore(plan.restore) : plan.summary, plan.items),
-    dataLoss: describeDataLoss(plan),
-    downtime: withDataTimes(describeDowntime(plan, scenario, pending), plan),
-    deletions: describeConsequences(deletions, pending && `Unknown: may ${risk}`, pending),
-    irreversible: describeConsequences(irreversible, pending && 'Unknown in part', pending),
+    problem: reword(describeProblem(plan, scenario, source), words?.problem),
+    action: reword(known(plan.summary, plan.items), words?.action),
+    dataLoss: reword(describeDataLoss(plan), words?.dataLoss),
+    downtime: withDataTimes(describeDowntime(plan, scenario, pending, words), plan),
+    deletions: shortenDeletions(deleted, plan),
+    irreversible: words ? shortenIrreversible(permanent, words) : permanent,
   };
   return (Object.keys(summaryLabels) as SummaryTopic[]).map((topic) => ({
     topic,
@@ -67,18 +73,32 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
   }));
 }
 
-/** These steps recreate only the PV or PVC object of a restore, and keep its volume. */
-const bindSteps: readonly string[] = ['swap-volume-object', 'recreate-claim', 'replace-pvc'];
+/** The exact list stays in `items`. */
+function reword(answer: Answer, text: string | undefined): Answer {
+  return text === undefined || answer.state !== 'known' ? answer : { ...answer, text };
+}
+
+function shortenDeletions(answer: Answer, { deletingSteps }: Plan): Answer {
+  const deleted = deletingSteps && listDeleted(deletingSteps);
+  if (deleted === undefined || answer.state !== 'known') return answer;
+  if (deleted.length > 0) return reword(answer, capitalize(deleted.join(' and ')));
+  return { ...answer, text: 'No data: only PV or PVC objects, which are recreated', isRoutine: true };
+}
+
+function shortenIrreversible(answer: Answer, { irreversible }: OutlineWords): Answer {
+  if (irreversible !== undefined || answer.state !== 'known') return reword(answer, irreversible);
+  return { ...answer, text: 'What has started on the restored data stays in place', isRoutine: true };
+}
 
 /** The answers that say something new, in few words. Pure. */
 export function summarizeBriefly(plan: Plan, source: PlanSource): readonly SummaryEntry[] {
-  const steps = plan.steps
-    .filter((step) => !(plan.restore && bindSteps.includes(getStepKind(step))))
-    .map((step) => ({ ...step, title: labelStep(step) }));
-  const final = new Set(plan.restore ? [] : plan.steps.flatMap(({ pointOfNoReturn }) => pointOfNoReturn ?? []));
+  const steps = plan.steps.map((step) => ({ ...step, title: labelStep(step) }));
+  const final = new Set(plan.outline ? [] : plan.steps.flatMap(({ pointOfNoReturn }) => pointOfNoReturn ?? []));
   return summarizePlan({ ...plan, steps }, source).flatMap((entry) => {
-    if (entry.topic === 'irreversible') return final.size === 0 ? [] : { ...entry, text: joinFirst([...final], '; ') };
-    return entry.topic === 'deletions' && (entry.state === 'none' || plan.items) ? [] : entry;
+    const { topic, state, isRoutine } = entry;
+    if (topic !== 'deletions' && topic !== 'irreversible') return entry;
+    if (topic === 'irreversible' && final.size > 0) return { ...entry, text: joinFirst([...final], '; ') };
+    return state === 'none' || isRoutine || plan.items ? [] : entry;
   });
 }
 
@@ -153,11 +173,10 @@ function isPointOfNoReturn({ pointOfNoReturn }: PlanStep): boolean {
 /** A point of no return covers the changes around it. Without one, every change that lacks a rollback stays. */
 function listIrreversible(steps: readonly PlanStep[]): readonly Consequence[] {
   const final = steps.filter(isPointOfNoReturn);
-  // The rollback of a deletion may only tidy up, as when it removes the taint that force-deleted the pods.
-  const stays = ({ effect, undo }: PlanStep) =>
-    effect === 'delete'
-      ? !/^(Restore|Recreate|Put) /.test(undo ?? '')
-      : effect === 'change' && undo === null && final.length === 0;
+  const stays = (step: PlanStep): boolean =>
+    step.effect === 'delete'
+      ? !isDeletionReversible(step)
+      : step.effect === 'change' && step.undo === null && final.length === 0;
   return [
     ...final.map((step) => ({
       action: `${toConsequence(step).action} (${step.pointOfNoReturn})`,
@@ -167,10 +186,19 @@ function listIrreversible(steps: readonly PlanStep[]): readonly Consequence[] {
   ];
 }
 
-/** Drops the wave number, so that all waves count as one action. */
-function toConsequence({ title, target }: PlanStep): Consequence {
-  const action = title.replace(/^[\w ]*wave \d+ of \d+: /i, '');
-  return { action: action.charAt(0).toUpperCase() + action.slice(1), target };
+/** Their titles have the number of the wave, but all waves count as one action. */
+const waveSteps: readonly string[] = [
+  'launch',
+  'drain',
+  'fence',
+  'retire',
+  'empty',
+  'fence-karpenter',
+  'delete-nodeclaims',
+];
+
+function toConsequence(step: PlanStep): Consequence {
+  return { action: waveSteps.includes(getStepKind(step)) ? labelStep(step) : step.title, target: step.target };
 }
 
 function describeConsequences(all: readonly Consequence[], unknown: string, pending: string): Answer {
@@ -204,7 +232,6 @@ function describeProblem(plan: Plan, scenario: string, { timeline = [] }: PlanSo
   if (scenario === 'recovery-drill') return none('Nothing: this is a drill');
   if (scenario === 'consistency-check') return none('No known failure: this is a check');
   if (plan.recoveryPoint.ifLostNow) return none('No known failure: this is a backup');
-  if (plan.restore) return known(describeCause(plan.restore));
   const problems = (plan.children ?? []).map(({ workflowId, problem }) => `${problem} (${workflowId})`);
   const [first] = problems;
   if (first !== undefined)
@@ -227,12 +254,10 @@ function describeDataLoss(plan: Plan): Answer {
     const exposure = `If the cluster failed now: ${seconds === null ? 'unknown' : duration(seconds)}, ${basis}`;
     return { state: 'none', text: 'None', items: [exposure, ...losses] };
   }
-  return seconds === null
-    ? unknown(`Unknown: ${basis}`, losses)
-    : known(describeLoss(plan) ?? `${duration(seconds)}, ${basis}`, losses);
+  return seconds === null ? unknown(`Unknown: ${basis}`, losses) : known(`${duration(seconds)}, ${basis}`, losses);
 }
 
-function describeDowntime(plan: Plan, scenario: string, pending: string): Answer {
+function describeDowntime(plan: Plan, scenario: string, pending: string, words: OutlineWords | undefined): Answer {
   const { steps, recoveryPoint, recoveryTimeSeconds, downtimeSeconds } = plan;
   const has = (prefix: string) => steps.some(({ id }) => id.startsWith(prefix));
   const estimate = duration(recoveryTimeSeconds);
@@ -246,16 +271,22 @@ function describeDowntime(plan: Plan, scenario: string, pending: string): Answer
   if (scenario === 'etcd-restore' && has('remove-member')) return none('None while the other members keep the quorum');
   if (scenario === 'node-replacement' && steps.every(({ id, effect }) => effect === 'read' || isScaleUp(id)))
     return none(`No workload is stopped. New nodes are ready in about ${estimate}`);
-  return known(`About ${estimate} for ${describeRestarts(plan.restore)}`);
+  return known(`About ${estimate} for ${words?.stopped ?? 'the affected workloads'}`);
 }
 
+/** Smaller volumes reach their full speed within minutes anyway. */
+const minSlowGiB = 10;
+
 function withDataTimes(downtime: Answer, { assumptions = [], initialization }: Plan): Answer {
+  const speed = initialization === undefined ? [] : [`Full disk speed: ${describeFullSpeed(initialization)}`];
+  const isDetail =
+    initialization?.seconds === null && initialization.billedGiB === 0 && initialization.largestGiB < minSlowGiB;
   const sentences = [
     downtime.text,
     ...(assumptions.length === 0 ? [] : [`This assumes ${assumptions.join(', and ')}`]),
-    ...(initialization === undefined ? [] : [`Full disk speed: ${describeFullSpeed(initialization)}`]),
+    ...(isDetail ? [] : speed),
   ];
-  return { ...downtime, text: sentences.join('. ') };
+  return { ...downtime, text: sentences.join('. '), items: isDetail ? speed : [] };
 }
 
 function describeFullSpeed({ sizeGiB, largestGiB, billedGiB, seconds }: Initialization): string {

@@ -1,6 +1,7 @@
 import type { NothingToDoCode, RefusalCode } from '../../errors/codes.ts';
 import type { Initialization } from '../ebs-timing.ts';
 import type { InputChanges, NextAction } from './advice.ts';
+import type { Outline } from './outline.ts';
 
 /** The kind of change that a step makes. `read` changes nothing. */
 export type Effect = 'read' | 'create' | 'change' | 'delete';
@@ -115,23 +116,14 @@ export interface PlanDraft {
   readonly approvedByStep?: true;
 }
 
-/** A restore from one source, as `wording.ts` needs it. */
-export interface RestoreOutline {
-  readonly cause: 'volume-lost' | 'binding-lost' | 'rollback' | 'objects-lost';
-  /** The PVCs that get another volume, as `namespace/name`. */
-  readonly pvcs: readonly string[];
-  readonly source: { readonly kind: 'snapshot' | 'backup' | 'volume'; readonly name: string };
-  /** ISO 8601. Null if the data is not that of one earlier time. */
-  readonly dataAt: string | null;
-  /** `StatefulSet shop/db` */
-  readonly restarts: readonly string[];
-  readonly objects?: Readonly<Record<'create' | 'update' | 'recreate', number>>;
-}
-
 export interface Plan extends PlanDraft {
-  readonly restore?: RestoreOutline;
+  readonly outline?: Outline;
+  /** With an outline: the kinds of step that delete something, including those of child recoveries. */
+  readonly deletingSteps?: readonly string[];
   /** The indexes of the warnings that describe nothing unusual. Only the details show them. */
   readonly routineWarnings?: readonly number[];
+  /** The indexes of the recovery point's `losses` that the outline sums up. */
+  readonly routineLosses?: readonly number[];
   /** Hex SHA-256 of the data that decides what will be done, without display text. Equal hashes mean the same effects on the same targets. */
   readonly hash: string;
   /** The scenario that created the plan, which may be a child of the recovery that shows it. Absent in plans of earlier releases. */

@@ -39,6 +39,43 @@ const result = z.discriminatedUnion('status', [
 
 const consequences = z.array(z.object({ action: text, target: text }));
 
+const childOutline = z.discriminatedUnion('kind', [
+  z.object({
+    kind: z.literal('restore'),
+    cause: z.enum(['volume-lost', 'binding-lost', 'rollback', 'objects-lost']),
+    pvcs: texts,
+    source: z.object({ kind: z.enum(['snapshot', 'backup', 'volume']), name: text }),
+    dataAt: when.nullable(),
+    restarts: texts,
+    namespaces: z.exactOptional(texts),
+    objects: z.exactOptional(z.object({ create: z.int(), update: z.int(), recreate: z.int() })),
+    failover: z.exactOptional(
+      z.object({ fromCluster: text, toCluster: text, copyRegion: z.exactOptional(text), tasks: texts }),
+    ),
+  }),
+  z.object({ kind: z.literal('nodes'), dead: texts, waves: z.int() }),
+  z.object({
+    kind: z.literal('zone'),
+    cluster: text,
+    zone: text,
+    isImpaired: z.boolean(),
+    nodes: z.int(),
+    readyNodes: z.int(),
+    pods: z.int(),
+    pvcs: z.int(),
+    targetZones: texts,
+    takesSnapshots: z.boolean(),
+  }),
+  z.object({
+    kind: z.literal('etcd-snapshot'),
+    hosts: texts,
+    dataAt: when,
+    objects: z.exactOptional(z.object({ deleted: z.int(), recreated: z.int(), reverted: z.int() })),
+  }),
+  z.object({ kind: z.literal('etcd-members'), hosts: texts }),
+]);
+const outline = z.union([childOutline, z.object({ kind: z.literal('cluster'), children: z.array(childOutline) })]);
+
 const plan = z.object({
   hash: text.describe('SHA-256 of the data that determines what the plan does.'),
   scenario: z.exactOptional(text),
@@ -74,18 +111,9 @@ const plan = z.object({
   routineWarnings: z
     .exactOptional(z.array(z.int()))
     .describe('The indexes of the warnings that describe nothing unusual.'),
-  restore: z
-    .exactOptional(
-      z.object({
-        cause: z.enum(['volume-lost', 'binding-lost', 'rollback', 'objects-lost']),
-        pvcs: texts,
-        source: z.object({ kind: z.enum(['snapshot', 'backup', 'volume']), name: text }),
-        dataAt: when.nullable(),
-        restarts: texts,
-        objects: z.exactOptional(z.object({ create: z.int(), update: z.int(), recreate: z.int() })),
-      }),
-    )
-    .describe('The facts of a restore from one source.'),
+  routineLosses: z.exactOptional(z.array(z.int())).describe('The indexes of the losses that the outline sums up.'),
+  outline: z.exactOptional(outline).describe('The facts of an ordinary plan.'),
+  deletingSteps: z.exactOptional(texts).describe('The kinds of step that delete something.'),
   approvalBecause: z.exactOptional(text),
   approvedByStep: z.exactOptional(z.literal(true)),
   steps: z.array(

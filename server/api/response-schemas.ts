@@ -179,6 +179,7 @@ const outlook = z.looseObject({
   state: z.enum(['ok', 'gap', 'unknown', 'not-applicable']),
   detail: z.string(),
   next: z.string(),
+  command: z.string().optional(),
   targets: z.array(z.string()),
   count: z.int(),
 });

@@ -251,6 +251,16 @@ describe('decide', () => {
 });
 
 describe('without a worker', () => {
+  it('the last step of a recovery is read from its encrypted history', async () => {
+    await world.startWorker();
+    await world.start('--approval', 'required', '--wait');
+    await world.stopWorker();
+
+    const shown = await world.rekindle('show', world.workflowId);
+
+    expect(shown.stdout).toMatch(/state +awaiting-approval\nlast step +Assessment\n/);
+  });
+
   it('a recovery is shown as Temporal knows it, not steered, and cancelled once a worker is back', async () => {
     await world.start();
     const [shown, tool, paused] = await Promise.all([

@@ -1,19 +1,20 @@
-import { inWorkflowContext, isCancellation } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { FailingObject } from '../../activities/kubernetes/health/contract.ts';
 import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { Advice } from '../../contracts/recovery/advice.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
-import type { Plan, PlanDraft, Verdict } from '../../contracts/recovery/plan.ts';
+import type { PlanDraft, Verdict } from '../../contracts/recovery/plan.ts';
 import type { Remarks } from '../../contracts/recovery/result.ts';
 import type { Code } from '../../errors/codes.ts';
 import { formatList } from '../../lib/text.ts';
 import { buildScenarioPlan, type Planned } from './build-plan.ts';
 import { failureFacts } from './failure.ts';
 import { findMigration } from './migration/migration.ts';
+import { withOutline } from './outline.ts';
 import { callPlanner } from './planner.ts';
 import { tryRead } from './retries.ts';
-import type { PlanOutline, Scenario, ScenarioContext } from './scenario.ts';
+import type { Scenario, ScenarioContext } from './scenario.ts';
 
 export interface PlanRequest<Input extends RecoveryInput, Facts> {
   readonly slug: Slug;
@@ -76,21 +77,11 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
   };
   const draft = lostRunUnknown ? requireApprovalForUnknownRun(warned) : warned;
   const planned = buildScenarioPlan(scenario, { work, draft, reason }, { ...admitted, facts }, context);
-  // A migration plans in the workflow, and must arrive at the plan of the earlier release.
-  const outline = inWorkflowContext() ? undefined : scenario.outline?.(work, facts, admitted);
   return {
     ...planned,
-    ...(outline && { plan: withOutline(planned.plan, outline) }),
+    plan: withOutline(planned.plan, scenario, work, facts, admitted),
     ...{ kind, work, reason, outcomeScope, approvalBecause: draft.approvalBecause },
     ...(scenario.reusesFacts && { facts }),
-  };
-}
-
-function withOutline(plan: Plan, { routine, ...facts }: PlanOutline): Plan {
-  return {
-    ...plan,
-    ...facts,
-    routineWarnings: plan.warnings.flatMap((warning, index) => (routine.includes(warning) ? index : [])),
   };
 }
 

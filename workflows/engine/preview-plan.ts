@@ -10,6 +10,7 @@ import { type Code, entryOf } from '../../errors/codes.ts';
 import { buildScenarioPlan } from './build-plan.ts';
 import { withDryRun } from './create-plan.ts';
 import { failureFacts } from './failure.ts';
+import { withOutline } from './outline.ts';
 import { callPlanner } from './planner.ts';
 import { admitRecovery } from './retries.ts';
 import type { Scenario, ScenarioContext } from './scenario.ts';
@@ -79,7 +80,7 @@ function previewVerdict<Input extends RecoveryInput, Facts, Work, Memory>(
     return { ...toEndedPreview(verdict.code, verdict.message, verdict.next), ...mergeNextActions([verdict]) };
   const { plan: whole, unmet } = buildScenarioPlan(scenario, verdict, { input: admitted.input, facts }, context);
   if (unmet !== null) return toEndedPreview('precondition-unmet', unmet.message, unmet.next);
-  const { steps: _steps, ...plan } = whole;
+  const { steps: _steps, ...plan } = withOutline(whole, scenario, verdict.work, facts, admitted);
   const { failingBefore } = scenario.outcomeScope?.(admitted.input, facts, verdict.work) ?? {};
   return { kind: 'planned', plan, consequences: listConsequences(whole), ...(failingBefore && { failingBefore }) };
 }

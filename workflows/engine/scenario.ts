@@ -110,8 +110,9 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   run(): Promise<string>;
 }
 
-export interface PlanOutline extends Pick<Plan, 'restore'> {
-  /** The warnings of the draft that describe nothing unusual. */
+/** `deletingSteps` are those of child recoveries. */
+export interface PlanOutline extends Pick<Plan, 'outline' | 'deletingSteps'> {
+  /** The warnings and losses of the draft that describe nothing unusual. */
   readonly routine: readonly (string | null)[];
 }
 
@@ -125,7 +126,9 @@ export interface Check {
 /** Adds notes and advised recoveries to the result without checking anything. */
 export function listNoteChecks(notes: readonly string[] = [], advice: Remarks = {}): Check[] {
   const about = { claim: 'restored', target: '', source: 'none' } as const;
-  return notes.length === 0 ? [] : [{ ...about, run: async () => ({ ...about, ...advice, notes }) }];
+  return notes.length === 0 && advice.undo === undefined
+    ? []
+    : [{ ...about, run: async () => ({ ...about, ...advice, notes }) }];
 }
 
 /**
@@ -153,7 +156,7 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
   /** The part of the assessment that needs host agents. It runs in the workflow, because only a workflow can call them. */
   assessHosts?(admitted: Admitted<Input>, context: ScenarioContext): Promise<Facts>;
   decide(admitted: Admitted<Input>, facts: Facts, now: number): Verdict<Work>;
-  /** What lets a plan be shown briefly. Only for a scenario that plans in an activity. Pure. */
+  /** What lets a plan be shown briefly. Pure. */
   outline?(work: Work, facts: Facts, admitted: Admitted<Input>): PlanOutline;
   /** Tries the planned changes without making them, and returns further preconditions. */
   dryRun?(work: Work, context: ScenarioContext): Promise<readonly Precondition[]>;

@@ -3,6 +3,9 @@
 export interface UnplacedWorkload {
   /** `Deployment shop/web` */
   readonly workload: string;
+  readonly namespace: string;
+  /** How many of its pods have a node, or may get one. */
+  readonly otherPods: number;
   /** How many of its pods have no node. */
   readonly pods: number;
   /** The scheduler's filters that rule out the nodes, such as `insufficient memory`. */

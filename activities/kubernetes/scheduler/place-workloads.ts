@@ -140,16 +140,38 @@ export function summarizePlaces(
 ): Placement {
   const doubts = new Set(otherDoubts);
   const unplaced = new Map<string, UnplacedWorkload>();
+  const replicas = groupBy([...outcomes.keys()], ({ workload }) => workload);
   let placed = 0;
-  for (const [{ workload, isRunning }, outcome] of outcomes) {
+  for (const [
+    {
+      workload,
+      isRunning,
+      pods: [first],
+    },
+    outcome,
+  ] of outcomes) {
     if (!('reasons' in outcome)) {
       placed += 1;
       if (outcome.doubt !== undefined) doubts.add(outcome.doubt);
     } else if (outcome.doubt !== undefined) doubts.add(`no known node suits ${workload}, but ${outcome.doubt}`);
     else {
       const { pods = 0, losesPods = false } = unplaced.get(workload) ?? {};
-      unplaced.set(workload, { workload, pods: pods + 1, reasons: outcome.reasons, losesPods: losesPods || isRunning });
+      unplaced.set(workload, {
+        workload,
+        namespace: first?.pod.metadata.namespace ?? '',
+        otherPods: (replicas.get(workload)?.length ?? 0) - pods - 1,
+        pods: pods + 1,
+        reasons: outcome.reasons,
+        losesPods: losesPods || isRunning,
+      });
     }
   }
-  return { placed, unplaced: [...unplaced.values()].slice(0, maxListed), doubts: [...doubts].slice(0, maxListed) };
+  return { placed, unplaced: truncate([...unplaced.values()]), doubts: [...doubts].slice(0, maxListed) };
+}
+
+/** Also keeps the worst of each namespace, which would otherwise seem unaffected. */
+function truncate(unplaced: readonly UnplacedWorkload[]): UnplacedWorkload[] {
+  const worstLast = unplaced.filter(({ losesPods }) => losesPods).sort((one, other) => other.otherPods - one.otherPods);
+  const worst = new Map(worstLast.map((one) => [one.namespace, one]));
+  return unplaced.filter((one, index) => index < maxListed || worst.get(one.namespace) === one);
 }

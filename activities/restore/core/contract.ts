@@ -668,6 +668,8 @@ export const selection = {
   zones: z.exactOptional(labels),
   lists: z.object(store),
   /** Defaults to Velero. */
+  /** Places the pods of a mapped namespace instead of the original's pods, and not next to them. */
+  replacesOriginals: z.exactOptional(z.literal(true)),
   engine: z.exactOptional(z.enum(['auto', 'direct', 'velero'])),
   /** Why `auto` must leave everything to Velero. */
   onlyVelero: z.exactOptional(text),

@@ -1,6 +1,5 @@
 /** Whether the workloads that a restore creates or changes will have nodes. */
 
-import { readinessNamespace } from '../../../contracts/marks.ts';
 import type { Workload } from '../../kubernetes/api/objects.ts';
 import { OptionalLists } from '../../kubernetes/api/permissions.ts';
 import type { Placement } from '../../kubernetes/scheduler/contract.ts';
@@ -29,6 +28,7 @@ interface Sources {
   readonly savedOf: SavedOf;
   readonly modifiers: Modifiers;
   readonly claims: ClaimPlan;
+  readonly replacesOriginals: boolean;
   readOccupants(): Promise<Occupants>;
 }
 
@@ -37,11 +37,10 @@ export async function placeRestoredWorkloads(
   changed: readonly PlannedObject[],
   sources: Sources,
 ): Promise<Placement | undefined> {
-  const { savedOf, modifiers, claims } = sources;
+  const { savedOf, modifiers, claims, replacesOriginals } = sources;
   const workloads = changed.flatMap((planned): Workload[] => {
     const { resource, kind, name } = planned;
-    // Readiness asks what would run in place of the originals, and not next to them.
-    const namespace = planned.namespace === readinessNamespace ? planned.from : planned.namespace;
+    const namespace = replacesOriginals ? planned.from : planned.namespace;
     const saved = /^(deployments|statefulsets)\.apps$/.test(resource) ? savedOf(planned) : undefined;
     const { spec } = saved ? (tryModify(modifiers, resource, saved.object as Workload) as Workload) : {};
     return !spec?.template?.spec || spec.replicas === 0

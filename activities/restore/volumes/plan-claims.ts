@@ -143,7 +143,8 @@ export class ClaimPlan {
   /** By `namespace/name` in the cluster. A newly provisioned volume follows its pod, and has no entry. */
   listVolumeNeeds(): ReadonlyMap<string, VolumeNeeds> {
     const needs = new Map<string, VolumeNeeds>();
-    for (const { claim, data, saved, current, zone, binned, settings } of this.#claims.values()) {
+    for (const [original, { claim: restored, data, saved, current, zone, binned, settings }] of this.#claims) {
+      const claim = this.#input.replacesOriginals ? original : restored;
       const kept = this.#live.get(data.volumeName ?? current?.spec.volumeName ?? '');
       if (kept !== undefined) needs.set(claim, { zone: zoneOfVolume(kept) ?? undefined, driver: getCsiDriver(kept) });
       else if (saved.volume && (binned || settings || data.source === 'saved-volume')) {

@@ -12,7 +12,6 @@ import {
   outputOption,
   printJson,
   printStderr,
-  printText,
   printWarning,
   printWrapped,
   styleOf,
@@ -94,7 +93,11 @@ async function show(recoveries: HistorySource, workflowId: string, { output, run
   if (output === 'json') {
     printJson({ ...progress, status: listed.status, ...(failure !== null && { error: failure }) });
   } else if (progress === null) {
-    printText(renderListed(printable(listed), Date.now()).join('\n'));
+    const lastStep = await withRecoveries(
+      async ({ recoveries: live }) => (await live.readLastStep?.(workflowId, run)) ?? null,
+    );
+    const shown = printable({ listed, lastStep });
+    printWrapped(renderListed(shown.listed, Date.now(), shown.lastStep));
   } else {
     const style = styleOf(process.stdout);
     const shown = printable(progress);

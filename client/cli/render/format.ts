@@ -2,6 +2,7 @@
  * Renders command output for a terminal. This file has the shared styles, tables and escaping; the other files each
  * render one view.
  */
+import { getBorderCharacters, table } from 'table';
 import { sanitizeLine, sanitizeText } from '../../../lib/sanitize.ts';
 
 /** `plain` is for pipes and NO_COLOR. */
@@ -25,18 +26,22 @@ export const coloured: Style = {
   warn: code(33, 39),
 };
 
-/** Aligns rows in columns, two spaces apart. Line breaks in a cell become spaces. */
-export function columns(given: readonly (readonly string[])[]): string[] {
-  const rows = given.map((row) => row.map((cell) => cell.replaceAll(/\s*\n\s*/g, ' ')));
-  const widths: number[] = [];
-  for (const row of rows)
-    for (const [index, cell] of row.entries()) widths[index] = Math.max(widths[index] ?? 0, cell.length);
-  return rows.map((row) =>
-    row
-      .map((cell, index) => (index === row.length - 1 ? cell : cell.padEnd(widths[index] ?? 0)))
-      .join('  ')
-      .trimEnd(),
+const borderless = {
+  border: getBorderCharacters('void'),
+  columnDefault: { paddingLeft: 0, paddingRight: 2 },
+  drawHorizontalLine: (): boolean => false,
+};
+
+/** Aligns rows of unstyled text in columns, two spaces apart. Line breaks in a cell become spaces. */
+export function columns(rows: readonly (readonly string[])[]): string[] {
+  const length = rows.reduce((most, row) => Math.max(most, row.length), 0);
+  if (length === 0) return [];
+  const cells = rows.map((row) =>
+    Array.from({ length }, (_, index) => sanitizeLine((row[index] ?? '').replaceAll(/\s*\n\s*|\t/g, ' '))),
   );
+  return table(cells, borderless)
+    .split('\n', rows.length)
+    .map((line) => line.trimEnd());
 }
 
 /** `2026-01-01 04:30` from an ISO 8601 time in UTC. */

@@ -5,13 +5,14 @@ import type { ListedRecovery } from '../../recoveries/listed-recovery.ts';
 import { columns } from './format.ts';
 
 /** The fields that Temporal provides without a worker. */
-export function renderListed(recovery: ListedRecovery, now: number): string[] {
+export function renderListed(recovery: ListedRecovery, now: number, lastStep: string | null): string[] {
   const { workflowId, scenario, target, cluster, startedAt } = recovery;
   const facts = [
     ['workflow', workflowId],
     ['scenario', scenario],
     ['target', target === '' ? cluster : `${target} on ${cluster}`],
     ['state', stateOf(recovery)],
+    ...(lastStep === null ? [] : [['last step', lastStep]]),
     ['started', utc(startedAt)],
     ['duration', took(recovery, now)],
   ];

@@ -8,7 +8,7 @@ import {
   summarizeBriefly,
   summarizePlan,
 } from '../../../contracts/recovery/plan-summary.ts';
-import { listUnmet, splitWarnings } from '../../../contracts/recovery/wording.ts';
+import { listUnmet, splitLosses, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { hang } from './wrap.ts';
@@ -43,8 +43,8 @@ export function renderBriefPlan(
       ...row(briefLabels[topic], text, state === 'unknown' ? style.warn : style.bold),
       ...(topic === 'action' ? items : []).flatMap((item) => hang('    - ', item, width)),
     ]),
-    ...(plan.approvalBecause === undefined ? [] : row('Why ask', plan.approvalBecause, style.warn)),
-    ...[...(plan.recoveryPoint.losses ?? []).map((loss) => `Loses: ${loss}`), ...listUnmet(plan)].flatMap(warn),
+    ...(plan.approvalBecause === undefined ? [] : row('Confirm', plan.approvalBecause, style.warn)),
+    ...[...splitLosses(plan).unusual.map((loss) => `Loses: ${loss}`), ...listUnmet(plan)].flatMap(warn),
   ];
   const { unusual } = splitWarnings(plan);
   for (const [index, wrapped] of unusual.map(warn).entries()) {
@@ -71,7 +71,7 @@ export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): s
       (one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${one.name}: ${explainPrecondition(one)}`,
     ),
     ...unusual.map((warning) => `  ${style.warn('!')} ${warning}`),
-    ...[...(plan.restore ? [plan.problem, plan.summary] : []), ...routine].map((detail) => `  - ${detail}`),
+    ...[...(plan.outline ? [plan.problem, plan.summary] : []), ...routine].map((detail) => `  - ${detail}`),
     ...plan.steps.flatMap(({ title, effect, target, undo }) => [
       `  step: ${title}`,
       `    ${effect}: ${target}`,

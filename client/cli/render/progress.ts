@@ -8,7 +8,7 @@ import {
   type StepState,
 } from '../../../contracts/recovery/progress.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
-import { labelStep } from '../../../contracts/recovery/wording.ts';
+import { labelStep } from '../../../contracts/recovery/wording/steps.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { columns } from './format.ts';
@@ -38,7 +38,7 @@ export function renderBriefProgress(
   const isPlanOnly = plan !== null && (standstill === 'awaiting-approval' || result?.status === 'planned');
   const hasBegun = progress.steps.some(({ state }) => state !== 'pending');
   const lines = [
-    ...(result?.status === 'planned' ? [] : [headline(progress, now, style)]),
+    ...(result?.status === 'planned' ? [] : [briefHeadline(progress, now, style)]),
     ...(hasBegun ? briefStepLines(progress, now, style, width) : []),
     ...(isPlanOnly ? renderBriefPlan(plan, style, progress, width) : []),
     ...listWaitsOutsideSteps(progress).map((line) => `waiting: ${line}`),
@@ -47,6 +47,13 @@ export function renderBriefProgress(
     ...(result !== null && hasBegun && withCommands ? [`report: rekindle report ${workflowId}`] : []),
   ];
   return wrapLines(lines, width);
+}
+
+/** The result follows the steps, so it is not repeated here. */
+function briefHeadline(progress: Progress, now: number, style: Style): string {
+  const { workflowId, result, elapsedSeconds } = progress;
+  const state = result === null ? describeState(progress, now, style) : `ended after ${duration(elapsedSeconds)}`;
+  return `${style.bold(workflowId)}: ${state}`;
 }
 
 function briefStepLines({ steps, children = [] }: Progress, now: number, style: Style, width: number): string[] {
@@ -78,10 +85,14 @@ export function renderProgress(progress: Progress, now: number, style: Style, wi
 
 /** Scenario, target, state, elapsed time and estimate. */
 export function headline(progress: Progress, now: number, style: Style): string {
-  const { slug, target, cluster, phase, standstill, result } = progress;
+  return `${style.bold(progress.slug)} ${progress.target || progress.cluster}: ${describeState(progress, now, style)}`;
+}
+
+function describeState(progress: Progress, now: number, style: Style): string {
+  const { slug, phase, standstill, result } = progress;
   const state = result === null ? (standstill ?? phase) : resultLabel(slug, result.status, progress.plan).toLowerCase();
   const elapsed = result === null ? (now - progress.startedAt) / 1000 : progress.elapsedSeconds;
-  return `${style.bold(slug)} ${target || cluster}: ${style.bold(state)}, ${duration(elapsed)}${remaining(progress)}`;
+  return `${style.bold(state)}, ${duration(elapsed)}${remaining(progress)}`;
 }
 
 function remaining(progress: Progress): string {

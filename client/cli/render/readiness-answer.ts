@@ -1,23 +1,14 @@
-/** What each application would lose today, and the fixes that matter most. */
-import { quote } from '../../../lib/shell-quote.ts';
-import { duration, formatList, plural } from '../../../lib/text.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import {
-  type ApplicationLosses,
   type ClusterReadiness,
+  type Gap,
   type Loss,
-  listOutlooks,
+  listGaps,
 } from '../../../workflows/services/readiness/contract.ts';
 import { columns, type Style } from './format.ts';
 import { readinessLabels } from './readiness.ts';
 
 const maxFixes = 3;
-
-interface Fix {
-  readonly title: string;
-  readonly detail: string;
-  /** A command, or else advice. */
-  readonly next: string;
-}
 
 export function renderLosses({ cluster, applications = [] }: ClusterReadiness, style: Style): string[] {
   if (applications.length === 0) return [];
@@ -47,10 +38,10 @@ export function renderFixes(found: ClusterReadiness, style: Style, initCommand?:
       ? `${plural(fixes.length - first.length, 'more finding')} and the details`
       : 'the details';
   return [
-    ...first.flatMap(({ title, detail, next }, index) => [
+    ...first.flatMap(({ title, detail, next, command }, index) => [
       style.warn(`${index + 1}. ${title}`),
       `   ${detail}`,
-      `   fix: ${next}`,
+      `   fix: ${command ?? next}`,
       '',
     ]),
     `${style.bold(found.cluster)}: ${readinessLabels[found.readiness]}. Add --verbose for ${rest}.`,
@@ -58,35 +49,10 @@ export function renderFixes(found: ClusterReadiness, style: Style, initCommand?:
 }
 
 /** Missing and late backups come before the rarer disasters, and those before a missing drill. */
-function listFixes(found: ClusterReadiness, initCommand: string | undefined): Fix[] {
-  const { reasons, applications = [], unprotected, offsite, recycleBin } = found;
-  const ofReasons = reasons.map(({ targets, count, detail, next, command, question }) => {
-    const lacksBackups = ({ namespace }: ApplicationLosses): boolean =>
-      question === 'fresh' ? initCommand !== undefined : namespace === 'everything';
-    const missing = applications
-      .filter(lacksBackups)
-      .flatMap(({ name }) => (targets.includes(`namespace ${name}`) ? name : []));
-    const own = question === 'proved' ? initCommand : formatScheduleCommand(missing);
-    const title = `${formatList(targets.slice(0, 1)) || found.cluster}${count > 1 ? ` and ${count - 1} more` : ''}`;
-    return { title, detail, next: command ?? own ?? next, isUrgent: question !== 'proved' };
-  });
-  const ofOutlooks = listOutlooks(found)
-    .filter(({ state }) => state === 'gap' || state === 'unknown')
-    .map(({ title, detail, next, targets }) => {
-      if (targets === unprotected?.targets)
-        return { title, detail, next: formatScheduleCommand(targets.map((path) => path.split('/')[0] ?? '')) ?? next };
-      const needsInstall = targets === offsite?.targets || targets === recycleBin?.targets;
-      return { title, detail, next: (needsInstall && initCommand) || next };
-    });
-  return [
-    ...ofReasons.filter(({ isUrgent }) => isUrgent),
-    ...ofOutlooks,
-    ...ofReasons.filter(({ isUrgent }) => !isUrgent),
-  ];
-}
-
-function formatScheduleCommand(namespaces: readonly string[]): string | undefined {
-  const [first] = namespaces;
-  if (first === undefined) return undefined;
-  return `velero schedule create ${quote(`${first}-hourly`)} --schedule @hourly --include-namespaces ${quote([...new Set(namespaces)].join(','))}`;
+function listFixes(found: ClusterReadiness, initCommand: string | undefined): Gap[] {
+  const isDrill = ({ question }: Gap): boolean => question === 'proved';
+  const needsInstall = (gap: Gap): boolean => isDrill(gap) || gap.targets === found.offsite?.targets;
+  return listGaps(found)
+    .map((gap) => (initCommand && needsInstall(gap) ? { ...gap, command: initCommand } : gap))
+    .sort((one, other) => Number(isDrill(one)) - Number(isDrill(other)));
 }

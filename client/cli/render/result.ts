@@ -1,10 +1,16 @@
 import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import { type RecoveryResult, resultLabel } from '../../../contracts/recovery/result.ts';
-import { describeSuccess, formatUndoCommand, listPassedChecks } from '../../../contracts/recovery/wording.ts';
+import {
+  describeResult,
+  formatUndoCommand,
+  listPassedChecks,
+  listTasks,
+} from '../../../contracts/recovery/wording/result.ts';
+import { plural } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 
-type Run = Pick<Progress, 'slug' | 'plan'> & Partial<Pick<Progress, 'evidence'>>;
+type Run = Pick<Progress, 'slug' | 'plan'> & Partial<Pick<Progress, 'evidence' | 'target'>>;
 
 /** What is wrong comes first, with the commands that it advises. The notes follow. */
 export function renderResult(result: RecoveryResult, style: Style, run: Run): string[] {
@@ -19,16 +25,18 @@ export function renderResult(result: RecoveryResult, style: Style, run: Run): st
     ...lines,
     ...commands.map((command) => `next: ${command}`),
     ...(passed.length === 0 ? [] : [`verified: ${passed.join(', ')}`]),
+    ...listTasks(result, run).map((task) => `then: ${task}`),
     ...notes.map((note) => `note: ${note}`),
     ...undo.map((action) => `undo: ${formatUndoCommand(action)}`),
   ];
 }
 
-function renderEnding(result: RecoveryResult, style: Style, { slug, plan }: Run): string[] {
+function renderEnding(result: RecoveryResult, style: Style, run: Run): string[] {
+  const { slug, plan } = run;
   const label = resultLabel(slug, result.status, plan).toLowerCase();
   switch (result.status) {
     case 'recovered':
-      return [`${style.good(label)}: ${describeSuccess(result.summary, plan)}`];
+      return [`${style.good(label)}: ${describeResult(result, run)}`];
     case 'planned':
       return [`${style.good('planned')}: ${plan === null ? `${result.summary}. ` : ''}Nothing was changed.`];
     case 'nothing-to-do':
@@ -37,9 +45,10 @@ function renderEnding(result: RecoveryResult, style: Style, { slug, plan }: Run)
       return [`${style.warn(label)} (${result.reason}): ${result.message}`, `next: ${result.next}`];
     case 'partial':
       return [
-        style.bad(label),
+        `${style.bad(label)}: ${plural(result.problems.length, 'problem')}`,
         ...result.problems.flatMap(({ code, target, message, next }) => [
-          `  ${code}  ${target}: ${message}`,
+          `  ${target} (${code})`,
+          `    ${message}`,
           `    next: ${next}`,
         ]),
       ];

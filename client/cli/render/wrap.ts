@@ -27,6 +27,8 @@ export function wrapLines(lines: readonly string[], width: number): string[] {
   return lines.flatMap((line) => {
     if (stripVTControlCharacters(line).length <= width) return line;
     const [head = ''] = /^ *(?:[a-z]+: |[!-] )?/.exec(line) ?? [];
+    // Without a short label, only the continuation is indented.
+    if (head === '') return hang('', line, width - 2).map((part, index) => (index === 0 ? part : `  ${part}`));
     return hang(head, line.slice(head.length), width);
   });
 }

@@ -9,6 +9,8 @@ import {
 } from '../../../contracts/recovery/report-view.ts';
 import type { Problem, RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
+import { describeResult, formatUndoCommand, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { plural } from '../../../lib/text.ts';
 import { drillSection } from './drill-section.ts';
 import { type Html, html, withCode } from './html.ts';
@@ -31,13 +33,15 @@ ${[result(report), times(report), drillSection(report), timelineSection(report),
 function result({ result: ended, slug, plan, problems, undone, left }: Report): Html {
   const next = ended !== null && 'next' in ended ? html`<p><strong>Next:</strong> ${withCode(ended.next)}</p>\n` : '';
   const code = ended !== null && 'reason' in ended ? html`<p>Reason: ${withCode(ended.reason)}</p>\n` : '';
+  const undo = (ended?.undo ?? []).map((action) => `\`${formatUndoCommand(action)}\``);
   const named = (title: string, items: readonly string[]) =>
     items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items.map(withCode))}`;
   return section(
     'result',
     'Result',
     html`<p>${badge(resultBadge(ended?.status ?? null, slug, plan))}</p>
-${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n` : problemsTable(problems)}${named('Rolled back', undone)}${named('Not rolled back', left)}`,
+${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n` : problemsTable(problems)}${named('Rolled back', undone)}${named('Not rolled back', left)}
+${named('Still to do', listTasks(ended, { plan }))}${named('Notes', ended?.notes ?? [])}${named('Undo', undo)}`,
   );
 }
 
@@ -134,15 +138,15 @@ function summarize(report: Report): Html {
   return html`On ${utc(startedAt)}, ${who} ${doing} for ${what}.${because} ${
     result === null
       ? 'The run had no result when this report was generated: it was still running, or it had failed.'
-      : html`Result after ${took}: ${resultLabel(report.slug, result.status, report.plan)}. ${describeResult(result)}`
+      : html`Result after ${took}: ${resultLabel(report.slug, result.status, report.plan)}. ${renderResult(result, report)}`
   }${lost}${checks(report)}`;
 }
 
-function describeResult(result: RecoveryResult): Html {
+function renderResult(result: RecoveryResult, report: Report): Html {
   switch (result.status) {
     case 'recovered':
     case 'planned':
-      return renderSentence(result.summary);
+      return renderSentence(describeResult(result, report));
     case 'nothing-to-do':
     case 'refused':
       return renderSentence(result.message);
@@ -222,6 +226,6 @@ ${plan.approvalBecause === undefined ? '' : html`<p>Approval was required: ${wit
           withCode(explainPrecondition(one)),
         ]),
       )
-}${named('Warnings', plan.warnings)}${named('Changes that the plan discards', plan.recoveryPoint.losses ?? [])}`,
+}${named('Warnings', splitWarnings(plan).unusual)}${named('Details', splitWarnings(plan).routine)}${named('Changes that the plan discards', plan.recoveryPoint.losses ?? [])}`,
   );
 }

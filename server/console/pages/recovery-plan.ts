@@ -8,7 +8,7 @@ import {
   type SummaryEntry,
   summarizePlan,
 } from '../../../contracts/recovery/plan-summary.ts';
-import { listUnmet, splitWarnings } from '../../../contracts/recovery/wording.ts';
+import { listUnmet, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { duration, plural } from '../../../lib/text.ts';
 
 /** A text of this length takes at most two lines on a phone, so it needs no fold. */

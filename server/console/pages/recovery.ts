@@ -5,8 +5,8 @@ import { outcomeBadge, resultBadge, utc } from '../../../client/reports/html/wor
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { OperatorRequest, Progress } from '../../../contracts/recovery/progress.ts';
-import { detailOf } from '../../../contracts/recovery/result.ts';
-import { formatUndoCommand } from '../../../contracts/recovery/wording.ts';
+import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
+import { describeResult, formatUndoCommand, listTasks } from '../../../contracts/recovery/wording/result.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Caller } from '../../auth/caller.ts';
 import { formatRoles, hasRole, type Role } from '../../auth/caller.ts';
@@ -58,12 +58,22 @@ export function hasCommentField({ progress, caller }: Pick<RecoveryView, 'progre
 }
 
 function statusLine(progress: Progress, status: string, trouble: string | null): Html {
-  const { result, elapsedSeconds, cluster } = progress;
+  const { result } = progress;
   if (trouble !== null) return html`<p>${badge({ mark: '✗', word: 'Failed', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
-  if (result !== null)
-    return html`<p>${badge(resultBadge(result.status, progress.slug, progress.plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>\n<p class="lead">${withCode(detailOf(result))}</p>\n${result.notes === undefined ? '' : section('notes', 'Notes', list(result.notes.map(withCode)))}${result.undo === undefined ? '' : section('undo', 'Undo', list(result.undo.map((action) => html`<code>${formatUndoCommand(action)}</code>`)))}`;
+  if (result !== null) return resultSummary(result, progress);
   if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
   return runningStatus(progress);
+}
+
+function resultSummary(result: RecoveryResult, progress: Progress): Html {
+  const { slug, plan, cluster, elapsedSeconds } = progress;
+  const { notes = [], undo = [] } = result;
+  const listed = (id: string, title: string, items: readonly Html[]): Shown =>
+    items.length === 0 ? '' : section(id, title, list(items));
+  const commands = undo.map((action) => html`<code>${formatUndoCommand(action)}</code>`);
+  return html`<p>${badge(resultBadge(result.status, slug, plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>
+<p class="lead">${withCode(describeResult(result, progress))}</p>
+${listed('tasks', 'Still to do', listTasks(result, progress).map(withCode))}${listed('notes', 'Notes', notes.map(withCode))}${listed('undo', 'Undo', commands)}`;
 }
 
 function evidence({ evidence: all }: Progress): Shown {

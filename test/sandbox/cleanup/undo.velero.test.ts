@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listRbac } from '../../../config/rbac.ts';
-import { formatUndoCommand } from '../../../contracts/recovery/wording.ts';
+import { formatUndoCommand } from '../../../contracts/recovery/wording/result.ts';
 import { attachClusterPolicy } from '../../../sandbox/aws/parts.ts';
 import { applyObjects } from '../../../sandbox/cluster/apply-objects.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';

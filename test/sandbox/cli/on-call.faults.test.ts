@@ -1,6 +1,6 @@
 /** Causes each symptom of docs/on-call.md in one cluster, and runs that section's commands. The console then shows those recoveries. */
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { kind } from '../../../activities/kubernetes/api/kinds.ts';
@@ -54,6 +54,12 @@ async function runSection(heading: string, prepare = async (_command: string) =>
     unrun.delete(command);
   }
   return outputs;
+}
+
+/** The sources of the golden transcripts are saved with the screenshots. */
+function record(name, text) {
+  const folder = process.env.REKINDLE_TEST_PICTURES;
+  if (folder) writeFileSync(join(folder, name), text.replaceAll(sandbox.dir, '/sandbox'));
 }
 
 const database = (cluster = 'prod') => podDatabase(sandbox.context, { cluster, namespace: 'shop', name: 'db-0' });
@@ -111,6 +117,7 @@ it('a drill fires from its schedule and stores its report', async () => {
   const [{ workflowId, runId }] = await list();
   const { stdout } = await runRekindle(offline, 'report', workflowId, '--run', runId, '-o', 'json');
   expect(JSON.parse(stdout), stdout).toMatchObject({ slug: 'recovery-drill', result: { status: 'recovered' } });
+  record('drill-report.json', stdout);
 });
 
 it('The API server is down, or etcd has lost a member', async ({ task }) => {
@@ -168,7 +175,7 @@ it('A recovery is stuck', async ({ task }) => {
 });
 
 it('the console shows these recoveries', async ({ onTestFinished }) => {
-  await runRekindle(env, 'readiness');
+  record('readiness.json', (await runRekindle(env, 'readiness', '-o', 'json')).stdout);
   const { link, tokenFile } = await startConsole({ context: sandbox.context, env });
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
@@ -241,6 +248,16 @@ it('The cluster or its region is lost', async ({ task }) => {
   await runSection(task.name, undefined, [5, 0]);
   await rekindle('watch cross-cluster-restore');
   expect(await readOrders(database('dr'))).toEqual(table);
+});
+
+it('every run can be shown', async () => {
+  const runs = JSON.parse(await rekindle('list -n 100 -o json')).toReversed();
+  expect(runs.length).toBeGreaterThan(10);
+  for (const [index, { workflowId, runId, scenario }] of runs.entries()) {
+    const { stdout } = await runRekindle(env, 'show', workflowId, '--run', runId, '-o', 'json');
+    expect(JSON.parse(stdout)).toMatchObject({ workflowId, result: expect.any(Object) });
+    record(`${index}-${scenario}.json`, stdout);
+  }
 });
 
 it('every command of the page has run', () => {

@@ -194,8 +194,13 @@ it('brings every kind back from one archive, Calico’s among them, as the dry r
   expect(told).not.toMatch(/mallory|iptables|YWZ0ZXI=/);
   expect(await writtenOf(port, planted)).toEqual(broken);
 
-  expect((await run({ restore: { archive } })).result).toMatchObject({ status: 'recovered' });
+  const { result } = await run({ restore: { archive } });
+  expect(result).toMatchObject({ status: 'recovered' });
   expect(await writtenOf(port, planted)).toEqual(before);
+
+  const undone = await run({ restore: result.undo[0].input.restore });
+  expect(undone.result).toMatchObject({ status: 'recovered' });
+  expect(await writtenOf(port, planted)).toEqual(broken.map((object, index) => object ?? before[index]));
 });
 
 /** Bytes as text, so that what they say can be searched. */

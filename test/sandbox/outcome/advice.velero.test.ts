@@ -48,6 +48,7 @@ it.concurrent.for([
   ['an unknown snapshot', rebind({ snapshotId: 'snap-0123456789abcdef0' })],
   ['an unknown volume', rebind({ volumeId: 'vol-0123456789abcdef0' })],
   ['a time before the first snapshot', rebind({ asOf: '2020-01-01T00:00:00Z' })],
+  ['a time before the first backup', restore({ asOf: '2020-01-01T00:00:00Z' })],
   ['an unknown backup', restore({ backup: 'missing' })],
 ])('after %s', async ([_title, cause], { onTestFinished }) => {
   const [app] = await deployLightWorkloads(access, makeUnique('advice'), 1);

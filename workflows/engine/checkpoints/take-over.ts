@@ -9,6 +9,7 @@ import { haveSameSteps, planLine } from '../build-plan.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import { setActivitySummary } from '../journal.ts';
 import { canConvert } from '../migration/convert-state.ts';
+import { withoutOutline } from '../outline.ts';
 import { attempt } from '../plan-and-approve.ts';
 import type { RecoveryRun } from '../recovery-run.ts';
 import { findLostRun, saveCheckpoint } from '../retries.ts';
@@ -139,7 +140,7 @@ function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undo
   const rest = plan.steps.slice(through);
   const what = undoing ? 'finish rolling it back' : `continue at ${rest[0]?.id ?? 'its verification'}`;
   return {
-    ...plan,
+    ...withoutOutline(plan),
     hash: hashJson({ plan: plan.hash, checkpoint: lost.checkpointId }),
     summary: `Take over lost run ${lost.recoveryId} and ${what}: ${plan.summary}`,
     // The plan's steps do not say what their rollbacks delete.

@@ -11,7 +11,9 @@ import type { Plan } from '../../../contracts/recovery/plan.ts';
 import { type PlanSource, type SummaryEntry, summarizePlan } from '../../../contracts/recovery/plan-summary.ts';
 import type { OperatorRequest, Standstill, TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { detailOf, resultLabel } from '../../../contracts/recovery/result.ts';
+import { resultLabel } from '../../../contracts/recovery/result.ts';
+import { describeResult, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { splitLosses, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { plural } from '../../../lib/text.ts';
 import { findWaitingParent } from '../child-recovery.ts';
@@ -150,7 +152,6 @@ export function approvalNotice(
   timeoutSeconds: number,
   source: PlanSource = {},
 ): NoticeText {
-  const { losses = [] } = plan.recoveryPoint;
   return {
     kind: 'approval',
     title: 'a plan needs approval',
@@ -159,8 +160,8 @@ export function approvalNotice(
     lines: truncateLines(
       [
         ...summarizePlan(plan, source).map(formatSummaryLine),
-        ...losses.map((line) => `Loses: ${line}`),
-        ...plan.warnings.map((line) => `Warning: ${line}`),
+        ...splitLosses(plan).unusual.map((line) => `Loses: ${line}`),
+        ...splitWarnings(plan).unusual.map((line) => `Warning: ${line}`),
       ],
       [
         `Approve within ${Math.round(timeoutSeconds / 60)} min, or the run is refused: rekindle approve ${workflowId} --plan ${plan.hash}`,
@@ -218,7 +219,7 @@ export function endNotice(
   return {
     ...text,
     title: resultLabel(scenario, result.status, plan),
-    lines: truncateLines([detailOf(result), ...next, ...left]),
+    lines: truncateLines([describeResult(result, { plan }), ...next, ...left, ...listTasks(result, { plan })]),
   };
 }
 

@@ -4,6 +4,7 @@ import type { Progress, StepProgress } from '../../../contracts/recovery/progres
 import { placeholderActor } from '../../../contracts/recovery/progress.ts';
 import { describeStepState, getReportTitle } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels } from '../../../contracts/recovery/result.ts';
+import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
@@ -43,7 +44,9 @@ export function renderDetails(progress: Progress): string {
     const unmet = plan.preconditions
       .filter(({ met }) => !met)
       .map((one) => `not met: ${one.name}: ${explainPrecondition(one)}`);
-    lines.push(...[...plan.warnings, ...unmet].map((warning) => markdown`- ⚠ ${warning}`), '');
+    const { unusual, routine } = splitWarnings(plan);
+    lines.push(...[...unusual, ...unmet].map((warning) => markdown`- ⚠ ${warning}`));
+    lines.push(...routine.map((detail) => markdown`- ${detail}`), '');
   }
   if (progress.standstill === 'awaiting-approval' && plan !== null) {
     const { workflowId, recoveryId } = progress;

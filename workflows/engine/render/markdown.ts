@@ -1,6 +1,7 @@
 import type { Report } from '../../../contracts/recovery/report.ts';
 import { sentence } from '../../../contracts/recovery/report-view.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
+import { describeResult } from '../../../contracts/recovery/wording/result.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { plural } from '../../../lib/text.ts';
 
@@ -15,13 +16,18 @@ function cell(text: string): string {
 }
 
 /** The result in one line, starting with its label in bold. */
-export function resultLine({ slug, result, plan }: Pick<Report, 'slug' | 'result' | 'plan'>): string {
+export function resultLine({
+  slug,
+  result,
+  plan,
+  target,
+}: Pick<Report, 'slug' | 'result' | 'plan' | 'target'>): string {
   if (result === null) return '**Running.**';
   const label = resultLabel(slug, result.status, plan);
   switch (result.status) {
     case 'recovered':
     case 'planned':
-      return markdown`**${label}.** ${result.summary}`;
+      return markdown`**${label}.** ${describeResult(result, { plan, target })}`;
     case 'nothing-to-do':
     case 'refused':
       return markdown`**${label}: ${result.reason}.** ${sentence(result.message)} ${result.next}`;

@@ -11,7 +11,8 @@ import {
   tabulateDrills,
 } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels, resultLabel } from '../../../contracts/recovery/result.ts';
-import { formatUndoCommand } from '../../../contracts/recovery/wording.ts';
+import { formatUndoCommand, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { duration, formatTime } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
@@ -35,6 +36,7 @@ export function renderReport(report: Report): string {
       'Undo',
       (report.result?.undo ?? []).map((action) => markdownLine(`\`${formatUndoCommand(action)}\``)),
     ),
+    ...list('Still to do', listTasks(report.result, report).map(markdownLine)),
     ...list('Notes', (report.result?.notes ?? []).map(markdownLine)),
     ...drillLines(report.drill, report.startedAt),
     ...evidence(report),
@@ -42,7 +44,7 @@ export function renderReport(report: Report): string {
     ...list('Rolled back', report.undone.map(markdownLine)),
     ...list('Not rolled back', report.left.map(markdownLine)),
     ...list('Changes that the plan discards', (report.plan?.recoveryPoint.losses ?? []).map(markdownLine)),
-    ...list('Warnings', (report.plan?.warnings ?? []).map(markdownLine)),
+    ...planWarnings(report),
     ...list(
       'Preconditions',
       (report.plan?.preconditions ?? []).map(
@@ -76,6 +78,15 @@ function head(report: Report): string[] {
       ],
     ),
     '',
+  ];
+}
+
+function planWarnings({ plan }: Report): string[] {
+  if (plan === null) return [];
+  const { unusual, routine } = splitWarnings(plan);
+  return [
+    ...list('Warnings', unusual.map(markdownLine)),
+    ...list('Details of the plan', [plan.summary, ...routine].map(markdownLine)),
   ];
 }
 

@@ -4,6 +4,7 @@ import { assess, assessHosts } from './assess.ts';
 import type { ClusterRecoveryInput, Layer } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import { type ClusterFacts, type ClusterPlanData, type ClusterStepState, hasEvacuation } from './model.ts';
+import { outlinePlan } from './outline.ts';
 import { reportOf } from './report.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
@@ -36,6 +37,7 @@ export const scenario: Scenario<ClusterRecoveryInput, ClusterFacts, ClusterPlanD
   assessHosts,
   assess,
   decide,
+  outline: outlinePlan,
   identify: identifyPlan,
   scopes: scopesOf,
   memory: () => ({ ended: {}, through: [], times: {}, timeline: [] }),

@@ -1,6 +1,6 @@
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { plural } from '../../../lib/text.ts';
-import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { type Check, listNoteChecks, type ScenarioContext } from '../../engine/scenario.ts';
 import type { ConfigPlanData, ConfigStepState } from './model.ts';
 import { checkConfigArchive, planConfigRestore } from './proxies.ts';
 
@@ -12,7 +12,9 @@ export function checks(work: ConfigPlanData, memory: ConfigStepState, context: S
   const { restore } = work;
   return [
     checkArchive(work, memory, context),
-    ...(restore === null ? [] : [checkApplied(work, restore, context), ...reportRejected(restore)]),
+    ...(restore === null
+      ? []
+      : [checkApplied(work, restore, context), ...reportRejected(restore), ...offerUndo(work, restore, memory)]),
   ];
 }
 
@@ -61,6 +63,13 @@ function checkApplied(work: ConfigPlanData, { archive, kinds, content }: Restore
       return { ...about, outcome: open === 0 ? 'proved' : 'disproved', detail };
     },
   };
+}
+
+/** It reverts the overwritten objects. Like every restore, it deletes nothing. */
+function offerUndo({ cluster }: ConfigPlanData, { kinds }: Restore, { saved }: ConfigStepState): Check[] {
+  if (!saved) return [];
+  const input = { cluster, restore: { archive: saved.key, ...(kinds && { kinds }) }, approval: 'required' };
+  return listNoteChecks([], { undo: [{ scenario: 'config-backup', input }] });
 }
 
 function reportRejected({ refused: lines }: Restore): Check[] {

@@ -182,7 +182,7 @@ export function describeCopy(
   const copied = copy === undefined ? '' : `, copied at ${formatTime(copy.copiedAt)}`;
   return {
     ...draft,
-    summary: `${draft.summary}. The backup is the off-site copy of ${input.fromCluster} in ${location?.region}, account ${location?.accountId}. Left to do afterwards: ${listRemainingTasks(input, survey?.heldBack !== undefined)}`,
+    summary: `${draft.summary}. The backup is the off-site copy of ${input.fromCluster} in ${location?.region}, account ${location?.accountId}. Left to do afterwards: ${listRemainingTasks(input, survey?.heldBack !== undefined).join('; ')}`,
     warnings: [
       `Reads s3://${location?.bucket}/${location?.prefix}${copied}. Row counts are not compared with the baselines of ${input.fromCluster}, which are in its own bucket`,
       ...notes.flatMap(([title, list]) => (list === '' ? [] : `${title}: ${list}`)),
@@ -192,7 +192,7 @@ export function describeCopy(
   };
 }
 
-function listRemainingTasks(input: CrossClusterRestoreInput, holdsBack: boolean): string {
+export function listRemainingTasks(input: CrossClusterRestoreInput, holdsBack: boolean): string[] {
   const { fromCluster, toCluster, namespaces, namespaceMapping, neutralise = true, replicas } = input;
   const scope = namespaces === undefined ? {} : { namespaces, ...(namespaceMapping && { namespaceMapping }) };
   const promotion = { fromCluster, toCluster, backup: 'latest', ...scope, promote: true };
@@ -206,5 +206,5 @@ function listRemainingTasks(input: CrossClusterRestoreInput, holdsBack: boolean)
     ...(holdsBack ? ['restore the held-back custom resources'] : []),
     `switch DNS to ${toCluster}`,
     `schedule backups of ${toCluster}`,
-  ].join('; ');
+  ];
 }

@@ -9,6 +9,7 @@ import { assess } from './assess.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import type { CrossFacts, CrossPlanData, CrossStepState } from './model.ts';
+import { outlinePlan } from './outline.ts';
 import { steps } from './steps.ts';
 import { verify } from './verify.ts';
 
@@ -34,6 +35,7 @@ export const scenario: Scenario<CrossClusterRestoreInput, CrossFacts, CrossPlanD
   // Another account's snapshots are shared only while the recovery runs.
   dryRun: async (work, context) =>
     work.kind === 'restore' && !work.sharing ? dryRunVolumes(work.restore, context) : [],
+  outline: outlinePlan,
   identify: identifyPlan,
   scopes: (work) => {
     if (work.kind === 'move') return work.namespaces.map((name) => `namespaces/${name}`);

@@ -1,9 +1,11 @@
 /** Other scenarios may import only this module and the contract. */
+
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { EtcdRestoreInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import type { RestoreFacts, RestorePlanData, RestoreStepState } from './model.ts';
+import { outlinePlan } from './outline.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
@@ -16,6 +18,7 @@ export const scenario: Scenario<EtcdRestoreInput, RestoreFacts, RestorePlanData,
   target: ({ cluster }) => `etcd of ${cluster}`,
   assess,
   decide,
+  outline: outlinePlan,
   identify: identifyPlan,
   // Locks the whole cluster, because the restore would revert any other recovery's changes. Velero child recoveries
   // lock their own namespaces.

@@ -1,4 +1,4 @@
-import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
+import type { FoundBackup, RestoreSurvey, SurveyInput } from '../../../activities/restore/core/contract.ts';
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RestoreSelection } from '../../../contracts/restore-selection.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -20,6 +20,7 @@ import { findEarlierState } from './earlier-state.ts';
 import type { RestoreFacts } from './model.ts';
 
 export type RestoringInput = RecoveryInput &
+  Pick<SurveyInput, 'replacesOriginals'> &
   RestoreSelection & {
     /** Default `latest`. */
     readonly backup?: string;
@@ -57,6 +58,7 @@ export async function assess(
         backup: name,
         selector: input.selector ?? null,
         namespaceMapping: input.namespaceMapping ?? {},
+        ...(input.replacesOriginals && { replacesOriginals: true }),
         existing: input.existing ?? 'keep',
         modifiers: (input.modifiers ?? []) as Parameters<typeof surveyRestore>[0]['modifiers'],
         ...(input.restoreStatus !== undefined && { restoreStatus: input.restoreStatus }),

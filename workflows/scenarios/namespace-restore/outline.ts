@@ -1,3 +1,4 @@
+import type { RestoreOutline } from '../../../contracts/recovery/outline.ts';
 import type { PlanOutline } from '../../engine/scenario.ts';
 import { describeHeld } from '../../shared/volumes/describe.ts';
 import { describeAsOfChoice } from './as-of.ts';
@@ -7,7 +8,11 @@ import { describeEngines, describeObjectActions } from './draft.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
 
 /** Pure. */
-export function outlinePlan(work: RestorePlanData, facts: RestoreFacts, input: RestoringInput): PlanOutline {
+export function outlinePlan(
+  work: RestorePlanData,
+  facts: RestoreFacts,
+  input: RestoringInput,
+): PlanOutline & { readonly outline?: RestoreOutline } {
   const { survey } = facts;
   if (survey === null) return { routine: [] };
   const { backup, counts, claimData } = survey;
@@ -16,7 +21,9 @@ export function outlinePlan(work: RestorePlanData, facts: RestoreFacts, input: R
   const hasOneSource = retainedCount === 0 && claimData?.otherSnapshots === undefined;
   const harmless = { ...counts, update: 0, recreate: 0, keep: 0, conflict: 0, unserved: 0 };
   return {
-    restore: {
+    outline: {
+      kind: 'restore',
+      namespaces: work.targets ?? [],
       cause: replacements.length > 0 ? 'rollback' : 'objects-lost',
       pvcs: replacements.map(({ namespace, name }) => `${namespace}/${name}`),
       source: { kind: 'backup', name: backup.name },

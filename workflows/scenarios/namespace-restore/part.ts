@@ -23,6 +23,7 @@ export { noCancelWarning } from './draft.ts';
 export { findEarlierState } from './earlier-state.ts';
 export type { ClaimDataFacts, RestoreFacts, RestorePlanData, RestoreStepState } from './model.ts';
 export { createIngressClassStep } from './neutralised.ts';
+export { outlinePlan } from './outline.ts';
 export { identifyVeleroRestore, restoredFromVelero } from './plan-identity.ts';
 export { directName } from './restore-object.ts';
 export { needsVelero, steps } from './steps.ts';

@@ -57,10 +57,7 @@ export function draftPlan(parts: DraftParts): PlanDraft {
       ...ours
         .filter(({ node: { statefulPods = 0, attachments = 0 } }) => statefulPods + attachments > 0)
         .slice(0, maxListedNodes)
-        .map(
-          ({ node }) =>
-            `${node.name} has ${plural(node.statefulPods ?? 0, 'StatefulSet pod')} and ${plural(node.attachments ?? 0, 'attached volume')}; pods are force-deleted and volumes detached only after EC2 confirms that the instance is down`,
-        ),
+        .map(({ node }) => describeStatefulNode(node)),
       ...(drained.length === 0
         ? []
         : [
@@ -81,6 +78,10 @@ export function draftPlan(parts: DraftParts): PlanDraft {
       ]),
     ],
   };
+}
+
+export function describeStatefulNode({ name, statefulPods = 0, attachments = 0 }: ClassifiedNode['node']): string {
+  return `${name} has ${plural(statefulPods, 'StatefulSet pod')} and ${plural(attachments, 'attached volume')}; pods are force-deleted and volumes detached only after EC2 confirms that the instance is down`;
 }
 
 function summarizeWaves({ waves, groups }: ReplacementPlanData, dead: number, drained: number): readonly string[] {

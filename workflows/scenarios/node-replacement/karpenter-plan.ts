@@ -84,10 +84,13 @@ export function summarizeKarpenter({ waves }: KarpenterPlanData): string {
   return `Terminate and replace ${nodes} in ${plural(waves.length, 'wave')}`;
 }
 
+export const nodeCountWarning =
+  'Karpenter launches nodes only for pending pods, within the NodePool limits, so the number of nodes may change';
+
 export function listKarpenterWarnings({ workloads, unmanagedPods }: KarpenterPlanData): readonly string[] {
   const controllers = workloads.filter(({ kind, name }) => kind === 'Deployment' && name.includes('karpenter'));
   return [
-    'Karpenter launches nodes only for pending pods, within the NodePool limits, so the number of nodes may change',
+    nodeCountWarning,
     ...controllers.map(
       ({ namespace, name }) =>
         `Deployment ${namespace}/${name} has a pod on a dead node. If that is the only Karpenter controller, it needs room on an existing node before any node can be launched`,

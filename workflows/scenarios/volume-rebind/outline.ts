@@ -1,4 +1,4 @@
-import type { RestoreOutline } from '../../../contracts/recovery/plan.ts';
+import type { RestoreOutline } from '../../../contracts/recovery/outline.ts';
 import type { PlanOutline } from '../../engine/scenario.ts';
 import { describeHeld } from '../../shared/volumes/describe.ts';
 import { toHoldInput } from '../../shared/volumes/quiesce.ts';
@@ -21,7 +21,8 @@ export function outlinePlan(work: RebindPlanData, facts: RebindFacts, request: R
   const loss = classifyLoss(facts.ec2Volume, facts.cluster.volume?.zone ?? null);
   const isRollback = loss.kind !== 'lost' && (input.force === true || input.asOf !== undefined);
   const workloads = listBatchWorkloads(work);
-  const restore: RestoreOutline = {
+  const outline: RestoreOutline = {
+    kind: 'restore',
     cause: isRollback ? 'rollback' : source.kind === 'ebs-volume' ? 'binding-lost' : 'volume-lost',
     pvcs: [work, ...companions].map(({ namespace, claim }) => `${namespace}/${claim}`),
     source: { kind: source.kind === 'ebs-volume' ? 'volume' : 'snapshot', name: labelOf(source) },
@@ -33,5 +34,5 @@ export function outlinePlan(work: RebindPlanData, facts: RebindFacts, request: R
     .map(stopWarning);
   const { routine = [] } =
     input.asOf === undefined ? {} : explainAsOf(input, facts, choosePoint(request, facts), work, 0);
-  return { restore, routine: [retain, warnOfOverride(input, loss.basis), ...stops, ...routine] };
+  return { outline, routine: [retain, warnOfOverride(input, loss.basis), ...stops, ...routine] };
 }

@@ -3,6 +3,7 @@ import type { PlanDraft, RecoveryPoint } from '../../../contracts/recovery/plan.
 import { checkZone, isOutageShift } from '../../../contracts/zone-health.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
+import type { PlanOutline } from '../../engine/scenario.ts';
 import { checkPlacement } from '../../shared/volumes/placement.ts';
 import {
   type EvacuationPlanData,
@@ -38,7 +39,7 @@ export function draftEvacuation(
 ): PlanDraft {
   const { zone, moves, left } = work;
   const { nodes, podCount, protectedPods } = facts.survey;
-  const targets = [...new Set(moves.map(({ targetZone }) => targetZone))].sort().join(', ');
+  const targets = listTargetZones(work).join(', ');
   const reasons = [
     ...(work.looksHealthy ? [`nothing shows that ${zone} is impaired, and its pods will be deleted`] : []),
     ...doubts.slice(0, maxDoubts),
@@ -60,9 +61,7 @@ export function draftEvacuation(
         ? [`pods that have no other node keep running in ${zone}, so the result will be partial`]
         : []),
       ...listVolumeWarnings(work, facts),
-      ...(moves.length > 0
-        ? [`a PVC gets its old volume back if its pod cannot be scheduled within ${duration(work.readyTimeoutSeconds)}`]
-        : []),
+      ...(moves.length > 0 ? [describeReturn(work)] : []),
       ...doubts.slice(0, maxDoubts),
       ...(protectedPods.length === 0 ? [] : [`these pods are not force-deleted: ${formatNames(protectedPods, 5)}`]),
       ...warnings,
@@ -71,13 +70,49 @@ export function draftEvacuation(
         .slice(0, maxDoubts)
         .map((problem) => `${problem}, so earlier volumes were not searched for snapshots`),
       ...listShiftWarnings(work, facts),
-      ...(nodes.some(({ isKarpenter }) => isKarpenter)
-        ? ['Karpenter launches its own nodes for the displaced pods']
-        : []),
-      `${zone} stays fenced until you re-run with "end": true${moves.length === 0 ? '' : '; the old EBS volumes are kept'}`,
+      ...(nodes.some(({ isKarpenter }) => isKarpenter) ? [karpenterWarning] : []),
+      describeFence(work),
     ],
     ...(reasons.length > 0 && { approvalBecause: reasons.join('; ') }),
   };
+}
+
+const karpenterWarning = 'Karpenter launches its own nodes for the displaced pods';
+const noShiftWarning = 'zonal shift is not enabled for the EKS cluster, so none is started';
+
+function describeReturn(work: EvacuationPlanData): string {
+  return `a PVC gets its old volume back if its pod cannot be scheduled within ${duration(work.readyTimeoutSeconds)}`;
+}
+
+function describeFence({ zone, moves }: EvacuationPlanData): string {
+  return `${zone} stays fenced until you re-run with "end": true${moves.length === 0 ? '' : '; the old EBS volumes are kept'}`;
+}
+
+/** A plan that leaves PVCs or pods in the zone keeps its full description. Pure. */
+export function outlineEvacuation(work: EvacuationPlanData, { survey }: ZoneFacts): PlanOutline {
+  const { cluster, zone, moves, left } = work;
+  const routine = [karpenterWarning, noShiftWarning, describeReturn(work), ...warnOfUndescribed(moves)];
+  if (left.length > 0 || work.keptOwners) return { routine };
+  const { losses = [] } = estimateDataLoss(work, Date.parse(work.plannedAt));
+  return {
+    outline: {
+      kind: 'zone',
+      cluster,
+      zone,
+      isImpaired: !work.looksHealthy,
+      nodes: survey.nodes.length,
+      readyNodes: survey.nodes.filter(({ isReady }) => isReady).length,
+      pods: survey.podCount,
+      pvcs: moves.length,
+      targetZones: listTargetZones(work),
+      takesSnapshots: work.snapshotTimeoutSeconds > 0,
+    },
+    routine: [...routine, describeFence(work), ...losses],
+  };
+}
+
+function listTargetZones({ moves }: EvacuationPlanData): string[] {
+  return [...new Set(moves.map(({ targetZone }) => targetZone))].sort();
 }
 
 /** The worst case: no fresh snapshot completes, and the pods have been writing until now. */
@@ -110,11 +145,20 @@ function estimateDataLoss(work: EvacuationPlanData, now: number): RecoveryPoint 
   return { seconds: ageOf(worst), basis: `the newest snapshot of PVC ${keyOf(worst)}${fresh}`, losses };
 }
 
+function warn(pvcs: readonly { readonly namespace: string; readonly name: string }[], text: string): string[] {
+  return pvcs.length === 0 ? [] : [`${text}: PVC ${formatNames(pvcs.map(keyOf))}`];
+}
+
+function warnOfUndescribed(moves: readonly PlannedMove[]): string[] {
+  return warn(
+    moves.filter(({ shape }) => shape === null),
+    'EC2 does not describe the old volume, so type and performance come from the StorageClass and the PVC',
+  );
+}
+
 function listVolumeWarnings({ moves, storageClasses }: EvacuationPlanData, { survey }: ZoneFacts): readonly string[] {
   const moved = new Set(moves.map(keyOf));
   const surveyed = survey.pvcs.filter((pvc) => moved.has(keyOf(pvc)));
-  const warn = (pvcs: readonly { readonly namespace: string; readonly name: string }[], text: string) =>
-    pvcs.length === 0 ? [] : [`${text}: PVC ${formatNames(pvcs.map(keyOf))}`];
   return [
     ...warn(
       moves.filter(({ snapshot }) => snapshot === null),
@@ -133,10 +177,7 @@ function listVolumeWarnings({ moves, storageClasses }: EvacuationPlanData, { sur
       surveyed.filter(({ selfReplicating, replicas }) => selfReplicating === null && replicas > 1),
       'these StatefulSet replicas are taken not to replicate their data; use `skipPvcs` if they do',
     ),
-    ...warn(
-      moves.filter(({ shape }) => shape === null),
-      'EC2 does not describe the old volume, so type and performance come from the StorageClass and the PVC',
-    ),
+    ...warnOfUndescribed(moves),
     ...storageClasses
       .filter(({ name }) => moves.some(({ pv }) => pv.spec.storageClassName === name))
       .flatMap((one) => classWarnings(one)),
@@ -147,7 +188,7 @@ function listShiftWarnings(
   { zone, region }: EvacuationPlanData,
   { status: { zonalShift } }: ZoneFacts,
 ): readonly string[] {
-  if (zonalShift.kind === 'disabled') return ['zonal shift is not enabled for the EKS cluster, so none is started'];
+  if (zonalShift.kind === 'disabled') return [noShiftWarning];
   if (zonalShift.kind === 'unread')
     return [`no zonal shift is started, because its state cannot be read: ${zonalShift.because}`];
   if (zonalShift.kind === 'not-eks') return [];

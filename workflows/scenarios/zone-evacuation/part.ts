@@ -4,6 +4,7 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { ZoneEvacuationInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
+import { outlineEvacuation } from './draft.ts';
 import { dryRunVolumes } from './guard-steps.ts';
 import type { ZoneFacts, ZonePlanData, ZoneStepState } from './model.ts';
 import { createMemory } from './model.ts';
@@ -20,6 +21,7 @@ export const scenario: Scenario<ZoneEvacuationInput, ZoneFacts, ZonePlanData, Zo
   assess,
   decide,
   dryRun: dryRunVolumes,
+  outline: (work, facts) => (work.kind === 'end' ? { routine: [] } : outlineEvacuation(work, facts)),
   identify: identifyPlan,
   scopes: (work) => [
     'nodes',

@@ -3,6 +3,7 @@ import { formatTime } from '../../../lib/text.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import { formatAge } from '../../shared/velero/coverage.ts';
+import type { Remedy } from './commands.ts';
 import { type Outcome, type Proof, provedForDays, type Question, type TargetReadiness } from './contract.ts';
 
 /** The answer to one readiness question about one target. `next` is empty for `yes`. */
@@ -13,6 +14,8 @@ export interface Answer {
   readonly next: string;
   /** Carries out the advice. */
   readonly command?: string;
+  /** Instead of `command`, where one command serves all the targets that have this answer. */
+  readonly remedy?: Remedy;
 }
 
 export interface AnsweredTarget extends Pick<TargetReadiness, 'kind' | 'name' | 'source' | 'ageSeconds' | 'provedAt'> {
@@ -23,7 +26,12 @@ export interface AnsweredTarget extends Pick<TargetReadiness, 'kind' | 'name' | 
 
 export const yes: Answer = { outcome: 'yes', detail: '', next: '' };
 export const partly = (detail: string, next: string): Answer => ({ outcome: 'partly', detail, next });
-export const no = (detail: string, next: string): Answer => ({ outcome: 'no', detail, next });
+export const no = (detail: string, next: string, remedy?: Remedy): Answer => ({
+  outcome: 'no',
+  detail,
+  next,
+  ...(remedy && { remedy }),
+});
 export const unknown = (detail: string, next: string): Answer => ({ outcome: 'unknown', detail, next });
 
 /** Allows for the duration of a backup and for queued backups. */
@@ -74,17 +82,25 @@ export function checkFreshness(ageSeconds: number | null, wanted: FreshnessTarge
   const { scenario, targetSeconds, intervalSeconds, overdueSince, scheduled } = wanted;
   if (wanted.stopped !== undefined) return { outcome: 'no', ...wanted.stopped };
   if (ageSeconds === null) return unknown('the age of its newest copy is unknown', `Start ${scenario}.`);
+  const isEtcd = scenario === 'etcd-backup';
+  const backUp = isEtcd ? 'back-up-etcd' : 'back-up';
   const old = `its newest copy is ${formatAge(ageSeconds)} old`;
   const again = `Check the last run of ${scenario} (\`rekindle list --scenario ${scenario}\`), then start it.`;
   if (intervalSeconds !== null && ageSeconds > intervalSeconds + graceSeconds) {
-    return no(`${old}, but one is scheduled at least every ${formatAge(intervalSeconds)}`, again);
+    return no(`${old}, but one is scheduled at least every ${formatAge(intervalSeconds)}`, again, backUp);
   }
-  if (overdueSince !== null) return no(`${old}, and the next has been due since ${formatTime(overdueSince)}`, again);
+  if (overdueSince !== null)
+    return no(`${old}, and the next has been due since ${formatTime(overdueSince)}`, again, backUp);
   if (targetSeconds !== null && ageSeconds > targetSeconds) {
     const next = `Schedule ${scenario} more often, or correct \`targets.recoveryPointMinutes\` in the inventory.`;
-    return no(`${old}, but the RPO target is ${formatAge(targetSeconds)}`, next);
+    return no(
+      `${old}, but the RPO target is ${formatAge(targetSeconds)}`,
+      next,
+      scheduled || isEtcd ? undefined : 'schedule',
+    );
   }
-  if (!scheduled) return no('no schedule covers it', `Schedule ${scenario} in the inventory.`);
+  if (!scheduled)
+    return no('no schedule covers it', `Schedule ${scenario} in the inventory.`, isEtcd ? undefined : 'schedule');
   return yes;
 }
 

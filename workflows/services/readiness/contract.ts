@@ -156,6 +156,8 @@ export interface Outlook {
   readonly detail: string;
   /** Advice; may be empty. */
   readonly next: string;
+  /** Carries out the advice; absent if no single command does. */
+  readonly command?: string;
   /** At most 200 affected namespaces and PVCs, such as `shop` and `shop/data`. `count` is the total. */
   readonly targets: readonly string[];
   readonly count: number;
@@ -207,13 +209,17 @@ export function listOutlooks({
   ];
 }
 
+export interface Gap extends Pick<Reason, 'detail' | 'next' | 'command' | 'targets'> {
+  readonly title: string;
+  /** Absent for an outlook. */
+  readonly question?: Question;
+}
+
 /** Everything that needs attention, worst first: the reasons for lost points, then the outlooks. */
-export function listGaps(
-  found: ClusterReadiness,
-): readonly { readonly title: string; readonly detail: string; readonly next: string }[] {
-  const reasons = found.reasons.map(({ targets, count, detail, next }) => {
-    const title = `${targets[0] ?? found.cluster}${count > 1 ? ` and ${count - 1} more` : ''}`;
-    return { title, detail, next };
+export function listGaps(found: ClusterReadiness): readonly Gap[] {
+  const reasons = found.reasons.map((reason) => {
+    const { targets, count } = reason;
+    return { ...reason, title: `${targets[0] ?? found.cluster}${count > 1 ? ` and ${count - 1} more` : ''}` };
   });
   return [...reasons, ...listOutlooks(found).filter(({ state }) => state === 'gap' || state === 'unknown')];
 }

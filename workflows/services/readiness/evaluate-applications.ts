@@ -31,7 +31,9 @@ export function evaluateApplications(
       volume: pvcs.length === 0 ? null : findWorst(ofVolumes),
       namespace: findWorst([
         ...own.map(getRestoreLoss),
-        backups.answer.backups.some((one) => listUnplaced(one, name).length > 0) ? 'blocked' : 0,
+        backups.answer.backups.some((one) => listUnplaced(one, name).some(({ otherPods }) => otherPods === 0))
+          ? 'blocked'
+          : 0,
         ...ofVolumes.filter((loss, at) => loss === 'everything' && pvcs[at]?.recoverable === 'no'),
       ]),
       zone: getZoneLoss(name, evacuations, now),

@@ -7,6 +7,7 @@ import type { ReadResult } from '../../engine/retries.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { formatAge } from '../../shared/velero/coverage.ts';
+import { createRemedyFormatter, type RemedyFormatter } from './commands.ts';
 import type { ClusterReadiness, OffsiteOutlook, Outlook, ZoneOutlook } from './contract.ts';
 import { archiveAdvice } from './evaluate-pvcs.ts';
 import type {
@@ -35,7 +36,7 @@ export function evaluateDisasters(
   const { archives, others } = facts.backups.kind === 'answer' ? facts.backups.answer : {};
   return {
     ...(archives && { archives: archives.map(evaluateArchive) }),
-    ...(others && { unprotected: evaluateOthers(others) }),
+    ...(others && { unprotected: evaluateOthers(others, createRemedyFormatter(cluster, facts, now)) }),
     recycleBin: evaluateRecycleBin(facts),
     zones: evaluateZones(cluster, facts, now),
     offsite: evaluateOffsite(facts, now),
@@ -46,17 +47,17 @@ function outlook(state: Outlook['state'], detail: string, next = '', targets: re
   return { state, detail, next, targets: targets.slice(0, maxTargets), count: targets.length };
 }
 
-function evaluateOthers({ count, unprotected }: NonNullable<BackupPreviews['others']>): Outlook {
+function evaluateOthers(
+  { count, unprotected }: NonNullable<BackupPreviews['others']>,
+  formatRemedy: RemedyFormatter,
+): Outlook {
   if (unprotected.kind === 'silence') return unread('their copies', unprotected);
   if (unprotected.answer.length === 0)
     return outlook('ok', `${plural(count, 'such PVC has', 'such PVCs have')} a usable copy`);
   const next = `Add their namespaces to a backup Schedule. If the data needs no backup, annotate the PVC or its namespace with ${marks.backup}=not-needed.`;
-  return outlook(
-    'gap',
-    `no usable backup or snapshot exists of ${listNames(unprotected.answer)}`,
-    next,
-    unprotected.answer,
-  );
+  const pvcs = unprotected.answer;
+  const detail = `no usable backup or snapshot exists of ${listNames(pvcs)}`;
+  return { ...outlook('gap', detail, next, pvcs), command: formatRemedy('schedule', pvcs) };
 }
 
 function evaluateArchive(archive: WalArchive): Outlook {
@@ -86,7 +87,7 @@ function notInEc2(volumes: readonly CriticalVolume[]): Outlook | null {
   return outlook('unknown', `EC2 did not return the volumes of ${listNames(names)}`, next, names);
 }
 
-function evaluateRecycleBin({ volumes, rules }: Facts): Outlook {
+function evaluateRecycleBin({ volumes, rules, controlPlane }: Facts): Outlook {
   if (volumes.kind === 'silence') return unread('the critical EBS volumes', volumes);
   if (volumes.answer.length === 0) return outlook('not-applicable', 'no critical PVC is on EBS');
   if (rules.kind === 'silence') return unread('the Recycle Bin retention rules', rules);
@@ -98,12 +99,10 @@ function evaluateRecycleBin({ volumes, rules }: Facts): Outlook {
     const detail = `Recycle Bin retention rules cover ${plural(volumes.answer.length, 'critical EBS volume')}`;
     return notInEc2(volumes.answer) ?? outlook('ok', detail);
   }
-  return outlook(
-    'gap',
-    `no Recycle Bin retention rule covers ${listNames(uncovered)}, so a deletion loses every write since the last snapshot`,
-    'Create a rule with the CloudFormation template, or run `aws rbin create-rule --resource-type EBS_VOLUME --retention-period RetentionPeriodValue=7,RetentionPeriodUnit=DAYS`.',
-    uncovered,
-  );
+  const detail = `no Recycle Bin retention rule covers ${listNames(uncovered)}, so a deletion loses every write since the last snapshot`;
+  const command = `aws rbin create-rule --resource-type EBS_VOLUME --retention-period RetentionPeriodValue=7,RetentionPeriodUnit=DAYS --region ${controlPlane.region}`;
+  const next = `Create a rule with the CloudFormation template, or run \`${command}\`.`;
+  return { ...outlook('gap', detail, next, uncovered), command };
 }
 
 function covers({ tags: included, excludedTags }: RetentionRule, tags: Readonly<Record<string, string>>): boolean {

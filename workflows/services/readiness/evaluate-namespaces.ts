@@ -15,6 +15,7 @@ import {
   unknown,
   yes,
 } from './answer.ts';
+import { formatVelero } from './commands.ts';
 import type { BackupPreview, BackupPreviews, ReadinessFacts } from './facts.ts';
 
 const mostErrors = 3;
@@ -47,7 +48,7 @@ export function evaluateNamespaces(facts: ReadinessFacts, now: number): readonly
     const ageSeconds = startedAt ? Math.max(0, Math.round((now - Date.parse(startedAt)) / 1000)) : null;
     const stopped = explainStopped(covered, backups.answer, preview);
     return answer(namespace, backup, ageSeconds, {
-      recoverable: checkRestorable(namespace, backup, preview),
+      recoverable: checkRestorable(namespace, backup, preview, covered.schedules.length > 0),
       fresh: backup === null ? null : checkBackupAge({ ...covered, ageSeconds }, facts, stopped),
     });
   });
@@ -76,9 +77,18 @@ const noCriticalNamespaces: AnsweredTarget = {
   },
 };
 
-function checkRestorable(namespace: string, backup: string | null, seen: BackupPreview | undefined): Answer {
+function checkRestorable(
+  namespace: string,
+  backup: string | null,
+  seen: BackupPreview | undefined,
+  isScheduled: boolean,
+): Answer {
   if (backup === null)
-    return no('no completed backup contains it', 'Start cluster-backup with a policy that includes it.');
+    return no(
+      'no completed backup contains it',
+      'Start cluster-backup with a policy that includes it.',
+      isScheduled ? 'back-up' : 'schedule',
+    );
   if (seen === undefined) {
     const next = 'Back up several namespaces with one policy, or start a dry run of namespace-restore for it.';
     return unknown('its backup was not checked, because there are too many backups', next);
@@ -86,7 +96,8 @@ function checkRestorable(namespace: string, backup: string | null, seen: BackupP
   const { plan, empty, unserved = [] } = seen;
   const answer = checkPlan(plan);
   if (answer.outcome !== 'yes') return answer;
-  if (empty.includes(namespace)) return no(`${backup} contains none of its objects`, 'Start cluster-backup.');
+  if (empty.includes(namespace))
+    return no(`${backup} contains none of its objects`, 'Start cluster-backup.', 'back-up');
   const unplaced = listUnplaced(seen, namespace);
   if (unplaced.length > 0)
     return partly(`after a restore, ${unplaced.map(describeUnplaced).join('; ')}`, addNodesAdvice);
@@ -107,7 +118,7 @@ function checkRestorable(namespace: string, backup: string | null, seen: BackupP
 }
 
 export function listUnplaced({ unplaced = [] }: BackupPreview, namespace: string): UnplacedWorkload[] {
-  return unplaced.filter(({ workload }) => workload.includes(` ${namespace}/`));
+  return unplaced.filter((one) => one.namespace === namespace);
 }
 
 function checkBackupAge(
@@ -127,10 +138,10 @@ function checkBackupAge(
 
 function explainStopped(
   { namespace, schedules: active, overdueSince }: NamespaceCoverage,
-  { standing, veleroNamespace = 'velero' }: BackupPreviews,
+  { standing, veleroNamespace }: BackupPreviews,
   preview: BackupPreview | undefined,
 ): FreshnessTargets['stopped'] {
-  const velero = veleroNamespace === 'velero' ? 'velero' : `velero -n ${veleroNamespace}`;
+  const velero = formatVelero(veleroNamespace);
   const schedules = standing.schedules.filter(({ namespaces }) => includesNamespace(namespaces, namespace));
   const stop = (detail: string, purpose: string, command: string) => ({
     detail,

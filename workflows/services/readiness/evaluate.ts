@@ -2,6 +2,7 @@ import { plural } from '../../../lib/text.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import type { AnsweredTarget } from './answer.ts';
 import { checkFreshness, checkPlan, checkPlanAndPreconditions, checkRecentRestore, no, partly, yes } from './answer.ts';
+import { createRemedyFormatter } from './commands.ts';
 import type { ClusterReadiness } from './contract.ts';
 import { evaluateNamespaces } from './evaluate-namespaces.ts';
 import { evaluatePvcs } from './evaluate-pvcs.ts';
@@ -22,7 +23,7 @@ export function evaluateReadiness(cluster: string, facts: ReadinessFacts, now: n
     version: 1,
     cluster,
     madeAt: new Date(now).toISOString(),
-    ...scoreOf(targets),
+    ...scoreOf(targets, createRemedyFormatter(cluster, facts, now)),
     excluded: [
       ...(others ? [`${plural(others.count, 'PVC')} outside the critical namespaces: not part of the score`] : []),
       ...(etcd === null ? ['etcd: AWS manages the EKS control plane'] : []),

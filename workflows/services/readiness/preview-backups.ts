@@ -117,6 +117,10 @@ function snapshotsOf(facts: PointFacts): ClaimSnapshot[] {
 /** The stand-in namespace is a copy, which may not use the original's retained PVs. A real restore may, so that is no obstacle here. */
 const restoreOfStandIn: typeof namespaceRestore = {
   ...namespaceRestore,
+  assess(admitted, context) {
+    const input = { ...admitted.input, replacesOriginals: true };
+    return namespaceRestore.assess({ ...admitted, input }, context);
+  },
   decide(admitted, facts, now) {
     const { velero } = facts;
     if (!velero?.survey) return namespaceRestore.decide(admitted, facts, now);

@@ -1,4 +1,6 @@
+import { groupBy } from '../../../lib/objects.ts';
 import type { Answer, AnsweredTarget } from './answer.ts';
+import type { RemedyFormatter } from './commands.ts';
 import {
   type ClusterReadiness,
   describeTarget,
@@ -29,7 +31,7 @@ const mostNamed = 20;
 type Summed = Omit<ClusterReadiness, 'version' | 'cluster' | 'madeAt' | 'excluded'>;
 
 /** `targets` must be in priority order. */
-export function scoreOf(targets: readonly AnsweredTarget[]): Summed {
+export function scoreOf(targets: readonly AnsweredTarget[], formatRemedy?: RemedyFormatter): Summed {
   const judged = targets.map(toTargetReadiness).toSorted(worstFirst);
   const kinds = targetKinds.filter((kind) => targets.some((one) => one.kind === kind));
   const whole = kinds.reduce((sum, kind) => sum + worth[kind], 0);
@@ -42,7 +44,7 @@ export function scoreOf(targets: readonly AnsweredTarget[]): Summed {
     const ready = own.filter(({ readiness }) => readiness === 'ready').length;
     return { kind, score: tenth(possible * reached * 100), possible: tenth(possible * 100), ready, count: own.length };
   });
-  const reasons = reasonsOf(targets);
+  const reasons = reasonsOf(targets, formatRemedy);
   const lost = shares.reduce((sum, { possible, reached }) => sum + possible * (1 - reached), 0);
   return {
     readiness: worst(judged.map(({ readiness }) => readiness)),
@@ -90,30 +92,32 @@ function worstFirst(one: TargetReadiness, other: TargetReadiness): number {
   return rankOf(one.readiness) - rankOf(other.readiness);
 }
 
-function reasonsOf(targets: readonly AnsweredTarget[]): Reason[] {
-  const found = new Map<string, Reason & { readonly targets: string[] }>();
-  for (const target of targets) {
-    for (const question of questions) {
+function reasonsOf(targets: readonly AnsweredTarget[], formatRemedy: RemedyFormatter | undefined): Reason[] {
+  const gaps = targets.flatMap((target) =>
+    questions.flatMap((question) => {
       const answer = target.answers[question];
-      if (answer === null) continue;
+      if (answer === null) return [];
       const readiness = readinessBy(question, answer);
-      if (readiness === 'ready') continue;
-      const { detail, next, command } = answer;
-      const key = JSON.stringify([question, detail, next]);
-      const known = found.get(key) ?? {
-        readiness,
-        question,
-        detail,
-        next,
-        ...(command && { command }),
-        targets: [],
-        count: 0,
-      };
-      if (known.targets.length < mostNamed) known.targets.push(describeTarget(target));
-      found.set(key, { ...known, count: known.count + 1 });
-    }
-  }
-  return [...found.values()].toSorted((one, other) => rankOf(one.readiness) - rankOf(other.readiness));
+      return readiness === 'ready' ? [] : { ...answer, target, question, readiness };
+    }),
+  );
+  const groups = groupBy(gaps, ({ question, detail, next, remedy }) =>
+    JSON.stringify([question, detail, next, remedy]),
+  );
+  const reasons = [...groups.values()].flatMap((group): Reason[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const { readiness, question, detail, next, remedy } = first;
+    const command = remedy
+      ? formatRemedy?.(
+          remedy,
+          group.map(({ target }) => target.name),
+        )
+      : first.command;
+    const named = group.slice(0, mostNamed).map(({ target }) => describeTarget(target));
+    return [{ readiness, question, detail, next, ...(command && { command }), targets: named, count: group.length }];
+  });
+  return reasons.sort((one, other) => rankOf(one.readiness) - rankOf(other.readiness));
 }
 
 /** Rounded down, so that a kind with any problem never shows full points. */

@@ -1,6 +1,8 @@
 import type { FindBackupInput, FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { normalizeAsOf } from '../../../contracts/restore-points/as-of.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { findMigration } from '../../engine/migration/migration.ts';
+import { tryRead } from '../../engine/retries.ts';
 import { isSelectedByAsOf } from './as-of.ts';
 
 /** Maximum number of backups to search, because each is read in full. */
@@ -59,6 +61,8 @@ export async function surveyBestBackup<Found extends FoundBackup, Survey extends
       ...(skipped.flawed.length > 0 && { flawed: [...skipped.flawed] }),
     };
     if (survey === null && (fallbacks.has('flawed') || fallbacks.has('empty') || firstError !== undefined)) break;
+    if (survey === null && found.backup === null && asOf !== undefined && findMigration() === null)
+      return { ...result, found: await confirmNextBackup(found, skipped, normalizeAsOf(asOf), find, surveyBackup) };
     const defect = survey === null || backup !== 'latest' ? null : findDefect(survey, asOf);
     if (defect === null) return result;
     if (!fallbacks.has(defect)) fallbacks.set(defect, result);
@@ -83,4 +87,21 @@ export function isUsable<Found extends FoundBackup>(
   found: Found,
 ): found is Found & { readonly backup: NonNullable<Found['backup']> } {
   return found.backup !== null && /^(Completed|PartiallyFailed)$/.test(found.backup.phase);
+}
+
+/** A refusal advises the first backup after `asOf`. One of the whole cluster may predate the namespace, so its content is checked. */
+async function confirmNextBackup<Found extends FoundBackup>(
+  found: Found,
+  skipped: Skipped,
+  asOf: string,
+  find: (skipped: Skipped & Pick<FindBackupInput, 'asOf'>) => Promise<Found>,
+  surveyBackup: (found: Found) => Promise<RestoreSurvey | null>,
+): Promise<Found> {
+  const [next] = found.neighbours ?? [];
+  if (!next?.dataAt || Object.hasOwn(skipped.tooNew, next.name)) return found;
+  if (skipped.empty.length >= maxBackupsSearched) return { ...found, neighbours: [] };
+  const read = await tryRead(async () => surveyBackup(await find({ ...skipped, asOf: next.dataAt })));
+  if (read.kind === 'silence' || read.answer === null || findDefect(read.answer, undefined) !== 'empty') return found;
+  const without = { ...skipped, empty: [...skipped.empty, read.answer.backup.name] };
+  return confirmNextBackup(await find({ ...without, asOf }), without, asOf, find, surveyBackup);
 }

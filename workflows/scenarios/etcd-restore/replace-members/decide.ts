@@ -136,13 +136,17 @@ function replaceDraft(
       ...diskPreconditions(disks),
     ],
     ...((whole.length > 0 || late.length > 0) && { approvalBecause: describeApprovalReasons({ whole, late }) }),
-    warnings: [
-      `The API server, controller-manager and scheduler on ${names} are stopped during the replacement, because their caches may hold corrupt data. ` +
-        'The API stays available on the other hosts.',
-      'Another member failure between the removal and the promotion can lose the quorum. The quorum is checked before a member is removed.',
-      'The old data is moved aside on the host, not deleted.',
-    ],
+    warnings: describeReplacement(names),
   };
+}
+
+export function describeReplacement(names: string): string[] {
+  return [
+    `The API server, controller-manager and scheduler on ${names} are stopped during the replacement, because their caches may hold corrupt data. ` +
+      'The API stays available on the other hosts.',
+    'Another member failure between the removal and the promotion can lose the quorum. The quorum is checked before a member is removed.',
+    'The old data is moved aside on the host, not deleted.',
+  ];
 }
 
 function describeApprovalReasons({ whole, late }: DoubtfulMembers): string {

@@ -10,7 +10,7 @@ import { describeUnknownMembers, type UnknownMember } from '../../../shared/etcd
 import { diskPreconditions } from '../disk-draft.ts';
 import type { RestoreFacts, RewindImpact, SnapshotPlanData } from '../model.ts';
 
-const commonWarnings = [
+export const commonWarnings = [
   'EBS volumes, instances and load balancers created after the restore point stay in AWS without their Kubernetes objects. ' +
     'Objects deleted after the restore point return without their AWS resources.',
   'Kubelets stop all pods that are not in the restored data.',
@@ -52,7 +52,7 @@ export function draftOf(
     ],
     ...(toAsk.length > 0 && { approvalBecause: toAsk.join('; ') }),
     warnings: [
-      `All changes to Kubernetes objects in ${cluster} after ${formatTime(record.takenAt)} (revision ${record.revision}) will be lost.`,
+      describeRewind(cluster, record),
       ...commonWarnings,
       ...(old === null ? [] : [`${old[0]?.toUpperCase()}${old.slice(1)}.`]),
       ...fenceWarnings(fenced, planned.length),
@@ -63,6 +63,10 @@ export function draftOf(
         : [`The snapshot is in ${bucket}, which is not the etcd bucket of ${cluster}.`]),
     ],
   };
+}
+
+export function describeRewind(cluster: string, record: SnapshotRecord): string {
+  return `All changes to Kubernetes objects in ${cluster} after ${formatTime(record.takenAt)} (revision ${record.revision}) will be lost.`;
 }
 
 /** `inSnapshot` is undefined when it is not known whether the snapshot contains the DaemonSet. */

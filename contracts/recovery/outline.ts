@@ -1,0 +1,68 @@
+/** The facts of an ordinary plan, as `wording/` needs them. A plan that they would not describe fully has no outline. */
+
+/** A restore from one source. */
+export interface RestoreOutline {
+  readonly kind: 'restore';
+  readonly cause: 'volume-lost' | 'binding-lost' | 'rollback' | 'objects-lost';
+  /** The PVCs that get another volume, as `namespace/name`. */
+  readonly pvcs: readonly string[];
+  readonly source: { readonly kind: 'snapshot' | 'backup' | 'volume'; readonly name: string };
+  /** ISO 8601. Null if the data is not that of one earlier time. */
+  readonly dataAt: string | null;
+  /** `StatefulSet shop/db` */
+  readonly restarts: readonly string[];
+  readonly namespaces?: readonly string[];
+  readonly objects?: Readonly<Record<'create' | 'update' | 'recreate', number>>;
+  /** Present if the backup is that of another cluster. */
+  readonly failover?: {
+    readonly fromCluster: string;
+    readonly toCluster: string;
+    /** Present for an off-site copy. */
+    readonly copyRegion?: string;
+    /** What the operator must still do afterwards. */
+    readonly tasks: readonly string[];
+  };
+}
+
+export interface NodesOutline {
+  readonly kind: 'nodes';
+  /** The names of the dead nodes that are replaced. */
+  readonly dead: readonly string[];
+  readonly waves: number;
+}
+
+export interface ZoneOutline {
+  readonly kind: 'zone';
+  readonly cluster: string;
+  readonly zone: string;
+  readonly isImpaired: boolean;
+  readonly nodes: number;
+  readonly readyNodes: number;
+  readonly pods: number;
+  readonly pvcs: number;
+  readonly targetZones: readonly string[];
+  readonly takesSnapshots: boolean;
+}
+
+export interface EtcdSnapshotOutline {
+  readonly kind: 'etcd-snapshot';
+  readonly hosts: readonly string[];
+  /** ISO 8601. */
+  readonly dataAt: string;
+  /** Absent if the current objects cannot be read. */
+  readonly objects?: Readonly<Record<'deleted' | 'recreated' | 'reverted', number>>;
+}
+
+export interface EtcdMembersOutline {
+  readonly kind: 'etcd-members';
+  readonly hosts: readonly string[];
+}
+
+export type ChildOutline = RestoreOutline | NodesOutline | ZoneOutline | EtcdSnapshotOutline | EtcdMembersOutline;
+
+export interface ClusterOutline {
+  readonly kind: 'cluster';
+  readonly children: readonly ChildOutline[];
+}
+
+export type Outline = ChildOutline | ClusterOutline;

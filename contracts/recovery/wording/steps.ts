@@ -1,0 +1,116 @@
+/** The short names of steps, and of what they delete. Pure. */
+
+import { ownValue } from '../../../lib/objects.ts';
+import type { PlanStep } from '../plan.ts';
+
+/** By step id without its number or workload. A step's `title` says exactly what it does, for the details and the report. */
+const stepLabels: Readonly<Record<string, string>> = {
+  'add-capacity': 'Launch new nodes',
+  'fence-zone': 'Fence the zone',
+  'stop-pods': 'Delete the pods',
+  'create-volumes': 'Create the volumes',
+  'move-late-pvcs': 'Move late PVCs',
+  'add-learner': 'Add the member as a learner',
+  'apply-configuration': 'Overwrite the objects',
+  'apply-objects': 'Restore the objects',
+  'check-data': 'Check the data',
+  'copy-offsite': 'Copy the backup off-site',
+  'create-volume': 'Create the volumes',
+  'delete-nodeclaims': 'Delete the NodeClaims',
+  drain: 'Drain the nodes',
+  empty: 'Delete the Nodes and their pods',
+  'expire-offsite': 'Delete expired off-site copies',
+  fence: 'Force-delete the pods',
+  'fence-karpenter': 'Force-delete the pods',
+  'fence-unreplaced': 'Force-delete the pods',
+  'hold-groups': 'Suspend Auto Scaling',
+  'hold-pvs': 'Recreate the PVs on hold',
+  'hold-webhooks': 'Bypass unreachable webhooks',
+  isolate: 'Create isolated namespaces',
+  judge: 'Check the backup',
+  'judge-objects': 'Compare with the backup',
+  'keep-last-copies': 'Protect earlier backups',
+  launch: 'Launch new nodes',
+  location: 'Add the backup location',
+  'move-pvcs': 'Replace the pods and PVs',
+  'move-stalled-pvcs': 'Move stalled PVCs',
+  'pause-consolidation': 'Pause Karpenter consolidation',
+  'prepare-data': 'Download the snapshot',
+  promote: 'Activate the application',
+  'prove-isolation': 'Check the isolation',
+  'prove-still-isolated': 'Check the isolation again',
+  'prove-stopped': 'Check that all hosts are stopped',
+  'recreate-claim': 'Bind the PVC',
+  'release-terminated': 'Delete stale pods and attachments',
+  'replace-claim': 'Recreate the PVC',
+  'replace-pvc': 'Bind the PVCs',
+  'reserve-volumes': 'Reserve the volumes',
+  'restart-workloads': 'Restart the workloads',
+  restore: 'Run the Velero Restore',
+  'restore-dependencies': 'Restore the dependencies',
+  'restore-dependents': 'Restore the dependent objects',
+  'restore-field-managers': 'Restore the field managers',
+  retire: 'Terminate the instances',
+  'return-pvcs': 'Revert unschedulable PVCs',
+  'save-definitions': 'Save the definitions',
+  'save-host-files': 'Back up the host files',
+  'save-updated': 'Save the current objects',
+  'snapshot-early': 'Take early snapshots',
+  'snapshot-volumes': 'Take fresh snapshots',
+  'start-survivor': 'Start a single-node etcd',
+  'start-workload': 'Start the workload',
+  'stop-clients': 'Stop the control plane',
+  'stop-late-pods': 'Evacuate late nodes',
+  'stop-workload': 'Stop the workload',
+  'swap-data': 'Replace the etcd data',
+  'swap-volume-object': 'Bind the PVC',
+  'verify-files': 'Verify the file-system backup',
+  'wait-for-pods': 'Wait for the pods',
+  'wait-karpenter-pods': 'Wait for the pods',
+  'wait-later-release': 'Stop the later release',
+  'wait-nodeclaims': 'Wait for Karpenter',
+  'wait-quiet': 'Wait until the PVC is unused',
+  'wait-ready': 'Wait for the pods',
+  'wait-rescheduled': 'Wait for the pods',
+  'wait-workloads': 'Wait for the pods',
+};
+
+export function getStepKind({ id }: Pick<PlanStep, 'id'>): string {
+  return id.replace(/^hold-[a-z]+-.+/, 'stop-workload').replace(/-\d+$/, '');
+}
+
+export function labelStep(step: Pick<PlanStep, 'id' | 'title'>): string {
+  return ownValue(stepLabels, getStepKind(step)) ?? step.title;
+}
+
+/** They recreate the PV or PVC object that they delete, and keep its volume. */
+const bindSteps: readonly string[] = [
+  'swap-volume-object',
+  'recreate-claim',
+  'replace-claim',
+  'replace-pvc',
+  'hold-pvs',
+];
+const recreatingSteps: readonly string[] = [...bindSteps, 'remove-replaced', 'remove-pruned'];
+
+/** The rollback of another deletion only tidies up, as when it removes the taint that force-deleted the pods. */
+export function isDeletionReversible(step: PlanStep): boolean {
+  return step.undo !== null && recreatingSteps.includes(getStepKind(step));
+}
+
+/** Most severe first. Null: nothing is lost. */
+const deletions: readonly (readonly [what: string | null, steps: readonly string[]])[] = [
+  ['the instances', ['retire', 'delete-nodeclaims', 'wait-nodeclaims']],
+  ['the failed etcd members', ['remove-member']],
+  ['the pods of the dead nodes', ['fence', 'fence-karpenter', 'empty']],
+  ["the zone's pods, despite PodDisruptionBudgets", ['stop-pods', 'stop-late-pods']],
+  [null, [...bindSteps, 'move-pvcs', 'move-late-pvcs', 'move-stalled-pvcs', 'return-pvcs']],
+];
+
+/** Undefined if a step is not known here, so that its own title is shown. */
+export function listDeleted(stepKinds: readonly string[]): string[] | undefined {
+  if (!stepKinds.every((kind) => deletions.some(([, steps]) => steps.includes(kind)))) return undefined;
+  return deletions.flatMap(([what, steps]) =>
+    what !== null && steps.some((kind) => stepKinds.includes(kind)) ? what : [],
+  );
+}
