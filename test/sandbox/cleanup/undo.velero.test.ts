@@ -13,6 +13,7 @@ import { whenBound } from '../../../sandbox/seed/wait-for-workload.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { type Ground, openGround } from '../../apps/ground.ts';
 import { makeUnique } from '../../apps/installation.ts';
+import { record } from '../../worlds/recordings.ts';
 import { plainBackup } from '../../worlds/restores/velero-world.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 
@@ -79,6 +80,16 @@ it('rolls back, undoes that, cleans up after a backup, and recovers again', { ti
   expect(await listPvs()).toMatchObject([
     { spec: { persistentVolumeReclaimPolicy: 'Delete', csi: { volumeHandle: claims[0].handle } } },
   ]);
+
+  // Without an undo, the old volume still has its Released PV.
+  await writeOrders(database(), 10);
+  await run('recovered', `recover namespace ${namespace} -c prod --as-of now`);
+  await backUp();
+  await expect.poll(() => cloud.volume(claims[0].handle), patience).toMatchObject({ State: 'available' });
+  await cleanUp('recovered');
+  record('cleanup.json', (await ground.rekindle('show', 'cleanup/prod', '-o', 'json')).stdout);
+  await expect.poll(() => cloud.volume(claims[0].handle), patience).toBeUndefined();
+  await expect.poll(listPvs, patience).toMatchObject([{ spec: { persistentVolumeReclaimPolicy: 'Delete' } }]);
 
   await sandbox.break('volume-deleted', { namespace, pvc });
   expect((await run('recovered', `recover pvc ${pvc} -n ${namespace} -c prod`)).result.undo).toBeUndefined();

@@ -1,6 +1,6 @@
 /** Causes each symptom of docs/on-call.md in one cluster, and runs that section's commands. The console then shows those recoveries. */
 
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { kind } from '../../../activities/kubernetes/api/kinds.ts';
@@ -16,6 +16,7 @@ import { holdDefaultAddress, openDeadAddress } from '../../worlds/dead-address.t
 import { listCommands, withTime } from '../../worlds/documented-commands.ts';
 import { startHostAgent } from '../../worlds/etcd/host-agents.ts';
 import { withInventory } from '../../worlds/own-inventory.ts';
+import { record } from '../../worlds/recordings.ts';
 import { openPort } from '../../worlds/restores/restore-world.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 import { runInTerminal, runRekindle, startWorkerCommand } from './run-rekindle.ts';
@@ -54,12 +55,6 @@ async function runSection(heading: string, prepare = async (_command: string) =>
     unrun.delete(command);
   }
   return outputs;
-}
-
-/** The sources of the golden transcripts are saved with the screenshots. */
-function record(name, text) {
-  const folder = process.env.REKINDLE_TEST_PICTURES;
-  if (folder) writeFileSync(join(folder, name), text.replaceAll(sandbox.dir, '/sandbox'));
 }
 
 const database = (cluster = 'prod') => podDatabase(sandbox.context, { cluster, namespace: 'shop', name: 'db-0' });

@@ -136,7 +136,7 @@ function canContinue<Input extends RecoveryInput, Facts, Work, Memory>(
 }
 
 /** The lost run's plan, with a hash that also covers its position. */
-function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undoing }: Position): Plan {
+export function takeOverPlan(lost: LostRun, { plan, effectsOf }: Basis, { through, undoing }: Position): Plan {
   const rest = plan.steps.slice(through);
   const what = undoing ? 'finish rolling it back' : `continue at ${rest[0]?.id ?? 'its verification'}`;
   return {

@@ -409,6 +409,7 @@ export function listMoveChecks(work: MovePlanData, { move: state = {} }: CrossSt
     backup: 'latest',
     namespaces,
     move: true,
+    policy: work.policy,
   };
   const paused = formatList(source.reconcilers.map(describeObject));
   return [

@@ -1,7 +1,9 @@
 /** Placement on the nodes that EKS would launch. */
+
 import { describe, expect, it } from 'vitest';
 import { placeWorkloads } from '../../../../../activities/kubernetes/scheduler/place-workloads.ts';
 import { Placer } from '../../../../../activities/kubernetes/scheduler/placer.ts';
+import { hasRoomElsewhere } from '../../../../../activities/kubernetes/scheduler/spare-room.ts';
 import { summarizeZone } from '../../../../../activities/kubernetes/zones/survey.ts';
 import { ZoneState } from '../../../../../activities/kubernetes/zones/zone-state.ts';
 import { chooseZones } from '../../../../../activities/restore/cross-cluster/relocate.ts';
@@ -143,4 +145,38 @@ describe('EKS Auto Mode', () => {
     expect(await check({ nodePools })).toMatchObject([{ met: false, blocking: false }]);
     expect(await check({})).toMatchObject([{ met: false, blocking: true }]);
   });
+});
+
+it.each([
+  ['ebs.csi.aws.com', true],
+  ['ebs.csi.eks.amazonaws.com', false],
+])('a node with the driver %s has room for the database of a hung node: %s', async (name, hasRoom) => {
+  const [hung, other] = [createNode('a'), createNode('b', { [zoneLabel]: zone })];
+  const pod = createWebPod('a');
+  pod.spec.volumes = [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }];
+  const spec = { claimRef: { namespace: 'shop', name: 'data' }, csi: { driver: 'ebs.csi.aws.com' } };
+  const lists = {
+    nodes: [hung, other],
+    pods: [pod],
+    persistentvolumes: [{ metadata: { name: 'pv' }, spec }],
+    csinodes: [
+      { metadata: { name: 'a' }, spec: { drivers: [{ name: 'ebs.csi.aws.com' }] } },
+      { metadata: { name: 'b' }, spec: { drivers: [{ name }] } },
+    ],
+  };
+  const port = { list: async ({ plural }) => lists[plural] ?? [] };
+
+  expect(await hasRoomElsewhere(port, ['a'], new AbortController().signal)).toBe(hasRoom);
+});
+
+it('names every namespace that loses pods, however many there are', async () => {
+  const labels = { app: 'web' };
+  const names = Array.from({ length: 30 }, (_, index) => ({ namespace: `shop-${index}`, name: 'web', labels }));
+  const spec = { replicas: 2, selector: { matchLabels: labels }, template: { spec: { containers } } };
+  const workloads = names.map((metadata) => ({ kind: 'Deployment', metadata, spec }));
+  const pods = names.map((metadata) => ({ metadata, spec: { nodeName: 'a', containers } }));
+
+  const { unplaced } = await placeWorkloads(workloads, new Map(), { nodes: [createNode('a')], pods }, []);
+
+  expect(new Set(unplaced.filter(({ otherPods }) => otherPods === 0).map(({ namespace }) => namespace)).size).toBe(29);
 });

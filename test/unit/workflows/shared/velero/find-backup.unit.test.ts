@@ -13,7 +13,7 @@ const contents = {
 type Content = keyof typeof contents;
 
 /** Backup `day-0` is the newest. */
-async function choose(backup: string, days: readonly Content[]) {
+async function choose(backup: string, days: readonly Content[], asOf?: string) {
   const surveyed: string[] = [];
   const backups = days.map((content, age) => ({
     metadata: { name: `day-${age}` },
@@ -21,7 +21,7 @@ async function choose(backup: string, days: readonly Content[]) {
     status: { phase: contents[content].phase, startTimestamp: new Date(Date.UTC(2026, 5, 1 - age)).toISOString() },
   }));
   const { found, flawed } = await surveyBestBackup(
-    { backup },
+    { backup, asOf },
     async (skipped) => chooseBackup(backups, { backup, namespaces: ['shop'], ...skipped }),
     async ({ backup: chosen }) => {
       if (chosen === null) return null;
@@ -30,7 +30,7 @@ async function choose(backup: string, days: readonly Content[]) {
       return { ...surveyOf({ create: 1 }), ...content, backup: chosen } as RestoreSurvey;
     },
   );
-  return { name: found.backup?.name, flawed, surveyed };
+  return { name: found.backup?.name, flawed, surveyed, next: found.neighbours?.[0]?.name };
 }
 
 it.each<[Content[], string, string[] | undefined]>([
@@ -50,4 +50,13 @@ it.each<Content>(['without the namespace', 'failed in the namespace'])('a named 
 it('reads at most five backups that lack the namespace', async () => {
   const { name, surveyed } = await choose('latest', Array(30).fill('without the namespace'));
   expect([name, surveyed.length]).toEqual(['day-0', 5]);
+});
+
+it.each([
+  [['whole', 'whole'], 'day-1'],
+  [['whole', 'whole', 'without the namespace', 'without the namespace'], 'day-1'],
+  [['without the namespace'], undefined],
+  [['whole', ...Array(9).fill('without the namespace')], undefined],
+])('of %j, the backup to advise for an earlier time is %s', async (days, next) => {
+  expect(await choose('latest', days, '2020-01-01T00:00:00Z')).toMatchObject({ name: undefined, next });
 });
