@@ -58,7 +58,20 @@ export interface EtcdMembersOutline {
   readonly hosts: readonly string[];
 }
 
-export type ChildOutline = RestoreOutline | NodesOutline | ZoneOutline | EtcdSnapshotOutline | EtcdMembersOutline;
+export interface ConfigOutline {
+  readonly kind: 'config';
+  readonly objects: Readonly<Record<'create' | 'overwrite', number>>;
+  /** ISO 8601. */
+  readonly dataAt: string;
+}
+
+export type ChildOutline =
+  | ConfigOutline
+  | RestoreOutline
+  | NodesOutline
+  | ZoneOutline
+  | EtcdSnapshotOutline
+  | EtcdMembersOutline;
 
 export interface ClusterOutline {
   readonly kind: 'cluster';

@@ -87,7 +87,7 @@ function shortenDeletions(answer: Answer, { deletingSteps }: Plan): Answer {
 
 function shortenIrreversible(answer: Answer, { irreversible }: OutlineWords): Answer {
   if (irreversible !== undefined || answer.state !== 'known') return reword(answer, irreversible);
-  return { ...answer, text: 'What has started on the restored data stays in place', isRoutine: true };
+  return { ...answer, text: restoredObjects.action, isRoutine: true };
 }
 
 /** The answers that say something new, in few words. Pure. */

@@ -53,6 +53,7 @@ const childOutline = z.discriminatedUnion('kind', [
       z.object({ fromCluster: text, toCluster: text, copyRegion: z.exactOptional(text), tasks: texts }),
     ),
   }),
+  z.object({ kind: z.literal('config'), objects: z.object({ create: z.int(), overwrite: z.int() }), dataAt: when }),
   z.object({ kind: z.literal('nodes'), dead: texts, waves: z.int() }),
   z.object({
     kind: z.literal('zone'),

@@ -4,6 +4,7 @@ import { quote } from '../../../lib/shell-quote.ts';
 import { duration, formatList, formatTime, plural } from '../../../lib/text.ts';
 import type {
   ClusterOutline,
+  ConfigOutline,
   EtcdMembersOutline,
   EtcdSnapshotOutline,
   NodesOutline,
@@ -34,6 +35,8 @@ export function wordOutline(outline: Outline, lossSeconds: number | null): Outli
   switch (outline.kind) {
     case 'restore':
       return wordRestore(outline, loss);
+    case 'config':
+      return wordConfig(outline, loss);
     case 'nodes':
       return wordNodes(outline);
     case 'zone':
@@ -90,6 +93,19 @@ function describeRestoreLoss({ cause, source, dataAt }: RestoreOutline, loss: st
     return cause === 'rollback' ? 'The writes to the current volume, which is kept' : undefined;
   if (dataAt === null || loss === undefined) return undefined;
   return `${loss}: ${cause === 'objects-lost' ? 'their changes' : 'all writes'} since ${formatTime(dataAt)}`;
+}
+
+function wordConfig({ objects: { create, overwrite }, dataAt }: ConfigOutline, loss: string | undefined): OutlineWords {
+  const archive = `the archive of ${formatTime(dataAt)}`;
+  return {
+    problem: `${plural(create + overwrite, 'object differs', 'objects differ')} from the archive`,
+    action: `Restore ${archive}`,
+    dataLoss:
+      overwrite === 0
+        ? 'None: no object is overwritten'
+        : loss && `${loss} of changes to ${plural(overwrite, 'object')}`,
+    recovered: `${plural(create + overwrite, 'object')} from ${archive}`,
+  };
 }
 
 function wordNodes({ dead, waves }: NodesOutline): OutlineWords {

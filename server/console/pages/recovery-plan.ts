@@ -20,7 +20,8 @@ export function planSummary(plan: Plan, source: PlanSource): Html {
   return html`${request && html`<p class="quiet">${request}</p>`}<div class="plan-summary">\n${summarizePlan(plan, source).map(summaryRow)}</div>\n`;
 }
 
-function summaryRow({ topic, label, state, text, items }: SummaryEntry): Html {
+function summaryRow({ topic, label, text, items, ...entry }: SummaryEntry): Html {
+  const state = entry.isRoutine ? 'none' : entry.state;
   const listed = items.every((item) => text.includes(item)) ? [] : items;
   const answer = html`<b>${label}</b> <span class="answer">${withCode(text)}</span>`;
   if (listed.length === 0 && text.length <= maxUnfoldedLength)
@@ -44,7 +45,7 @@ export function warningCount(plan: Plan): Shown {
 export function planDetails(plan: Plan): Html {
   const { hash, approvalBecause, preconditions, steps, recoveryTimeSeconds } = plan;
   const warnings = listWarnings(plan);
-  const { routine } = splitWarnings(plan);
+  const routine = [...(plan.outline ? [plan.problem ?? [], plan.summary].flat() : []), ...splitWarnings(plan).routine];
   const met = preconditions.filter((one) => one.met).map(({ name, detail }) => withCode(`${name}: ${detail}`));
   const rows = steps.map(({ title, effect, target, undo }) => [
     withCode(title),

@@ -11,6 +11,7 @@ import {
   type StepProgress,
 } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryStatus } from '../../../contracts/recovery/result.ts';
+import { labelStep } from '../../../contracts/recovery/wording/steps.ts';
 import { duration } from '../../../lib/text.ts';
 import { recoveryPath } from '../frame.ts';
 import { runningBadge } from './recoveries.ts';
@@ -40,11 +41,11 @@ export function stepTimeline(progress: Progress, isOver: boolean): Shown {
 }
 
 function stepItem(step: StepProgress, progress: Progress, isOver: boolean): Html {
-  const { id, title, target, state, detail } = step;
+  const { id, target, state, detail } = step;
   const children = (progress.children ?? []).filter(({ stepId }) => stepId === id);
   // The target and detail of a step with child recoveries only repeat their names.
   const lines = children.length > 0 && state !== 'failed' ? [] : [target, detail].filter((line) => line !== '');
-  return html`<li class="${state}"><div class="head"><span class="title">${withCode(title)}</span> <span class="state">${stateBadge(state)} ${stepTime(step, progress)}</span></div>
+  return html`<li class="${state}"><div class="head"><span class="title">${withCode(labelStep(step))}</span> <span class="state">${stateBadge(state)} ${stepTime(step, progress)}</span></div>
 ${lines.map((line) => html`<p class="quiet small">${withCode(line)}</p>`)}${childList(id, children, isOver)}</li>\n`;
 }
 

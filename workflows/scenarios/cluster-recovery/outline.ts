@@ -13,7 +13,11 @@ export function outlinePlan({ layers }: ClusterPlanData, facts: ClusterFacts): P
   const children = planned.flatMap(({ plan: { outline, recoveryPoint } }) =>
     outline && outline.kind !== 'cluster' && recoveryPoint.seconds !== null ? outline : [],
   );
-  if (children.length < planned.length || layers.some(({ parts }) => parts === null)) return { routine: [] };
+  if (children.length < planned.length || layers.some(({ parts }) => parts === null)) {
+    // The warnings of a zone or of etcd say what to do afterwards, which only an outline would repeat.
+    const simple = planned.filter(({ plan }) => plan.outline?.kind === 'restore' || plan.outline?.kind === 'nodes');
+    return { routine: simple.flatMap(({ id, plan }) => splitWarnings(plan).routine.map((line) => `${id}: ${line}`)) };
+  }
   return {
     outline: { kind: 'cluster', children },
     deletingSteps: planned.flatMap(({ plan }) => plan.deletingSteps ?? []),

@@ -3,7 +3,7 @@ import { warnOfUnreadable } from '../../../contracts/etcd-snapshots.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
-import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
+import { type PlanOutline, refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import type { ConfigBackupInput } from './contract.ts';
 import type { ConfigFacts, ConfigPlanData } from './model.ts';
 
@@ -64,6 +64,22 @@ function backup(place: Place, { settings, survey }: ConfigFacts, now: number): V
   };
 }
 
+const restoreWarnings = [
+  'Nothing is deleted: objects and fields that are not in the archive are kept.',
+  'This can change permissions. The current configuration is saved to a separate archive first.',
+];
+
+/** Only a restore from an archive of a known time has one. */
+export function outlinePlan(_work: ConfigPlanData, { restore: found, survey }: ConfigFacts): PlanOutline {
+  const record = survey.archives.find(({ key }) => key === found?.archive);
+  if (found === null || record === undefined) return { routine: [] };
+  const { create, change: overwrite } = found.plan.counts;
+  return {
+    outline: { kind: 'config', objects: { create, overwrite }, dataAt: record.takenAt },
+    routine: restoreWarnings,
+  };
+}
+
 function restore(
   place: Place,
   { archive: wanted, kinds }: NonNullable<ConfigBackupInput['restore']>,
@@ -114,8 +130,7 @@ function restore(
       warnings: [
         `Objects to write: ${plan.samples.join(', ')}${plan.samples.length < create + change ? ', ...' : ''}`,
         ...plan.refused.map((line) => `Cannot be written: ${line}`),
-        'Nothing is deleted: objects and fields that are not in the archive are kept.',
-        'This can change permissions. The current configuration is saved to a separate archive first.',
+        ...restoreWarnings,
         ...distrustedLines(survey),
         ...warnOfUnreadable(survey.unsupported),
       ],

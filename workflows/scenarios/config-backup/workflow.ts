@@ -4,7 +4,7 @@ import { runRecovery } from '../../engine/run-recovery.ts';
 import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { ConfigBackupInput } from './contract.ts';
-import { decide, identifyPlan } from './decide.ts';
+import { decide, identifyPlan, outlinePlan } from './decide.ts';
 import type { ConfigFacts, ConfigPlanData, ConfigStepState } from './model.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
@@ -14,6 +14,7 @@ const scenario: Scenario<ConfigBackupInput, ConfigFacts, ConfigPlanData, ConfigS
   target: ({ cluster }) => `configuration of ${cluster}`,
   assess,
   decide,
+  outline: outlinePlan,
   identify: identifyPlan,
   // A backup changes nothing in the cluster, but two restores would overwrite each other.
   scopes: ({ restore }) => (restore === null ? [] : ['configuration']),

@@ -5,11 +5,11 @@ import { listWaveNodes, type NodeFacts, type ReplacementPlanData } from './model
 
 /** A plan that also drains, fences or adds nodes keeps its full description. Pure. */
 export function outlinePlan(work: ReplacementPlanData, { cluster }: NodeFacts): PlanOutline {
-  const { waves, groups, fenced, terminated, karpenter } = work;
+  const { waves, groups, fenced, karpenter } = work;
   const routine = [nodeCountWarning, ...cluster.nodes.map(describeStatefulNode)];
   const ofKarpenter = karpenter?.waves ?? [];
   const dead = [...listWaveNodes(work, 'dead'), ...ofKarpenter.flat()].map(({ node }) => node);
   const onlyReplaces = waves.every(({ kind }) => kind === 'dead') && groups.every(({ grownTo }) => grownTo === null);
-  if (dead.length === 0 || !onlyReplaces || fenced || terminated) return { routine };
+  if (dead.length === 0 || !onlyReplaces || fenced) return { routine };
   return { outline: { kind: 'nodes', dead, waves: waves.length + ofKarpenter.length }, routine };
 }

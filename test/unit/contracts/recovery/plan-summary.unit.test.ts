@@ -51,7 +51,7 @@ describe('a cluster recovery', () => {
   it('lists every deletion of its child recoveries, the irreversible ones first', () => {
     const { state, text, items } = summarize(large).deletions;
     expect(state).toBe('known');
-    expect(text).toMatch(/^Terminate the dead instances.*PersistentVolume.*and \d+ more$/);
+    expect(text).toMatch(/^Terminate the instances.*PersistentVolume.*and \d+ more$/);
     for (const pvc of pvcs) expect(items.some((item) => item.endsWith(`-${pvc}`))).toBe(true);
   });
 
@@ -128,7 +128,8 @@ describe('a namespace restore', () => {
 
   it('words its facts without zero counts', () => {
     const objects = { create: 10, update: 0, recreate: 2 };
-    const restore = {
+    const outline = {
+      kind: 'restore',
       cause: 'rollback',
       pvcs: ['shop/data'],
       source: { kind: 'backup', name: 'b' },
@@ -136,12 +137,25 @@ describe('a namespace restore', () => {
       restarts: [],
       objects,
     };
-    const { problem, action, dataLoss } = summarize(plan('', { restore }));
+    const { problem, action, dataLoss } = summarize(plan('', { outline, problem: 'a rollback' }));
     expect([problem.text, action.text, dataLoss.text]).toEqual([
       'The data of PVC shop/data is to be replaced',
       'Restore backup b (create 10 objects, delete and recreate 2 objects)',
       '10 min: all writes since 2026-01-01 12:00:00 UTC',
     ]);
+  });
+
+  it('shows a deletion that has no short form, in its own words', () => {
+    const step = {
+      id: 'remove-pruned',
+      title: 'Delete the newer objects',
+      target: '3 objects',
+      effect: 'delete',
+      undo: null,
+      pointOfNoReturn: null,
+    };
+    const pruning = plan('', { steps: [step], deletingSteps: ['replace-pvc', step.id] });
+    expect(renderBriefPlan(pruning, plain, {}, 100)).toContain('  Deletes    Delete the newer objects: 3 objects');
   });
 
   it('fits a screen by counting warnings, but never hides a loss or the reason for the approval', () => {

@@ -159,7 +159,7 @@ describe('result', () => {
     const command = (zone: string) => `rekindle start zone-evacuation --cluster prod --input '{"zone":"${zone}"}'`;
     const problems = [{ code: 'claim-unproved', target: 'db', message: 'down', next: `Run ${command('a')}` }];
     expect(renderResult({ status: 'partial', problems, notes: ['old'], nextActions }, plain, running).slice(1)).toEqual(
-      ['  claim-unproved  db: down', `    next: Run ${command('a')}`, `next: ${command('b')}`, 'note: old'],
+      ['  db (claim-unproved)', '    down', `    next: Run ${command('a')}`, `next: ${command('b')}`, 'note: old'],
     );
   });
 

@@ -16,7 +16,15 @@ describe('the report', () => {
   it('has every part that there is something for, under its own heading', () => {
     expect(page.headings).toEqual([
       'volume-rebind: claim production/data-db-0',
-      ...['Problems', 'Evidence', 'Steps', 'Not rolled back', 'Changes that the plan discards', 'Warnings'],
+      ...[
+        'Problems',
+        'Evidence',
+        'Steps',
+        'Not rolled back',
+        'Changes that the plan discards',
+        'Warnings',
+        'Details of the plan',
+      ],
       ...['Preconditions', 'Decisions', 'Timeline', 'Post-mortem'],
     ]);
     expect(page.texts).toEqual([expect.stringContaining('1 problem.')]);
