@@ -14,7 +14,11 @@ export function drillSection({ drill, startedAt, times, result }: Report): Html 
   const own: EarlierDrill = { ...drill, startedAt, recoveryId: 'this', status: result?.status ?? 'running' };
   const all = [own, ...previous];
   return html`${[
-    section('drill', 'Comparison with earlier drills', drillTrends(all, times)),
+    section(
+      'drill',
+      'Comparison with earlier drills',
+      previous.length === 0 ? html`<p>There is no earlier drill.</p>` : drillTrends(all, times),
+    ),
     ...(problems.length === 0 ? [] : [openProblems(problems)]),
     findings('isolation', 'Isolation', 'Checks that the drill could not reach production', isolation),
     findings('cleanup', 'Clean-up', 'Checks that all drill resources were deleted', cleanup),

@@ -24,6 +24,7 @@ ol { padding-left: 1.75rem; }
 .lead { font-size: 1.1rem; }
 .quiet, caption { color: var(--quiet); }
 .fill { border-bottom: 1px dashed var(--quiet); color: var(--quiet); }
+.figure { white-space: nowrap; }
 .badge { font-weight: 600; white-space: nowrap; }
 .badge.good { color: var(--good); }
 .badge.bad { color: var(--bad); }

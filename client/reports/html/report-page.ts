@@ -62,7 +62,7 @@ function times(report: Report): Html {
       ['Measure', 'Actual', 'Target', 'Status', 'Basis'],
       compareWithTargets(report, duration).map(({ name, measured, target, verdict, basis }) => [
         name,
-        measured,
+        html`<span class="figure">${measured}</span>`,
         target,
         badge(verdict),
         withCode(basis),
@@ -127,15 +127,13 @@ function summarize(report: Report): Html {
   const who = report.requestedBy ?? 'an unknown user';
   const because = report.reason === null ? '' : html` Reason: ${renderSentence(report.reason)}`;
   const doing = report.dryRun ? `started a dry run of ${report.slug}` : `started ${report.slug}`;
-  const cluster = `cluster ${report.cluster}`;
-  const what = report.target === '' ? cluster : `${report.target} on ${cluster}`;
   const took = endedAt === null ? 'an unknown time' : duration((Date.parse(endedAt) - Date.parse(startedAt)) / 1000);
   const loss = times.recoveryPointSeconds;
   const lost =
     result?.status !== 'recovered' || report.plan?.recoveryPoint.ifLostNow === true || loss === null || loss === 0
       ? ''
       : ` Up to ${duration(loss)} of data may have been lost.`;
-  return html`On ${utc(startedAt)}, ${who} ${doing} for ${what}.${because} ${
+  return html`On ${utc(startedAt)}, ${who} ${doing} on cluster ${report.cluster}.${because} ${
     result === null
       ? 'The run had no result when this report was generated: it was still running, or it had failed.'
       : html`Result after ${took}: ${resultLabel(report.slug, result.status, report.plan)}. ${renderResult(result, report)}`
@@ -145,8 +143,11 @@ function summarize(report: Report): Html {
 function renderResult(result: RecoveryResult, report: Report): Html {
   switch (result.status) {
     case 'recovered':
-    case 'planned':
-      return renderSentence(describeResult(result, report));
+    case 'planned': {
+      const text = describeResult(result, report);
+      // The title already names the target.
+      return text === report.target ? html`` : renderSentence(text);
+    }
     case 'nothing-to-do':
     case 'refused':
       return renderSentence(result.message);

@@ -17,7 +17,7 @@ export interface Attachment {
   readonly cluster: ClusterTopology;
 }
 
-/** A role that a CloudFormation stack has created. It has no other policy. */
+/** A role that a CloudFormation stack has created. It has no other policy until a test attaches one. */
 export interface StackRole {
   readonly trust: readonly {
     readonly Action: string | readonly string[];

@@ -55,7 +55,13 @@ export function identityOf(iam: IamSettings, caller: Caller): Identity | undefin
   const principal = findPrincipal(iam, caller);
   if (principal === undefined) return undefined;
   const stackRole = iam.stackRoles?.[principal];
-  if (stackRole !== undefined) return { name: principal, policies: stackRole.policies };
+  if (stackRole !== undefined) {
+    const attached = iam.attached.filter((attachment) => attachment.principal === principal);
+    return {
+      name: principal,
+      policies: [...stackRole.policies, ...attached.map(({ policy, cluster }) => filledIn(policy, cluster))],
+    };
+  }
   const key = JSON.stringify([principal, iam.layout, iam.attached]);
   const identity = known.get(key) ?? {
     name: principal.startsWith('arn:') ? principal : `rekindle/${principal}`,

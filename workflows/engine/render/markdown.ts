@@ -16,18 +16,13 @@ function cell(text: string): string {
 }
 
 /** The result in one line, starting with its label in bold. */
-export function resultLine({
-  slug,
-  result,
-  plan,
-  target,
-}: Pick<Report, 'slug' | 'result' | 'plan' | 'target'>): string {
+export function resultLine({ slug, result, plan }: Pick<Report, 'slug' | 'result' | 'plan'>): string {
   if (result === null) return '**Running.**';
   const label = resultLabel(slug, result.status, plan);
   switch (result.status) {
     case 'recovered':
     case 'planned':
-      return markdown`**${label}.** ${describeResult(result, { plan, target })}`;
+      return markdown`**${label}.** ${describeResult(result, { plan })}`;
     case 'nothing-to-do':
     case 'refused':
       return markdown`**${label}: ${result.reason}.** ${sentence(result.message)} ${result.next}`;
