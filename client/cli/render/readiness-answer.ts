@@ -48,11 +48,16 @@ export function renderFixes(found: ClusterReadiness, style: Style, initCommand?:
   ];
 }
 
-/** Missing and late backups come before the rarer disasters, and those before a missing drill. */
+/** What cannot be recovered comes first, then what one command fixes, and a missing drill last. */
 function listFixes(found: ClusterReadiness, initCommand: string | undefined): Gap[] {
   const isDrill = ({ question }: Gap): boolean => question === 'proved';
   const needsInstall = (gap: Gap): boolean => isDrill(gap) || gap.targets === found.offsite?.targets;
+  const rank = (gap: Gap): number => {
+    if (gap.question === 'recoverable') return 0;
+    if (isDrill(gap)) return 3;
+    return gap.command ? 1 : 2;
+  };
   return listGaps(found)
     .map((gap) => (initCommand && needsInstall(gap) ? { ...gap, command: initCommand } : gap))
-    .sort((one, other) => Number(isDrill(one)) - Number(isDrill(other)));
+    .sort((one, other) => rank(one) - rank(other));
 }

@@ -4,6 +4,7 @@ import { type RecoveryResult, resultLabel } from '../../../contracts/recovery/re
 import {
   describeResult,
   formatUndoCommand,
+  listNotes,
   listPassedChecks,
   listTasks,
 } from '../../../contracts/recovery/wording/result.ts';
@@ -14,20 +15,23 @@ type Run = Pick<Progress, 'slug' | 'plan'> & Partial<Pick<Progress, 'evidence' |
 
 /** What is wrong comes first, with the commands that it advises. The notes follow. */
 export function renderResult(result: RecoveryResult, style: Style, run: Run): string[] {
-  const { notes = [], nextActions = [], undo = [] } = result;
+  const notes = listNotes(result, run);
+  const { nextActions = [], undo = [] } = result;
   const lines = renderEnding(result, style, run);
   // `rekindle run` prints the same arguments under its own name.
   const isShown = (command: string): boolean =>
     [...lines, ...notes].some((line) => line.includes(command.replace('rekindle start', '')));
   const commands = nextActions.map(formatStartCommand).filter((command) => !isShown(command));
+  const tasks = listTasks(result, run);
+  const undoCommands = undo.map(formatUndoCommand).filter((command) => !tasks.some((task) => task.endsWith(command)));
   const passed = listPassedChecks(run.evidence ?? []);
   return [
     ...lines,
     ...commands.map((command) => `next: ${command}`),
     ...(passed.length === 0 ? [] : [`verified: ${passed.join(', ')}`]),
-    ...listTasks(result, run).map((task) => `then: ${task}`),
+    ...tasks.map((task) => `then: ${task}`),
     ...notes.map((note) => `note: ${note}`),
-    ...undo.map((action) => `undo: ${formatUndoCommand(action)}`),
+    ...undoCommands.map((command) => `undo: ${command}`),
   ];
 }
 

@@ -9,7 +9,7 @@ import {
 } from '../../../contracts/recovery/report-view.ts';
 import type { Problem, RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
-import { describeResult, formatUndoCommand, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { describeResult, formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
 import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { plural } from '../../../lib/text.ts';
 import { drillSection } from './drill-section.ts';
@@ -41,7 +41,7 @@ function result({ result: ended, slug, plan, problems, undone, left }: Report): 
     'Result',
     html`<p>${badge(resultBadge(ended?.status ?? null, slug, plan))}</p>
 ${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n` : problemsTable(problems)}${named('Rolled back', undone)}${named('Not rolled back', left)}
-${named('Still to do', listTasks(ended, { plan }))}${named('Notes', ended?.notes ?? [])}${named('Undo', undo)}`,
+${named('Still to do', listTasks(ended, { plan }))}${named('Notes', listNotes(ended, { plan }))}${named('Undo', undo)}`,
   );
 }
 

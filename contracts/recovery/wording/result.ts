@@ -1,6 +1,7 @@
 /** Words a result, for the CLI, the console, the Temporal UI, notifications and reports. Pure. */
 
 import { quote } from '../../../lib/shell-quote.ts';
+import { plural } from '../../../lib/text.ts';
 import { formatStartCommand, type NextAction } from '../advice.ts';
 import type { Plan } from '../plan.ts';
 import { type Claim, detailOf, type Evidence, type RecoveryResult } from '../result.ts';
@@ -17,8 +18,8 @@ export function describeResult(result: RecoveryResult, { plan, target }: EndedRu
   if (plan === null || !('summary' in result) || result.summary !== plan.summary) return detailOf(result);
   const words = plan.outline && wordOutline(plan.outline, null);
   if (result.status === 'planned') return words?.action ?? result.summary;
-  // The label of a backup, a drill or a check already says what was done.
-  const isLabelled = plan.recoveryPoint.ifLostNow || plan.scenario === 'consistency-check';
+  // The label of a backup, a drill, a check or a cleanup already says what was done.
+  const isLabelled = plan.recoveryPoint.ifLostNow || ['consistency-check', 'cleanup'].includes(plan.scenario ?? '');
   return words?.recovered ?? ((isLabelled && target) || result.summary);
 }
 
@@ -26,6 +27,14 @@ export function describeResult(result: RecoveryResult, { plan, target }: EndedRu
 export function listTasks(result: RecoveryResult | null, { plan }: EndedRun): readonly string[] {
   if (!plan?.outline || (result?.status !== 'recovered' && result?.status !== 'partial')) return [];
   return wordOutline(plan.outline, null).tasks ?? [];
+}
+
+/** The result's own notes, and what its undo commands leave out. */
+export function listNotes(result: RecoveryResult | null, { plan }: EndedRun): readonly string[] {
+  const { notes = [], undo } = result ?? {};
+  const { update = 0, recreate = 0 } = (plan?.outline?.kind === 'restore' && plan.outline.objects) || {};
+  if (undo === undefined || update + recreate === 0) return notes;
+  return [...notes, `An undo brings back the data, but not the ${plural(update + recreate, 'overwritten object')}`];
 }
 
 const checkNames: Readonly<Record<Claim, string>> = {

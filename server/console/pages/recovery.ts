@@ -6,7 +6,7 @@ import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { OperatorRequest, Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { describeResult, formatUndoCommand, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { describeResult, formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Caller } from '../../auth/caller.ts';
 import { formatRoles, hasRole, type Role } from '../../auth/caller.ts';
@@ -67,7 +67,8 @@ function statusLine(progress: Progress, status: string, trouble: string | null):
 
 function resultSummary(result: RecoveryResult, progress: Progress): Html {
   const { slug, plan, cluster, elapsedSeconds } = progress;
-  const { notes = [], undo = [] } = result;
+  const notes = listNotes(result, progress);
+  const { undo = [] } = result;
   const listed = (id: string, title: string, items: readonly Html[]): Shown =>
     items.length === 0 ? '' : section(id, title, list(items));
   const commands = undo.map((action) => html`<code>${formatUndoCommand(action)}</code>`);

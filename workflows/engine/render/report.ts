@@ -11,7 +11,7 @@ import {
   tabulateDrills,
 } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels, resultLabel } from '../../../contracts/recovery/result.ts';
-import { formatUndoCommand, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
 import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { duration, formatTime } from '../../../lib/text.ts';
@@ -37,7 +37,7 @@ export function renderReport(report: Report): string {
       (report.result?.undo ?? []).map((action) => markdownLine(`\`${formatUndoCommand(action)}\``)),
     ),
     ...list('Still to do', listTasks(report.result, report).map(markdownLine)),
-    ...list('Notes', (report.result?.notes ?? []).map(markdownLine)),
+    ...list('Notes', listNotes(report.result, report).map(markdownLine)),
     ...drillLines(report.drill, report.startedAt),
     ...evidence(report),
     ...steps(report),

@@ -43,6 +43,7 @@ const ordinary = [
   'etcd',
   'cluster',
   'failover',
+  'config-restore',
 ];
 
 it.each(ordinary)('%s has a plan of at most 14 lines, also in a dry run, and a result of 6', (name) => {
@@ -50,7 +51,8 @@ it.each(ordinary)('%s has a plan of at most 14 lines, also in a dry run, and a r
   const dryRun = { ...readRun(name), steps: [], evidence: [], result: { status: 'planned' } };
   expect(plan.length).toBeLessThanOrEqual(14);
   expect(renderBriefProgress(dryRun, 0, plain, width)).toEqual([...plan, 'planned: Nothing was changed.']);
-  expect(ended.slice(ended.indexOf('') + 1).length).toBeLessThanOrEqual(6);
+  // The evacuation has a note on the writes that it has lost.
+  expect(ended.slice(ended.indexOf('') + 1).length).toBeLessThanOrEqual(name === 'zone' ? 8 : 6);
 });
 
 it.each(ordinary)('the full plan of %s has everything that the brief one omits', (name) => {
@@ -65,6 +67,14 @@ it.each(ordinary)('a take-over of %s shows that it is one, with all its warnings
   const plan = takeOverPlan(lost, { plan: readRun(name).plan, effectsOf: 'lost' }, { through: 1, undoing: false });
   const text = renderBriefPlan(plan, plain, {}, 10_000).join('\n');
   for (const line of ['Take over lost run', ...plan.warnings]) expect(text).toContain(line);
+});
+
+it('a rollback that overwrote objects says that its undo does not revert them', () => {
+  const run = readRun('namespace-rollback');
+  run.plan.outline.objects.update = 2;
+  expect(renderBriefProgress(run, 0, plain, width)).toContain(
+    'note: An undo brings back the data, but not the 2 overwritten objects',
+  );
 });
 
 const scenarioPages = readdirSync('docs/scenarios').flatMap((file) =>

@@ -28,7 +28,7 @@ describe('the report', () => {
       ...['Preconditions', 'Decisions', 'Timeline', 'Post-mortem'],
     ]);
     expect(page.texts).toEqual([expect.stringContaining('1 problem.')]);
-    expect(page.lists).toHaveLength(8);
+    expect(page.lists).toHaveLength(9);
   });
 
   it('tells who asked for what, when, and how long it took against what was promised', () => {
