@@ -16,6 +16,20 @@ const recoveryInterceptors = [
 ].map((file) => join(repository, 'workflows', 'engine', file));
 const migrationInterceptor = join(repository, 'workflows', 'engine', 'migration', 'interceptor.ts');
 
+interface CompilerRule {
+  readonly use?: { readonly options?: { readonly jsc?: object } };
+}
+
+/**
+ * The SDK compiles to ES2017, where object spread becomes slow helper functions. With thousands of volumes they bring a workflow task
+ * close to the SDK's limit of 5 s, at which Node.js ends the worker.
+ */
+function withNativeSpread<Rule>(rule: Rule): Rule {
+  const { use } = (rule ?? {}) as CompilerRule;
+  if (use?.options?.jsc === undefined) return rule;
+  return { ...rule, use: { ...use, options: { ...use.options, jsc: { ...use.options.jsc, target: 'es2018' } } } };
+}
+
 /** Bundles a module's exports as workflows. `madeOf` lists the absolute paths of the source files. */
 export async function bundleWorkflows(
   workflowsPath: string,
@@ -32,6 +46,7 @@ export async function bundleWorkflows(
     logger: new DefaultLogger('WARN'),
     webpackConfigHook: ({ output, plugins = [], ...config }) => ({
       ...config,
+      module: { ...config.module, rules: (config.module?.rules ?? []).map(withNativeSpread) },
       // Line mappings only: columns and source text would each cost every worker 15 MiB.
       devtool: 'inline-nosources-cheap-module-source-map',
       output: {
