@@ -86,9 +86,9 @@ export async function replayProbed(code: string, runs: readonly Run[]): Promise<
   });
 }
 
-/** The report among the activities that a run scheduled. */
+/** The report among the activities that a run scheduled. A migration cancels a running one through a call without input. */
 export function findReport(activities: readonly { activityType: string; input: unknown }[]): Report | undefined {
-  const saved = activities.find(({ activityType }) => activityType === 'saveReport');
+  const saved = activities.find(({ activityType, input }) => activityType === 'saveReport' && input?.json);
   return saved === undefined ? undefined : JSON.parse((saved.input as { json: string }).json);
 }
 

@@ -29,6 +29,12 @@ it.each(runs)('$name of $release repeats no change and is never stuck', { timeou
   expect(points.filter(({ isExecuting }) => isExecuting).length).toBeGreaterThan(5);
   for (const [index, { name, sent: recorded, isExecuting }] of points.entries()) {
     const sent = listSent(results[index]);
+    const hasReport = points.slice(0, index).some((earlier) => earlier.sent.includes('saveReport'));
+    if (hasReport && sent.includes('releaseScopes')) {
+      // A run whose state was converted only closes a second time.
+      expect([results[index].error, sent], name).toEqual([undefined, ['releaseScopes', 'notice']]);
+      continue;
+    }
     // A plan of 0.1.0 has another hash now, so its approver is notified again.
     const allowed = [...recorded, ...(startedWith[recorded[0]] ?? []), ...(isExecuting ? [] : ['notice'])];
     expect(results[index].error, name).toBeUndefined();
