@@ -27,7 +27,6 @@ import { type CheckOptions, checkRun, countWorkers, listLastEvents, type RunChec
 import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { type RecordedReport, readRecordedReport } from '../reports/recorded-report.ts';
 import { ClientError, createUnreadableError, isUnreadable } from './client-error.ts';
-import { readLastStep } from './last-step.ts';
 import {
   type ListedRecovery,
   type ScopedFilter,
@@ -36,6 +35,7 @@ import {
   visibilityQuery,
 } from './listed-recovery.ts';
 import { withWaits } from './pending-waits.ts';
+import { readLastStep } from './recorded-activities.ts';
 import { startOptions } from './start-options.ts';
 import { describeTermination, type TerminationRecord, terminateRun } from './termination-record.ts';
 import { isQueryImpossible, type TemporalTarget, translateClientError, unknownRun, unreachable } from './translate.ts';

@@ -1,11 +1,11 @@
-import { type Client, defaultPayloadConverter } from '@temporalio/client';
-import { decode } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
+import type { Client } from '@temporalio/client';
 import { z } from 'zod';
 import { type Progress, pickRequest, toChildProgress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { ReportEntry, StoredReport } from '../../contracts/recovery/stored-report.ts';
 import { checkFormat } from '../../errors/formats.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
+import { decodeActivityPayload } from '../recoveries/recorded-activities.ts';
 import { orderTime } from './report-archive.ts';
 
 /** The final report as the recovery passed it to `saveReport`: the same content as in the bucket, encrypted with the codec keys. */
@@ -34,7 +34,7 @@ export async function readRecordedReport(
   workflowId: string,
   runId: string,
 ): Promise<RecordedReport | null> {
-  const { namespace, loadedDataConverter } = client.options;
+  const { namespace } = client.options;
   const uploads = new Set<string>();
   let nextPageToken: Uint8Array | null = null;
   for (let seen = 0; seen < lastEvents; ) {
@@ -50,17 +50,13 @@ export async function readRecordedReport(
       if (completed) uploads.add(String(completed.scheduledEventId));
       const scheduled = event.activityTaskScheduledEventAttributes;
       if (scheduled?.activityType?.name !== 'saveReport') continue;
-      const context = {
-        type: 'activity',
-        namespace,
+      const recorded = await decodeActivityPayload(
+        client,
         workflowId,
-        activityId: scheduled.activityId ?? '',
-        isLocal: false,
-      } as const;
-      const recorded = scheduled.input?.payloads?.slice(0, 1) ?? [];
-      const payloads = await decode(loadedDataConverter.payloadCodecs, recorded, context);
-      // The codec wraps a payload that it cannot authenticate, and the wrapper does not match the schema.
-      const input = saveReportInput.safeParse(payloads[0] && defaultPayloadConverter.fromPayload(payloads[0]));
+        scheduled.activityId,
+        scheduled.input?.payloads?.[0],
+      );
+      const input = saveReportInput.safeParse(recorded);
       if (!input.success) return null;
       const { bucket, prefix, json, markdown } = input.data;
       const report = JSON.parse(json) as Report;

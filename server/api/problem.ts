@@ -3,6 +3,7 @@ import type { InputProblem } from '../../config/explain-issues.ts';
 import type { Code } from '../../errors/codes.ts';
 import { codes, isCode } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { capitalize } from '../../lib/text.ts';
 
 /** An RFC 9457 error response: `detail` and `next` are for people, `code` is for programs. */
 export interface Problem {
@@ -87,7 +88,7 @@ function problem(code: string, status: number, detail: string, next?: string): P
   const words = code.replaceAll('-', ' ');
   return {
     type: `https://rekindle.io/problems/${code}`,
-    title: `${words.charAt(0).toUpperCase()}${words.slice(1)}`,
+    title: capitalize(words),
     status,
     detail,
     code,

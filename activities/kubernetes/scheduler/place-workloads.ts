@@ -142,14 +142,8 @@ export function summarizePlaces(
   const unplaced = new Map<string, UnplacedWorkload>();
   const replicas = groupBy([...outcomes.keys()], ({ workload }) => workload);
   let placed = 0;
-  for (const [
-    {
-      workload,
-      isRunning,
-      pods: [first],
-    },
-    outcome,
-  ] of outcomes) {
+  for (const [replica, outcome] of outcomes) {
+    const { workload, isRunning } = replica;
     if (!('reasons' in outcome)) {
       placed += 1;
       if (outcome.doubt !== undefined) doubts.add(outcome.doubt);
@@ -158,7 +152,7 @@ export function summarizePlaces(
       const { pods = 0, losesPods = false } = unplaced.get(workload) ?? {};
       unplaced.set(workload, {
         workload,
-        namespace: first?.pod.metadata.namespace ?? '',
+        namespace: replica.pods[0]?.pod.metadata.namespace ?? '',
         otherPods: (replicas.get(workload)?.length ?? 0) - pods - 1,
         pods: pods + 1,
         reasons: outcome.reasons,

@@ -8,7 +8,7 @@ import {
   summarizeBriefly,
   summarizePlan,
 } from '../../../contracts/recovery/plan-summary.ts';
-import { listUnmet, splitLosses, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
+import { listDetails, listUnmet, splitLosses, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { hang } from './wrap.ts';
@@ -59,7 +59,7 @@ export function renderBriefPlan(
 export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): string[] {
   const summary = summarizePlan(plan, source);
   const request = describeRequest(source);
-  const { unusual, routine } = splitWarnings(plan);
+  const { unusual } = splitWarnings(plan);
   const hasPlaceholders = listUnplannedSteps(plan).length > 0;
   return [
     `${style.bold('plan')} ${plan.hash}`,
@@ -71,7 +71,7 @@ export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): s
       (one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${one.name}: ${explainPrecondition(one)}`,
     ),
     ...unusual.map((warning) => `  ${style.warn('!')} ${warning}`),
-    ...[...(plan.outline ? [plan.problem, plan.summary] : []), ...routine].map((detail) => `  - ${detail}`),
+    ...listDetails(plan).map((detail) => `  - ${detail}`),
     ...plan.steps.flatMap(({ title, effect, target, undo }) => [
       `  step: ${title}`,
       `    ${effect}: ${target}`,

@@ -16,6 +16,11 @@ export function splitLosses({ recoveryPoint, routineLosses }: Omit<Plan, 'steps'
   return split(recoveryPoint.losses, routineLosses);
 }
 
+/** What a brief view leaves out: the plan's own words for its outline, and its routine warnings. */
+export function listDetails(plan: Plan): string[] {
+  return [...(plan.outline ? [plan.problem ?? [], plan.summary].flat() : []), ...splitWarnings(plan).routine];
+}
+
 function split(lines: readonly string[] = [], routineIndexes: readonly number[] = []): Split {
   const routine = new Set(routineIndexes);
   return {

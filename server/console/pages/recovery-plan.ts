@@ -8,7 +8,7 @@ import {
   type SummaryEntry,
   summarizePlan,
 } from '../../../contracts/recovery/plan-summary.ts';
-import { listUnmet, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
+import { listDetails, listUnmet, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { duration, plural } from '../../../lib/text.ts';
 
 /** A text of this length takes at most two lines on a phone, so it needs no fold. */
@@ -45,7 +45,7 @@ export function warningCount(plan: Plan): Shown {
 export function planDetails(plan: Plan): Html {
   const { hash, approvalBecause, preconditions, steps, recoveryTimeSeconds } = plan;
   const warnings = listWarnings(plan);
-  const routine = [...(plan.outline ? [plan.problem ?? [], plan.summary].flat() : []), ...splitWarnings(plan).routine];
+  const routine = listDetails(plan);
   const met = preconditions.filter((one) => one.met).map(({ name, detail }) => withCode(`${name}: ${detail}`));
   const rows = steps.map(({ title, effect, target, undo }) => [
     withCode(title),

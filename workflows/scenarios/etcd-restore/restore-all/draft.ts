@@ -2,7 +2,7 @@ import type { CountedNames, HostFacts, Rewind } from '../../../../activities/etc
 import type { SnapshotRecord } from '../../../../activities/etcd/cluster/contract.ts';
 import { warnOfUnreadable } from '../../../../contracts/etcd-snapshots.ts';
 import type { PlanDraft, Precondition } from '../../../../contracts/recovery/plan.ts';
-import { formatTime, plural } from '../../../../lib/text.ts';
+import { capitalize, formatTime, plural } from '../../../../lib/text.ts';
 import { diskSpacePrecondition } from '../../../shared/etcd/alarms.ts';
 import { certificatePreconditions } from '../../../shared/etcd/certificates.ts';
 import { minorsAhead } from '../../../shared/etcd/host-state.ts';
@@ -54,7 +54,7 @@ export function draftOf(
     warnings: [
       describeRewind(cluster, record),
       ...commonWarnings,
-      ...(old === null ? [] : [`${old[0]?.toUpperCase()}${old.slice(1)}.`]),
+      ...(old === null ? [] : [`${capitalize(old)}.`]),
       ...fenceWarnings(fenced, planned.length),
       ...agentWarnings(hosts, keepsAgents),
       ...warnOfUnreadable(snapshots?.unreadable?.filter(({ key }) => key > record.key)),
