@@ -402,15 +402,6 @@ export function listMoveChecks(work: MovePlanData, { move: state = {} }: CrossSt
     target: `custom resources in ${cluster}`,
     source: 'LIST of each kind',
   } as const;
-  const moveBack = {
-    cluster: fromCluster,
-    fromCluster: cluster,
-    toCluster: fromCluster,
-    backup: 'latest',
-    namespaces,
-    move: true,
-    policy: work.policy,
-  };
   const paused = formatList(source.reconcilers.map(describeObject));
   return [
     {
@@ -440,13 +431,10 @@ export function listMoveChecks(work: MovePlanData, { move: state = {} }: CrossSt
         return { ...heldBack, outcome: 'disproved', detail: pending.map(describePending).join('; '), next };
       },
     },
-    ...listNoteChecks(
-      [
-        `Switch DNS to ${cluster}, and back it up now: its earlier backups lack the moved data. ${fromCluster} keeps its stopped workloads and its volumes`,
-        ...(paused === '' ? [] : [`These stay paused in ${fromCluster} until you move back: ${paused}`]),
-        ...(state.notes ?? []),
-      ],
-      { undo: [{ scenario: 'cross-cluster-restore', input: moveBack }] },
-    ),
+    ...listNoteChecks([
+      `Switch DNS to ${cluster}, and back it up now: its earlier backups lack the moved data. ${fromCluster} keeps its stopped workloads and its volumes`,
+      ...(paused === '' ? [] : [`These stay paused in ${fromCluster} until you move back: ${paused}`]),
+      ...(state.notes ?? []),
+    ]),
   ];
 }
