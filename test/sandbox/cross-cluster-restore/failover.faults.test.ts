@@ -203,7 +203,7 @@ describe('docs/failover.md', { timeout: 900_000 }, () => {
         await sleep(300);
       }
     })();
-    await expectRecovered(failBack).finally(() => {
+    const { undo } = await expectRecovered(failBack).finally(() => {
       isMoving = false;
     });
     await client;
@@ -224,6 +224,13 @@ describe('docs/failover.md', { timeout: 900_000 }, () => {
     expect((await read('prod', kinds.cronJob, 'bill')).spec.suspend).toBe(false);
     expect((await read('dr', kinds.cronJob, 'bill')).spec.suspend).toBe(true);
     expect((await read('dr', kinds.claim, 'data-db-0')).status.phase).toBe('Bound');
+
+    const [{ scenario, input }] = undo;
+    const back = await run(`rekindle start ${scenario} --input ${JSON.stringify(input)} --dry-run --wait`);
+    expect(back.result, back.log).toMatchObject({
+      status: 'planned',
+      summary: expect.stringContaining('from prod to dr'),
+    });
   });
 
   it('refuses to repeat the move, which would bring the outdated data back', async () => {

@@ -24,7 +24,7 @@ import { assessClaimData, findEarlierState } from '../namespace-restore/part.ts'
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { decide } from './decide.ts';
 import { type CrossFacts, getStore } from './model.ts';
-import { assessMove } from './move/plan.ts';
+import { assessMove, moveDefaults } from './move/plan.ts';
 import { assessCopies, findCopyRefusal, omitCopyTags, readCopiedSnapshots, restrictToCopies } from './offsite.ts';
 import {
   findEarlierDrills,
@@ -156,7 +156,7 @@ export async function assess(
   context: ScenarioContext,
 ): Promise<CrossFacts> {
   if (!admitted.input.move) return assessRestore(admitted, context, 'restore');
-  const facts = await assessRestore(admitted, context, 'move');
+  const facts = await assessRestore({ ...admitted, input: { ...moveDefaults, ...admitted.input } }, context, 'move');
   return { ...facts, move: await assessMove(admitted.input, facts.source, admitted.settings.region) };
 }
 

@@ -5,6 +5,7 @@ import type { Writers } from '../../../../activities/kubernetes/workloads/contra
 import type { ModifierRule } from '../../../../activities/restore/core/contract.ts';
 import { usesOffsiteCopies } from '../../../../contracts/backup-source.ts';
 import { describeColdVolume, mergeInitializations, shareRegionalRate } from '../../../../contracts/ebs-timing.ts';
+import type { NextAction } from '../../../../contracts/recovery/advice.ts';
 import type { RunSettings } from '../../../../contracts/recovery/input.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { ownValue } from '../../../../lib/objects.ts';
@@ -18,6 +19,9 @@ import type { CrossFacts, CrossPlanData, MoveFacts, MovePlanData } from '../mode
 import { getStore } from '../model.ts';
 import { placeLiveWorkloads, readBackupPolicy, readOffsiteTargets, surveyWriters } from '../proxies.ts';
 import { estimateTransfer, warnOfFullCopies } from './transfer.ts';
+
+/** A move overwrites the stopped workloads that a standby or an earlier move has left in the target. */
+export const moveDefaults = { existing: 'update' } as const;
 
 /** Fields that describe the move or this run, and are not passed to its restore. */
 const ownFields: ReadonlySet<string> = new Set([
@@ -137,6 +141,25 @@ export function decideMove(
       ],
     },
   };
+}
+
+/** The move that brings the application back, with the writes that the target has accepted. Pure. */
+export function reverseMove({ cluster, fromCluster, namespaces, policy, restoreInput }: MovePlanData): NextAction {
+  const { zoneMapping, storageClassMapping } = restoreInput as Partial<CrossClusterRestoreInput>;
+  const invert = (mapping: Readonly<Record<string, string>>): Record<string, string> =>
+    Object.fromEntries(Object.entries(mapping).map(([from, to]) => [to, from]));
+  const input = {
+    cluster: fromCluster,
+    fromCluster: cluster,
+    toCluster: fromCluster,
+    backup: 'latest',
+    namespaces,
+    move: true,
+    policy,
+    ...(zoneMapping && { zoneMapping: invert(zoneMapping) }),
+    ...(storageClassMapping && { storageClassMapping: invert(storageClassMapping) }),
+  };
+  return { scenario: 'cross-cluster-restore', input };
 }
 
 function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFacts, move: MoveFacts): Precondition[] {

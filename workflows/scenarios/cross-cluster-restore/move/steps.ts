@@ -41,6 +41,7 @@ import {
   stopWriters,
   surveyWriters,
 } from '../proxies.ts';
+import { moveDefaults, reverseMove } from './plan.ts';
 import { isAnotherPassUseful } from './transfer.ts';
 
 const retryOrAbort = 'Fix the cause and decide `retry`. Or decide `abort`, which restarts the source.';
@@ -257,7 +258,7 @@ async function restoreFinalBackup(run: Run): Promise<string> {
     );
   // With `asOf`, every PVC gets the backup's data, whatever it holds now.
   const input = {
-    existing: 'update',
+    ...moveDefaults,
     ...work.restoreInput,
     ...{ backup: state.backup?.name, asOf: state.backup?.asOf, replicas: 'zero', ...describeChild(context) },
   } as CrossClusterRestoreInput;
@@ -294,9 +295,7 @@ function findApproval(
   { approvalBecause, hash: planHash }: Omit<Plan, 'steps'>,
   { replaced }: MovePlanData,
 ): Pick<RecoveryInput, 'approval' | 'planHash'> {
-  const toWords = (text: string): string => text.split(/,? /).sort().join();
-  const isCovered =
-    approvalBecause === undefined || toWords(approvalBecause) === toWords(describeReplacedData(replaced));
+  const isCovered = approvalBecause === undefined || approvalBecause === describeReplacedData(replaced);
   return isCovered ? { approval: 'required', planHash } : {};
 }
 
@@ -431,10 +430,16 @@ export function listMoveChecks(work: MovePlanData, { move: state = {} }: CrossSt
         return { ...heldBack, outcome: 'disproved', detail: pending.map(describePending).join('; '), next };
       },
     },
-    ...listNoteChecks([
-      `Switch DNS to ${cluster}, and back it up now: its earlier backups lack the moved data. ${fromCluster} keeps its stopped workloads and its volumes`,
-      ...(paused === '' ? [] : [`These stay paused in ${fromCluster} until you move back: ${paused}`]),
-      ...(state.notes ?? []),
-    ]),
+    ...listNoteChecks(
+      [
+        `Switch DNS to ${cluster}, and back it up now: its earlier backups lack the moved data. ${fromCluster} keeps its stopped workloads and its volumes`,
+        ...(paused === '' ? [] : [`These stay paused in ${fromCluster} until you move back: ${paused}`]),
+        ...(work.restoreInput.modifiers
+          ? ['An undo keeps the changes of `modifiers`: add rules that reverse them']
+          : []),
+        ...(state.notes ?? []),
+      ],
+      { undo: [reverseMove(work)] },
+    ),
   ];
 }

@@ -136,7 +136,7 @@ function listLinked({ namespace, name }: ClaimReplacement, facts: ClaimFacts | u
 
 /** The reason for the approval. */
 export function describeReplacedData(claims: readonly string[]): string {
-  return `the current data of PVC ${claims.join(', ')} is replaced with the saved data (the current PV is kept)`;
+  return `the current data of PVC ${claims.toSorted().join(', ')} is replaced with the saved data (the current PV is kept)`;
 }
 
 /** Continues the plan's summary. */
