@@ -1,19 +1,14 @@
 /** Reads the activities in a run's history, without a worker. */
+
 import type { Client } from '@temporalio/client';
 import { defaultPayloadConverter, type Payload } from '@temporalio/common';
 import { decode } from '@temporalio/common/lib/internal-non-workflow/codec-helpers.js';
-
-const lastEvents = 50;
+import { listLastEvents } from '../../temporal/run-checks.ts';
 
 /** The title of the last step that scheduled an activity. Null if the end of the history shows none. */
 export async function readLastStep(client: Client, workflowId: string, runId = ''): Promise<string | null> {
-  const { namespace } = client.options;
-  const { history } = await client.workflowService.getWorkflowExecutionHistoryReverse({
-    namespace,
-    execution: { workflowId, runId },
-    maximumPageSize: lastEvents,
-  });
-  for (const { activityTaskScheduledEventAttributes: scheduled, userMetadata } of history?.events ?? []) {
+  const { events } = await listLastEvents(client, { workflowId, runId });
+  for (const { activityTaskScheduledEventAttributes: scheduled, userMetadata } of events) {
     if (!scheduled || !userMetadata?.summary) continue;
     const title = await decodeActivityPayload(client, workflowId, scheduled.activityId, userMetadata.summary);
     return typeof title === 'string' ? title : null;

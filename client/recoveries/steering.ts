@@ -13,6 +13,7 @@ import {
   resumeUpdate,
 } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
+import { isAboutPlan, readTimeline } from '../../contracts/recovery/timeline.ts';
 import { namesStep } from '../../contracts/volume-sets.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { CheckOptions, RunCheck } from '../../temporal/run-checks.ts';
@@ -205,8 +206,9 @@ export function approvalId(
   { planRounds, timeline }: Pick<Progress, 'planRounds' | 'timeline'>,
   { planHash, decision, actor }: Approval,
 ): string {
-  // A worker of release 0.1.0 reports the rounds only in its timeline, in this wording.
-  const countInTimeline = () => timeline.filter(({ what }) => what.startsWith(`Plan ${planHash.slice(0, 12)}:`)).length;
+  // A worker of release 0.1.0 reports the rounds only in its timeline.
+  const countInTimeline = () =>
+    readTimeline(timeline).filter((entry) => entry.event === 'planned' && isAboutPlan(entry, planHash)).length;
   const round = planRounds === undefined ? countInTimeline() : (planRounds[planHash] ?? 0);
   return id('approve', planHash, round, decision, actor);
 }

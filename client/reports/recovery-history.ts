@@ -2,11 +2,13 @@
  * Reads finished and running recoveries from Temporal and from the artefact bucket. `html/` renders their reports as
  * self-contained pages.
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { parseWorkflowId, type StoredReport } from '../../contracts/recovery/stored-report.ts';
+import { readTimeline } from '../../contracts/recovery/timeline.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { ClientError } from '../recoveries/client-error.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
@@ -103,7 +105,7 @@ export class RecoveryHistory {
     } catch (error) {
       const { report } = await this.#findStored(workflowId, runId, error, () => {});
       if (report.result !== null) return report.result;
-      const cause = report.timeline.findLast(({ what }) => what.startsWith('Failed: '))?.what ?? 'Failed';
+      const cause = readTimeline(report.timeline).findLast(({ event }) => event === 'failed')?.what ?? 'Failed';
       throw new ClientError(
         'failed',
         `${workflowId}: ${cause}. \`rekindle report ${workflowId}\` shows what happened.`,

@@ -8,6 +8,7 @@ import { capitalize, duration, plural } from '../../lib/text.ts';
 import { getInitializationSeconds, type Initialization, initializationRates } from '../ebs-timing.ts';
 import type { Consequence, Plan, PlanStep } from './plan.ts';
 import type { Progress, RequestField, TimelineEntry } from './progress.ts';
+import { findNotedReason } from './timeline.ts';
 import { type OutlineWords, wordOutline } from './wording/outline.ts';
 import { getStepKind, isDeletionReversible, labelStep, listDeleted } from './wording/steps.ts';
 
@@ -238,14 +239,8 @@ function describeProblem(plan: Plan, scenario: string, { timeline = [] }: PlanSo
     return problems.length === 1
       ? known(first)
       : known(`${plural(problems.length, 'failure')}: ${joinFirst(problems, '; ')}`, problems);
-  const problem = plan.problem ?? findReason(plan, timeline);
+  const problem = plan.problem ?? findNotedReason(timeline, plan.hash);
   return problem === undefined ? unknown('Unknown: this plan does not record the cause') : known(problem);
-}
-
-/** The engine notes the reason directly after the plan. */
-function findReason({ hash }: Plan, timeline: readonly TimelineEntry[]): string | undefined {
-  const index = timeline.findLastIndex(({ what }) => what.startsWith(`Plan ${hash.slice(0, 12)}:`));
-  return index === -1 ? undefined : /^Reason: (.+)/s.exec(timeline[index + 1]?.what ?? '')?.[1];
 }
 
 function describeDataLoss(plan: Plan): Answer {

@@ -29,8 +29,17 @@ export interface StepProgress {
   detail: string;
 }
 
+export const timelineEvents = ['planned', 'approved', 'rejected', 'blocked', 'failed'] as const;
+
+/** What an entry records, for programs. Other entries, and those of earlier releases, have only their text. */
+export interface TimelineFacts {
+  readonly event?: (typeof timelineEvents)[number];
+  /** The plan that was proposed, approved or rejected. */
+  readonly planHash?: string;
+}
+
 /** `actor` is set for an operator's action. */
-export interface TimelineEntry {
+export interface TimelineEntry extends TimelineFacts {
   readonly at: number;
   readonly what: string;
   readonly actor: string | null;

@@ -2,7 +2,9 @@
  * The report schema, published as `config/rekindle.report.schema.json`. The compiler keeps it consistent with
  * `Report`.
  */
+
 import { z } from 'zod';
+import { timelineEvents } from './progress.ts';
 import type { Report } from './report.ts';
 
 const text = z.string();
@@ -169,6 +171,8 @@ const entry = z.object({
   what: text,
   actor: text.nullable().describe('Set for an action of an operator.'),
   actorProof: z.exactOptional(actorProof),
+  event: z.exactOptional(z.enum(timelineEvents)).describe('Absent for other entries, and up to release 0.3.0.'),
+  planHash: z.exactOptional(text).describe('The plan that was proposed, approved or rejected.'),
 });
 
 const layer = z.object({

@@ -1,8 +1,10 @@
 /** The content that the Markdown and HTML reports share. The renderers add only layout and escaping. */
+
 import { duration, formatTime } from '../../lib/text.ts';
 import type { EarlierDrill } from './drill.ts';
 import type { Plan } from './plan.ts';
 import type { Report } from './report.ts';
+import { readTimeline } from './timeline.ts';
 
 /** A symbol, a word and a colour, so that the state does not depend on any one of them. */
 export interface Badge {
@@ -99,8 +101,7 @@ export function listPostMortemFacts(report: Report, format = duration): readonly
   const fact = (name: string, known: string | null, open = !known) => ({ name, known: known ?? '', open });
   const measured = (seconds: number | null) => (seconds === null ? 'unknown' : format(seconds));
   const people = new Set([requestedBy, ...decisions.map(({ actor }) => actor)].filter((name) => name !== null));
-  // Stored reports contain this phrase too, so `Gate.park` must keep it.
-  const wasBlocked = timeline.some(({ what }) => what.includes(' needs an operator: '));
+  const wasBlocked = readTimeline(timeline).some(({ event }) => event === 'blocked');
   return [
     fact('What failed', `${report.target || `cluster ${report.cluster}`}: ${reason ?? ''}`, reason === null),
     fact('Incident', report.incident),

@@ -1,6 +1,7 @@
 import type { OutcomeScope } from '../../activities/kubernetes/outcome/contract.ts';
 import type { ActorProof } from '../../contracts/recovery/actor-proof.ts';
 import type { DrillRecord } from '../../contracts/recovery/drill.ts';
+import type { Approval, OperatorDecision } from '../../contracts/recovery/messages.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import type {
   ChildRun,
@@ -10,6 +11,7 @@ import type {
   StepProgress,
   StepState,
   TimelineEntry,
+  TimelineFacts,
 } from '../../contracts/recovery/progress.ts';
 import type { Evidence, Problem, RecoveryResult, Remarks } from '../../contracts/recovery/result.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
@@ -121,13 +123,22 @@ export class Journal {
   }
 
   note(what: string, actor: string | null = null, at?: number): void {
-    this.#append(what, actor, at);
+    this.#append(what, actor, {}, at);
+    this.#changed();
+  }
+
+  noteEvent(what: string, facts: TimelineFacts): void {
+    this.#append(what, null, facts);
     this.#changed();
   }
 
   /** Notes an approval, a rejection or an operator's decision. */
-  noteAnswer(what: string, actor: string): void {
-    this.#answers.add(this.#append(what, actor));
+  noteAnswer(what: string, { actor, ...answer }: Approval | OperatorDecision): void {
+    const facts: TimelineFacts =
+      answer.decision === 'approve' || answer.decision === 'reject'
+        ? { event: answer.decision === 'approve' ? 'approved' : 'rejected', planHash: answer.planHash }
+        : {};
+    this.#answers.add(this.#append(what, actor, facts));
     this.#changed();
   }
 
@@ -140,12 +151,12 @@ export class Journal {
   notePlan(hash: string, what: string): void {
     const { planRounds = {} } = this.state;
     this.state.planRounds = { ...planRounds, [hash]: (planRounds[hash] ?? 0) + 1 };
-    this.note(`Plan ${hash.slice(0, 12)}: ${what}`);
+    this.noteEvent(`Plan ${hash.slice(0, 12)}: ${what}`, { event: 'planned', planHash: hash });
   }
 
-  #append(what: string, actor: string | null, at = this.#now()): TimelineEntry {
+  #append(what: string, actor: string | null, facts: TimelineFacts, at = this.#now()): TimelineEntry {
     const proved = actor === null || this.#proof === null ? {} : { actorProof: this.#proof };
-    const entry = { at, what, actor, ...proved };
+    const entry = { at, what, actor, ...proved, ...facts };
     if (this.state.timeline.length < timelineLimit) this.state.timeline.push(entry);
     return entry;
   }

@@ -230,7 +230,7 @@ async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryRes
   }
   if (error instanceof EndedByStep) return close(run, run.endedBy(error));
   const { code, message } = failureFacts(error);
-  run.journal.note(`Failed: ${code}: ${message}`);
+  run.journal.noteEvent(`Failed: ${code}: ${message}`, { event: 'failed' });
   await close(run, null);
   throw ApplicationFailure.create({
     type: code,

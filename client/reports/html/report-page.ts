@@ -9,8 +9,9 @@ import {
 } from '../../../contracts/recovery/report-view.ts';
 import type { Problem, RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
+import { isAboutPlan, readTimeline } from '../../../contracts/recovery/timeline.ts';
 import { describeResult, formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
-import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
+import { listDetails, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { plural } from '../../../lib/text.ts';
 import { drillSection } from './drill-section.ts';
 import { type Html, html, withCode } from './html.ts';
@@ -189,7 +190,9 @@ ${list(actions.length === 0 ? [html`☐ ${blank}`] : actions)}`,
 /** The plan as the approver saw it. */
 function planSection({ plan, decisions }: Report): Html {
   if (plan === null) return section('plan', 'Plan', html`<p>The run ended before it had a plan.</p>`);
-  const approved = decisions.findLast(({ what }) => what.startsWith(`Approved plan ${plan.hash.slice(0, 12)}`));
+  const approved = readTimeline(decisions).findLast(
+    (entry) => entry.event === 'approved' && isAboutPlan(entry, plan.hash),
+  );
   const asked =
     approved === undefined
       ? 'No approval is recorded: none was required, or none was given.'
@@ -227,6 +230,9 @@ ${plan.approvalBecause === undefined ? '' : html`<p>Approval was required: ${wit
           withCode(explainPrecondition(one)),
         ]),
       )
-}${named('Warnings', splitWarnings(plan).unusual)}${named('Details', splitWarnings(plan).routine)}${named('Changes that the plan discards', plan.recoveryPoint.losses ?? [])}`,
+}${named('Warnings', splitWarnings(plan).unusual)}${named(
+  'Details',
+  listDetails(plan).filter((detail) => detail !== plan.summary),
+)}${named('Changes that the plan discards', plan.recoveryPoint.losses ?? [])}`,
   );
 }

@@ -2,6 +2,7 @@ import { scaleLinear, scaleUtc } from 'd3-scale';
 import type { StepProgress, StepState } from '../../../contracts/recovery/progress.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import { describeStepState } from '../../../contracts/recovery/report-view.ts';
+import { readTimeline } from '../../../contracts/recovery/timeline.ts';
 import { plural } from '../../../lib/text.ts';
 import { type Html, html, withCode } from './html.ts';
 import { type Badge, badge, section, table } from './page.ts';
@@ -30,8 +31,8 @@ export function barsOf(report: Report): readonly Bar[] {
 
 /** One bar for each plan, from its proposal to the approval or rejection. */
 function approvals({ timeline }: Report): Bar[] {
-  return timeline.flatMap(({ what, actor, at }, index) => {
-    if (actor === null || !/^(Approved|Rejected) plan /.test(what)) return [];
+  return readTimeline(timeline).flatMap(({ event, actor, at }, index) => {
+    if (actor === null || (event !== 'approved' && event !== 'rejected')) return [];
     const asked = timeline.slice(0, index).findLast((entry) => entry.actor === null);
     return asked === undefined ? [] : [bar('Waiting for approval', asked.at, at, 'wait')];
   });

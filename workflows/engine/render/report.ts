@@ -12,7 +12,7 @@ import {
 } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels, resultLabel } from '../../../contracts/recovery/result.ts';
 import { formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
-import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
+import { listDetails, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { duration, formatTime } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
@@ -83,10 +83,11 @@ function head(report: Report): string[] {
 
 function planWarnings({ plan }: Report): string[] {
   if (plan === null) return [];
-  const { unusual, routine } = splitWarnings(plan);
+  const { unusual } = splitWarnings(plan);
+  const details = new Set([plan.summary, ...listDetails(plan)]);
   return [
     ...list('Warnings', unusual.map(markdownLine)),
-    ...list('Details of the plan', [plan.summary, ...routine].map(markdownLine)),
+    ...list('Details of the plan', [...details].map(markdownLine)),
   ];
 }
 

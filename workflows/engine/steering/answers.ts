@@ -76,7 +76,7 @@ export class Answers {
       this.#journal.notePlan(question.plan.hash, `${from} needs approval`);
     } else if (question?.kind === 'decision') {
       const { title, code, message } = question.request;
-      this.#journal.note(`${from}: ${title} needs an operator: ${code}: ${message}`);
+      this.#journal.noteEvent(`${from}: ${title} needs an operator: ${code}: ${message}`, { event: 'blocked' });
     } else {
       this.#journal.refresh();
     }
@@ -134,7 +134,7 @@ export class Answers {
   async #forwardAnswer(handed: ChildAnswer<PartAnswer>, what: string): Promise<void> {
     const { workflowId, answer } = handed;
     this.#parts.answered(handed);
-    this.#journal.noteAnswer(`${what}: forwarded to ${workflowId}`, answer.actor);
+    this.#journal.noteAnswer(`${what}: forwarded to ${workflowId}`, answer);
     await getExternalWorkflowHandle(workflowId).signal(answerSignal, answer);
   }
 

@@ -84,7 +84,7 @@ export class Gate {
     const verb = approval.decision === 'approve' ? 'Approved' : 'Rejected';
     this.#journal.noteAnswer(
       `${verb} plan ${approval.planHash.slice(0, 12)}${withComment(approval.comment)}`,
-      approval.actor,
+      approval,
     );
   }
 
@@ -123,7 +123,7 @@ export class Gate {
     this.#decision = decision;
     this.#journal.noteAnswer(
       `Decided ${decision.decision} for ${decision.stepId}${withComment(decision.comment)}`,
-      decision.actor,
+      decision,
     );
   }
 
@@ -134,7 +134,7 @@ export class Gate {
     this.#beforeAsking();
     this.#isAsking = true;
     this.#decision = null;
-    this.#journal.note(`${title} needs an operator: ${code}: ${message}`);
+    this.#journal.noteEvent(`${title} needs an operator: ${code}: ${message}`, { event: 'blocked' });
     this.#journal.state.operatorRequest = {
       stepId,
       title,

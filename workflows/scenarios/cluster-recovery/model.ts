@@ -86,6 +86,8 @@ export interface ClusterPlanData {
 export interface ChildOutcome extends Remarks {
   readonly layer: Layer;
   readonly status: RecoveryStatus | 'failed';
+  /** The code with which the child or its approver refused. */
+  readonly refusal?: string;
   readonly detail: string;
   readonly next?: string;
   /** What a cancelled child rolled back and left in place. */

@@ -142,7 +142,13 @@ function getMeasurements(report: PartReport | undefined): Partial<Pick<ChildOutc
 function remember(workflowId: string, report: PartReport | undefined, { timeline }: ClusterStepState): void {
   const room = Math.max(0, mostEntries - timeline.length);
   const entries = (report?.timeline ?? []).slice(0, room);
-  timeline.push(...entries.map((entry) => ({ ...entry, what: `${workflowId}: ${entry.what}` })));
+  // The parent records its own event for each question and answer of a child.
+  timeline.push(
+    ...entries.map(({ event: _event, planHash: _planHash, ...entry }) => ({
+      ...entry,
+      what: `${workflowId}: ${entry.what}`,
+    })),
+  );
 }
 
 /**
@@ -157,7 +163,7 @@ function inputOf({ part: { input }, planHash }: PlannedChild, { agreed, context 
 
 function summarizeResult(
   result: PartResult,
-): Pick<ChildOutcome, 'status' | 'detail' | 'next' | 'undone' | 'stays' | keyof Remarks> {
+): Pick<ChildOutcome, 'status' | 'refusal' | 'detail' | 'next' | 'undone' | 'stays' | keyof Remarks> {
   const { status, notes } = result;
   const ended = {
     status,
@@ -166,7 +172,7 @@ function summarizeResult(
     ...mergeNextActions([result]),
     ...mergeUndo([result]),
   };
-  if (result.status === 'refused') return { ...ended, next: result.next };
+  if (result.status === 'refused') return { ...ended, refusal: result.reason, next: result.next };
   if (result.status === 'cancelled') return { ...ended, undone: result.undone, stays: result.left };
   const [first] = result.status === 'partial' ? result.problems : [];
   return { ...ended, ...(first !== undefined && { next: first.next }) };

@@ -92,7 +92,8 @@ async function recover(planned: LayerPlanData, run: LayerRun): Promise<string> {
   if (layer === 'nodes' && run.work.zonesAtRisk !== undefined) await evacuateZonesWithoutNodes(run);
   // A volume may have been refused only because its zone had no node, or a webhook was down. An operator's answer stands.
   const refused = endedIn(layer, memory).filter(
-    ([, one]) => one.status === 'refused' && !one.detail.startsWith('approval-'),
+    ([, { status, refusal }]) =>
+      status === 'refused' && refusal !== 'approval-rejected' && refusal !== 'approval-timed-out',
   );
   if (isEarly && refused.length > 0) {
     context.report('Waiting for the nodes, to plan the refused volumes again');
@@ -159,11 +160,14 @@ async function planAndRun(
   const asks = seen !== null && open.length > 0 && (work.approval !== 'policy' || anyChildNeedsApproval(seen));
   const plan = asks ? planOfLayer(layer, seen) : null;
   const refused = plan === null ? null : await context.approvalOf(plan);
-  if (refused === null) await runChildren(layer, open, { ...run, agreed: asks || work.approval === 'whole' });
-  for (const { part } of refused === null ? [] : open) {
-    const detail = `${refused?.code}: ${refused?.message}`;
+  if (refused === null) {
+    await runChildren(layer, open, { ...run, agreed: asks || work.approval === 'whole' });
+    return;
+  }
+  for (const { part } of open) {
+    const detail = `${refused.code}: ${refused.message}`;
     const next = 'Re-run the recovery when you are ready to approve it.';
-    memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), detail, next };
+    memory.ended[startOf(part).workflowId] = { ...notRun(layer, part), refusal: refused.code, detail, next };
   }
 }
 

@@ -6,6 +6,7 @@ import { formatTime, plural } from '../../../lib/text.ts';
 import { type PlanOutline, refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import type { ConfigBackupInput } from './contract.ts';
 import type { ConfigFacts, ConfigPlanData } from './model.ts';
+import { getRejectedObject } from './model.ts';
 
 /** Plans the backup or the restore. Pure. */
 export function decide(
@@ -155,8 +156,7 @@ export function identifyPlan(work: ConfigPlanData, { settings, survey, restore }
   if (work.restore === null) {
     return { ...work, skippedKinds: survey.skipped, recipients: settings.recipients, canOpen: settings.canOpen };
   }
-  // Each line is `<object>: <reason>`.
-  const refused = work.restore.refused.map((line) => line.split(': ')[0]);
+  const refused = work.restore.refused.map(getRejectedObject);
   return {
     ...work,
     restore: { ...work.restore, refused },

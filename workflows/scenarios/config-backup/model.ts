@@ -35,3 +35,8 @@ export interface ConfigPlanData {
 export interface ConfigStepState {
   saved: SavedConfig | null;
 }
+
+/** Histories record a rejected object as `<object>: <reason>`. A name may have colons, as in `system:reader`, but no space. */
+export function getRejectedObject(record: string): string {
+  return record.split(': ')[0] ?? record;
+}

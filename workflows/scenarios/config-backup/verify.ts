@@ -2,6 +2,7 @@ import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { plural } from '../../../lib/text.ts';
 import { type Check, listNoteChecks, type ScenarioContext } from '../../engine/scenario.ts';
 import type { ConfigPlanData, ConfigStepState } from './model.ts';
+import { getRejectedObject } from './model.ts';
 import { checkConfigArchive, planConfigRestore } from './proxies.ts';
 
 /**
@@ -75,10 +76,10 @@ function offerUndo({ cluster }: ConfigPlanData, { kinds }: Restore, { saved }: C
 function reportRejected({ refused: lines }: Restore): Check[] {
   return lines.map((line) => ({
     claim: 'restored',
-    target: line.split(':')[0] ?? line,
+    target: getRejectedObject(line),
     run: async () => ({
       claim: 'restored',
-      target: line.split(':')[0] ?? line,
+      target: getRejectedObject(line),
       outcome: 'disproved',
       detail: line,
       source: 'PATCH ?dryRun=All',

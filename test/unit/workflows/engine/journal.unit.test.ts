@@ -20,7 +20,15 @@ it('a step keeps the time of its first attempt, and tells what is seen meanwhile
   const { plan } = reportOf();
   if (plan !== null) made.adopt(plan);
   expect(made.state).toMatchObject({ target: '', steps: [{ id: 'quiesce', state: 'pending', detail: '' }, {}, {}] });
-  expect(made.state.timeline).toEqual([{ at: 5, what: expect.stringMatching(/^Plan 4f2a90c1d7e6: /), actor: null }]);
+  expect(made.state.timeline).toEqual([
+    {
+      at: 5,
+      what: expect.stringMatching(/^Plan 4f2a90c1d7e6: /),
+      actor: null,
+      event: 'planned',
+      planHash: made.state.plan.hash,
+    },
+  ]);
   made.enter('executing');
   made.begin('quiesce');
   clock.now = 9;
@@ -56,7 +64,7 @@ it('a line from outside is kept once, on one line, and never takes the room of w
 it('finds an answer and counts the rounds of a plan without reading the timeline text', () => {
   const { made } = journal();
   for (const hash of ['a', 'b', 'a']) made.notePlan(hash, 'restore');
-  made.noteAnswer('go ahead', 'jo');
+  made.noteAnswer('go ahead', { actor: 'jo', decision: 'retry', stepId: 'wait' });
   made.note('Approved plan a', 'kim');
   expect(made.state.planRounds).toEqual({ a: 2, b: 1 });
   expect(made.findAnswer(0)).toMatchObject({ actor: 'jo' });

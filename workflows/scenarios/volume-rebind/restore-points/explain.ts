@@ -96,6 +96,8 @@ interface SkippedSnapshot {
   /** How to use it regardless, and how long that takes. */
   readonly next: string;
   readonly isLocal?: true;
+  /** It is usable as it is, once the input names it. */
+  readonly needsOnlyNaming?: true;
 }
 
 /** Those of other clusters are omitted unless named, so that the plan never suggests restoring their data. */
@@ -114,11 +116,12 @@ function listSkipped({ ec2Snapshots }: RebindFacts, eligible: readonly RebindPoi
     if (obstacle !== null) return { snapshot, why: obstacle.message, next: obstacle.next, isLocal: true };
     const copied = `${id} is a copy, created ${when(snapshot)}; its data is older than that, but may be newer than the chosen snapshot`;
     return dataTime(snapshot) === null
-      ? { snapshot, why: copied, next: `If it is, ${nameItAdvice}` }
+      ? { snapshot, why: copied, next: `If it is, ${nameItAdvice}`, needsOnlyNaming: true }
       : {
           snapshot,
           why: `nothing confirms that ${id} belongs to this PVC`,
           next: `If it does, ${nameItAdvice}`,
+          needsOnlyNaming: true,
           isLocal: true,
         };
   };
@@ -143,7 +146,7 @@ export function suggestOtherSnapshots(
 ): string {
   const lines = listSkipped(facts, eligible)
     .filter(
-      ({ snapshot, next }) => snapshot.snapshotId === (named ?? snapshot.snapshotId) && !next.endsWith(nameItAdvice),
+      ({ snapshot, needsOnlyNaming }) => snapshot.snapshotId === (named ?? snapshot.snapshotId) && !needsOnlyNaming,
     )
     .slice(0, maxListed)
     .map(({ why, next }) => (why === message ? next : `${why}. ${next}`));
