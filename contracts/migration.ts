@@ -25,7 +25,7 @@ export function keepsRecordedReport(workflowType: string): boolean {
  * that changes which activities its steps call.
  */
 export function getHistoryMarker(workflowType: string): string {
-  return replacesVolumes(workflowType) ? 'history-version-4' : 'history-version-3';
+  return replacesVolumes(workflowType) || workflowType === 'clusterBackup' ? 'history-version-4' : 'history-version-3';
 }
 
 /** The lease and the notifications plan nothing, and their histories replay in every release. */

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import type { Slug } from '../../contracts/catalogue.ts';
-import { replacesVolumes } from '../../contracts/migration.ts';
+import { getHistoryMarker, replacesVolumes } from '../../contracts/migration.ts';
 import { pauseUpdate, reportQuery, resumeUpdate } from '../../contracts/recovery/messages.ts';
 import type { Sandbox } from '../../sandbox/sandbox.ts';
 import { openCluster } from '../../sandbox/seed/cluster-access.ts';
@@ -144,7 +144,8 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
   const { sandbox, temporal } = ground;
   const situation = matrix.situations[upgrade.situation];
   const workflowId = situation.workflowId(name);
-  const isMigrated = migratedReleases.includes(upgrade.release) || replacesVolumes(matrix.workflowType);
+  const isMigrated =
+    migratedReleases.includes(upgrade.release) || getHistoryMarker(matrix.workflowType) !== 'history-version-3';
   const struck = matrix.slug === 'cluster-recovery' && activity !== approval ? 'volume-rebind/*' : workflowId;
   const startWorker = (diesIn: string, from = repository): Promise<WorkerProcess> => {
     const marker = join(sandbox.dir, `${name}-${diesIn}.died`);

@@ -11,6 +11,12 @@ const listApproved = (runs) => runs.filter(({ name }) => /-(approved|each-layer)
 const getRecordedReport = (run) => findReport(listScheduledActivities(run));
 /** As without codec keys, the history then has no plan. */
 const withoutCheckpoint = (run) => editInputs(run, (json) => json.replace('"basis":"{', '"other":"{'));
+const toReleasedEntry = ({ event: _event, planHash: _planHash, ...entry }) => entry;
+const withoutEvents = (report) => ({
+  ...report,
+  timeline: report.timeline.map(toReleasedEntry),
+  decisions: report.decisions.map(toReleasedEntry),
+});
 const anotherSnapshot = (json) => json.replaceAll('snap-0', 'snap-1');
 const rebind = getReleaseRun(second, 'volume-rebind-approved');
 const cutBefore = (run, name) => listUpgradePoints(run).find(({ sent }) => sent.includes(name));
@@ -32,7 +38,7 @@ describe.each([
     const answered = results.map(
       ({ events, report }) => events.find(({ kind }) => kind === 'report')?.report ?? report,
     );
-    expect(answered).toEqual(runs.map(getRecordedReport));
+    expect(answered.map(withoutEvents)).toEqual(runs.map(getRecordedReport));
     // An open cluster recovery writes its own report. Its history lacks the plans of its children, so they have current steps and estimates.
     const comparable = (report) => {
       if (report.slug !== 'cluster-recovery') return report;
@@ -42,7 +48,9 @@ describe.each([
       const json = JSON.stringify({ ...report, plan }, (key, value) => (estimates.includes(key) ? undefined : value));
       return JSON.parse(json.replaceAll(/(Plan |"hash":")[0-9a-f]{12,}/g, '$1'));
     };
-    expect(results.map(({ report }) => comparable(report))).toEqual(runs.map(getRecordedReport).map(comparable));
+    expect(results.map(({ report }) => comparable(withoutEvents(report)))).toEqual(
+      runs.map(getRecordedReport).map(comparable),
+    );
   }, 120_000);
 
   it('a run of 0.1.0 keeps its result, checks, requester and actors, however the workflows are worded', async () => {

@@ -17,6 +17,7 @@ import type { PlannerInput, PlannerName, PlannerResult } from '../../workflows/e
 import { previewPlan } from '../../workflows/engine/preview-plan.ts';
 import { readOnlyContext, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
 import { scenario as cleanup } from '../../workflows/scenarios/cleanup/part.ts';
+import { scenario as clusterBackup } from '../../workflows/scenarios/cluster-backup/part.ts';
 import { assessLayer } from '../../workflows/scenarios/cluster-recovery/assess.ts';
 import { layers } from '../../workflows/scenarios/cluster-recovery/contract.ts';
 import { scenario as clusterRecovery } from '../../workflows/scenarios/cluster-recovery/part.ts';
@@ -34,6 +35,7 @@ type AnyScenario = Scenario<RecoveryInput, unknown, unknown, unknown>;
 
 const scenarios: readonly AnyScenario[] = [
   cleanup,
+  clusterBackup,
   clusterRecovery,
   crossClusterRestore,
   namespaceRestore,

@@ -8,7 +8,7 @@ const runs = ['8235c086', '00a51bd0', '18aa85b8']
   .flatMap(readReleaseRuns)
   .filter(({ name }) => /-(approved|each-layer)$/.test(name))
   // The other runs of 0.3.0 replay unchanged.
-  .filter(({ name, release }) => release !== '18aa85b8' || /^(volume|namespace|cross|zone)-/.test(name));
+  .filter(({ name, release }) => release !== '18aa85b8' || /^(volume|namespace|cross|zone|cluster-backup)-/.test(name));
 
 /** What the current workflows may send in place of, or before, the recorded calls. */
 const newReads =

@@ -6,6 +6,7 @@ import type { OffsiteActivities } from '../../../activities/offsite/contract.ts'
 import type { S3Activities } from '../../../activities/storage/reports/contract.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
 import type { BackupActivities } from '../../../activities/velero/backup/contract.ts';
+import { proxyReads } from '../../engine/direct-calls.ts';
 import { changing, reading, undoing, waiting } from '../../engine/retries.ts';
 
 /** Timeouts in seconds. */
@@ -26,11 +27,11 @@ export const limits = {
 
 const margin = 15;
 
-export const { readBackupPolicy } = proxyActivities<InventoryActivities>(reading);
-export const { readVeleroHealth } = proxyActivities<VeleroActivities>(reading);
+export const { readBackupPolicy } = proxyReads<InventoryActivities>(reading);
+export const { readVeleroHealth } = proxyReads<VeleroActivities>(reading);
 export const { readVeleroInstallation, readBackupStanding, readSavedVolumes, readBackupOutcome, readRestoreTests } =
-  proxyActivities<BackupActivities>(reading);
-export const { findSnapshots } = proxyActivities<Ec2Activities>(reading);
+  proxyReads<BackupActivities>(reading);
+export const { findSnapshots } = proxyReads<Ec2Activities>(reading);
 export const { ensureVolumePolicy, ensureBackupSchedule, keepLastCopies, recordRestoreTest } =
   proxyActivities<BackupActivities>(changing);
 export const { createBackup } = proxyActivities<VeleroActivities>(changing);
@@ -42,10 +43,10 @@ export const waitBackup: VeleroActivities['waitBackup'] = (input) =>
   }).waitBackup(input);
 /** The last poll of thousands of snapshots can take minutes under throttling. */
 export const { waitSnapshotsSettled } = proxyActivities<Ec2Activities>(waiting(limits.snapshots + 300));
-export const { readBucketProtection } = proxyActivities<S3Activities>(reading);
+export const { readBucketProtection } = proxyReads<S3Activities>(reading);
 export const { startKastenRun } = proxyActivities<KastenActivities>(changing);
 export const { watchKastenRun } = proxyActivities<KastenActivities>(waiting(limits.backup + margin));
-export const { readOffsiteTargets, readOffsiteCopy } = proxyActivities<OffsiteActivities>(reading);
+export const { readOffsiteTargets, readOffsiteCopy } = proxyReads<OffsiteActivities>(reading);
 /** An unreachable destination is reported after a minute. */
 export const { prepareOffsiteBucket } = proxyActivities<OffsiteActivities>({
   ...changing,
