@@ -33,8 +33,9 @@ it('`npm run demo` restores the database, and the README’s command plans what 
     expect(readFileSync(join(directory, file), 'utf8')).not.toContain(link.searchParams.get('code'));
 
   await npm('run', 'sandbox', '--', 'break', 'volume-deleted');
-  const transcript = readRepositoryFile('README.md').split('```text')[1].split('```')[0];
-  const [, command] = /^\$ rekindle (.+)/m.exec(transcript);
+  const readme = readRepositoryFile('README.md');
+  const transcript = readme.split('```text')[1].split('```')[0];
+  const command = /`rekindle (recover .+?) -n \w+`.*`(-n \w+)`/.exec(readme).slice(1).join(' ');
   const launcher = `'${process.execPath}' -- bin/rekindle.js --env-file '${join(directory, 'env')}'`;
   const { stdout } = await run('sh', '-c', `${launcher} ${command} --dry-run`);
   expect(stdout).toContain(/Action +(.+? snap-)/.exec(transcript)[1]);
