@@ -48,6 +48,7 @@ function stage(
 }
 
 const readyStatus = '.status.conditions.[] | select( .type == "Ready" ) | .status';
+const containersReadyStatus = '.status.conditions.[] | select( .type == "ContainersReady" ) | .status';
 const deleted: MatchExpression = { key: '.metadata.deletionTimestamp', operator: 'Exists' };
 const alive: MatchExpression = { key: '.metadata.deletionTimestamp', operator: 'DoesNotExist' };
 const simple: MatchExpression[] = [
@@ -214,6 +215,19 @@ export function kwokConfiguration(workDir: string): object[] {
         { key: probeSelector, operator: 'DoesNotExist' },
         { key: '.status.phase', operator: 'In', values: ['Pending'] },
         { key: readyStatus, operator: 'NotIn', values: ['True'] },
+      ],
+      { statusTemplate: podRunning },
+    ),
+    // The node lifecycle controller marks the pods of a silent node as not Ready. A kubelet that returns corrects that.
+    stage(
+      'pod-ready-again',
+      'Pod',
+      [
+        alive,
+        ...simple,
+        { key: '.status.phase', operator: 'In', values: ['Running'] },
+        { key: containersReadyStatus, operator: 'In', values: ['True'] },
+        { key: readyStatus, operator: 'In', values: ['False'] },
       ],
       { statusTemplate: podRunning },
     ),

@@ -34,6 +34,19 @@ function instancesIn(sentence: string): string[] {
 }
 
 test('nodes of dead, hanging and cut-off machines turn not ready; only the cut-off ones are well in EC2', async () => {
+  const labels = { app: 'agent' };
+  await access.api.ensure(resources.daemonSets, {
+    metadata: { namespace: 'default', name: 'agent' },
+    spec: {
+      selector: { matchLabels: labels },
+      template: { metadata: { labels }, spec: { containers: [{ name: 'agent', image: 'agent' }] } },
+    },
+  });
+  const countReadyAgents = async () =>
+    (await access.api.list(resources.daemonSets)).items.find(({ metadata }) => metadata.name === 'agent').status
+      .numberReady;
+  await expect.poll(countReadyAgents, { timeout: 60_000 }).toBe(6);
+
   const [terminated = ''] = instancesIn(await sandbox.break('nodes-dead', { zone: 'us-east-1a', state: 'terminated' }));
   const [impaired = ''] = instancesIn(await sandbox.break('nodes-dead', { zone: 'us-east-1b', state: 'impaired' }));
   const [cutOff = ''] = instancesIn(await sandbox.break('nodes-partitioned', { zone: 'us-east-1c' }));
@@ -50,6 +63,7 @@ test('nodes of dead, hanging and cut-off machines turn not ready; only the cut-o
   const seen = new Map((await access.cloud.instances('prod')).map((instance) => [instance.id, instance]));
   expect(seen.get(impaired)).toMatchObject({ state: 'running', impaired: true });
   expect(seen.get(cutOff)).toMatchObject({ state: 'running', impaired: false });
+  await expect.poll(countReadyAgents, { timeout: 60_000 }).toBeLessThan(5);
 
   await sandbox.heal('nodes-dead');
   await sandbox.heal('nodes-partitioned');
@@ -59,4 +73,5 @@ test('nodes of dead, hanging and cut-off machines turn not ready; only the cut-o
   };
   await waitFor('six nodes to be ready again, one of them new', healed, grace);
   expect(await nodeOf(terminated)).toBeUndefined();
+  await expect.poll(countReadyAgents, { timeout: 60_000 }).toBe((await nodes()).length);
 });
