@@ -170,6 +170,12 @@ podIPs:
 {{ end }}
 `;
 
+const podReady = `conditions:
+- type: Ready
+  status: "True"
+  lastTransitionTime: {{ Now | Quote }}
+`;
+
 /** A kubelet rejects a pod whose nodeSelector does not match its node. A stage cannot compare the two, so it knows one key that no node has. */
 const probeSelector = '.spec.nodeSelector["rekindle.io/kubelet-probe"]';
 
@@ -229,7 +235,7 @@ export function kwokConfiguration(workDir: string): object[] {
         { key: containersReadyStatus, operator: 'In', values: ['True'] },
         { key: readyStatus, operator: 'In', values: ['False'] },
       ],
-      { statusTemplate: podRunning },
+      { statusTemplate: podReady },
     ),
     stage(
       'pod-rejected',
