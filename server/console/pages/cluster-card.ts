@@ -2,7 +2,12 @@ import { type Html, html, type Shown, withCode } from '../../../client/reports/h
 import { type Badge, badge } from '../../../client/reports/html/page.ts';
 import type { Slug } from '../../../contracts/catalogue.ts';
 import { plural } from '../../../lib/text.ts';
-import { type ClusterReadiness, describeTarget, listGaps } from '../../../workflows/services/readiness/contract.ts';
+import {
+  type ClusterReadiness,
+  describeTarget,
+  type FixScenario,
+  listGaps,
+} from '../../../workflows/services/readiness/contract.ts';
 import type { ClusterStatus } from '../cluster-monitor.ts';
 import { reportAddress } from '../cluster-reports.ts';
 import { formatSpan, pathWith, relativeTime } from '../components.ts';
@@ -143,9 +148,9 @@ export const gapFixes = {
   'cluster-backup': 'Back up',
   'etcd-backup': 'Back up etcd',
   'recovery-drill': 'Run a drill',
-} as const satisfies Partial<Record<Slug, string>>;
+} as const satisfies Record<FixScenario, string>;
 
-/** Each gap has a button if its advice names a scenario that the caller may start, and otherwise a command. */
+/** A gap has a button if the caller may start the scenario that closes it, and otherwise a command. */
 export function gapList(
   cluster: string,
   gaps: ReturnType<typeof listGaps>,
@@ -153,15 +158,20 @@ export function gapList(
   full: boolean,
 ): Html {
   if (gaps.length === 0) return html`<p class="quiet small">The last check found no gaps.</p>`;
-  const items = gaps.map(({ title, detail, next }) => {
-    const [slug, label] = Object.entries(gapFixes).find(([slug]) => next.includes(slug.replace('recovery-', ''))) ?? [];
-    const hasButton = startable.some((one) => one === slug);
-    const button = html`<a class="button small" href="${pathWith(`/start/${slug}`, { cluster })}">${label ?? ''}</a>`;
-    const fallback = slug === undefined ? `readiness --cluster ${cluster}` : `start ${slug} --cluster ${cluster}`;
-    const command = /`(rekindle|aws|kubectl|velero) /.test(next) ? '' : html` <code>rekindle ${fallback}</code>`;
-    const advice =
-      hasButton && !full ? '' : html`<span class="quiet">${withCode(next)}${hasButton ? '' : command}</span>`;
-    return html`<li><div><span><strong>${title}</strong>: ${withCode(detail)}</span>${advice}</div>${hasButton ? button : ''}</li>`;
+  const items = gaps.map(({ title, detail, next, scenario, command }) => {
+    const button =
+      scenario !== undefined && startable.includes(scenario)
+        ? html`<a class="button small" href="${pathWith(`/start/${scenario}`, { cluster })}">${gapFixes[scenario]}</a>`
+        : null;
+    const fix = command ?? (scenario && `rekindle start ${scenario} --cluster ${cluster}`);
+    const code = button !== null ? '' : showCommand(cluster, next, fix);
+    const advice = button !== null && !full ? '' : html`<span class="quiet">${withCode(next)}${code}</span>`;
+    return html`<li><div><span><strong>${title}</strong>: ${withCode(detail)}</span>${advice}</div>${button ?? ''}</li>`;
   });
   return html`<ul class="gaps${full ? '' : ' brief'}">${items}</ul>`;
+}
+
+function showCommand(cluster: string, advice: string, command: string | undefined): Shown {
+  if (command === undefined) return html` Check again with <code>rekindle readiness --cluster ${cluster}</code>`;
+  return advice.includes(command) ? '' : html` <code>${command}</code>`;
 }

@@ -4,16 +4,20 @@ import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import { formatAge } from '../../shared/velero/coverage.ts';
 import type { Remedy } from './commands.ts';
-import { type Outcome, type Proof, provedForDays, type Question, type TargetReadiness } from './contract.ts';
+import {
+  type GapAdvice,
+  type Outcome,
+  type Proof,
+  provedForDays,
+  type Question,
+  type TargetReadiness,
+} from './contract.ts';
 
 /** The answer to one readiness question about one target. `next` is empty for `yes`. */
-export interface Answer {
+export interface Answer extends GapAdvice {
   readonly outcome: Outcome;
   /** Omits the target's name, so that targets with the same problem share one reason. */
   readonly detail: string;
-  readonly next: string;
-  /** Carries out the advice. */
-  readonly command?: string;
   /** Instead of `command`, where one command serves all the targets that have this answer. */
   readonly remedy?: Remedy;
 }
@@ -25,14 +29,26 @@ export interface AnsweredTarget extends Pick<TargetReadiness, 'kind' | 'name' | 
 }
 
 export const yes: Answer = { outcome: 'yes', detail: '', next: '' };
-export const partly = (detail: string, next: string): Answer => ({ outcome: 'partly', detail, next });
-export const no = (detail: string, next: string, remedy?: Remedy): Answer => ({
-  outcome: 'no',
-  detail,
-  next,
-  ...(remedy && { remedy }),
-});
-export const unknown = (detail: string, next: string): Answer => ({ outcome: 'unknown', detail, next });
+
+export function partly(detail: string, advice: string | GapAdvice): Answer {
+  return { outcome: 'partly', detail, ...toAdvice(advice) };
+}
+
+export function no(detail: string, advice: string | GapAdvice, remedy?: Remedy): Answer {
+  return { outcome: 'no', detail, ...toAdvice(advice), ...(remedy && { remedy }) };
+}
+
+export function unknown(detail: string, advice: string | GapAdvice): Answer {
+  return { outcome: 'unknown', detail, ...toAdvice(advice) };
+}
+
+export function toAdvice(advice: string | GapAdvice): GapAdvice {
+  return typeof advice === 'string' ? { next: advice } : advice;
+}
+
+export function adviseBackup(next = 'Start cluster-backup.'): GapAdvice {
+  return { next, scenario: 'cluster-backup' };
+}
 
 /** Allows for the duration of a backup and for queued backups. */
 const graceSeconds = 3_600;
@@ -81,11 +97,15 @@ export interface FreshnessTargets {
 export function checkFreshness(ageSeconds: number | null, wanted: FreshnessTargets): Answer {
   const { scenario, targetSeconds, intervalSeconds, overdueSince, scheduled } = wanted;
   if (wanted.stopped !== undefined) return { outcome: 'no', ...wanted.stopped };
-  if (ageSeconds === null) return unknown('the age of its newest copy is unknown', `Start ${scenario}.`);
+  if (ageSeconds === null)
+    return unknown('the age of its newest copy is unknown', { scenario, next: `Start ${scenario}.` });
   const isEtcd = scenario === 'etcd-backup';
   const backUp = isEtcd ? 'back-up-etcd' : 'back-up';
   const old = `its newest copy is ${formatAge(ageSeconds)} old`;
-  const again = `Check the last run of ${scenario} (\`rekindle list --scenario ${scenario}\`), then start it.`;
+  const again = {
+    scenario,
+    next: `Check the last run of ${scenario} (\`rekindle list --scenario ${scenario}\`), then start it.`,
+  };
   if (intervalSeconds !== null && ageSeconds > intervalSeconds + graceSeconds) {
     return no(`${old}, but one is scheduled at least every ${formatAge(intervalSeconds)}`, again, backUp);
   }
@@ -95,12 +115,16 @@ export function checkFreshness(ageSeconds: number | null, wanted: FreshnessTarge
     const next = `Schedule ${scenario} more often, or correct \`targets.recoveryPointMinutes\` in the inventory.`;
     return no(
       `${old}, but the RPO target is ${formatAge(targetSeconds)}`,
-      next,
+      { scenario, next },
       scheduled || isEtcd ? undefined : 'schedule',
     );
   }
   if (!scheduled)
-    return no('no schedule covers it', `Schedule ${scenario} in the inventory.`, isEtcd ? undefined : 'schedule');
+    return no(
+      'no schedule covers it',
+      { scenario, next: `Schedule ${scenario} in the inventory.` },
+      isEtcd ? undefined : 'schedule',
+    );
   return yes;
 }
 
@@ -111,9 +135,9 @@ export function newestProof(proofs: readonly Proof[] | null, of: Pick<Proof, 'ki
 }
 
 /** Whether a restore succeeded recently. `now` is in milliseconds since the epoch. */
-export function checkRecentRestore(provedAt: string | null, next: string, now: number): Answer {
-  if (provedAt === null) return no('no successful restore is on record', next);
+export function checkRecentRestore(provedAt: string | null, advice: GapAdvice, now: number): Answer {
+  if (provedAt === null) return no('no successful restore is on record', advice);
   const ageSeconds = Math.max(0, Math.round((now - Date.parse(provedAt)) / 1000));
   if (ageSeconds <= provedForDays * daySeconds) return yes;
-  return no(`its last successful restore was ${formatAge(ageSeconds)} ago`, next);
+  return no(`its last successful restore was ${formatAge(ageSeconds)} ago`, advice);
 }

@@ -75,15 +75,23 @@ export interface TargetReadiness {
   readonly provedAt: string | null;
 }
 
-/** One cause of lost points, with all targets that it affects. */
-export interface Reason {
-  readonly readiness: Exclude<Readiness, 'ready'>;
-  readonly question: Question;
-  readonly detail: string;
-  /** Advice. */
+/** The scenarios that can close a gap. */
+export type FixScenario = 'cluster-backup' | 'etcd-backup' | 'recovery-drill';
+
+export interface GapAdvice {
+  /** Empty if there is nothing to do. */
   readonly next: string;
   /** Carries out the advice; absent if no single command does. */
   readonly command?: string;
+  /** The scenario that the advice says to start or schedule. Absent in results of earlier releases. */
+  readonly scenario?: FixScenario;
+}
+
+/** One cause of lost points, with all targets that it affects. */
+export interface Reason extends GapAdvice {
+  readonly readiness: Exclude<Readiness, 'ready'>;
+  readonly question: Question;
+  readonly detail: string;
   /** At most 20 names such as `namespace shop`. `count` is the total. */
   readonly targets: readonly string[];
   readonly count: number;
@@ -151,13 +159,9 @@ export interface ApplicationLosses {
 }
 
 /** The expected outcome of one disaster, if it happened now. */
-export interface Outlook {
+export interface Outlook extends GapAdvice {
   readonly state: 'ok' | 'gap' | 'unknown' | 'not-applicable';
   readonly detail: string;
-  /** Advice; may be empty. */
-  readonly next: string;
-  /** Carries out the advice; absent if no single command does. */
-  readonly command?: string;
   /** At most 200 affected namespaces and PVCs, such as `shop` and `shop/data`. `count` is the total. */
   readonly targets: readonly string[];
   readonly count: number;
@@ -209,7 +213,7 @@ export function listOutlooks({
   ];
 }
 
-export interface Gap extends Pick<Reason, 'detail' | 'next' | 'command' | 'targets'> {
+export interface Gap extends GapAdvice, Pick<Reason, 'detail' | 'targets'> {
   readonly title: string;
   /** Absent for an outlook. */
   readonly question?: Question;

@@ -7,8 +7,9 @@ import type { ReadResult } from '../../engine/retries.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
 import { formatAge } from '../../shared/velero/coverage.ts';
+import { adviseBackup, toAdvice } from './answer.ts';
 import { createRemedyFormatter, type RemedyFormatter } from './commands.ts';
-import type { ClusterReadiness, OffsiteOutlook, Outlook, ZoneOutlook } from './contract.ts';
+import type { ClusterReadiness, GapAdvice, OffsiteOutlook, Outlook, ZoneOutlook } from './contract.ts';
 import { archiveAdvice } from './evaluate-pvcs.ts';
 import type {
   BackupPreviews,
@@ -43,8 +44,13 @@ export function evaluateDisasters(
   };
 }
 
-function outlook(state: Outlook['state'], detail: string, next = '', targets: readonly string[] = []): Outlook {
-  return { state, detail, next, targets: targets.slice(0, maxTargets), count: targets.length };
+function outlook(
+  state: Outlook['state'],
+  detail: string,
+  advice: string | GapAdvice = '',
+  targets: readonly string[] = [],
+): Outlook {
+  return { state, detail, ...toAdvice(advice), targets: targets.slice(0, maxTargets), count: targets.length };
 }
 
 function evaluateOthers(
@@ -186,12 +192,12 @@ function evaluateEvacuation(
       return outlook(
         'gap',
         `${listNames(unsaved)} could not be moved: no EBS snapshot exists`,
-        'Start cluster-backup with EBS snapshots.',
+        adviseBackup('Start cluster-backup with EBS snapshots.'),
         unsaved,
       );
     if (late.length > 0) {
       const detail = `${listNames(late)} would lose up to ${formatAge(worst)} of writes, but the RPO target is ${formatAge(target ?? 0)}`;
-      return outlook('gap', detail, 'Schedule cluster-backup more often.', late);
+      return outlook('gap', detail, adviseBackup('Schedule cluster-backup more often.'), late);
     }
     if (plan.unplaced[0]) return outlook('gap', plan.unplaced[0].cause, plan.unplaced[0].next);
     return plan.doubts[0]
@@ -237,7 +243,12 @@ function evaluateOffsite(facts: Facts, now: number): OffsiteOutlook {
     const detail = `no intact off-site copy contains ${listNames(missing)}`;
     return without(
       problems.length === 0
-        ? outlook('gap', detail, 'Start cluster-backup with a policy that has `copies`, and check its report.', missing)
+        ? outlook(
+            'gap',
+            detail,
+            adviseBackup('Start cluster-backup with a policy that has `copies`, and check its report.'),
+            missing,
+          )
         : outlook(
             'unknown',
             `${detail}; not read: ${listNames(problems)}`,
@@ -251,6 +262,6 @@ function evaluateOffsite(facts: Facts, now: number): OffsiteOutlook {
   const detail = `the off-site RPO is ${formatAge(rpoSeconds)} (copies in ${regions})`;
   if (target === null || rpoSeconds <= target) return { ...outlook('ok', detail), rpoSeconds };
   const late = critical.filter((name) => (newest.get(name) ?? 0) > target);
-  const next = 'Check the last run of cluster-backup, or schedule it more often.';
+  const next = adviseBackup('Check the last run of cluster-backup, or schedule it more often.');
   return { ...outlook('gap', `${detail}, but the RPO target is ${formatAge(target)}`, next, late), rpoSeconds };
 }

@@ -5,6 +5,7 @@ import { addNodesAdvice, describeUnplaced } from '../../shared/volumes/placement
 import {
   type Answer,
   type AnsweredTarget,
+  adviseBackup,
   checkFreshness,
   checkPlan,
   checkRecentRestore,
@@ -16,6 +17,7 @@ import {
   yes,
 } from './answer.ts';
 import { formatVelero } from './commands.ts';
+import type { GapAdvice } from './contract.ts';
 import type { BackupPreview, BackupPreviews, ReadinessFacts } from './facts.ts';
 
 const mostErrors = 3;
@@ -57,8 +59,10 @@ export function evaluateNamespaces(facts: ReadinessFacts, now: number): readonly
 type Known = Omit<AnsweredTarget['answers'], 'proved'>;
 
 const historyNotRead = 'past recoveries were not looked up';
-const restoreIt =
-  'Start recovery-drill. Alternatively, list it in `namespaces` of a cross-cluster-restore, or of a namespace-restore with `namespaceMapping`.';
+const restoreIt: GapAdvice = {
+  scenario: 'recovery-drill',
+  next: 'Start recovery-drill. Alternatively, list it in `namespaces` of a cross-cluster-restore, or of a namespace-restore with `namespaceMapping`.',
+};
 
 export function byPriority(critical: ReadinessFacts['controlPlane']['criticalNamespaces']): readonly string[] {
   return critical.toSorted((left, right) => left.priority - right.priority).map(({ name }) => name);
@@ -86,7 +90,7 @@ function checkRestorable(
   if (backup === null)
     return no(
       'no completed backup contains it',
-      'Start cluster-backup with a policy that includes it.',
+      adviseBackup('Start cluster-backup with a policy that includes it.'),
       isScheduled ? 'back-up' : 'schedule',
     );
   if (seen === undefined) {
@@ -96,17 +100,13 @@ function checkRestorable(
   const { plan, empty, unserved = [] } = seen;
   const answer = checkPlan(plan);
   if (answer.outcome !== 'yes') return answer;
-  if (empty.includes(namespace))
-    return no(`${backup} contains none of its objects`, 'Start cluster-backup.', 'back-up');
+  if (empty.includes(namespace)) return no(`${backup} contains none of its objects`, adviseBackup(), 'back-up');
   const unplaced = listUnplaced(seen, namespace);
   if (unplaced.length > 0)
     return partly(`after a restore, ${unplaced.map(describeUnplaced).join('; ')}`, addNodesAdvice);
   if (unserved.length > 0) {
     const objects = unserved.slice(0, mostErrors).join('; ');
-    return partly(
-      `the cluster no longer serves the API version of objects in ${backup} (${objects})`,
-      'Start cluster-backup.',
-    );
+    return partly(`the cluster no longer serves the API version of objects in ${backup} (${objects})`, adviseBackup());
   }
   const isOfAnother = (error: string) =>
     seen.namespaces.some((one) => one !== namespace && error.startsWith(`${one}: `));
@@ -114,7 +114,7 @@ function checkRestorable(
   const errors = seen.errors.length < maxBackupErrors ? seen.errors.filter((one) => !isOfAnother(one)) : seen.errors;
   if (errors.length === 0) return yes;
   const description = errors.slice(0, mostErrors).join('; ');
-  return partly(`${backup} has errors (${description})`, 'Fix the errors, then start cluster-backup.');
+  return partly(`${backup} has errors (${description})`, adviseBackup('Fix the errors, then start cluster-backup.'));
 }
 
 export function listUnplaced({ unplaced = [] }: BackupPreview, namespace: string): UnplacedWorkload[] {

@@ -7,6 +7,7 @@ import { explainUnsaved } from '../../shared/velero/coverage.ts';
 import {
   type Answer,
   type AnsweredTarget,
+  adviseBackup,
   checkPlan,
   checkPlanAndPreconditions,
   newestProof,
@@ -18,9 +19,9 @@ import {
 import { describeSkipped } from './evaluate-namespaces.ts';
 import type { BackupPreview, BackupPreviews, ClaimSnapshot, ReadinessFacts } from './facts.ts';
 
-const inBackup = 'Start cluster-backup. Its plan shows how each PVC is backed up, or why it cannot be.';
+const inBackup = adviseBackup('Start cluster-backup. Its plan shows how each PVC is backed up, or why it cannot be.');
 
-const byVolumeRebind = 'Start cluster-backup. Until then, volume-rebind restores that copy.';
+const byVolumeRebind = adviseBackup('Start cluster-backup. Until then, volume-rebind restores that copy.');
 
 /**
  * Evaluates the PVCs with data in the critical namespaces. Backup age is evaluated per namespace, in `namespaces`.
@@ -118,9 +119,9 @@ function orBySnapshot(answer: Answer, snapshot: ClaimSnapshot | undefined, oldes
   if (answer.outcome !== 'no' || snapshot === undefined) return answer;
   const { name, takenAt, inRegion } = snapshot;
   const found = `${answer.detail}; ${name} from ${takenAt === null ? 'an unknown time' : formatTime(takenAt)} has its data`;
-  if (!inRegion) return no(`${found}, but is in another region`, answer.next);
+  if (!inRegion) return { ...answer, detail: `${found}, but is in another region` };
   if (oldest !== null && (takenAt === null || Date.parse(takenAt) < oldest)) {
-    return no(`${found}, but is older than the RPO target`, answer.next);
+    return { ...answer, detail: `${found}, but is older than the RPO target` };
   }
   return partly(found, byVolumeRebind);
 }

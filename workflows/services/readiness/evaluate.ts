@@ -1,7 +1,16 @@
 import { plural } from '../../../lib/text.ts';
 import { claimsWithData } from '../../shared/restore-points/exposed-claims.ts';
 import type { AnsweredTarget } from './answer.ts';
-import { checkFreshness, checkPlan, checkPlanAndPreconditions, checkRecentRestore, no, partly, yes } from './answer.ts';
+import {
+  adviseBackup,
+  checkFreshness,
+  checkPlan,
+  checkPlanAndPreconditions,
+  checkRecentRestore,
+  no,
+  partly,
+  yes,
+} from './answer.ts';
 import { createRemedyFormatter } from './commands.ts';
 import type { ClusterReadiness } from './contract.ts';
 import { evaluateNamespaces } from './evaluate-namespaces.ts';
@@ -56,7 +65,11 @@ function evaluateEtcd(etcd: EtcdPreview, facts: ReadinessFacts, now: number): An
         overdueSince: null,
         scheduled: interval !== null,
       }),
-      proved: checkRecentRestore(provedAt, 'Start etcd-backup, which test-restores its snapshot.', now),
+      proved: checkRecentRestore(
+        provedAt,
+        { scenario: 'etcd-backup', next: 'Start etcd-backup, which test-restores its snapshot.' },
+        now,
+      ),
     },
   };
 }
@@ -146,11 +159,11 @@ function withTest(target: AnsweredTarget, { tests }: BackupPreviews, now: number
   if (test === undefined) {
     const problem = tests.answer.find((one) => 'unreadable' in one);
     if (problem === undefined || !isGood) return target;
-    const retest = 'Start cluster-backup with the PVC as `restoreTest`.';
+    const retest = adviseBackup('Start cluster-backup with the PVC as `restoreTest`.');
     return amended(partly(`a restore test result cannot be read (${problem.unreadable})`, retest));
   }
   if (test.outcome === 'proved') return { ...target, provedAt: test.at > (provedAt ?? '') ? test.at : provedAt };
-  const next = 'Fix the cause, then start cluster-backup with the PVC as `restoreTest`.';
+  const next = adviseBackup('Fix the cause, then start cluster-backup with the PVC as `restoreTest`.');
   if (test.outcome === 'disproved')
     return amended(no(`its restore test from ${test.backup} failed (${test.detail})`, next));
   return isGood ? amended(partly(`its restore test could not be completed (${test.detail})`, next)) : target;

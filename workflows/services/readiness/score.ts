@@ -107,7 +107,7 @@ function reasonsOf(targets: readonly AnsweredTarget[], formatRemedy: RemedyForma
   const reasons = [...groups.values()].flatMap((group): Reason[] => {
     const [first] = group;
     if (first === undefined) return [];
-    const { readiness, question, detail, next, remedy } = first;
+    const { readiness, question, detail, next, remedy, scenario } = first;
     const command = remedy
       ? formatRemedy?.(
           remedy,
@@ -115,7 +115,18 @@ function reasonsOf(targets: readonly AnsweredTarget[], formatRemedy: RemedyForma
         )
       : first.command;
     const named = group.slice(0, mostNamed).map(({ target }) => describeTarget(target));
-    return [{ readiness, question, detail, next, ...(command && { command }), targets: named, count: group.length }];
+    return [
+      {
+        readiness,
+        question,
+        detail,
+        next,
+        ...(command && { command }),
+        ...(scenario && { scenario }),
+        targets: named,
+        count: group.length,
+      },
+    ];
   });
   return reasons.sort((one, other) => rankOf(one.readiness) - rankOf(other.readiness));
 }

@@ -14,11 +14,13 @@ const reasons: readonly Reason[] = [
     ...{ readiness: 'not-ready', question: 'recoverable', targets: ['PVC billing/ledger'], count: 1 },
     detail: 'no completed backup contains its namespace',
     next: 'Add it to a backup policy, then start cluster-backup.',
+    scenario: 'cluster-backup',
   },
   {
     ...{ readiness: 'partly', question: 'proved', targets: ['namespace shop'], count: 3 },
     detail: 'its last successful restore was 112 d ago',
     next: 'Run recovery-drill.',
+    scenario: 'recovery-drill',
   },
   {
     ...{ readiness: 'partly', question: 'recoverable', targets: ['PVC shop/uploads'], count: 1 },

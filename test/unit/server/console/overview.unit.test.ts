@@ -38,6 +38,15 @@ it('offers a viewer commands instead of buttons', async () => {
   expect(body).not.toContain('href="/start/cluster-backup');
 });
 
+it('offers the command of a gap, and no drill because a name contains that word', async () => {
+  const command = 'velero schedule unpause drilling-data';
+  const reasons = [{ ...readinessOf('prod', 1).reasons[0], next: 'Resume drilling-data.', command }];
+  const { open } = await consoleOf(stored(readinessOf('prod', 1, { reasons })));
+  const [gaps] = /<ul class="gaps.*?<\/ul>/s.exec((await open('/')).body);
+  expect(gaps).toContain(`<code>${command}</code>`);
+  expect(gaps).not.toContain('/start/');
+});
+
 it('shows an old result at once with its age, and replaces it when the background check ends', async () => {
   let finish = (_result: ClusterReadiness) => {};
   const { text } = await consoleOf({

@@ -111,4 +111,5 @@ it('lists gaps after the reasons for lost points', () => {
     'namespace production and 1 more',
     'If a volume is deleted',
   ]);
+  expect(listGaps(found).map(({ scenario }) => scenario)).toEqual(['recovery-drill', undefined]);
 });
