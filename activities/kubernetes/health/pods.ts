@@ -34,6 +34,7 @@ const loopingRunMs = 600_000;
 /** The scheduler's wording differs between Kubernetes releases. */
 export const volumeZoneConflict = /volume node affinity conflict|PersistentVolume's node affinity/;
 const maxSchedulerMessage = 300;
+export const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName']);
 const badImageOrConfig = /ImagePull|ErrImage|InvalidImageName|CreateContainer(Config)?Error/;
 
 /** Whether it receives traffic, as Kubernetes counts it for Services and PodDisruptionBudgets. */
@@ -229,9 +230,14 @@ export function diagnoseContainers(pod: Pod, now: number): PodDiagnosis | null {
     next: `Run \`${crashing ? `kubectl -n ${namespace} logs ${name} --all-containers --previous` : describeCommand('pod', pod)}\`.`,
     progress: isDown || misconfigured ? 'retrying' : isUnstable ? 'stabilizing' : 'starting',
     since: parseTime(ready?.lastTransitionTime ?? creationTimestamp),
+    ...(listContainerStatuses(pod).some(isImageUnavailable) && { lacksImage: true }),
     ...(!isDown && !misconfigured && describeStartup([pod], now)),
     ...((phase === 'Running' || crashing || misconfigured) && { failure: 'container' }),
   };
+}
+
+function isImageUnavailable({ state }: ContainerStatus): boolean {
+  return imageReasons.has(state?.waiting?.reason ?? '');
 }
 
 /** When a container that has crashed counts as stable. The time counts from its restart, which a back-off delays. */
@@ -255,6 +261,8 @@ export interface Diagnosis extends Advice, Startup {
   readonly progress: keyof typeof progressTimeouts;
   /** When the object became unhealthy, in milliseconds since the epoch; null if the API does not say. */
   readonly since: number | null;
+  /** An image of the pod cannot be pulled. */
+  readonly lacksImage?: true;
 }
 
 export function parseTime(time: string | null | undefined): number | null {

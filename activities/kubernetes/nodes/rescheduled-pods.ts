@@ -11,7 +11,7 @@ import { controllerOf } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { FailingObject } from '../health/contract.ts';
 import { excuseFailure } from '../health/failing-before.ts';
-import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { describeStartup, describeUnhealthyPod, imageReasons, isPodHealthy } from '../health/pods.ts';
 import type {
   DisplacedWorkload,
   RescheduledNode,
@@ -20,7 +20,6 @@ import type {
   WorkloadStatus,
 } from './contract.ts';
 import { createControllerFinder, formatController, isPinned } from './node-workloads.ts';
-import { imageReasons } from './scheduling.ts';
 
 /** Scheduler messages list a reason for every node; keep the start. */
 const maxMessageLength = 200;

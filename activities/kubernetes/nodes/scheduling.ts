@@ -1,7 +1,7 @@
 import { zoneLabels } from '../../../contracts/ebs-driver.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import type { Node, NodeSelectorTerm, Pod, PodSpec, SelectorRequirement, Taint, Toleration } from '../api/objects.ts';
-import { volumeZoneConflict } from '../health/pods.ts';
+import { imageReasons, volumeZoneConflict } from '../health/pods.ts';
 import type { PendingCause, PendingPods } from './contract.ts';
 
 export function zoneOf({ metadata }: Node): string | null {
@@ -94,8 +94,6 @@ const phrases: readonly (readonly [RegExp, PendingCause])[] = [
   [/didn't match Pod's node affinity|pod (anti-)?affinity|topology spread/, 'affinity'],
   [/untolerated taint/, 'taints'],
 ];
-
-export const imageReasons: ReadonlySet<string> = new Set(['ErrImagePull', 'ImagePullBackOff', 'InvalidImageName']);
 
 /** Pending pods by cause, most frequent first. */
 export function sortPending(pods: readonly Pod[]): readonly PendingPods[] {

@@ -9,12 +9,15 @@ import type { LiveKinds } from '../core/live-kinds.ts';
 import { findVersion, keyOf, type SavedObject } from '../core/saved-objects.ts';
 import { readModifiers } from '../transform/modifiers.ts';
 import {
+  automaticReason,
   excludedKinds,
   finishedReason,
   getRunState,
   getSkipReason,
   hasRestoreHooks,
+  isRecreatedPod,
   recreatedPodReason,
+  staticPodReason,
 } from '../transform/skipped-objects.ts';
 import { explainReprovisioning } from '../transform/volumes.ts';
 import {
@@ -62,6 +65,15 @@ const snapshotKinds: ReadonlySet<string> = new Set([
 const serviceReason = 'its Service recreates it';
 const heldBackReason = 'held back: it may act outside the cluster';
 
+/** These also hold in a kind that Velero restores: the objects are excluded, or the cluster overwrites them. */
+const reasonsInAnyKind: ReadonlySet<string> = new Set([
+  finishedReason,
+  staticPodReason,
+  automaticReason,
+  serviceReason,
+  recreatedPodReason,
+]);
+
 /** Concurrency limits for listing kinds and for dry runs. */
 const kindsAtOnce = 6;
 const dryRunsAtOnce = 16;
@@ -83,10 +95,9 @@ export async function planObjects(selected: readonly SavedObject[], sources: Pla
     if (sources.holdsBack?.(saved)) return getSkipReason(saved, { usesCsiSnapshots }) ?? heldBackReason;
     // A file-system backup is restored through the pods, and so is an init container hook.
     if (saved.resource === 'pods' && (fileSystem || sources.hookPods?.has(saved))) return null;
-    const reason = getSkipReason(saved, { usesCsiSnapshots });
     // Velero would race with the controller for such a pod, or leave it without one.
-    const isKeptOut = saved.resource === 'pods' && (sources.hookPods?.size || hasRestoreHooks(saved.object));
-    return isKeptOut && reason?.startsWith('its ') ? recreatedPodReason : reason;
+    if (isRecreatedPod(saved) && (sources.hookPods?.size || hasRestoreHooks(saved.object))) return recreatedPodReason;
+    return getSkipReason(saved, { usesCsiSnapshots });
   };
   const excludedResources = excludedKinds(selected, why);
   const plan = {
@@ -187,11 +198,7 @@ function planFromBackupAlone(
   const leftBecause = why(saved);
   if (leftBecause !== null && leftOut?.has(saved)) return { action: 'leave', why: leftBecause, isLeftOut: true };
   if (leftBecause === heldBackReason) return { action: 'leave', why: leftBecause, heldBack: true };
-  // In a kind that Velero restores anyway, finished objects are excluded, and the cluster overwrites what it manages.
-  if (
-    leftBecause !== null &&
-    (excluded.has(resource) || /finished|kubelet|Kubernetes creates|its Service|its controller/.test(leftBecause))
-  ) {
+  if (leftBecause !== null && (excluded.has(resource) || reasonsInAnyKind.has(leftBecause))) {
     return { action: 'leave', why: leftBecause };
   }
   // These kinds are restored only if the backup has CSI snapshots. Velero renames each object.

@@ -17,21 +17,27 @@ export function hasRestoreHooks({ metadata }: KubernetesObject): boolean {
 /** Such a pod is also kept out of a Velero Restore that includes other pods. */
 export const recreatedPodReason = 'its controller recreates it';
 
+export const staticPodReason = 'the kubelet recreates it';
+export const automaticReason = 'Kubernetes creates it automatically';
+
+/** Whether it is a pod that Velero would restore, although its controller recreates it. */
+export function isRecreatedPod(saved: SavedObject): boolean {
+  return saved.resource === 'pods' && getVeleroSkipReason(saved) === null && ownerOf(saved.object) !== undefined;
+}
+
 /** Why Velero skips the object, or null. */
 export function getVeleroSkipReason({ resource, object }: Pick<SavedObject, 'resource' | 'object'>): string | null {
   const { phase, completionTime } = fieldsOf(object.status);
   switch (resource) {
     case 'pods':
       if (phase === 'Succeeded' || phase === 'Failed') return finishedReason;
-      return object.metadata.annotations?.['kubernetes.io/config.mirror'] === undefined
-        ? null
-        : 'the kubelet recreates it';
+      return object.metadata.annotations?.['kubernetes.io/config.mirror'] === undefined ? null : staticPodReason;
     case 'jobs.batch':
       return completionTime === undefined ? null : finishedReason;
     case 'apiservices.apiregistration.k8s.io':
       return object.metadata.labels?.['kube-aggregator.kubernetes.io/automanaged'] === undefined
         ? null
-        : 'Kubernetes creates it automatically';
+        : automaticReason;
     default:
       return null;
   }
@@ -51,11 +57,11 @@ export function getSkipReason(saved: SavedObject, { usesCsiSnapshots }: { usesCs
     case 'apiservices.apiregistration.k8s.io':
       return getVeleroSkipReason(saved);
     case 'configmaps':
-      return caConfigMaps.has(saved.name) ? 'Kubernetes creates it automatically' : null;
+      return caConfigMaps.has(saved.name) ? automaticReason : null;
     // They hold the old cluster's addresses, and the API server would delete them.
     case 'ipaddresses.networking.k8s.io':
       return saved.object.metadata.labels?.['ipaddress.kubernetes.io/managed-by'] === 'ipallocator.k8s.io'
-        ? 'Kubernetes creates it automatically'
+        ? automaticReason
         : null;
     case 'replicasets.apps':
     case 'controllerrevisions.apps':
@@ -202,9 +208,7 @@ export function getCreationSkip(saved: SavedObject, { provisioned, snapshots, ma
     case 'secrets': {
       const account = `${object.metadata.annotations?.['kubernetes.io/service-account.name']}-token-`;
       const own = object.type === 'kubernetes.io/service-account-token' && name.startsWith(account);
-      return own && generatedSuffix.test(name.slice(account.length))
-        ? skip('Kubernetes creates it automatically')
-        : null;
+      return own && generatedSuffix.test(name.slice(account.length)) ? skip(automaticReason) : null;
     }
     case 'persistentvolumes':
       if (provisioned.has(name)) return skip('its PVC gets a new volume');

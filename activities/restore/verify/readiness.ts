@@ -1,10 +1,10 @@
+import { isDeepStrictEqual } from 'node:util';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { quoteAll } from '../../../lib/shell-quote.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { FailingObject, Startup } from '../../kubernetes/health/contract.ts';
 import { mergeStartups } from '../../kubernetes/health/pods.ts';
 import { workloadKinds } from '../../kubernetes/health/workloads.ts';
-import { imageReasons } from '../../kubernetes/nodes/scheduling.ts';
 import { poll } from '../../runtime/polling.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type {
@@ -70,16 +70,15 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
       : await readList<Expectation>(regions, input.lists.region, input.expectations, pace.signal());
   let last: ReadinessState | null = null;
   let progressAt = pace.now();
-  let lastUnpulled = '';
+  let lastUnpulled: ReadinessState['unpulled'] = new Map();
   try {
     last = await poll(pace, input.limitSeconds, 'not-yet', async () => {
       last = await checkReadiness(deps, input, { planned, kept, expectations });
-      const { claims, workloads, others } = last;
-      const unpulled = workloads.missing.filter((line) => [...imageReasons].some((reason) => line.includes(reason)));
-      const starting = claims.missing.length + workloads.missing.length - unpulled.length;
+      const { claims, workloads, others, unpulled } = last;
+      const starting = claims.missing.length + workloads.missing.length - unpulled.size;
       // A throttled registry lets the pods start one by one.
-      if (describeProgress(unpulled) !== lastUnpulled) progressAt = pace.now();
-      lastUnpulled = describeProgress(unpulled);
+      if (!isDeepStrictEqual(unpulled, lastUnpulled)) progressAt = pace.now();
+      lastUnpulled = unpulled;
       if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
       const cutOff = (workloads.untestable ?? []).map(
         ({ name, needs }) => `${name} is not Ready, and may need ${needs}`,
@@ -115,11 +114,6 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
   };
 }
 
-/** The workloads and their replica counts, without the pod's state, which alternates between ErrImagePull and its back-off. */
-function describeProgress(lines: readonly string[]): string {
-  return lines.map((line) => line.split(';')[0]).join();
-}
-
 /** Checks once, without waiting, whether custom controllers have their pods. Undefined if they all do. */
 export async function findMissingPods(
   deps: RestoreDependencies,
@@ -144,6 +138,8 @@ interface ReadinessState extends Pick<Readiness, 'claims' | 'workloads' | 'start
   readonly others: { readonly met: number; readonly gaps: readonly Gap[] };
   /** PVCs that need not be bound and are not, as `namespace/name`. */
   readonly unbound: readonly string[];
+  /** The missing workloads with an image that cannot be pulled, each with the number of its pods that work. */
+  readonly unpulled: ReadonlyMap<string, number>;
   /** One for each workload that is missing. */
   readonly commands: readonly string[];
 }
@@ -186,6 +182,7 @@ async function checkReadiness(
   const workloads = { missing: [] as string[], idle: [] as string[] };
   const ready = new Set<string>();
   const untestable: UntestableWorkload[] = [];
+  const unpulled = new Map<string, number>();
   const startups: Startup[] = [];
   const [commands, unbound]: [string[], string[]] = [[], []];
   for (const object of planned) {
@@ -202,6 +199,7 @@ async function checkReadiness(
       untestable.push({ namespace: object.namespace ?? '', name: object.name, needs: standing.needs });
     else workloads[standing.kind].push(`${nameOf(object)}: ${standing.detail}`);
     if (standing.kind !== 'missing') continue;
+    if (standing.lacksImage) unpulled.set(nameOf(object), standing.healthy ?? 0);
     commands.push(adviseDescribing(object));
     startups.push(standing);
   }
@@ -227,6 +225,7 @@ async function checkReadiness(
     others: { met, gaps: [...gaps, ...keptGaps] },
     commands,
     unbound,
+    unpulled,
     ...mergeStartups([...startups, ...gaps]),
   };
 }

@@ -9,7 +9,13 @@ import type { Startup } from '../../kubernetes/health/contract.ts';
 import { excuseFailure, isOptedOut } from '../../kubernetes/health/failing-before.ts';
 import { createPodContext, readLiveState } from '../../kubernetes/health/live-state.ts';
 import { isAwaitingConsumer, mergeStartups } from '../../kubernetes/health/pods.ts';
-import { countReplicas, diagnoseWorkload, groupWorkloads, workloadKinds } from '../../kubernetes/health/workloads.ts';
+import {
+  countReplicas,
+  diagnoseWorkload,
+  groupWorkloads,
+  type WorkloadDiagnosis,
+  workloadKinds,
+} from '../../kubernetes/health/workloads.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject } from '../core/contract.ts';
 import { nameOf } from '../core/saved-objects.ts';
@@ -21,7 +27,8 @@ import { findOutsideNeed } from './outside-needs.ts';
 export type RunStatus =
   | { readonly kind: 'ready' }
   | { readonly kind: 'untestable'; readonly needs: string }
-  | ({ readonly kind: 'missing' | 'idle'; readonly detail: string } & Startup);
+  | ({ readonly kind: 'missing' | 'idle'; readonly detail: string } & Startup &
+      Pick<WorkloadDiagnosis, 'lacksImage' | 'healthy'>);
 
 export interface RestoredHealth {
   isBound(object: PlannedObject): boolean;
@@ -103,7 +110,11 @@ export async function readRestoredHealth(
         [kinds.deployment, kinds.statefulSet].some((one) => one === kind);
       const needs = mayBeCutOff ? await findOutsideNeed(workload.pods, { list }) : null;
       return needs === null
-        ? { ...missing(diagnosis.cause), ...mergeStartups([diagnosis]) }
+        ? {
+            ...missing(diagnosis.cause),
+            ...mergeStartups([diagnosis]),
+            ...(diagnosis.lacksImage && { lacksImage: true, healthy: diagnosis.healthy ?? 0 }),
+          }
         : { kind: 'untestable', needs };
     },
   };
