@@ -9,6 +9,8 @@ export interface CodeEntry {
   readonly kind: 'refusal' | 'nothing-to-do' | 'failure';
   readonly retryable: boolean;
   readonly next: string;
+  /** The advice where no step is blocked, as in a plan. Default: `next`. */
+  readonly fix?: string;
   /** For a refusal: the changes to the input that `next` describes. `undefined` removes a field. */
   readonly alternatives?: readonly Readonly<Record<string, unknown>>[];
 }
@@ -28,3 +30,8 @@ export const nothingToDo = (next: string): Entry<'nothing-to-do'> => ({
 });
 export const transient = (next: string): Entry<'failure'> => ({ kind: 'failure', retryable: true, next });
 export const permanent = (next: string): Entry<'failure'> => ({ kind: 'failure', retryable: false, next });
+
+/** Adds the decision that continues a blocked step. The advice of `entry` is the fix, without a full stop. */
+export function withDecision(entry: Entry<'failure'>, decision = '`retry`'): Entry<'failure'> {
+  return { ...entry, fix: `${entry.next}.`, next: `${entry.next}, then decide ${decision}.` };
+}

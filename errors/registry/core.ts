@@ -1,4 +1,4 @@
-import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../code-entry.ts';
+import { type CodeEntry, nothingToDo, permanent, refusal, transient, withDecision } from '../code-entry.ts';
 
 /** Codes that every scenario shares. */
 export const coreCodes = {
@@ -38,39 +38,45 @@ export const coreCodes = {
     'The result is too large for one response. List the resources with the tool that created them.',
   ),
   conflict: transient('Another client changed the object at the same time. The step is retried.'),
-  'already-exists': permanent(
-    'An object with this name exists and was not created by this recovery. Inspect it, then decide `retry` or `abort`.',
+  'already-exists': withDecision(
+    permanent('An object with this name exists and was not created by this recovery. Inspect it'),
+    '`retry` or `abort`',
   ),
   'kubeconfig-unusable': permanent(
     'Correct the kubeconfig, then retry. Restart the worker only if you changed KUBECONFIG.',
   ),
   throttled: transient('The service is throttling requests. The step is retried with a longer delay.'),
-  unavailable: transient(
-    'The service did not respond. The step is retried. If it keeps failing, restore access to the service, then decide `retry`.',
+  unavailable: withDecision(
+    transient('The service did not respond. The step is retried. If it keeps failing, restore access to the service'),
   ),
   'attempt-unconfirmed': transient(
     'The step is retried. If it keeps failing, check the connection from the worker or agent to Temporal: a round trip must take less than 1 s.',
   ),
   'reply-lost': transient('The response was lost. The step checks whether its change was applied before it retries.'),
-  forbidden: permanent('Grant the permission that the message names, then decide `retry`.'),
-  'admission-refused': permanent(
-    'An admission policy, webhook or limit rejected the object. Satisfy it or add an exception, then decide `retry`.',
+  forbidden: withDecision(permanent('Grant the permission that the message names')),
+  'admission-refused': withDecision(
+    permanent('An admission policy, webhook or limit rejected the object. Satisfy it or add an exception'),
   ),
-  unauthenticated: permanent("Renew the worker's credentials, then decide `retry`."),
+  unauthenticated: withDecision(permanent("Renew the worker's credentials")),
   'aws-role-unknown': permanent(
     'Run this release, with the same inventory, on all workers, then decide `retry`. No AWS call was made.',
   ),
-  'aws-account-mismatch': permanent(
-    'Set `roleArn` of the cluster to a role in its AWS account, or give the worker credentials for that account. Restart the worker, then decide `retry`.',
+  'aws-account-mismatch': withDecision(
+    permanent(
+      'Set `roleArn` of the cluster to a role in its AWS account, or give the worker credentials for that account. Restart the worker',
+    ),
   ),
-  'rejected-by-api': permanent(
-    'The service rejected the request as invalid. Fix the cause in the message, then decide `retry` or `abort`.',
+  'rejected-by-api': withDecision(
+    permanent('The service rejected the request as invalid. Fix the cause in the message'),
+    '`retry` or `abort`',
   ),
-  'quota-exceeded': permanent('Raise the quota that the message names, or free up resources, then decide `retry`.'),
+  'quota-exceeded': withDecision(permanent('Raise the quota that the message names, or free up resources')),
   'no-capacity': transient('AWS has insufficient capacity in this zone. The step is retried.'),
-  'key-unusable': permanent('Enable the named KMS key and allow the worker to use it, then decide `retry`.'),
-  'object-archived': permanent(
-    'The S3 object is in an archive storage class. Run `aws s3api restore-object` for it, wait until it is restored, then decide `retry`.',
+  'key-unusable': withDecision(permanent('Enable the named KMS key and allow the worker to use it')),
+  'object-archived': withDecision(
+    permanent(
+      'The S3 object is in an archive storage class. Run `aws s3api restore-object` for it, wait until it is restored',
+    ),
   ),
   'not-yet': transient('The resource did not reach the expected state in time. The step keeps waiting.'),
   drifted: permanent('The resource changed after the plan was created. Decide `abort` and re-run.'),
@@ -78,8 +84,10 @@ export const coreCodes = {
     'A run on another Temporal has taken over. Follow it there, and stop the workers of this Temporal. Nothing was rolled back here.',
   ),
   // Raised for etcd hosts and for Velero. Each failure carries the advice for its cause; this is the fallback.
-  'restore-failed': permanent(
-    'Fix the cause in the message (the agent log has details for an etcd host, the Velero log for a Velero restore), then decide `retry`.',
+  'restore-failed': withDecision(
+    permanent(
+      'Fix the cause in the message (the agent log has details for an etcd host, the Velero log for a Velero restore)',
+    ),
   ),
   'step-skipped': permanent('Perform the step manually, or re-run the recovery.'),
   'claim-unproved': permanent(

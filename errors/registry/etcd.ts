@@ -1,4 +1,4 @@
-import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../code-entry.ts';
+import { type CodeEntry, nothingToDo, permanent, refusal, transient, withDecision } from '../code-entry.ts';
 
 /** Codes of etcd members, snapshots and control-plane hosts. */
 export const etcdCodes = {
@@ -9,13 +9,13 @@ export const etcdCodes = {
   'no-critical-namespaces': refusal(
     "List the namespaces to restore first under the cluster's `criticalNamespaces` in the inventory.",
   ),
-  'bucket-without-kms': permanent(
-    'An etcd snapshot contains every Secret. Enable KMS encryption on the bucket (`aws s3api put-bucket-encryption`), or accept its current encryption with ' +
-      "`buckets.etcdEncryption: store` in the host's inventory, then decide `retry`.",
+  'bucket-without-kms': withDecision(
+    permanent(
+      'An etcd snapshot contains every Secret. Enable KMS encryption on the bucket (`aws s3api put-bucket-encryption`), or accept its current encryption with ' +
+        "`buckets.etcdEncryption: store` in the host's inventory",
+    ),
   ),
-  'child-not-recovered': permanent(
-    'A child recovery did not succeed. Fix the problems in its report, then decide `retry`.',
-  ),
+  'child-not-recovered': withDecision(permanent('A child recovery did not succeed. Fix the problems in its report')),
   'etcd-healthy': nothingToDo(
     'etcd is healthy, so nothing was changed. To restore an earlier state anyway, re-run with `force` and `snapshot`.',
   ),
@@ -75,23 +75,22 @@ export const etcdCodes = {
   'static-pod-not-started': transient(
     'On the named host, read `crictl logs` of the container and `journalctl -u kubelet`, and fix the cause. Then decide `retry`, which also clears the crash back-off.',
   ),
-  'not-proved-stopped': permanent(
-    'etcd may still be running, so its data was not changed. Find out why it did not stop, then decide `retry`.',
+  'not-proved-stopped': withDecision(
+    permanent('etcd may still be running, so its data was not changed. Find out why it did not stop'),
   ),
-  'etcd-not-healthy': transient(
-    'Check the named member (`etcdctl endpoint status`, `crictl logs`), then decide `retry`.',
-  ),
+  'etcd-not-healthy': withDecision(transient('Check the named member (`etcdctl endpoint status`, `crictl logs`)')),
   // Retryable, because one check may coincide with an election or a busy member. An operator is asked only if it
   // persists.
-  'quorum-at-risk': transient(
-    'Removing the member would risk quorum, so nothing was removed. The step is retried. If it keeps failing, recover another member first, then decide `retry`.',
+  'quorum-at-risk': withDecision(
+    transient(
+      'Removing the member would risk quorum, so nothing was removed. The step is retried. If it keeps failing, recover another member first',
+    ),
   ),
-  'learner-not-in-sync': transient(
-    'The new member has not caught up with the leader. Check its log and its peer port, then decide `retry` to wait again.',
+  'learner-not-in-sync': withDecision(
+    transient('The new member has not caught up with the leader. Check its log and its peer port'),
+    '`retry` to wait again',
   ),
-  'other-etcd-alarm': permanent(
-    'Resolve the named alarm and clear it with `etcdctl alarm disarm`, then decide `retry`.',
-  ),
+  'other-etcd-alarm': withDecision(permanent('Resolve the named alarm and clear it with `etcdctl alarm disarm`')),
   'fenced-host-runs': permanent(
     'An instance that was off at planning time is running again, and the plan does not cover stopping it. Decide `abort`, then ' +
       're-run to plan from the current state.',
@@ -100,8 +99,9 @@ export const etcdCodes = {
     'etcd changed after the plan was created, and nothing was stopped. Decide `abort` to roll back the preparation, then re-run ' +
       'to plan from the current state. `retry` checks again.',
   ),
-  'not-fenced': transient(
-    'EC2 does not report the instance as stopped. Check it in EC2, then decide `retry` to wait again.',
+  'not-fenced': withDecision(
+    transient('EC2 does not report the instance as stopped. Check it in EC2'),
+    '`retry` to wait again',
   ),
-  'host-files-unreadable': permanent('Check that the named file on the host is readable, then decide `retry`.'),
+  'host-files-unreadable': withDecision(permanent('Check that the named file on the host is readable')),
 } as const satisfies Record<string, CodeEntry>;

@@ -1,4 +1,4 @@
-import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../code-entry.ts';
+import { type CodeEntry, nothingToDo, permanent, refusal, transient, withDecision } from '../code-entry.ts';
 
 /** Codes of nodes, instances and Auto Scaling groups. */
 export const nodeCodes = {
@@ -39,12 +39,12 @@ export const nodeCodes = {
   'node-not-drainable': refusal(
     'Specify only running worker nodes of the groups. Dead nodes are detected automatically.',
   ),
-  'pod-unmanaged': permanent(
-    'The pod has no controller and will not be recreated. Delete it or give it a controller, then decide `retry`.',
+  'pod-unmanaged': withDecision(
+    permanent('The pod has no controller and will not be recreated. Delete it or give it a controller'),
   ),
-  'several-budgets': permanent('Ensure that only one PodDisruptionBudget selects the pod, then decide `retry`.'),
-  'budget-blocks-eviction': permanent(
-    'A PodDisruptionBudget blocks the eviction. Fix its unhealthy pods or relax the budget, then decide `retry`.',
+  'several-budgets': withDecision(permanent('Ensure that only one PodDisruptionBudget selects the pod')),
+  'budget-blocks-eviction': withDecision(
+    permanent('A PodDisruptionBudget blocks the eviction. Fix its unhealthy pods or relax the budget'),
   ),
   // Zones
   'zone-unknown': refusal('Use a zone name that `kubectl get nodes -L topology.kubernetes.io/zone` shows.'),
@@ -56,25 +56,29 @@ export const nodeCodes = {
     'The zone has no cordon, taint or zonal shift of an evacuation. Nothing was changed.',
   ),
   // Capacity
-  'group-held': permanent(
-    'Another recovery is changing the Auto Scaling group. Wait for it or cancel it, then decide `retry`.',
+  'group-held': withDecision(
+    permanent('Another recovery is changing the Auto Scaling group. Wait for it or cancel it'),
   ),
-  'group-hold-damaged': permanent(
-    "Restore the group's minimum, maximum and desired capacity and its scaling processes manually, remove the Rekindle tags, then decide `retry`.",
+  'group-hold-damaged': withDecision(
+    permanent(
+      "Restore the group's minimum, maximum and desired capacity and its scaling processes manually, remove the Rekindle tags",
+    ),
   ),
   'node-group-updating': permanent(
     'EKS is resizing the group. Decide `abort`, wait until `aws eks describe-nodegroup` shows ACTIVE or DEGRADED, then re-run.',
   ),
-  'capacity-missing': permanent(
-    'Add another instance type or zone to the group, or create a capacity reservation, then decide `retry`.',
+  'capacity-missing': withDecision(
+    permanent('Add another instance type or zone to the group, or create a capacity reservation'),
   ),
-  'launch-failed': permanent('Fix the error in the scaling activity, then decide `retry`.'),
-  'lifecycle-hook-waiting': permanent('Complete the lifecycle hook or fix its handler, then decide `retry`.'),
-  'nodes-do-not-join': permanent(
-    'Fix the launch template (AMI, user data, IAM role, security groups), then decide `abort` and re-run.',
+  'launch-failed': withDecision(permanent('Fix the error in the scaling activity')),
+  'lifecycle-hook-waiting': withDecision(permanent('Complete the lifecycle hook or fix its handler')),
+  'nodes-do-not-join': withDecision(
+    permanent('Fix the launch template (AMI, user data, IAM role, security groups)'),
+    '`abort` and re-run',
   ),
-  'node-not-empty': permanent(
-    'Find out why pods or VolumeAttachments remain on the dead node, then decide `retry` or `skip`.',
+  'node-not-empty': withDecision(
+    permanent('Find out why pods or VolumeAttachments remain on the dead node'),
+    '`retry` or `skip`',
   ),
   'not-terminated-yet': transient('The instance is still terminating. The step keeps waiting.'),
 } as const satisfies Record<string, CodeEntry>;

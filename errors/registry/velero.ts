@@ -1,4 +1,4 @@
-import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../code-entry.ts';
+import { type CodeEntry, nothingToDo, permanent, refusal, transient, withDecision } from '../code-entry.ts';
 
 /** Codes of backups and restores. */
 export const veleroCodes = {
@@ -78,7 +78,8 @@ export const veleroCodes = {
     'Choose an existing archive. They are under `config/<cluster>/` in the artefact bucket.',
   ),
   // Failures of a restore
-  'restore-stalled': transient(
-    'Velero is not making progress. Check its Deployment and its log, then decide `retry` to resume waiting for the same Restore.',
+  'restore-stalled': withDecision(
+    transient('Velero is not making progress. Check its Deployment and its log'),
+    '`retry` to resume waiting for the same Restore',
   ),
 } as const satisfies Record<string, CodeEntry>;

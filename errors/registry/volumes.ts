@@ -1,4 +1,4 @@
-import { type CodeEntry, nothingToDo, permanent, refusal, transient } from '../code-entry.ts';
+import { type CodeEntry, nothingToDo, permanent, refusal, transient, withDecision } from '../code-entry.ts';
 
 /** Codes of lost volumes, PVCs and snapshots. */
 export const volumeCodes = {
@@ -75,27 +75,30 @@ export const volumeCodes = {
   ),
   'definition-unknown': refusal('Create the PVC and its PV manually, or restore them from a backup.'),
   'workload-not-quiet': transient('The PVC is still in use. The step keeps waiting.'),
-  'hold-reverted': permanent(
-    'Pause the controller that the message names, then decide `retry`: the pause and the scale-down are repeated.',
+  'hold-reverted': withDecision(
+    permanent('Pause the controller that the message names'),
+    '`retry`: the pause and the scale-down are repeated',
   ),
   'workload-not-ready': transient('The workload is not ready yet. The step keeps waiting.'),
-  'volume-creation-failed': permanent(
-    'EC2 failed to create the volume, often because of its KMS key. Fix the cause, then decide `retry`.',
+  'volume-creation-failed': withDecision(
+    permanent('EC2 failed to create the volume, often because of its KMS key. Fix the cause'),
   ),
-  'snapshot-fetch-failed': permanent(
-    'EC2 failed to copy or restore the snapshot, often because its KMS key is not shared with this account. Fix the cause, then decide `retry`.',
+  'snapshot-fetch-failed': withDecision(
+    permanent(
+      'EC2 failed to copy or restore the snapshot, often because its KMS key is not shared with this account. Fix the cause',
+    ),
   ),
   'copy-not-restorable': refusal(
     'No PVC or workload was changed. Fix the named cause, or re-run with another `backup` from `velero backup get` or the K10 dashboard.',
     { backup: undefined },
   ),
   'staging-stalled': permanent('Check the pod and the PVC in the named namespace. `retry` resumes waiting.'),
-  'snapshot-import-failed': permanent('Fix the error that the snapshot controller reports, then decide `retry`.'),
-  'hold-record-damaged': permanent(
-    'Restore the replicas and policies from the annotation manually, remove the annotation, then decide `retry`.',
+  'snapshot-import-failed': withDecision(permanent('Fix the error that the snapshot controller reports')),
+  'hold-record-damaged': withDecision(
+    permanent('Restore the replicas and policies from the annotation manually, remove the annotation'),
   ),
-  'volume-object-guarded': permanent(
-    'Find the controller that set the named finalizer on the PV, remove the finalizer manually, then decide `retry`.',
+  'volume-object-guarded': withDecision(
+    permanent('Find the controller that set the named finalizer on the PV, remove the finalizer manually'),
   ),
   // Creating the volume
   'client-token-burned': permanent(
@@ -103,7 +106,7 @@ export const volumeCodes = {
   ),
   'snapshot-unusable': permanent('Re-run with another `snapshotId`.'),
   'zone-unusable': permanent('Re-run with another `zone`.'),
-  'volume-duplicated': permanent('Keep one of the named EBS volumes, delete the others manually, then decide `retry`.'),
+  'volume-duplicated': withDecision(permanent('Keep one of the named EBS volumes, delete the others manually')),
   'volume-not-ours': permanent(
     'The EBS volume is not tagged for this recovery and was not changed. Find out who created it.',
   ),

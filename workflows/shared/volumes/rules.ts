@@ -152,7 +152,8 @@ export function checkDryRun(result: Ec2DryRunResult | undefined, isFetch = false
   ];
 }
 
-/** The registry's advice assumes a blocked step, so the part about `decide` is removed. */
+/** The advice for a plan, which has no blocked step to decide. */
 export function getAdvice(code: Code): string {
-  return entryOf(code).next.replace(/, then decide [^.]{1,60}\.$/, '.');
+  const { fix, next } = entryOf(code);
+  return fix ?? next;
 }
