@@ -1,6 +1,7 @@
 /** The refusal for a PVC without a usable restore point. Pure. */
 
 import { listPassedOver, sortNewestFirst } from '../../../../contracts/restore-points/select.ts';
+import { formatList } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listOtherVolumes, suggestOtherVolumes } from '../ebs/other-volumes.ts';
@@ -35,7 +36,7 @@ export function refuseWithoutPoint(
     message,
     ...(copy === undefined ? [] : [`without ${findEbsOption(input)}: ${describePoint(copy, now)}`]),
     ...listUnavailableSources(facts, choice),
-    ...(facts.unread ?? []).flatMap((one) => (one.includes('Recycle Bin') ? `could not be read: ${one}` : [])),
+    ...(facts.unread?.length ? [`could not be read: ${formatList(facts.unread, 10)}`] : []),
     ...(givenUp.length === 0
       ? []
       : [

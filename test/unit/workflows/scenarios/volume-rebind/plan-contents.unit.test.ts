@@ -168,6 +168,13 @@ describe('the plan', () => {
     expect(proceeding({ seen: { consumers } }).work.database).toEqual({ kind: 'postgresql', container: 'pg' });
   });
 
+  it('names a source that could not be read when it finds no snapshot', () => {
+    expect(verdict({ ec2Snapshots: none, unread: ['snapshots in us-west-2 (forbidden)'] })).toMatchObject({
+      kind: 'refuse',
+      message: expect.stringContaining('could not be read: snapshots in us-west-2 (forbidden)'),
+    });
+  });
+
   it('says what it was made without', () => {
     const { draft } = proceeding({ unread: ['VolumeSnapshotContent x: no spec'] });
     expect(draft.warnings).toContain('skipped because it could not be read: VolumeSnapshotContent x: no spec');
