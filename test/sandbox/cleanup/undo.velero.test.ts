@@ -95,3 +95,25 @@ it('rolls back, undoes that, cleans up after a backup, and recovers again', { ti
   expect((await run('recovered', `recover pvc ${pvc} -n ${namespace} -c prod`)).result.undo).toBeUndefined();
   expect(await readOrders(database())).toEqual(newer);
 });
+
+it('deletes the snapshot of a move to another zone, and keeps those of backups', { timeout: 600_000 }, async () => {
+  const { api, cloud } = ground.prod;
+  await backUp();
+  const rows = await writeOrders(database(), 10);
+  const old = await cloud.volume((await whenBound(api, namespace, pvc)).handle);
+  const listSnapshots = async () =>
+    (await cloud.snapshots({ 'volume-id': old.VolumeId })).map(({ SnapshotId }) => SnapshotId);
+  const backups = await listSnapshots();
+  const zone = old.AvailabilityZone.replace(/.$/, (letter) => (letter === 'a' ? 'b' : 'a'));
+
+  await run('recovered', `recover pvc ${pvc} -n ${namespace} -c prod --zone ${zone} --force`);
+  expect(backups).toHaveLength(1);
+  expect((await listSnapshots()).length).toBeGreaterThan(1);
+  await backUp();
+  await expect.poll(() => cloud.volume(old.VolumeId), patience).toMatchObject({ State: 'available' });
+  await cleanUp('recovered');
+
+  expect(await listSnapshots()).toEqual(backups);
+  await expect.poll(() => cloud.volume(old.VolumeId), patience).toBeUndefined();
+  expect(await readOrders(database())).toEqual(rows);
+});

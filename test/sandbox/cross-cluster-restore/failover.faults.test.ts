@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { mergePatches } from '../../../activities/kubernetes/api/port.ts';
+import type { NextAction } from '../../../contracts/recovery/advice.ts';
 import { assumeOnlyKeyId } from '../../../sandbox/aws/front/identities.ts';
 import { pullsImageAnnotation, startupSecondsAnnotation } from '../../../sandbox/cluster/kwok-stages.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
@@ -187,6 +188,8 @@ describe('docs/failover.md', { timeout: 900_000 }, () => {
     await write('dr');
   });
 
+  let undoMove: NextAction;
+
   it('fails back while a client writes: no acknowledged row is lost, and the clusters never both accept one', async () => {
     const prod = await openCluster(sandbox.context);
     const replaced = await boundVolume(prod.api, 'shop', 'data-db-0');
@@ -225,16 +228,23 @@ describe('docs/failover.md', { timeout: 900_000 }, () => {
     expect((await read('dr', kinds.cronJob, 'bill')).spec.suspend).toBe(true);
     expect((await read('dr', kinds.claim, 'data-db-0')).status.phase).toBe('Bound');
 
-    const [{ scenario, input }] = undo;
-    const back = await run(`rekindle start ${scenario} --input ${JSON.stringify(input)} --dry-run --wait`);
-    expect(back.result, back.log).toMatchObject({
-      status: 'planned',
-      summary: expect.stringContaining('from prod to dr'),
-    });
+    [undoMove] = undo;
   });
 
   it('refuses to repeat the move, which would bring the outdated data back', async () => {
     expect((await run(failBack)).result).toMatchObject({ status: 'refused', reason: 'precondition-unmet' });
+  });
+
+  it.each([
+    ['prod', 'dr'],
+    ['dr', 'prod'],
+  ])('undoes the move to %s, with the rows that were written there', async (from, to) => {
+    await write(from);
+    const { scenario, input } = undoMove;
+    [undoMove] = (await expectRecovered(`rekindle start ${scenario} --input ${JSON.stringify(input)} --wait`)).undo;
+    expect(await readRows(to)).toEqual(upTo(acknowledged));
+    expect((await read(from, kinds.statefulSet, 'db')).spec.replicas).toBe(0);
+    expect((await read(to, kinds.cronJob, 'bill')).spec.suspend).toBe(false);
   });
 
   it('fails over again, over the data that the move left in the standby', async () => {
