@@ -31,7 +31,8 @@ function situation(which: 'dead' | 'drained' | 'hung', cancelledIn?: string): Si
       const replaced = [first];
       const mark = await access.front.journalMark();
       return {
-        input: which !== 'drained' ? world.input : { ...world.input, drainNodes: [world.nodeOf(first)] },
+        // Cases share the cluster. Next to other hung or dead nodes, a hung node is replaced only if it is named.
+        input: which === 'dead' ? world.input : { ...world.input, drainNodes: [world.nodeOf(first)] },
         async problems(result) {
           if (result.status !== end) return [`the run ended ${JSON.stringify(result)} instead of ${end}`];
           // A stopped run ends what it launched and what was no Ready node yet.
