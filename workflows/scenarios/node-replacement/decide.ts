@@ -112,7 +112,11 @@ function planReplacement(
   const terminated = findTerminated(facts, dead, input);
   if (replaced.length + outsideGroups.length + terminated.length === 0 && !growing) {
     const overview = `${summarizeStates(classified)}; ${names === '' ? 'no Auto Scaling groups' : `groups ${names}`}`;
-    const verdict = decideWithoutWork(extent, [...aside, ...missing, ...listKubeletMessages(classified)], overview);
+    const verdict = decideWithoutWork(
+      extent,
+      [...aside, ...missing, ...listKubeletMessages(classified, scope)],
+      overview,
+    );
     return verdict.kind === 'refuse' ? { ...verdict, ...adviseOnSkipped(input, classified) } : verdict;
   }
   const involved = groups.filter(

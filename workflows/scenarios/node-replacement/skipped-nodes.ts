@@ -60,6 +60,10 @@ export function describeSkippedNodes(
   return [...lines.values()].map(({ remark, nodes }) => `${remark.what}: ${describeNodes(nodes)}; ${remark.next}`);
 }
 
+function isInScope({ group, state, node }: ClassifiedNode, scope: 'cluster' | 'groups'): boolean {
+  return scope === 'cluster' || group !== null || (state === 'foreign' && !node.computeType);
+}
+
 /** The unhealthy nodes in scope that are not replaced. Pure. */
 export function findSkippedNodes(
   classified: readonly ClassifiedNode[],
@@ -68,9 +72,7 @@ export function findSkippedNodes(
 ): readonly ClassifiedNode[] {
   return classified
     .filter(({ machine }) => !replaced.has(machine?.instanceId ?? ''))
-    .filter(
-      ({ group, state, node }) => scope === 'cluster' || group !== null || (state === 'foreign' && !node.computeType),
-    )
+    .filter((one) => isInScope(one, scope))
     .filter((one) => remarkOn(one) !== null);
 }
 
@@ -182,9 +184,12 @@ export function describeMissingNodes({ cloud }: NodeFacts, classified: readonly 
 const maxKubeletMessages = 3;
 
 /** Distinct kubelet messages. They are not part of the plan, because they change between polls. Pure. */
-export function listKubeletMessages(classified: readonly ClassifiedNode[]): readonly string[] {
+export function listKubeletMessages(
+  classified: readonly ClassifiedNode[],
+  scope: 'cluster' | 'groups',
+): readonly string[] {
   const messages = new Map<string, string>();
-  for (const { node, state } of classified) {
+  for (const { node, state } of classified.filter((one) => isInScope(one, scope))) {
     if (!node.message || (state !== 'ill' && state !== 'alive') || messages.has(node.message)) continue;
     messages.set(node.message, `${node.name} reports: ${node.message}`);
   }

@@ -183,6 +183,15 @@ describe('the account of what was seen', () => {
     });
   });
 
+  it('is not refused for the kubelet message of a node outside the named groups', () => {
+    const node = { ...unwell, message: 'cni plugin not initialized' };
+    const facts = factsOf([{ id: 'i-9', group: 'other', node }, ...livingNodes(8)]);
+    const cloud = { ...facts.cloud, groups: facts.cloud.groups.filter(({ name }) => name !== 'other') };
+    expect(decide(admittedOf({ autoScalingGroups: ['workers-b'] }), { ...facts, cloud })).toMatchObject({
+      code: 'nodes-healthy',
+    });
+  });
+
   it('counts every node once', () => {
     const facts = factsOf([
       deadNode('i-1'),
