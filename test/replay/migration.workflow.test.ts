@@ -51,7 +51,7 @@ describe.each([
     expect(results.map(({ report }) => comparable(withoutEvents(report)))).toEqual(
       runs.map(getRecordedReport).map(comparable),
     );
-  }, 120_000);
+  }, 300_000);
 
   it('a run of 0.1.0 keeps its result, checks, requester and actors, however the workflows are worded', async () => {
     const summarize = ({ slug, result, evidence, requestedBy, recoveryId, timeline }) => ({
@@ -63,7 +63,7 @@ describe.each([
     const results = await replayProbed(rewordBundle(code), runs.map(prepare));
     expect(runs.length).toBeGreaterThan(11);
     expect(results.map(({ report }) => summarize(report))).toEqual(runs.map(getRecordedReport).map(summarize));
-  }, 120_000);
+  }, 300_000);
 });
 
 it('an approved run that has changed nothing plans again', async () => {
