@@ -1,3 +1,5 @@
+import { performance } from 'node:perf_hooks';
+import { setTimeout as sleep } from 'node:timers/promises';
 import tab from '@bomb.sh/tab/commander';
 import type { Command } from 'commander';
 import { catalogue } from '../../contracts/catalogue.ts';
@@ -41,12 +43,18 @@ export async function addCompletion(program: Command, args: readonly string[]): 
 /** Empty on any error, because a shell cannot display one. */
 async function recentIds(running: boolean): Promise<readonly (readonly [string, string])[]> {
   const { withRecoveries } = await import('./backend.ts');
-  const late = new Promise<never>((_resolve, reject) => setTimeout(reject, limitMs).unref());
   try {
     const list = withRecoveries(({ recoveries }) => recoveries.list({ running, limit: 50, checkReplay: false }));
-    const found = await Promise.race([list, late]);
+    const found = await Promise.race([list, waitIdle(limitMs).then(() => [])]);
     return [...new Map(found.map((one) => [one.workflowId, one.result ?? one.waitingFor ?? one.phase ?? one.status]))];
   } catch {
     return [];
   }
+}
+
+/** Counts only the time in which this process waits. On a slow machine, loading Temporal's client alone exceeds the limit. */
+async function waitIdle(ms: number): Promise<void> {
+  const { nodeTiming } = performance;
+  const end = nodeTiming.idleTime + ms;
+  while (nodeTiming.idleTime < end) await sleep(end - nodeTiming.idleTime, undefined, { ref: false });
 }

@@ -42,3 +42,6 @@ try {
 } catch (error) {
   (await import('./invocation.ts')).reportFailure(error);
 }
+
+// The shell blocks until this process exits, and a request that a completion has abandoned would keep it alive.
+if (given[0] === 'complete') process.stdout.write('', () => process.exit());

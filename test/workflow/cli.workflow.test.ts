@@ -150,6 +150,27 @@ describe('a second start on the same target', () => {
 });
 
 describe('a shell', () => {
+  /** Loading the gRPC client, which requires `http2`, takes longer than a completion waits for Temporal. */
+  const delayLoading = `
+    import Module from 'node:module';
+    const { require } = Module.prototype;
+    Module.prototype.require = function (name) {
+      if (name.endsWith('http2')) {
+        Module.prototype.require = require;
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2_500);
+      }
+      return require.call(this, name);
+    };`;
+  const slowLoading = { NODE_OPTIONS: `--import=data:text/javascript,${encodeURIComponent(delayLoading)}` };
+
+  it('completes and exits although the process has pending work', async () => {
+    const pending = { NODE_OPTIONS: '--import=data:text/javascript,setTimeout(()=>process.exit(9),60000)' };
+    expect(await world.rekindleWith(pending, 'complete', '--', 'start', 'vol')).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('volume-rebind\t'),
+    });
+  });
+
   it('completes what is under way, which `watch` without an id shows', async () => {
     // Both list everything that is under way, and cannot read what other files have started with keys of their own.
     const alone = await startTemporal();
@@ -162,6 +183,8 @@ describe('a shell', () => {
     const asked = expect.stringMatching(new RegExp(`^${world.workflowId}\\tawaiting-approval$`, 'm'));
     // Temporal's list follows a moment later.
     await expect.poll(async () => (await world.rekindle('complete', '--', 'approve', '')).stdout).toEqual(asked);
+    const completeSlowly = async () => (await world.rekindleWith(slowLoading, 'complete', '--', 'approve', '')).stdout;
+    await expect.poll(completeSlowly).toEqual(asked);
     expect((await world.rekindle('complete', '--', 'start', 'vol')).stdout).toContain('volume-rebind\t');
     for (const shell of ['bash', 'zsh', 'fish']) {
       expect(await world.rekindle('completion', shell)).toMatchObject({
