@@ -12,7 +12,7 @@
 name: rekindle
 
 x-rekindle: &rekindle
-  image: rekindle:0.4.0
+  image: rekindle:0.5.0
   build: { context: ., dockerfile: deploy/image/Dockerfile }
   user: ${REKINDLE_USER:?set it to the user and group that may read the files of REKINDLE_HOME}
   depends_on:
