@@ -21,6 +21,12 @@ export interface AbandonedData {
   readonly volume: string;
   readonly after: string;
   readonly until: string;
+  /** For data that is given up a second time: when its last write can have been. Default: `until`. */
+  readonly writtenUntil?: string;
+  /** When a later recovery returned to this data. The entry then applies only to an `asOf` before that. */
+  readonly revivedAt?: string;
+  /** That recovery bound the volume itself again. */
+  readonly isRebound?: true;
 }
 
 /** Another PVC of the same pod that was not restored yet. */
@@ -38,6 +44,10 @@ export interface Lineage {
   readonly restoredFrom: RestorePoint | null;
   /** Oldest first. */
   readonly abandoned: readonly AbandonedData[];
+  /** The entries with `revivedAt`. They are kept apart, because earlier releases would take them for abandoned data. */
+  readonly revived?: readonly AbandonedData[];
+  /** If a former volume was bound: when it had left service. */
+  readonly returnedTo?: string;
   readonly pending: readonly PendingSibling[];
   /** The volume of the PV that it was written on. Absent on a PVC, and in records of release 0.2.0. */
   readonly volume?: string;
@@ -45,21 +55,25 @@ export interface Lineage {
 
 const isTime = (value: unknown) => typeof value === 'string' && !Number.isNaN(Date.parse(value));
 const isText = (value: unknown) => typeof value === 'string' && /^[!-~][ -~]{0,511}$/.test(value);
+const isOptionalTime = (value: unknown) => value === undefined || isTime(value);
 const isTextOrNull = (value: unknown) => value === null || isText(value);
 
 function isAbandonedData(value: unknown): value is AbandonedData {
-  const { volume, after, until } = fieldsOf(value);
-  return isText(volume) && isTime(after) && isTime(until);
+  const { volume, after, until, writtenUntil, revivedAt } = fieldsOf(value);
+  return isText(volume) && isTime(after) && isTime(until) && [writtenUntil, revivedAt].every(isOptionalTime);
 }
 
 function isLineage(value: unknown): value is Lineage {
-  const { recordedAt, restoredFrom, abandoned, pending } = fieldsOf(value);
+  const { recordedAt, restoredFrom, abandoned, revived = [], returnedTo, pending } = fieldsOf(value);
   const { id, volume, time, backup } = fieldsOf(restoredFrom);
   return (
     isTime(recordedAt) &&
     (restoredFrom === null || (isText(id) && isTextOrNull(volume) && isTime(time) && isTextOrNull(backup))) &&
     Array.isArray(abandoned) &&
     abandoned.every(isAbandonedData) &&
+    Array.isArray(revived) &&
+    revived.every((one) => isAbandonedData(one) && one.revivedAt !== undefined) &&
+    isOptionalTime(returnedTo) &&
     Array.isArray(pending) &&
     pending
       .map(fieldsOf)

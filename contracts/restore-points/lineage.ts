@@ -2,6 +2,14 @@
 import { formatList, formatTime } from '../../lib/text.ts';
 import { marks } from '../marks.ts';
 import { isAtOrBefore } from './as-of.ts';
+import {
+  findEarliest,
+  findEndOfService,
+  includesData,
+  isInEffect,
+  listInEffectBefore,
+  returnToBranch,
+} from './branches.ts';
 import type { AbandonedData, Lineage, RestorePoint } from './lineage-record.ts';
 
 /** Used for an unknown time, so that it sorts as oldest. */
@@ -15,9 +23,9 @@ export function timeOf({ time }: Pick<RestorePoint, 'time'>): number {
 }
 
 /** A copy that does not name its volume is judged by its time alone. */
-function covers({ volume, after, until }: AbandonedData, point: RestorePoint): boolean {
+function covers({ volume, after, until, writtenUntil = until }: AbandonedData, point: RestorePoint): boolean {
   if (timeOf(point) <= Date.parse(after)) return false;
-  return point.volume === null ? timeOf(point) <= Date.parse(until) : point.volume === volume;
+  return point.volume === null ? timeOf(point) <= Date.parse(writtenUntil) : point.volume === volume;
 }
 
 export function isAbandoned(point: RestorePoint, abandoned: readonly AbandonedData[]): boolean {
@@ -30,16 +38,27 @@ function isForgotten(point: RestorePoint, abandoned: readonly AbandonedData[]): 
   return abandoned.some((entry) => entry.after !== epoch && covers(entry, { ...point, volume: null }));
 }
 
-/** Data that was abandoned after `asOf` was still the PVC's data at that time. */
+/** Data that was abandoned after `asOf` was still the PVC's data at that time, and data that was revived after it was not. */
 export function listAbandonedAt(
   abandoned: readonly AbandonedData[],
   asOf: string | undefined,
 ): readonly AbandonedData[] {
-  return asOf === undefined ? abandoned : abandoned.filter(({ until }) => isAtOrBefore(until, asOf));
+  if (asOf === undefined) return abandoned.filter(isInEffect);
+  return abandoned.flatMap((entry) => {
+    const { revivedAt = null, ...asItWas } = entry;
+    if (!isAtOrBefore(entry.until, asOf) || isAtOrBefore(revivedAt, asOf)) return [];
+    return revivedAt === null ? entry : asItWas;
+  });
+}
+
+/** Also the entries that are no longer in effect, which `asOf` and the next record need. */
+export function listEntries({ abandoned = [], revived = [] }: Partial<KnownLineage> = {}): readonly AbandonedData[] {
+  return [...revived, ...abandoned];
 }
 
 export interface KnownLineage {
   readonly abandoned: readonly AbandonedData[];
+  readonly revived?: readonly AbandonedData[] | undefined;
   /** The entries of a recovery that may not have been completed. */
   readonly unconfirmed?: readonly AbandonedData[] | undefined;
   /** The volumes that a recovery has restored, although the PVC kept its old one. */
@@ -89,13 +108,15 @@ export function recordRestore(
   until: string,
 ): Lineage {
   // Abandoned data that the operator names is current again.
-  const kept = earlier.filter((entry) => !covers(entry, chosen));
-  const revived = new Map(earlier.flatMap((entry) => (covers(entry, chosen) ? [[entry.volume, entry.until]] : [])));
+  const covering = earlier.filter((entry) => isInEffect(entry) && covers(entry, chosen));
+  const revived = new Map(covering.map((entry) => [entry.volume, entry.until]));
+  const entries = covering.length === 0 ? earlier : reviveRestorePoint(earlier, chosen, until);
+  const kept = entries.filter(isInEffect);
   const source = volumes.length === 0 || chosen.volume === null ? [] : [chosen.volume];
   // The later data of the PVC's earlier volumes is given up too, whether or not the plan has seen a snapshot of it.
   const ancestors = source.length === 0 || chosen.time === epoch ? [] : kept.map(({ volume }) => volume);
   const open = [...new Set([...revived.keys(), ...ancestors, ...volumes, ...source])].filter(
-    (volume) => !kept.some((entry) => entry.volume === volume && Date.parse(entry.after) <= timeOf(chosen)),
+    (volume) => !includesData(kept, { volume, after: chosen.time }),
   );
   // The rest of that data has been abandoned since the earlier recovery. One entry must date this record, though.
   const isDated = open.some((volume) => !revived.has(volume));
@@ -106,8 +127,25 @@ export function recordRestore(
     until: (isDated && revived.get(volume)) || until,
   }));
   const { id, volume, time, backup } = chosen;
-  const abandoned = [...kept, ...added].slice(-maxEntries);
-  return { recordedAt: until, restoredFrom: { id, volume, time, backup }, abandoned, pending: [] };
+  return toRecord([...entries, ...added], { id, volume, time, backup }, until);
+}
+
+function reviveRestorePoint(earlier: readonly AbandonedData[], point: RestorePoint, now: string): AbandonedData[] {
+  return returnToBranch(earlier, point.volume, findLastWrite(point, earlier), now).map((entry) =>
+    isInEffect(entry) && covers(entry, point) ? { ...entry, revivedAt: now } : entry,
+  );
+}
+
+/** A policy also snapshots a volume that is out of service. Such a point has the data of the time when it left. */
+export function findLastWrite(point: RestorePoint, entries: readonly AbandonedData[]): string {
+  const covering = listInEffectBefore(entries, point.time).filter((entry) => covers(entry, point));
+  return findEarliest(covering.map(({ until }) => until)) ?? point.time;
+}
+
+function toRecord(entries: readonly AbandonedData[], restoredFrom: RestorePoint | null, recordedAt: string): Lineage {
+  const abandoned = entries.filter(isInEffect).slice(-maxEntries);
+  const revived = entries.filter((entry) => !isInEffect(entry)).slice(-maxEntries);
+  return { recordedAt, restoredFrom, abandoned, ...(revived.length > 0 && { revived }), pending: [] };
 }
 
 /** The record after the existing volume `used` is bound instead of `others`. Their snapshots up to `after` remain the PVC's past. */
@@ -115,11 +153,20 @@ export function recordRebind(
   earlier: readonly AbandonedData[],
   used: string,
   others: readonly (string | null)[],
-  times: Omit<AbandonedData, 'volume'>,
+  { after, until }: Pick<AbandonedData, 'after' | 'until'>,
 ): Lineage {
-  const added = [...new Set(others)].flatMap((volume) => (volume === null ? [] : { volume, ...times }));
-  const abandoned = [...earlier, ...added].filter(({ volume }) => volume !== used).slice(-maxEntries);
-  return { recordedAt: times.until, restoredFrom: null, abandoned, pending: [] };
+  const leftAt = findEndOfService(earlier, used);
+  const entries = (leftAt === undefined ? earlier : returnToBranch(earlier, used, leftAt, until)).map(
+    (entry): AbandonedData =>
+      entry.volume === used && isInEffect(entry) ? { ...entry, revivedAt: until, isRebound: true } : entry,
+  );
+  const kept = entries.filter(isInEffect);
+  // The PVC may have had several volumes since.
+  const later = kept.flatMap(({ volume }) => (after === epoch || includesData(kept, { volume, after }) ? [] : volume));
+  const added = [...new Set([...(leftAt === undefined ? [] : later), ...others])].flatMap((volume) =>
+    volume === null || volume === used ? [] : { volume, after, until },
+  );
+  return toRecord([...entries, ...added], null, until);
 }
 
 /** Whether a volume, or that of a snapshot, was restored for the PVC in its tags. Velero leaves the tags of the original on a copy. */

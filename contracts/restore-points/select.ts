@@ -3,7 +3,7 @@ import { groupBy } from '../../lib/objects.ts';
 import { duration, formatTime } from '../../lib/text.ts';
 import { backedUpVolume, dataTime, snapshotMaker, unrelatedVolume } from '../backup-tools.ts';
 import { isAtOrBefore } from './as-of.ts';
-import { epoch, isAbandoned, listAbandonedAt, timeOf } from './lineage.ts';
+import { epoch, isAbandoned, listAbandonedAt, listEntries, timeOf } from './lineage.ts';
 import type { AbandonedData, RestorePoint } from './lineage-record.ts';
 
 export interface Candidate extends RestorePoint {
@@ -28,6 +28,7 @@ export interface SelectionPolicy {
 export interface PvcHistory<Point extends Candidate> {
   readonly candidates: readonly Point[];
   readonly abandoned?: readonly AbandonedData[];
+  readonly revived?: readonly AbandonedData[] | undefined;
 }
 
 interface EbsSnapshot {
@@ -74,11 +75,11 @@ function isInTime({ time, isUndated }: Candidate, asOf: string | undefined): boo
 
 /** The points that are neither after `asOf` nor abandoned, usable or not. */
 export function listEligible<Point extends Candidate>(
-  { candidates, abandoned = [] }: PvcHistory<Point>,
+  history: PvcHistory<Point>,
   { asOf }: SelectionPolicy = {},
 ): Point[] {
-  const givenUp = listAbandonedAt(abandoned, asOf);
-  return candidates.filter((one) => isInTime(one, asOf) && !isAbandoned(one, givenUp));
+  const givenUp = listAbandonedAt(listEntries(history), asOf);
+  return history.candidates.filter((one) => isInTime(one, asOf) && !isAbandoned(one, givenUp));
 }
 
 /** Enough to pair hourly snapshots with the daily ones of another PVC, and to name those that are passed over. */
@@ -203,14 +204,14 @@ export function selectRestorePoints<Point extends Candidate>(
 }
 
 export function listPassedOver<Point extends Candidate>(
-  { candidates, abandoned = [] }: PvcHistory<Point>,
+  history: PvcHistory<Point>,
   chosen: RestorePoint | null,
   policy: SelectionPolicy = {},
 ): PassedOver<Point>[] {
   const { asOf } = policy;
-  const givenUp = listAbandonedAt(abandoned, asOf);
+  const givenUp = listAbandonedAt(listEntries(history), asOf);
   const since = chosen === null ? -1 : timeOf(chosen);
-  const newer = candidates.filter((one) => !one.isUndated && isInTime(one, asOf) && timeOf(one) > since);
+  const newer = history.candidates.filter((one) => !one.isUndated && isInTime(one, asOf) && timeOf(one) > since);
   return sortNewestFirst(newer).map((point) => {
     if (isAbandoned(point, givenUp)) return { point, cause: 'abandoned' };
     if (point.obstacle) return { point, cause: 'unusable' };

@@ -6,6 +6,7 @@ import {
   getCertainTime,
   isAbandoned,
   listAbandonedAt,
+  listEntries,
   timeOf,
 } from '../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../contracts/restore-points/lineage-record.ts';
@@ -34,7 +35,7 @@ export interface PvcInBackup extends VolumeHistory {
   readonly isBucketUnread?: boolean;
 }
 
-export interface SnapshotChoice extends Pick<PvcInBackup, 'set'> {
+export interface SnapshotChoice extends Pick<PvcInBackup, 'set' | 'revived'> {
   /** The data that the PVC gets unless it has or gets back a volume; null if there is none. */
   readonly point: RestorePoint | null;
   /** Up to when `point` has every write. */
@@ -79,10 +80,10 @@ function chooseForSet(
   set: readonly PvcInBackup[],
   { prefersNewest, asOf, isLimit }: SnapshotPolicy,
 ): [string, SnapshotChoice][] {
-  const histories = set.map(({ saved, candidates, abandoned, obstacle }) => {
+  const histories = set.map(({ saved, candidates, abandoned, revived, obstacle }) => {
     const others = candidates.filter(({ id }) => id !== saved?.id);
     return {
-      abandoned: listAbandonedAt(abandoned, asOf),
+      abandoned: listAbandonedAt(listEntries({ abandoned, revived }), asOf),
       candidates: [
         saved ?? [],
         others.map((one): Candidate => ({ ...one, obstacle: one.obstacle ?? obstacle })),
@@ -96,6 +97,7 @@ function chooseForSet(
         path,
         saved,
         abandoned,
+        revived,
         set: key,
         recordedIds = [],
         unbound = [],
@@ -159,6 +161,7 @@ function chooseForSet(
           isOther,
           reason: point && isOther ? explainOther(point, saved) : null,
           abandoned,
+          revived,
           unbound,
           doubtful: listUnconfirmed(history, epoch, []),
           knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],

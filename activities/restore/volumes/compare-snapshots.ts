@@ -1,4 +1,4 @@
-import { epoch, recordRebind, recordRestore } from '../../../contracts/restore-points/lineage.ts';
+import { epoch, listEntries, recordRebind, recordRestore } from '../../../contracts/restore-points/lineage.ts';
 import { type Lineage, readLineage, type SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import { findEbsObstacle } from '../../../contracts/restore-points/select.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
@@ -176,7 +176,7 @@ export function withHistory(
     const kept = { ...choice, doubts: [...(choice.doubts ?? []), ...history.recordDoubts] };
     if (others.length === 0) return kept;
     const after = choice.binned?.createdAt ?? pvs.get(volumeName)?.metadata.creationTimestamp ?? epoch;
-    return { ...kept, lineage: recordRebind(history.abandoned, handle, others, { after, until }) };
+    return { ...kept, lineage: recordRebind(listEntries(history), handle, others, { after, until }) };
   }
   if (!/^(snapshot|copy|empty)$/.test(choice.data.source)) return choice;
   const { point, reason, warnings, doubts } = history;
@@ -188,7 +188,7 @@ export function withHistory(
   };
   if (point === null || choice.data.source !== 'snapshot') return noted;
   // A copy or a standby starts a history of its own, and the original keeps its volume.
-  const earlier = isInPlace ? history.abandoned : (readLineage([bound]).lineage?.abandoned ?? []);
+  const earlier = listEntries(isInPlace ? history : readLineage([bound]).lineage);
   const givenUp = isInPlace ? [...history.newerVolumes, ...(choice.unusedVolumes ?? []), ...replaced] : replaced;
   const source = isInPlace && point.volume !== null ? [point.volume] : [];
   const lineage = recordRestore(earlier, point, [...givenUp, ...source], until);

@@ -163,17 +163,18 @@ function findInEc2(
 
 /** Keeps only what the choice needs, because a restore holds the histories of all its PVCs. */
 function summarize(history: History<Candidate>, origin: BackupOrigin): VolumeHistory {
-  const { points, head, abandoned, presumed, unconfirmed, unused = [], saved, problems } = history;
+  const { points, head, abandoned, revived, presumed, unconfirmed, unused = [], saved, problems } = history;
   const doubt = `it was taken of another volume while the PVC had ${head}; ${useAnyway}`;
   const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
   const candidates = points
     .filter((one) => !isLater(one))
     .map((one) => (isAbandoned(one, presumed) ? { ...one, doubt } : one));
   return {
-    candidates: limitCandidates({ candidates, abandoned }, origin, origin.savedIds),
+    candidates: limitCandidates({ candidates, abandoned, revived }, origin, origin.savedIds),
     recordedIds: [saved.lineage?.restoredFrom?.id ?? [], saved.lineage?.volume ?? []].flat(),
     laterVolumes: [...new Set(points.flatMap((one) => (isLater(one) && one.volume) || []))],
     abandoned,
+    revived,
     unconfirmed,
     unused,
     problem: problems[0],

@@ -2,7 +2,7 @@
 
 import type { KnownLineage } from '../lineage.ts';
 import { listAncestors } from '../lineage.ts';
-import type { AbandonedData, Lineage, RestorePoint, SavedRecord } from '../lineage-record.ts';
+import type { AbandonedData, Lineage, ParsedLineage, RestorePoint, SavedRecord } from '../lineage-record.ts';
 import type { Candidate } from '../select.ts';
 import { reconcileRecords } from './records.ts';
 import type { HistorySources } from './sources.ts';
@@ -40,6 +40,7 @@ export function readPvcHistory<Point extends Candidate>(sources: HistorySources<
     volumes: [...new Set(records.flatMap(({ lineage }) => listAncestors(lineage)))],
     origins: [...onObjects, saved].flatMap(({ lineage }) => lineage?.restoredFrom ?? []),
     abandoned: [...recorded, ...certain],
+    revived: listRevived([...onObjects.filter(({ isReserved }) => !isReserved), ...(saved.isConfirmed ? [saved] : [])]),
     presumed,
     unconfirmed,
     unused,
@@ -47,6 +48,13 @@ export function readPvcHistory<Point extends Candidate>(sources: HistorySources<
     saved,
     problems: [...onObjects, sources.saved].flatMap((one) => one?.problem ?? []),
   };
+}
+
+/** These entries never change, so every confirmed record adds its own. Oldest first. */
+function listRevived(records: readonly ParsedLineage[]): AbandonedData[] {
+  const entries = records.flatMap(({ lineage }) => lineage?.revived ?? []);
+  const distinct = new Map(entries.map((one) => [[one.revivedAt, one.volume, one.after, one.until].join(), one]));
+  return [...distinct.keys()].sort().flatMap((key) => distinct.get(key) ?? []);
 }
 
 function isSavedBeforeBackup({ saved, backedUp }: HistorySources): boolean {

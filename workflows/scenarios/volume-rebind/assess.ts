@@ -43,7 +43,7 @@ async function assessPvc(
   const getCopies = prefetch(() => findCopies(admitted.input));
   const sources = await withOtherSources(
     admitted,
-    await withPeers(admitted, await readFacts(admitted, batch)),
+    await withPeers(admitted, await readFacts(admitted, batch ?? admitted.returnsWith)),
     getCopies,
   );
   const found = await withSiblings(admitted, await withBackedUpClaim(admitted, sources, context));
@@ -73,10 +73,15 @@ async function assessPvc(
 const maxSiblings = 16;
 
 async function withSiblings(admitted: RebindRequest, facts: RebindFacts): Promise<RebindFacts> {
-  const claims = facts.cluster.siblings?.slice(0, maxSiblings) ?? [];
+  const claims = (facts.cluster.siblings ?? [])
+    .filter((one) => !admitted.returnsWith?.includes(one))
+    .slice(0, maxSiblings);
   if (claims.length === 0) return facts;
   const verdict = decide(admitted, facts, Date.now());
-  if (verdict.kind !== 'proceed' || (verdict.work.source.kind === 'ebs-volume' && !verdict.work.source.undelete))
+  if (verdict.kind !== 'proceed') return facts;
+  const { source, dataFrom } = verdict.work;
+  // Earlier releases read no siblings for an existing volume.
+  if (source.kind === 'ebs-volume' && !source.undelete && (dataFrom === 'now' || findMigration() !== null))
     return facts;
   const unread = [...(facts.unread ?? [])];
   const read = async (claim: string) => [{ claim, facts: await readFacts(toSiblingRequest(admitted, claim)) }];

@@ -1,5 +1,7 @@
 import type { PersistentVolume } from '../../../activities/kubernetes/api/objects.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
+import { listEntries } from '../../../contracts/restore-points/lineage.ts';
+import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { checkSet } from '../../shared/volumes/rules.ts';
@@ -18,11 +20,12 @@ import { chooseReplica, explainPeers } from './peers/decide.ts';
 import { findBinnedPoint, withBinnedSnapshots } from './recycle-bin/snapshots.ts';
 import { warnOfUnusedBinnedVolumes } from './recycle-bin/volume.ts';
 import type { PointChoice } from './restore-points/choose.ts';
-import { choosePoint } from './restore-points/choose.ts';
+import { choosePoint, pairFormerVolume } from './restore-points/choose.ts';
 import { refuseUnclearOwner } from './restore-points/ebs-snapshots.ts';
 import { compareSources, explainPassedOver } from './restore-points/explain.ts';
 import { explainAsOf } from './restore-points/explain-as-of.ts';
 import { explainLineage } from './restore-points/explain-lineage.ts';
+import { toFormerPoint } from './restore-points/former-volumes.ts';
 import { excludeAbandoned } from './restore-points/list.ts';
 import { refuseWithoutPoint } from './restore-points/refuse.ts';
 import { withMirror } from './sources/mirror.ts';
@@ -40,7 +43,7 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
 
   const choice = choosePoint(request, facts);
   const current = excludeAbandoned(facts, input, choice.abandoned);
-  const { verdict: planned, chosen = null } = planBestSource(request, current, choice, now);
+  const { verdict: planned, chosen = null, former } = planBestSource(request, current, choice, now);
   const verdict = withMirror(planned, facts);
   if (verdict.kind !== 'proceed')
     return verdict.kind === 'refuse'
@@ -58,7 +61,12 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
     verdict,
     warnOfUnusedBinnedVolumes(work, input, current),
     chosen === null ? {} : explainPassedOver(request, choice, chosen),
-    explainLineage(request, facts, choice, { work, chosen, now }),
+    explainLineage(request, facts, former ? pairFormerVolume(request, facts, choice, former) : choice, {
+      work,
+      chosen,
+      former,
+      now,
+    }),
     warnOfUnusedOptions(input, work),
     {
       warnings: disruptions.map(({ message }) => message),
@@ -82,13 +90,17 @@ function withProcedure(refusal: Refusal, { cluster: { operator } }: RebindFacts)
   return { ...refusal, next: `${operator.procedure} Otherwise: ${refusal.next ?? entryOf(refusal.code).next}` };
 }
 
-/** `chosen` is absent if no data is lost. */
+/** `chosen` is a snapshot or copy, and `former` a volume that was out of service. Both are absent if no data is lost. */
 function planBestSource(
   request: RebindRequest,
   facts: RebindFacts,
   choice: PointChoice,
   now: number,
-): { readonly verdict: Verdict<RebindPlanData>; readonly chosen?: RebindPoint } {
+): {
+  readonly verdict: Verdict<RebindPlanData>;
+  readonly chosen?: RebindPoint;
+  readonly former?: Candidate | undefined;
+} {
   const { input } = request;
   const { volume } = facts.cluster;
   const target = `PVC ${input.namespace}/${input.pvc}`;
@@ -100,7 +112,11 @@ function planBestSource(
   if (existing.kind === 'stop')
     return { verdict: { ...existing.verdict, message: `${target}: ${existing.verdict.message}` } };
   const driver = route.kind === 'unsupported' ? '' : route.driver;
-  if (existing.kind !== 'none') return { verdict: planEbs(request, facts, driver, existing, now) };
+  if (existing.kind === 'volume') {
+    const former = toFormerPoint(request, facts, choice, existing.own) ?? undefined;
+    return { verdict: planEbs(request, facts, driver, { ...existing, former }, now), former };
+  }
+  if (existing.kind === 'snapshot') return { verdict: planEbs(request, facts, driver, existing, now) };
   if (route.kind === 'csi' && volume !== null && !input.force)
     return {
       verdict: refuse(
@@ -129,7 +145,7 @@ function planBestSource(
   const conditions = [compareSources(facts, choice, chosen, now)];
   const draft = { ...verdict.draft, ...describeFastRestore(verdict.work.source, facts.fastZones) };
   const compared = amendPlan({ ...verdict, draft }, chosen === best ? { conditions } : {});
-  return { verdict: withBinnedSnapshots(request, facts, compared, chosen, choice.abandoned), chosen };
+  return { verdict: withBinnedSnapshots(request, facts, compared, chosen, listEntries(choice)), chosen };
 }
 
 /** Null if the PVC can be recovered at all. */

@@ -110,6 +110,8 @@ export interface RebindFacts {
 export type RebindRequest = Admitted<VolumeRebindInput> & {
   /** For an instance of CloudNativePG: its Cluster, which is stopped instead of its pod, and all its PVCs. */
   readonly member?: { readonly cluster: Consumer; readonly pvcs: readonly string[] } | undefined;
+  /** For an undo: all PVCs of the namespace that get their former volumes back together, including this one. */
+  readonly returnsWith?: readonly string[] | undefined;
 };
 
 /** A restore point of the PVC, with what its source knows of it. */
@@ -203,7 +205,7 @@ interface CommonPlanData {
   readonly workloads: readonly HeldWorkloadPlan[];
   readonly save: readonly KubernetesDefinition[];
   readonly database: DatabasePlan | null;
-  /** When the snapshot started; `now` if the existing volume is rebound. */
+  /** When the snapshot started, or the former volume left service; `now` if no write is lost. */
   readonly dataFrom: string | 'now' | 'unknown';
   /** The type and performance that the PVC requests for a new EBS volume; absent if it requests none. */
   readonly attributes?: VolumeAttributes;

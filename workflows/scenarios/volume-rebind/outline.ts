@@ -23,7 +23,7 @@ export function outlinePlan(work: RebindPlanData, facts: RebindFacts, request: R
   const workloads = listBatchWorkloads(work);
   const outline: RestoreOutline = {
     kind: 'restore',
-    cause: isRollback ? 'rollback' : source.kind === 'ebs-volume' ? 'binding-lost' : 'volume-lost',
+    cause: isRollback ? 'rollback' : dataFrom === 'now' ? 'binding-lost' : 'volume-lost',
     pvcs: [work, ...companions].map(({ namespace, claim }) => `${namespace}/${claim}`),
     source: { kind: source.kind === 'ebs-volume' ? 'volume' : 'snapshot', name: labelOf(source) },
     dataAt: dataFrom === 'now' || companions.length > 0 ? null : new Date(dataFrom).toISOString(),

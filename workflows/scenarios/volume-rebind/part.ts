@@ -18,6 +18,15 @@ import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
+export type { EbsPlanData, OperatorFacts, RebindRequest, RebindStepState } from './model.ts';
+export { listOnlyMemberSteps } from './operator/steps.ts';
+export { listDatabaseChecks } from './operator/verify.ts';
+export { undeleteVolume } from './recycle-bin/steps.ts';
+export { planSet } from './sets.ts';
+export { saveObjects } from './steps.ts';
+export { checks } from './verify.ts';
+export { listReadySteps } from './wait-ready.ts';
+
 export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData | DatabasePlanData, RebindStepState> =
   {
     slug: 'volume-rebind',

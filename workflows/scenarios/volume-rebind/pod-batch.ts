@@ -8,10 +8,10 @@ import { decide } from './decide.ts';
 import type { EbsPlanData, RebindFacts, RebindPlanData, RebindRequest, RebindStepState } from './model.ts';
 
 /** The PVCs that the request rolls back together, its own first. Empty if it restores only its own. */
-export function listBatch({ input, member }: RebindRequest, { cluster }: RebindFacts): readonly string[] {
+export function listBatch({ input, member, returnsWith }: RebindRequest, { cluster }: RebindFacts): readonly string[] {
   const { siblings = [] } = cluster;
   const isTogether = member !== undefined || (input.asOf !== undefined && input.withSiblings !== false);
-  return isTogether && siblings.length > 0 ? [input.pvc, ...siblings] : [];
+  return isTogether && returnsWith === undefined && siblings.length > 0 ? [input.pvc, ...siblings] : [];
 }
 
 export function toBatchRequest(request: RebindRequest, pvc: string): RebindRequest {

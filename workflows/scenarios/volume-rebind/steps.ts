@@ -99,7 +99,7 @@ function listStepIds(
 }
 
 /** Saves the definitions outside the cluster before anything is deleted. */
-function saveObjects(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
+export function saveObjects(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   if (work.save.length === 0) return [];
   return [
     {

@@ -125,12 +125,12 @@ export function planReplacement(
 /** Marks the old volume's later writes as abandoned, so that no later recovery prefers them to the new volume's. */
 export function recordLineage({ plannedAt }: EvacuationPlanData, { move, snapshot }: Restore): Lineage {
   const { pv, volumeId, tags } = move;
-  const { abandoned } = readPvcHistory({
+  const { abandoned, revived = [] } = readPvcHistory({
     onObjects: [readLineage([pv])],
     tagged: [{ volumeId, tags, state: 'unknown' }],
     boundVolume: volumeId,
   });
-  const earlier = abandoned.filter(({ volume }) => volume !== volumeId);
+  const earlier = [...revived, ...abandoned.filter(({ volume }) => volume !== volumeId)];
   const point = toRestorePoint(snapshot.earlierVolumeId ?? move.volumeId, snapshot);
   return recordRestore(earlier, point, [move.volumeId], point.time > plannedAt ? point.time : plannedAt);
 }

@@ -10,7 +10,7 @@ import { formatTime } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
 import { getClaimLifecycle } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
-import type { RebindFacts } from '../model.ts';
+import type { RebindFacts, RebindRequest } from '../model.ts';
 import { type BinnedChoice, chooseBinnedVolume, toBinnedCandidate } from '../recycle-bin/volume.ts';
 import { chooseVolume } from './choose-volume.ts';
 import { describeHealth, refuseImpaired } from './impaired.ts';
@@ -111,7 +111,7 @@ function rebindVolume(
   reason: string,
   doubts: readonly string[],
   facts: RebindFacts,
-  { input, settings }: Admitted<VolumeRebindInput>,
+  { input, settings, returnsWith }: RebindRequest,
 ): SourceChoice {
   const { cluster, snapshotId, backup } = input;
   const { volumeId, sourceSnapshotId, tags } = own;
@@ -141,7 +141,7 @@ function rebindVolume(
       ...(foreign ? [`${volumeId} is tagged for cluster ${clusters.join(' or ')}, which may also use it`] : []),
     ],
     warnings: [
-      ...(tags[marks.recovery] !== undefined && sourceSnapshotId !== null
+      ...(tags[marks.recovery] !== undefined && sourceSnapshotId !== null && returnsWith === undefined
         ? [
             `an earlier recovery created ${volumeId} from ${sourceSnapshotId}, so it lacks the writes between that snapshot and the earlier loss`,
           ]

@@ -9,6 +9,7 @@ import { getClaimLifecycle, preparePlan, warnOfDroppedOwners } from '../claim-pl
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import type { DataSource, EbsPlanData, RebindFacts, RebindPlanData, RebindRequest } from '../model.ts';
 import { nameOverride } from '../options.ts';
+import { computeFormerLoss } from '../restore-points/former-volumes.ts';
 import { savedVolume } from '../storage.ts';
 import { assembleVolume } from './assemble-volume.ts';
 import { listOwnReleasedPvs } from './choose-source.ts';
@@ -65,7 +66,7 @@ export function planEbs(
   );
   const { volumeObject, smallerRequest, attributes } = assembled;
   const source = completeSource(assembled.source, chosen, settings.snapshotCopies?.completionMinutes);
-  const isLossless = snapshot === null || 'fresh' in source;
+  const { dataFrom, recoveryPoint } = dateSource(chosen, now);
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
   const isAttached = ({ instanceId }: { readonly instanceId: string }): boolean =>
     own?.attachments.some((one) => one.instanceId === instanceId) ?? false;
@@ -74,7 +75,7 @@ export function planEbs(
   const isOther = snapshot === null && isCurrent && own?.volumeId !== facts.ec2Volume?.volumeId;
   const attachedTo = isOther ? (facts.volumeUsers?.nodes ?? []).filter(isAttached).map((node) => node.name) : [];
   const isFull = zone !== originalZone && zones.some((one) => one.zone === zone && one.shortage);
-  const mayStrand = snapshot !== null && (isFull || (isCurrent && placed.moved));
+  const mayStrand = snapshot === null ? isOther : isFull || (isCurrent && placed.moved);
   const zoneDoubt = mayStrand ? placed.warning : null;
   const released = (source.kind === 'ebs-volume' ? listOwnReleasedPvs(input, facts, source.volumeId) : []).flatMap(
     (one) => (one.released ? { ...one.released, name: one.name } : []),
@@ -99,15 +100,12 @@ export function planEbs(
     ...(attachedTo.length > 0 && { attachedTo }),
     ...(zoneDoubt !== null && { mayStayPending: true }),
     ...(attributes !== undefined && { attributes }),
-    dataFrom: isLossless ? 'now' : (dataTime(snapshot) ?? 'unknown'),
+    dataFrom,
   };
-  const kept = 'undelete' in source ? loss.basis : `the volume still exists: ${loss.basis}`;
   const draft = draftPlan({
     ...found.draft,
     summary: summarizePlan(target, source, assembled.basis, placed),
-    recoveryPoint: isLossless
-      ? { seconds: 0, basis: snapshot === null ? kept : 'the snapshot is taken after the pods have stopped' }
-      : computeRecoveryPoint(snapshot.snapshotId, dataTime(snapshot), now),
+    recoveryPoint,
     doubts: chosen.doubts.concat(zoneDoubt ?? []),
     conditions: (chosen.kind === 'snapshot' && chosen.conditions) || [],
     driver: { name: driver, installed: csiDrivers.includes(driver) },
@@ -121,7 +119,7 @@ export function planEbs(
       placed.moved ? `the volume moves from zone ${originalZone} to ${zone}: ${placed.reason}` : null,
       keeps ? null : `the PVC is recreated from ${found.basis}; its uid changes`,
       keeps ? null : warnOfDroppedOwners(found.definition),
-      loss.kind !== 'lost' && input.force && (!('fresh' in source) || source.fresh?.replica)
+      loss.kind !== 'lost' && input.force && !admitted.returnsWith && (!('fresh' in source) || source.fresh?.replica)
         ? warnOfOverride(input, (isOther ? classifyLoss(facts.ec2Volume, null) : loss).basis)
         : null,
       own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
@@ -136,6 +134,24 @@ export function planEbs(
       ? [work.newClaim.desired as KubernetesDefinition]
       : work.save;
   return { kind: 'proceed', reason: chosen.reason, work: { ...work, save }, draft };
+}
+
+function dateSource(
+  chosen: FoundSource,
+  now: number,
+): Pick<EbsPlanData, 'dataFrom'> & Pick<PlanDraft, 'recoveryPoint'> {
+  const keepAll = (basis: string): ReturnType<typeof dateSource> => ({
+    dataFrom: 'now',
+    recoveryPoint: { seconds: 0, basis },
+  });
+  if (chosen.kind === 'snapshot') {
+    if (chosen.fresh) return keepAll('the snapshot is taken after the pods have stopped');
+    const time = dataTime(chosen.snapshot);
+    return { dataFrom: time ?? 'unknown', recoveryPoint: computeRecoveryPoint(chosen.snapshot.snapshotId, time, now) };
+  }
+  const { former, binned, loss } = chosen;
+  if (former === undefined) return keepAll(binned ? loss.basis : `the volume still exists: ${loss.basis}`);
+  return { dataFrom: former.isUndated ? 'unknown' : former.time, recoveryPoint: computeFormerLoss(former, now) };
 }
 
 export function warnOfOverride(input: RebindRequest['input'], state: string): string {

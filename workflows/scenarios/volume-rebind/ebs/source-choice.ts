@@ -1,6 +1,7 @@
 import type { AwsCallerContext, SnapshotCandidate, VolumeFacts } from '../../../../activities/aws/ec2/contract.ts';
 import type { BinnedVolume } from '../../../../activities/aws/recycle-bin/contract.ts';
 import type { Precondition, Verdict } from '../../../../contracts/recovery/plan.ts';
+import type { Candidate } from '../../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../../errors/codes.ts';
 import type { FreshSnapshot, PointOf, RebindPlanData } from '../model.ts';
 
@@ -21,6 +22,8 @@ export type SourceChoice =
       readonly snapshot: null;
       /** Set if the volume must first be restored from the Recycle Bin. */
       readonly binned?: BinnedVolume;
+      /** Set if the PVC has had another volume since. */
+      readonly former?: Candidate | undefined;
     })
   /** `own`: the lost volume according to EC2; null if its id is unknown. */
   | (ChoiceDetails & {

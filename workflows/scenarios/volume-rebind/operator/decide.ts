@@ -111,6 +111,7 @@ function decideMember(request: RebindRequest, facts: OperatorFacts, now: number)
   const { pvcs = [] } = request.member ?? {};
   const verdict = decideBatch(request, facts, now);
   if (verdict.kind !== 'proceed' || pvcs.length === 1) return verdict;
+  if (pvcs.every((name) => request.returnsWith?.includes(name))) return verdict;
   const { snapshotId, volumeId } = request.input;
   if (verdict.work.companions !== undefined && (snapshotId ?? volumeId) === undefined) return verdict;
   return refuse(

@@ -100,8 +100,11 @@ function describeReplicaLoss({ settings }: RebindRequest, dataAt: string | null,
 
 /** A member that starts from old data can disturb its quorum, and a primary makes its replicas discard theirs. */
 function protectPeers(request: RebindRequest, facts: RebindFacts): Amendment {
-  const { peers = [] } = facts;
-  const { selfReplicating, replication, operator } = facts.cluster;
+  const { returnsWith = [] } = request;
+  const peers = (facts.peers ?? []).filter(({ claims }) => !claims.every((claim) => returnsWith.includes(claim)));
+  const { selfReplicating, replication, operator, siblings = [] } = facts.cluster;
+  const hasOtherPods = returnsWith.length > siblings.length + 1;
+  if (peers.length === 0 && hasOtherPods) return {};
   const warnings = operator?.procedure ? [operator.procedure] : advisePeers(request, facts);
   if (peers.length === 0 && selfReplicating === undefined) return { warnings };
   const names = peers.length === 0 ? '' : ` in PVC ${formatList(peers.flatMap(({ claims }) => claims))}`;
@@ -122,10 +125,10 @@ function protectPeers(request: RebindRequest, facts: RebindFacts): Amendment {
 }
 
 /** The way that keeps the peers' data, if there is one. */
-function advisePeers({ input }: RebindRequest, facts: RebindFacts): string[] {
+function advisePeers({ input, returnsWith }: RebindRequest, facts: RebindFacts): string[] {
   const { cluster, namespace, pvc, asOf, force } = input;
   const { peers = [] } = facts;
-  if (asOf !== undefined) return [];
+  if (asOf !== undefined || returnsWith !== undefined) return [];
   if (facts.cluster.replication?.role === 'replica') {
     const pod = facts.cluster.consumers.find(({ claimTemplate }) => claimTemplate !== null)?.pods[0]?.name;
     if (pod === undefined || !peers.some(({ role }) => role === 'primary')) return [];

@@ -137,7 +137,7 @@ export function withChosenSnapshot<Work extends RebindPlanData>(work: Work, { un
   const { point, sizeGiB } = undeleted;
   const volume = { ...source.volume, snapshotId: point.id, sizeGiB: Math.max(source.volume.sizeGiB, sizeGiB) };
   const abandoned = lineage?.abandoned.map((entry) =>
-    entry.until === lineage.recordedAt ? { ...entry, after: point.time } : entry,
+    entry.until === lineage.recordedAt && entry.writtenUntil === undefined ? { ...entry, after: point.time } : entry,
   );
   return {
     ...work,

@@ -100,13 +100,14 @@ function listOwnershipDoubts(
 
 /** Names deleted volumes that have newer data than the plan restores. Approval is required unless that data was given up. */
 export function warnOfUnusedBinnedVolumes(
-  { dataFrom }: RebindPlanData,
+  { dataFrom, source }: RebindPlanData,
   { cluster, namespace, pvc, force = false }: VolumeRebindInput,
   { recycleBin, ec2Volume }: RebindFacts,
 ): Amendment {
   if (recycleBin === undefined || dataFrom === 'now') return {};
   const since = Date.parse(dataFrom) || 0;
   const unused = recycleBin.volumes
+    .filter(({ volumeId }) => source.kind !== 'ebs-volume' || source.volumeId !== volumeId)
     .filter(({ deletedAt }) => Date.parse(deletedAt) > since)
     .slice(0, 5)
     .map(

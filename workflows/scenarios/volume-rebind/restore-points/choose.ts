@@ -1,7 +1,7 @@
 /** Puts a PVC's restore points, its options and the pod's other PVCs to the selector. Pure. */
 
 import { timeOf } from '../../../../contracts/restore-points/lineage.ts';
-import type { SelectionPolicy } from '../../../../contracts/restore-points/select.ts';
+import type { Candidate, SelectionPolicy } from '../../../../contracts/restore-points/select.ts';
 import { listEligible, rankRestorePoints } from '../../../../contracts/restore-points/select.ts';
 import type { RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
 import type { PvcLineage } from './list.ts';
@@ -36,4 +36,15 @@ export function choosePoint(request: RebindRequest, facts: RebindFacts): PointCh
   const eligible = lineage.candidates.filter((one) => one.isNamed || (current.has(one) && timeOf(one) <= until));
   const candidates = eligible.filter((one) => one.isNamed === isNamed);
   return { ...lineage, policy, siblings, rounds, eligible, best: rankRestorePoints({ candidates }, policy)[0] ?? null };
+}
+
+/** The pod's other PVCs must match the time at which the volume left service. Those of the same undo do. */
+export function pairFormerVolume(
+  request: RebindRequest,
+  facts: RebindFacts,
+  choice: PointChoice,
+  former: Candidate,
+): PointChoice {
+  const siblings = listSiblings(request, facts, [former]).filter(({ claim }) => !request.returnsWith?.includes(claim));
+  return { ...choice, siblings, rounds: findRounds(former.isUndated ? [] : [former], siblings) };
 }

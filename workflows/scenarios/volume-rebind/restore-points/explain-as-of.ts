@@ -8,7 +8,7 @@ import {
   selectAsOf,
   warnOfFutureAsOf,
 } from '../../../../contracts/restore-points/as-of.ts';
-import { listAbandonedAt } from '../../../../contracts/restore-points/lineage.ts';
+import { listAbandonedAt, listEntries } from '../../../../contracts/restore-points/lineage.ts';
 import { listEligible } from '../../../../contracts/restore-points/select.ts';
 import type { Code } from '../../../../errors/codes.ts';
 import { formatTime } from '../../../../lib/text.ts';
@@ -26,11 +26,11 @@ const noSourceCodes: readonly Code[] = ['no-snapshot', 'snapshot-foreign-cluster
 
 /** The restore points of every tool that were not abandoned at that time, and a note on those without a time. */
 function listTimedPoints(
-  { points, abandoned }: PvcLineage,
+  lineage: PvcLineage,
   asOf: string,
 ): { readonly timed: readonly TimedPoint[]; readonly undated: readonly string[] } {
-  const candidates = points.filter(({ isFailed, kind }) => !isFailed && kind !== 'unusable-copy');
-  const all = listEligible({ candidates, abandoned: listAbandonedAt(abandoned, asOf) });
+  const candidates = lineage.points.filter(({ isFailed, kind }) => !isFailed && kind !== 'unusable-copy');
+  const all = listEligible({ candidates, abandoned: listAbandonedAt(listEntries(lineage), asOf) });
   const undated = all.filter(({ isUndated }) => isUndated);
   const note = `asOf cannot select ${listIds(undated)}: the time of the data is unknown; use snapshotId instead`;
   return {

@@ -7,6 +7,7 @@ import {
   getCertainTime,
   isAbandoned,
   listAbandonedAt,
+  listEntries,
   recordRebind,
   recordRestore,
   timeOf,
@@ -27,22 +28,33 @@ import { adviseOnRival, listRivals } from './rivals.ts';
 import type { Round } from './siblings.ts';
 import { findGaps } from './siblings.ts';
 
-/** `chosen` is null if the plan keeps the data of an existing volume. */
+interface PlannedSource {
+  readonly work: RebindPlanData;
+  /** Null if the plan keeps the data of an existing volume. */
+  readonly chosen: RebindPoint | null;
+  /** Set if the PVC has had another volume since that one. */
+  readonly former?: Candidate | undefined;
+  readonly now: number;
+}
+
 export function explainLineage(
   request: RebindRequest,
   facts: RebindFacts,
   choice: PointChoice,
-  plan: { readonly work: RebindPlanData; readonly chosen: RebindPoint | null; readonly now: number },
+  plan: PlannedSource,
 ): Amendment {
   const { input } = request;
   const { points, siblings, rounds, problems } = choice;
   const { chosen, work } = plan;
   const { source } = work;
-  const round = rounds.find(({ own }) => own.id === chosen?.id);
-  const pending = chosen === null ? [] : siblings.filter(({ state, isInBatch }) => state !== 'restored' && !isInBatch);
+  const restored = chosen ?? plan.former ?? null;
+  const isUndo = request.returnsWith !== undefined;
+  const round = rounds.find(({ own }) => own.id === restored?.id);
+  const pending =
+    restored === null ? [] : siblings.filter(({ state, isInBatch }) => state !== 'restored' && !isInBatch);
   const isUndeleted = source.kind === 'ebs-volume' && source.undelete === true;
   const lost = (isUndeleted ? siblings : pending).filter(({ state }) => state === 'lost');
-  const recorded = listAbandonedAt(choice.abandoned, input.asOf).filter((entry) => !choice.presumed.includes(entry));
+  const recorded = listAbandonedAt(listEntries(choice), input.asOf).filter((entry) => !choice.presumed.includes(entry));
   const rivals = listRivals(request, facts, { points, abandoned: recorded }, plan);
   const lineage = recordLineage(input, facts, choice, plan, rivals);
   const newer = (
@@ -69,7 +81,7 @@ export function explainLineage(
       key: 'rival-volume',
       message: adviseOnRival(one),
     })),
-    ...(chosen === null ? [] : findGaps(chosen, siblings, rounds, input.asOf)),
+    ...(restored === null ? [] : findGaps(restored, siblings, rounds, input.asOf)),
     ...(facts.replacedPv === undefined
       ? []
       : [
@@ -124,14 +136,14 @@ export function explainLineage(
     warnings: [
       ...doubts,
       ...skipped,
-      ...(round === undefined ? [] : [describeRound(round)]),
+      ...(round === undefined || chosen === null ? [] : [describeRound(round)]),
       ...(chosen !== null && isAbandoned(chosen, choice.abandoned)
         ? [`${chosen.id} holds data that an earlier rollback abandoned`]
         : []),
-      ...(choice.abandoned.some(({ volume }) => volume === input.volumeId)
+      ...(!isUndo && choice.abandoned.some(({ volume }) => volume === input.volumeId)
         ? [`${input.volumeId} holds data that an earlier rollback abandoned`]
         : []),
-      ...(givenUp.length === 0
+      ...(givenUp.length === 0 || isUndo
         ? []
         : [`the newer data in ${listIds(givenUp)} is abandoned: later recoveries use it only if it is named`]),
       ...[...lost, ...siblings.filter(({ isBinned }) => isBinned)].map(
@@ -145,7 +157,7 @@ export function explainLineage(
 function assumeWorstLoss(
   { settings }: RebindRequest,
   unconfirmed: readonly AbandonedData[],
-  { work: { source, dataFrom }, chosen, now }: Parameters<typeof explainLineage>[3],
+  { work: { source, dataFrom }, chosen, now }: PlannedSource,
 ): Amendment {
   const used = source.kind === 'ebs-volume' ? source.volumeId : (chosen?.volume ?? null);
   const time = dataFrom === 'now' ? new Date(now).toISOString() : dataFrom;
@@ -179,19 +191,34 @@ function findUsedVolume(
 function recordLineage(
   { volumeId: named }: VolumeRebindInput,
   facts: RebindFacts,
-  { points, abandoned: earlier }: PvcLineage,
-  { work: { source }, chosen, now }: Parameters<typeof explainLineage>[3],
+  history: PvcLineage,
+  { work: { source }, chosen, former, now }: PlannedSource,
   rivals: readonly Candidate[],
 ): Lineage {
+  const { points, abandoned, presumed, unconfirmed = [] } = history;
+  const earlier = listEntries(history);
   const until = new Date(now).toISOString();
   const current = findCurrentVolume(facts);
   if (source.kind === 'ebs-volume') {
-    const others = [...(named === undefined ? [] : [current]), ...rivals.map(({ volume }) => volume)];
-    const after = (named === undefined && findUsedVolume(facts, { source })?.createdAt) || epoch;
-    return recordRebind(earlier, source.volumeId, others, { after, until });
+    const { volumeId } = source;
+    const createdAt = findUsedVolume(facts, { source })?.createdAt ?? epoch;
+    const returnedTo = former?.isUndated ? undefined : former?.time;
+    const newer = points.filter(
+      (one) => timeOf(one) > Date.parse(returnedTo ?? createdAt) && !isAbandoned(one, abandoned),
+    );
+    const replaced = named === undefined ? [] : [current, ...(former ? newer : []).map(({ volume }) => volume)];
+    // The volume may never have left service.
+    const doubtful = [...presumed, ...unconfirmed].filter(({ volume }) => volume === volumeId);
+    const record = recordRebind(
+      earlier.filter((entry) => !doubtful.includes(entry)),
+      volumeId,
+      [...replaced, ...rivals.map(({ volume }) => volume)],
+      { after: returnedTo ?? (named === undefined ? createdAt : epoch), until },
+    );
+    return { ...record, ...(returnedTo && { returnedTo }) };
   }
   const point = chosen ?? { id: freshSnapshotId, volume: current, time: until, backup: null };
-  const newer = points.filter((one) => timeOf(one) > timeOf(point) && !isAbandoned(one, earlier));
+  const newer = points.filter((one) => timeOf(one) > timeOf(point) && !isAbandoned(one, abandoned));
   const volumes = [
     ...newer.map(({ volume }) => volume ?? current ?? 'unknown'),
     ...(current === null ? [] : [current]),

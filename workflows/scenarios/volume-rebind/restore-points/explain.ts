@@ -18,13 +18,13 @@ import type { PointChoice } from './choose.ts';
 /** Newer data is passed over only with an approval, unless the operator chose that. */
 export function explainPassedOver({ input }: RebindRequest, choice: PointChoice, chosen: RebindPoint): Amendment {
   if (chosen.isNamed) return {};
-  const { points, abandoned, policy, siblings, rounds } = choice;
+  const { points, policy, siblings, rounds } = choice;
   const candidates = points.filter(({ isFailed }) => !isFailed);
   const isAccepted = ({ cause }: PassedOver<RebindPoint>): boolean =>
     (cause === 'slower' && input.prefer === 'fastest') ||
     // The recovery of a restored sibling has asked already.
     (cause === 'unpaired' && siblings.every(({ state }) => state === 'restored'));
-  const passedOver = listPassedOver({ candidates, abandoned }, chosen, policy);
+  const passedOver = listPassedOver({ ...choice, candidates }, chosen, policy);
   const round = rounds.find(({ own }) => own.id === chosen.id);
   // This choice decides for the lost siblings too.
   const ofSiblings = siblings.flatMap(({ claim, state, isInBatch, points: candidates }) => {

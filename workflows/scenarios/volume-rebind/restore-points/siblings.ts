@@ -1,8 +1,8 @@
 /** The other PVCs of the pod, and the round of snapshots that they have in common with this one. Pure. */
 
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
-import { timeOf } from '../../../../contracts/restore-points/lineage.ts';
-import type { RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
+import { epoch, timeOf } from '../../../../contracts/restore-points/lineage.ts';
+import type { Lineage, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { listRounds, rankRestorePoints, toleratedSkewMs } from '../../../../contracts/restore-points/select.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { formatAge } from '../../../shared/velero/coverage.ts';
@@ -12,6 +12,7 @@ import { classifyLoss } from '../ebs/source-choice.ts';
 import type { RebindFacts, RebindRequest } from '../model.ts';
 import { chooseBinnedVolume } from '../recycle-bin/volume.ts';
 import { findCurrentVolume, readLiveLineage, storageRoute } from '../storage.ts';
+import { listFormerPoints } from './former-volumes.ts';
 import type { PvcLineage } from './list.ts';
 import { excludeAbandoned, findLineage } from './list.ts';
 
@@ -36,11 +37,14 @@ export function toSiblingRequest({ input, ...request }: RebindRequest, pvc: stri
 }
 
 /** The snapshots that can form a round, best first. */
-export function listReadySnapshots({ points, abandoned }: PvcLineage, asOf: string | undefined): RestorePoint[] {
+export function listReadySnapshots(
+  { points, abandoned, revived }: PvcLineage,
+  asOf: string | undefined,
+): RestorePoint[] {
   const candidates = points.filter(
     (one) => one.kind === 'csi-snapshot' || (one.kind === 'ebs-snapshot' && one.fetch === undefined && !one.isUndated),
   );
-  return rankRestorePoints({ candidates, abandoned }, { asOf });
+  return rankRestorePoints({ candidates, abandoned, revived }, { asOf });
 }
 
 /** `own`: the usable restore points of this PVC. A sibling that was not read counts as live. */
@@ -49,7 +53,7 @@ export function listSiblings(
   facts: RebindFacts,
   own: readonly RestorePoint[],
 ): Sibling[] {
-  const { pvc, force = false } = admitted.input;
+  const { pvc, force = false, volumeId } = admitted.input;
   return (facts.cluster.siblings ?? []).flatMap((claim): Sibling | [] => {
     const siblingFacts = facts.siblings?.find((one) => one.claim === claim)?.facts;
     if (siblingFacts === undefined) return { claim, volume: null, state: 'live', mayBeNewer: true, points: [] };
@@ -58,10 +62,11 @@ export function listSiblings(
     const pending = lineage?.pending.find((one) => one.claim === pvc && one.volume === findCurrentVolume(facts));
     const isLostAgain = classifyLoss(siblingFacts.ec2Volume, null).kind === 'lost';
     const isInBatch = facts.batch?.includes(claim) ?? false;
-    if (lineage?.restoredFrom && pending !== undefined && !isLostAgain && !isInBatch) {
+    const origin = findOrigin(lineage);
+    if (lineage && origin && pending !== undefined && !isLostAgain && !isInBatch) {
       const isCurrent = own.every((point) => timeOf(point) < Date.parse(lineage.recordedAt));
       if (isCurrent && (pending.isLost || force))
-        return { claim, volume, state: 'restored', mayBeNewer: !pending.isLost, points: [lineage.restoredFrom] };
+        return { claim, volume, state: 'restored', mayBeNewer: !pending.isLost, points: [origin] };
     }
     const request = toSiblingRequest(admitted, claim);
     const known = findLineage(request, siblingFacts);
@@ -73,8 +78,15 @@ export function listSiblings(
       return { claim, volume, state: 'live', isBinned: true, mayBeNewer: true, points: force ? points : [] };
     if (isLost(request, narrowed)) return { claim, volume, state: 'lost', mayBeNewer: false, points };
     // With `force` the operator may roll this one back next.
-    return { claim, volume, state: 'live', mayBeNewer: true, points: force ? points : [] };
+    const former = volumeId === undefined ? [] : listFormerPoints(request, siblingFacts, known);
+    return { claim, volume, state: 'live', mayBeNewer: true, points: [...(force ? points : []), ...former] };
   });
+}
+
+/** The snapshot or former volume that the last recovery has used. */
+function findOrigin(lineage: Lineage | undefined): RestorePoint | null {
+  const { restoredFrom = null, returnedTo: time, volume } = lineage ?? {};
+  return time === undefined || volume === undefined ? restoredFrom : { id: volume, volume, time, backup: null };
 }
 
 /** Whether the data of a PVC is known to be unavailable without `force`. */
@@ -125,7 +137,7 @@ export function findGaps(
   asOf?: string,
 ): Gap[] {
   const round = rounds.find(({ own }) => own.id === chosen.id);
-  const describe = ({ id, time }: RestorePoint) => `${id} (${formatTime(time)})`;
+  const describe = ({ id, time }: RestorePoint) => `${id} (${time === epoch ? 'time unknown' : formatTime(time)})`;
   const gaps = siblings
     .filter(({ mayBeNewer }) => mayBeNewer)
     .map(({ claim, state }) => {
@@ -135,7 +147,7 @@ export function findGaps(
           ? `; to roll it back too${match === undefined ? '' : ` (to ${match.id})`}, start volume-rebind for it with the same asOf, and approve both plans together`
           : match === undefined
             ? ''
-            : `; to roll it back too, run volume-rebind for it with force and snapshotId ${match.id}`;
+            : `; to roll it back too, run volume-rebind for it with force and ${match.id === match.volume ? 'volumeId' : 'snapshotId'} ${match.id}`;
       const message = `PVC ${claim} of the same pod may hold newer data than ${describe(chosen)}, so the two may be inconsistent${fix}`;
       return { key: `newer/${claim}`, message };
     });
@@ -145,7 +157,7 @@ export function findGaps(
     const nearest = restored.map(({ claim, state, points: [newest] }) => {
       if (newest === undefined) return `${claim} has no usable snapshot`;
       const apart = formatAge(Math.round(Math.abs(timeOf(newest) - timeOf(chosen)) / 1000));
-      return `${claim} ${state === 'lost' ? 'has' : 'was restored from'} ${describe(newest)}, ${apart} apart`;
+      return `${claim} ${state === 'lost' ? 'has' : 'was restored from'} ${describe(newest)}${chosen.time === epoch ? '' : `, ${apart} apart`}`;
     });
     const message = `${describe(chosen)} is not part of a round of snapshots that covers all PVCs of the pod, so their data may be inconsistent: ${nearest.join('; ')}`;
     return [...gaps, { key: 'no-round', message }];

@@ -1,7 +1,7 @@
 import { isCancellation } from '@temporalio/workflow';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { normalizeAsOf } from '../../../../contracts/restore-points/as-of.ts';
-import { isAbandoned, listAbandonedAt } from '../../../../contracts/restore-points/lineage.ts';
+import { isAbandoned, listAbandonedAt, listEntries } from '../../../../contracts/restore-points/lineage.ts';
 import { failureFacts } from '../../../engine/failure.ts';
 import { findMigration } from '../../../engine/migration/migration.ts';
 import { tryRead } from '../../../engine/retries.ts';
@@ -77,7 +77,7 @@ async function withEarlierCopies(
 ): Promise<Copies> {
   const { input } = request;
   if (input.backup !== undefined || newest.copies.length === 0 || findMigration() !== null) return newest;
-  const abandoned = listAbandonedAt(findLineage(request, facts).abandoned, input.asOf);
+  const abandoned = listAbandonedAt(listEntries(findLineage(request, facts)), input.asOf);
   const copies = new Map(newest.copies.map((one) => [`${one.from.kind}/${one.name}`, one]));
   const times = new Set<string>();
   // The loop also visits the copies that it adds.
