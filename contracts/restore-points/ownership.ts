@@ -14,6 +14,11 @@ export function classifyOwner(clusters: readonly string[], ownNames: Iterable<st
   return clusters.length === 0 ? 'untagged' : 'foreign';
 }
 
+/** The other cluster whose backups a cross-cluster restore or a drill syncs through this Velero storage location. */
+export function getLocationCluster(storageLocation: string): string | undefined {
+  return /^rekindle-from-(.*)/.exec(storageLocation)?.[1];
+}
+
 /** An EBS volume or snapshot. */
 interface Tagged {
   readonly volumeId: string | null;

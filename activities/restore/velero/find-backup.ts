@@ -8,6 +8,7 @@ import {
 } from '../../../contracts/backup-scope.ts';
 import { searchBounds } from '../../../contracts/restore-points/changes.ts';
 import { epoch } from '../../../contracts/restore-points/lineage.ts';
+import { getLocationCluster } from '../../../contracts/restore-points/ownership.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import { listEligible, rankRestorePoints, sortNewestFirst } from '../../../contracts/restore-points/select.ts';
 import { ownValue } from '../../../lib/objects.ts';
@@ -58,7 +59,7 @@ export async function listBackups(
 
 /** The other cluster whose backup a cross-cluster restore or a drill has synced into this one. */
 export function getSyncSource({ spec }: BackupObject): string | undefined {
-  return /^rekindle-from-(.*)/.exec(spec.storageLocation ?? '')?.[1];
+  return getLocationCluster(spec.storageLocation ?? '');
 }
 
 /** `obstacle` is its phase, or a missing namespace. */

@@ -101,6 +101,7 @@ function scopeClaim(
   return {
     namespace,
     name,
+    uid: metadata.uid,
     ...(lineage && { lineage: { restoredFrom: lineage.restoredFrom, abandoned: lineage.abandoned } }),
     ...(problem && { lineageProblem: problem }),
     phase: status?.phase ?? 'Pending',

@@ -34,6 +34,8 @@ export type BackedBy =
 export interface ScopeClaim {
   readonly namespace: string;
   readonly name: string;
+  /** Absent in results of older workers. */
+  readonly uid?: string | undefined;
   readonly phase: string;
   /** ISO 8601. Absent in results of older workers. */
   readonly createdAt?: string | null;
@@ -108,6 +110,8 @@ export interface SavedVolume {
 export interface FileCopy {
   readonly namespace: string;
   readonly claim: string;
+  /** Absent in results of older workers. */
+  readonly claimUid?: string | undefined;
   /** Name of the Backup that it belongs to. */
   readonly backup: string;
   readonly phase: string;

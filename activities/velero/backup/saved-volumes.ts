@@ -64,7 +64,9 @@ function fileCopy({ metadata, spec, status = {} }: PodVolumeBackupObject): FileC
   if (claim === undefined || namespace === undefined) return [];
   return [
     {
-      ...{ namespace, claim },
+      namespace,
+      claim,
+      claimUid: metadata.labels?.['velero.io/pvc-uid'],
       backup: spec?.tags?.backup ?? '',
       phase: status.phase ?? 'New',
       message: status.message === undefined ? null : vendorMessage(status.message, 200),

@@ -20,6 +20,8 @@ export interface FoundPoint extends Omit<RestorePoint, 'ageSeconds'> {
   readonly certain: boolean;
   /** Whether it was matched by the PVC's current volume. Default: false. */
   readonly ofVolume?: boolean;
+  /** Whether a tool that records no volume shows that it is of this cluster's PVC. Default: false. */
+  readonly isOwn?: boolean;
   /** The volume that it was taken of. Default: unknown. */
   readonly volume?: string | null;
   /** Whether `takenAt` is the time of a copy, whose data is older. Default: false. */
@@ -70,10 +72,12 @@ export function flagOtherLineage(points: readonly FoundPoint[], { standing, reco
   }
   return points.map((point) => {
     const why = reasons.get(point);
-    return why
-      ? { ...point, certain: false, because: point.because === null ? why : `${point.because}. ${why}` }
-      : point;
+    return why ? withDoubt(point, why) : point;
   });
+}
+
+export function withDoubt(point: FoundPoint, doubt: string): FoundPoint {
+  return { ...point, certain: false, because: point.because === null ? doubt : `${point.because}. ${doubt}` };
 }
 
 function explainPassedOver(

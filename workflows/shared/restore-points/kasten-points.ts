@@ -16,6 +16,7 @@ export function kastenPoints({ kasten }: PointFacts): readonly FoundPoint[] {
     const ofClaim = (claim: string) => ({
       ...whole,
       claim,
+      isOwn: point.imported !== true,
       namespaces: [],
       sizeBytes: null,
       because: null,

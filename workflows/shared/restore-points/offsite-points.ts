@@ -21,6 +21,7 @@ export function offsitePoints({ offsite, region: home }: CopyFacts): FoundPoint[
       },
       ...{ ...noLocation, region, account: accountId, domain: region === home ? 'region' : 'elsewhere' },
       ...{ sizeBytes: sizeGiB * gibibyte, usable: damage === null, because: damage, certain: true, provedAt: null },
+      isOwn: true,
       offsite: { region, accountId, backup, lockedUntil },
       keys: [snapshotKey(snapshotId)],
     };

@@ -5,18 +5,22 @@ import { groupBy } from '../../../lib/objects.ts';
 import { backupObstacle, explainUnsaved } from '../velero/coverage.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { driverOf, type FoundPoint, flagOtherLineage, lastOf, newestFirst, noLocation } from './found-point.ts';
+import { driverOf, type FoundPoint, flagOtherLineage, lastOf, newestFirst, noLocation, pathOf } from './found-point.ts';
 import { kastenPoints } from './kasten-points.ts';
 import { offsitePoints } from './offsite-points.ts';
 import { snapshotPoints } from './snapshot-points.ts';
+import { withFileCopyOwner, withSavedVolumeOwner } from './velero-owner.ts';
 
 /** The restore points of all tools, newest first. `proofs` are successful recoveries. */
 export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): readonly FoundPoint[] {
   const { standing, files, saved } = facts;
   const copies = files.kind === 'answer' ? files.answer.copies : [];
+  const pvcs = new Map(standing.claims.map((pvc) => [pathOf(pvc), pvc]));
   const points = [
     ...standing.backups.map((backup) => backupPoint(backup, facts, proofs)),
-    ...copies.map((copy) => fileCopyPoint(copy, facts)),
+    ...copies.map((copy) =>
+      withFileCopyOwner(fileCopyPoint(copy, facts), copy, pvcs.get(`${copy.namespace}/${copy.claim}`)),
+    ),
     ...snapshotPoints(facts, proofs),
     ...kastenPoints(facts),
     ...offsitePoints(facts),
@@ -79,18 +83,17 @@ function savedPoint(volume: SavedVolume, backup: string, known: ReadonlySet<stri
   const because =
     explainUnsaved(volume, backup, new Set()) ??
     (files ? bucketObstacle(backup, facts) : source === undefined ? null : backupObstacle(source));
-  return [
-    {
-      kind: files ? 'file-copy' : 'volume-snapshot',
-      name: files ? backup : handle,
-      ...{ maker: null, claim: `${namespace}/${claim}`, namespaces: [], takenAt: source?.startedAt ?? null },
-      ...(files
-        ? placeOf(source?.storageLocation ?? '', facts)
-        : { ...noLocation, domain: 'storage', driver: driverOf(own) }),
-      ...{ sizeBytes: null, usable: because === null, because, certain: true, provedAt: null },
-      keys: [snapshotKey(handle)],
-    },
-  ];
+  const point: FoundPoint = {
+    kind: files ? 'file-copy' : 'volume-snapshot',
+    name: files ? backup : handle,
+    ...{ maker: null, claim: `${namespace}/${claim}`, namespaces: [], takenAt: source?.startedAt ?? null },
+    ...(files
+      ? placeOf(source?.storageLocation ?? '', facts)
+      : { ...noLocation, domain: 'storage', driver: driverOf(own) }),
+    ...{ sizeBytes: null, usable: because === null, because, certain: true, provedAt: null },
+    keys: [snapshotKey(handle)],
+  };
+  return [withSavedVolumeOwner(point, volume, source?.storageLocation ?? '', own)];
 }
 
 /** Why Velero cannot restore data from its bucket. It needs the Backup object and a usable storage location. */

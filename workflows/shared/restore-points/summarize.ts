@@ -48,7 +48,7 @@ export function summarizeRestorePoints(
     tools: facts.tools.kind === 'answer' ? withLatePolicies(facts.tools.answer.tools, facts) : [],
     points: points
       .slice(0, mostPoints)
-      .map(({ certain: _judged, ofVolume: _known, isCopy: _copied, volume: _volume, ...point }) => ({
+      .map(({ certain: _judged, ofVolume: _known, isOwn: _own, isCopy: _copied, volume: _volume, ...point }) => ({
         ...point,
         ageSeconds: ageOf(point, now),
       })),
