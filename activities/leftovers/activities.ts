@@ -1,19 +1,17 @@
 import type { KeyRing } from '../../config/keys/key-ring.ts';
-import { getFormerPolicy } from '../../contracts/pv-rules.ts';
-import { RekindleError } from '../../errors/rekindle-error.ts';
-import { findExistingVolumes, maxFilterValues } from '../aws/ec2/deletion.ts';
-import type { Ec2Region, Ec2Regions, Ec2Snapshot } from '../aws/ec2/port.ts';
+import { forEachLimited } from '../../lib/concurrency.ts';
+import { formatList } from '../../lib/text.ts';
+import type { Ec2Regions } from '../aws/ec2/port.ts';
 import type { S3Regions } from '../aws/s3/port.ts';
-import { formerPolicyAnnotation } from '../kubernetes/api/annotations.ts';
-import { kinds } from '../kubernetes/api/kinds.ts';
-import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import { findMissingPermissions } from '../kubernetes/api/permissions.ts';
-import type { KubernetesClusters, KubernetesPort } from '../kubernetes/api/port.ts';
-import { includeInBackups } from '../kubernetes/volumes/leftover-label.ts';
+import type { KubernetesClusters } from '../kubernetes/api/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../runtime/activity-runtime.ts';
 import type { FindInput, Leftover, LeftoverActivities, LeftoverSurvey } from './contract.ts';
-import { listLeftovers, type Storage } from './inspect.ts';
-import { type Replacement, readReplacements } from './records.ts';
+import { findDenial } from './dry-run.ts';
+import { listLeftovers } from './inspect.ts';
+import { readStorage } from './read-storage.ts';
+import { readReplacements } from './records.ts';
+import { catchRejection, type RemovalContext, removeLeftover } from './remove.ts';
 
 export interface LeftoverDependencies {
   readonly clusters: KubernetesClusters;
@@ -25,6 +23,8 @@ export interface LeftoverDependencies {
 
 /** No such resource exists. Recoveries may delete PVs too, so this tells the two permissions apart. */
 const permission = { verb: 'delete', group: 'rekindle.io', resource: 'leftovers' };
+/** Dry runs count towards EC2's request limit, which recoveries share. */
+const dryRunsAtOnce = 2;
 
 export function createLeftoverActivities({
   clusters,
@@ -33,106 +33,64 @@ export function createLeftoverActivities({
   keys,
   pace = activityRuntime,
 }: LeftoverDependencies): LeftoverActivities {
-  async function survey({
-    cluster,
-    region,
-    bucket,
-    namespaces,
-  }: FindInput): Promise<LeftoverSurvey & Pick<Storage, 'pvs'>> {
+  async function survey(place: FindInput): Promise<LeftoverSurvey & { readonly context: RemovalContext }> {
+    const { cluster, region, bucket, namespaces, ownNames } = place;
     const port = clusters.cluster(cluster);
+    const ec2 = regions.region(region);
     const { replacements, unread } = await readReplacements(
       { s3: stores.region(region), bucket, keys: keys() },
       cluster,
     );
-    const storage = await readStorage(port, regions.region(region), replacements, pace.signal());
-    const leftovers = listLeftovers(replacements, storage).filter(
+    const storage = await readStorage(port, ec2, replacements, pace.signal());
+    const leftovers = listLeftovers(replacements, storage, ownNames).filter(
       ({ namespace }) => namespaces?.includes(namespace) ?? true,
     );
     const missing = await findMissingPermissions(port, [permission]);
-    return { leftovers, unread, mayDelete: missing.length === 0, pvs: storage.pvs };
+    return { leftovers, unread, mayDelete: missing.length === 0, context: { port, ec2, place, storage } };
   }
 
   return {
-    /** Safe to retry: reads only. */
+    /** Safe to retry: only reads and dry runs. */
     async findLeftovers(input) {
-      const { pvs: _pvs, ...found } = await survey(input);
-      return found;
+      const { context, ...found } = await survey(input);
+      if (!found.mayDelete) return found;
+      const denials = new Map<Leftover, string | undefined>();
+      await forEachLimited(found.leftovers.filter(isUnused), dryRunsAtOnce, async (one) => {
+        pace.signal().throwIfAborted();
+        denials.set(one, await findDenial(context, one));
+      });
+      return { ...found, leftovers: found.leftovers.map((one) => ({ ...one, denial: denials.get(one) })) };
     },
 
-    /** Safe to retry: removes only what a report still records, still exists, and nothing uses. */
+    /**
+     * Safe to retry: removes only what a report still records, still exists, and nothing uses. A rejection is returned and not
+     * thrown, because a cleanup that waits for an operator would keep its lease.
+     */
     async removeLeftovers({ leftovers: approved, ...place }) {
-      const { leftovers, mayDelete, pvs } = await survey(place);
-      if (!mayDelete)
-        throw new RekindleError('forbidden', 'the worker lacks the permissions of deploy/rbac/cleanup.yaml');
+      const { leftovers, mayDelete, context } = await survey(place);
+      if (!mayDelete) return `0 of ${approved.length}; the worker lacks the permissions of deploy/rbac/cleanup.yaml`;
       const due = leftovers.filter(
-        (one) => one.obstacle === undefined && approved.some(({ kind, id }) => kind === one.kind && id === one.id),
+        (one) => isUnused(one) && approved.some(({ kind, id }) => kind === one.kind && id === one.id),
       );
+      const kept: string[] = [];
       for (const [index, one] of due.entries()) {
         pace.signal().throwIfAborted();
         pace.report(`${one.id}, ${index + 1} of ${due.length}`);
-        const own = pvs.filter(({ metadata }) => one.pvs.includes(metadata.name));
-        await remove(clusters.cluster(place.cluster), regions.region(place.region), one, own);
+        const reason = await tryRemoval(context, one);
+        if (reason !== undefined) kept.push(`${one.id}: ${reason}`);
       }
-      return `${due.length} of ${approved.length}`;
+      const count = `${due.length - kept.length} of ${approved.length}`;
+      return kept.length === 0 ? count : `${count}; kept ${formatList(kept)}`;
     },
   };
 }
 
-async function readStorage(
-  port: KubernetesPort,
-  ec2: Ec2Region,
-  replacements: readonly Replacement[],
-  signal: AbortSignal,
-): Promise<Storage> {
-  const ids = new Set(replacements.flatMap(({ volumeId, oldVolumeId = '' }) => [volumeId, oldVolumeId]));
-  const volumes = await findExistingVolumes(
-    ec2,
-    [...ids].filter((id) => id.startsWith('vol-')),
-    signal,
-  );
-  const queries = {
-    'snapshot-id': replacements.flatMap(({ snapshotIds }) => snapshotIds),
-    'volume-id': replacements.flatMap(({ oldVolumeId = '' }) => (volumes.has(oldVolumeId) ? oldVolumeId : [])),
-  };
-  const snapshots = new Map<string, Ec2Snapshot>();
-  for (const [filter, values] of Object.entries(queries)) {
-    for (let from = 0; from < values.length; from += maxFilterValues) {
-      const filters = { [filter]: values.slice(from, from + maxFilterValues) };
-      for (const one of await ec2.snapshots({ owner: 'self', filters }, signal)) snapshots.set(one.snapshotId, one);
-    }
-  }
-  const pvs = await port.list<PersistentVolume>(kinds.volume, {}, signal);
-  // A deleted PV lingers until its finalizers are removed.
-  const isGone = ({ metadata, status }: PersistentVolume): boolean =>
-    metadata.deletionTimestamp !== undefined && status?.phase === 'Released';
-  return { volumes, snapshots: [...snapshots.values()], pvs: pvs.filter((pv) => !isGone(pv)) };
+function isUnused({ obstacle }: Leftover): boolean {
+  return obstacle === undefined;
 }
 
-/** The PVs go first, and only as they were seen, so that no PVC can bind a volume that is about to be deleted. */
-async function remove(
-  port: KubernetesPort,
-  ec2: Ec2Region,
-  { kind, id, sizeGiB }: Leftover,
-  pvs: readonly PersistentVolume[],
-): Promise<void> {
-  for (const pv of pvs) {
-    const { name, uid = '', resourceVersion = '' } = pv.metadata;
-    if (kind === 'exclusion') await includeInBackups(port, pv);
-    if (kind === 'volume') await port.remove(kinds.volume, { name }, { uid, resourceVersion });
-    if (kind !== 'policy') continue;
-    const patch = {
-      metadata: { annotations: { [formerPolicyAnnotation]: null } },
-      spec: { persistentVolumeReclaimPolicy: getFormerPolicy(pv) },
-    };
-    await port.patch(kinds.volume, { name }, patch, { uid, resourceVersion });
-  }
-  try {
-    if (kind === 'volume' && sizeGiB !== undefined) await ec2.deleteVolume(id);
-    if (kind === 'snapshot') await ec2.deleteSnapshot(id);
-  } catch (error) {
-    if (!(error instanceof RekindleError) || error.code !== 'forbidden') throw error;
-    const advice =
-      'Set `Cleanup=true` on the stack of the cluster, or attach deploy/iam/cleanup.json to its role. Then retry.';
-    throw new RekindleError('forbidden', error.message, { advice });
-  }
+/** Returns the reason if the leftover stays. */
+async function tryRemoval(context: RemovalContext, leftover: Leftover): Promise<string | undefined> {
+  const denial = await findDenial(context, leftover);
+  return denial ?? (await catchRejection(removeLeftover(context, leftover)))?.message;
 }

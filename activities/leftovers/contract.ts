@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Input } from '../runtime/checked-inputs.ts';
-import { name, objectName, ofCluster, store, text } from '../runtime/input-fields.ts';
+import { name, objectName, ofCluster, store, text, texts } from '../runtime/input-fields.ts';
 
 const leftover = z.strictObject({
   /**
@@ -17,7 +17,12 @@ const leftover = z.strictObject({
   pvc: objectName,
 });
 
-const place = { ...ofCluster, ...store };
+const place = {
+  ...ofCluster,
+  ...store,
+  /** The cluster's names in tags, that of EKS first. */
+  ownNames: texts.optional(),
+};
 
 export const leftoverInputs = {
   findLeftovers: z.strictObject({ ...place, namespaces: z.array(name).optional() }),
@@ -40,6 +45,8 @@ export interface Leftover extends LeftoverRef {
   readonly pvs: readonly string[];
   /** Why it must stay, whatever its age. */
   readonly obstacle?: string | undefined;
+  /** Why a dry run of its removal was rejected, with the command that would allow it. */
+  readonly denial?: string | undefined;
   /** It may hold the only copy of the writes after this time, or with null, of all its data. */
   readonly unsavedSince?: string | null;
 }

@@ -117,6 +117,15 @@ export function ec2Conformance(openStage: () => Promise<Ec2Stage>, run: string):
       expect(await stage.region.volumesTagged({ rehearsed: run })).toEqual([]);
     });
 
+    it('deletes nothing in a dry run, and accepts one for a deleted resource', async () => {
+      const { volumeId } = await stage.region.createVolume(request('dry-run'));
+      await stage.settled(volumeId);
+      await stage.region.dryRunDeletion('volume', volumeId);
+      await stage.region.dryRunDeletion('volume', 'vol-0ffffffffffffffff');
+      await stage.region.dryRunDeletion('snapshot', 'snap-0ffffffffffffffff');
+      expect(await seen(volumeId)).toMatchObject({ state: 'available' });
+    });
+
     it('deletes a volume once and says afterwards that it is gone', async () => {
       const { volumeId } = await stage.region.createVolume(request('deleted'));
       await stage.settled(volumeId);

@@ -167,6 +167,10 @@ export class FakeEc2Region implements Ec2Region {
     return 'accepted';
   }
 
+  async dryRunDeletion(_kind: 'volume' | 'snapshot', id: string): Promise<void> {
+    if (this.volumes.get(id)?.attachments.length) throw new RekindleError('volume-attached', 'VolumeInUse');
+  }
+
   async forceDetachVolume(volumeId: string, instanceId: string): Promise<void> {
     const volume = this.volumes.get(volumeId);
     if (!volume?.attachments.some((one) => one.instanceId === instanceId)) return;

@@ -55,6 +55,9 @@ const valuesPerFilter = 200;
 /** DetachVolume errors for a volume that is deleted, detached, or attached to another instance. */
 const notAttached: readonly string[] = ['InvalidVolume.NotFound', 'IncorrectState', 'InvalidAttachment.NotFound'];
 
+/** The answers to a dry run of a deletion that would succeed, or is no longer needed. */
+const deletable: readonly string[] = ['DryRunOperation', 'InvalidVolume.NotFound', 'InvalidSnapshot.NotFound'];
+
 /** DescribeSnapshots errors for an ID that does not exist or is malformed. */
 const unknownSnapshot: readonly string[] = [
   'InvalidSnapshot.NotFound',
@@ -330,6 +333,18 @@ class AwsEc2Region implements Ec2Region {
       } catch (error) {
         if (awsErrorName(error) !== 'InvalidVolume.NotFound') throw error;
         return 'already-gone';
+      }
+    });
+  }
+
+  dryRunDeletion(kind: 'volume' | 'snapshot', id: string): Promise<void> {
+    const operation = kind === 'volume' ? 'DeleteVolume' : 'DeleteSnapshot';
+    return this.#call(`EC2 ${operation} (dry run)`, id, false, async () => {
+      try {
+        if (kind === 'volume') await this.#ec2.send(new DeleteVolumeCommand({ VolumeId: id, DryRun: true }));
+        else await this.#ec2.send(new DeleteSnapshotCommand({ SnapshotId: id, DryRun: true }));
+      } catch (error) {
+        if (!deletable.includes(awsErrorName(error))) throw error;
       }
     });
   }

@@ -68,6 +68,8 @@ export interface Ec2Region {
   /** A dry run. Throws what the real call would throw. */
   rehearseCreateVolume(request: VolumeRequest): Promise<void>;
   deleteVolume(volumeId: string): Promise<'accepted' | 'already-gone'>;
+  /** Throws what the real call would throw, as far as EC2 checks it in a dry run: a snapshot's lock may not show. */
+  dryRunDeletion(kind: 'volume' | 'snapshot', id: string): Promise<void>;
   /** Force-detaches the volume, which loses unflushed writes. Does nothing if it is not attached to that instance. */
   forceDetachVolume(volumeId: string, instanceId: string): Promise<void>;
 }

@@ -3,7 +3,7 @@
 import { excludeFromBackupLabel, marks } from '../../../contracts/marks.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume } from '../api/objects.ts';
-import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
+import type { KubernetesObject, KubernetesPort, MergePatch } from '../api/port.ts';
 
 /** An exclusion that the user has set stays the user's. */
 export async function excludeFromBackups(port: KubernetesPort, { metadata, status }: PersistentVolume): Promise<void> {
@@ -16,8 +16,10 @@ export function isExcludedLeftover({ metadata }: KubernetesObject): boolean {
   return metadata.labels?.[marks.leftover] !== undefined;
 }
 
+export const inclusionPatch: MergePatch = {
+  metadata: { labels: { [marks.leftover]: null, [excludeFromBackupLabel]: null } },
+};
+
 export async function includeInBackups(port: KubernetesPort, pv: KubernetesObject): Promise<void> {
-  if (!isExcludedLeftover(pv)) return;
-  const labels = { [marks.leftover]: null, [excludeFromBackupLabel]: null };
-  await port.patch(kinds.volume, pv.metadata, { metadata: { labels } });
+  if (isExcludedLeftover(pv)) await port.patch(kinds.volume, pv.metadata, inclusionPatch);
 }

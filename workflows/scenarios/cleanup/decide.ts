@@ -1,6 +1,7 @@
 /** Chooses the leftovers that may go. Pure. */
 
 import type { FindInput, Leftover, LeftoverRef, LeftoverSurvey } from '../../../activities/leftovers/contract.ts';
+import { listOwnNames } from '../../../contracts/cluster-tags.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
 import { duration, formatList, formatTime, plural } from '../../../lib/text.ts';
@@ -27,12 +28,17 @@ export function getPvcPath({ namespace, pvc }: LeftoverRef): string {
   return `${namespace}/${pvc}`;
 }
 
-export function decide(
-  { input, settings }: Admitted<CleanupInput>,
-  facts: CleanupFacts,
-  now: number,
-): Verdict<CleanupPlanData> {
-  const { cluster, olderThanSeconds = defaultAgeSeconds } = input;
+export function getPlace({ input: { cluster }, settings }: Admitted<CleanupInput>): CleanupPlanData['place'] {
+  return {
+    cluster,
+    region: settings.region,
+    bucket: settings.artefactBucket,
+    ownNames: listOwnNames(cluster, settings),
+  };
+}
+
+export function decide(admitted: Admitted<CleanupInput>, facts: CleanupFacts, now: number): Verdict<CleanupPlanData> {
+  const { cluster, olderThanSeconds = defaultAgeSeconds, dryRun } = admitted.input;
   const due: Leftover[] = [];
   const reasons = facts.unread.length === 0 ? [] : [`Skipped reports: ${formatList(facts.unread, 3)}`];
   for (const one of facts.leftovers) {
@@ -42,10 +48,12 @@ export function decide(
     else reasons.push(`Kept ${describeLeftover(one, now)}: ${reason}`);
   }
   const kept = reasons.slice(0, maxLeftovers);
+  if (reasons.length > kept.length)
+    kept.push(`Kept ${reasons.length - kept.length} more. Select a namespace to list them`);
   const found = `finished recoveries have left ${plural(facts.leftovers.length, 'item')} in ${cluster}`;
   if (due.length === 0) return { kind: 'nothing-to-do', code: 'nothing-to-clean-up', message: found, notes: kept };
   const work = {
-    place: { cluster, region: settings.region, bucket: settings.artefactBucket },
+    place: getPlace(admitted),
     leftovers: due.map(({ kind, id, namespace, pvc }) => ({ kind, id, namespace, pvc })),
     kept,
   };
@@ -53,28 +61,30 @@ export function decide(
     kind: 'proceed',
     reason: found,
     work,
-    draft: draftPlan(work, due, facts.mayDelete || input.dryRun, facts, now),
+    draft: draftPlan(work, due, facts.mayDelete || dryRun, facts, now),
   };
 }
 
 export function identifyPlan({ place, leftovers }: CleanupPlanData, facts: CleanupFacts): unknown {
   const unsaved = new Map(facts.leftovers.map(({ id, unsavedSince = 'saved' }) => [id, unsavedSince]));
-  return { place, leftovers, losses: leftovers.map(({ id }) => unsaved.get(id)) };
+  const { cluster, region, bucket } = place;
+  return { place: { cluster, region, bucket }, leftovers, losses: leftovers.map(({ id }) => unsaved.get(id)) };
 }
 
 function explainKeeping(one: Leftover, { points }: CleanupFacts, ageSeconds: number, now: number): string | null {
-  if (one.kind === 'exclusion') return null;
+  if (one.kind === 'exclusion') return one.denial ?? null;
   if (one.obstacle !== undefined) return one.obstacle;
   if (now - Date.parse(one.leftAt) < ageSeconds * 1000) return `it is younger than ${formatAge(ageSeconds)}`;
-  // A later snapshot of an old volume still has the PVC's tags, and a later copy has old data.
-  const isGood = ({ claim, usable, certain, isCopy, ofVolume = true, takenAt }: FoundPoint): boolean =>
-    claim === getPvcPath(one) &&
-    usable &&
-    certain &&
-    !isCopy &&
-    ofVolume &&
-    Date.parse(takenAt ?? '') > Date.parse(one.recoveredAt);
-  return points.some(isGood) ? null : 'the PVC has no usable backup since its recovery';
+  if (!points.some((point) => isBackupSinceRecovery(point, one)))
+    return 'the PVC has no usable backup since its recovery';
+  return one.denial ?? null;
+}
+
+/** The PVC's name is not enough: a later snapshot of an old volume has it too, and so has another cluster's backup. A later copy has old data. */
+function isBackupSinceRecovery(point: FoundPoint, leftover: Leftover): boolean {
+  const { claim, usable, certain, isCopy, ofVolume, isOwn, takenAt } = point;
+  if (claim !== getPvcPath(leftover) || !(ofVolume || isOwn)) return false;
+  return usable && certain && !isCopy && Date.parse(takenAt ?? '') > Date.parse(leftover.recoveredAt);
 }
 
 function formatAge(seconds: number): string {

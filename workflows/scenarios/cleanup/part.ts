@@ -1,5 +1,5 @@
 import { proxyActivities } from '@temporalio/workflow';
-import type { LeftoverActivities, LeftoverRef } from '../../../activities/leftovers/contract.ts';
+import type { Leftover, LeftoverActivities, LeftoverRef } from '../../../activities/leftovers/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import { proxyReads } from '../../engine/direct-calls.ts';
@@ -8,29 +8,34 @@ import type { Check, Scenario, ScenarioContext, Step } from '../../engine/scenar
 import { readPvcCopies } from '../../shared/restore-points/list-restore-points.ts';
 import { pointsOf } from '../../shared/restore-points/points.ts';
 import type { CleanupInput } from './contract.ts';
-import { type CleanupFacts, type CleanupPlanData, decide, getPvcPath, identifyPlan } from './decide.ts';
+import { type CleanupFacts, type CleanupPlanData, decide, getPlace, getPvcPath, identifyPlan } from './decide.ts';
 
 /** Each call reads the cluster's reports. */
 const limitSeconds = 600;
 const { findLeftovers } = proxyReads<LeftoverActivities>(waiting(limitSeconds));
 const { removeLeftovers } = proxyActivities<LeftoverActivities>(waiting(limitSeconds));
 
-export const scenario: Scenario<CleanupInput, CleanupFacts, CleanupPlanData, object> = {
+/** The result of each step, by the kind of leftover that it removes. */
+type CleanupStepState = Partial<Record<LeftoverRef['kind'], string>>;
+
+export const scenario: Scenario<CleanupInput, CleanupFacts, CleanupPlanData, CleanupStepState> = {
   slug: 'cleanup',
   plansInActivity: true,
   target: ({ cluster }) => `leftovers in ${cluster}`,
   assess,
   decide,
   identify: identifyPlan,
-  scopes: ({ leftovers }) => [...new Set(leftovers.map(({ namespace }) => `namespaces/${namespace}/claims`))],
+  scopes: ({ leftovers }) => [
+    ...new Set(leftovers.map(({ namespace, pvc }) => `namespaces/${namespace}/claims/${pvc}`)),
+  ],
   memory: () => ({}),
   steps: listSteps,
-  verify: (work) => [createCheck(work)],
+  verify: (work, memory) => [createCheck(work, memory)],
 };
 
-async function assess({ input, settings }: Admitted<CleanupInput>, context: ScenarioContext): Promise<CleanupFacts> {
-  const { cluster, namespaces } = input;
-  const survey = await findLeftovers({ cluster, namespaces, region: settings.region, bucket: settings.artefactBucket });
+async function assess(admitted: Admitted<CleanupInput>, context: ScenarioContext): Promise<CleanupFacts> {
+  const { cluster, namespaces } = admitted.input;
+  const survey = await findLeftovers({ ...getPlace(admitted), namespaces });
   if (survey.leftovers.length === 0) return { ...survey, points: [] };
   return { ...survey, points: pointsOf(await readPvcCopies(cluster, survey.leftovers.map(getPvcPath), context), []) };
 }
@@ -43,16 +48,23 @@ const lines: readonly (Pick<Step, 'id' | 'title' | 'effect'> &
   { kind: 'policy', id: 'restore-policies', title: 'Restore the reclaim policies', effect: 'change', noun: 'PV' },
 ];
 
-function listSteps({ place, leftovers }: CleanupPlanData): Step[] {
+function listSteps({ place, leftovers }: CleanupPlanData, memory: CleanupStepState): Step[] {
   return lines.flatMap(({ kind, noun, ...line }) => {
     const own = leftovers.filter((one) => one.kind === kind);
     if (own.length === 0) return [];
-    const run = (): Promise<string> => removeLeftovers({ ...place, leftovers: own });
+    const run = async (): Promise<string> => {
+      memory[kind] = await removeLeftovers({ ...place, leftovers: own });
+      return memory[kind];
+    };
     return { ...line, target: plural(own.length, noun), expectedSeconds: own.length, skippable: true, undo: null, run };
   });
 }
 
-function createCheck({ place, leftovers: planned, kept }: CleanupPlanData): Check {
+function explainRemaining({ kind, obstacle, denial }: Leftover, memory: CleanupStepState): string {
+  return obstacle ?? denial ?? (memory[kind] === undefined ? 'it was not removed' : `the step removed ${memory[kind]}`);
+}
+
+function createCheck({ place, leftovers: planned, kept }: CleanupPlanData, memory: CleanupStepState): Check {
   const about = {
     claim: 'cleaned-up',
     target: `leftovers in ${place.cluster}`,
@@ -68,13 +80,13 @@ function createCheck({ place, leftovers: planned, kept }: CleanupPlanData): Chec
       const left = leftovers.filter((one) => planned.some(({ kind, id }) => kind === one.kind && id === one.id));
       if (left.length === 0)
         return { ...about, notes: kept, outcome: 'proved', detail: `${plural(planned.length, 'leftover')} removed` };
-      const detail = formatList(left.map(({ id, obstacle = 'it was not removed' }) => `${id} stays: ${obstacle}`));
+      const detail = formatList(left.map((one) => `${one.id} stays: ${explainRemaining(one, memory)}`));
       return {
         ...about,
         notes: kept,
         outcome: 'disproved',
         detail,
-        next: 'Re-run the cleanup once nothing uses them.',
+        next: 'Fix the cause, and re-run the cleanup.',
       };
     },
   };
