@@ -33,8 +33,12 @@ export function describeObject({
   kind,
   namespace,
   name,
-}: Readonly<Record<'kind' | 'namespace' | 'name', string>>): string {
-  return `${kind} ${namespace}/${name}`;
+}: {
+  readonly kind: string;
+  readonly namespace: string | null;
+  readonly name: string;
+}): string {
+  return namespace === null ? `${kind} ${name}` : `${kind} ${namespace}/${name}`;
 }
 
 export function capitalize(text: string): string {

@@ -28,10 +28,24 @@ interface ReplacedObject {
   readonly object: KubernetesObject;
 }
 
-/** Saves the objects that will be recreated or updated. The list is encrypted because it can include Secrets. */
+/** The run whose objects are saved, and where. */
+type SavePlace = Omit<ListedObjectsInput, 'list'>;
+
+/** Saves the objects that will be recreated or updated. */
 export async function saveReplaced(
   deps: RestoreDependencies,
   input: ListedObjectsInput & { readonly action?: 'update' },
+): Promise<StoredList> {
+  const isChanged = ({ action }: PlannedObject): boolean => action === (input.action ?? 'recreate');
+  const planned = await readList(deps.regions, input.lists.region, input.list, deps.pace.signal(), isChanged);
+  return saveLiveObjects(deps, input, planned);
+}
+
+/** The list is encrypted because it can include Secrets. An undo restores every object that a run has saved here. */
+export async function saveLiveObjects(
+  deps: Pick<RestoreDependencies, 'clusters' | 'regions' | 'sealing' | 'pace'>,
+  input: SavePlace,
+  objects: readonly Pick<PlannedObject, 'resource' | 'namespace' | 'name'>[],
 ): Promise<StoredList> {
   const { regions, pace } = deps;
   const sealing = deps.sealing();
@@ -46,14 +60,7 @@ export async function saveReplaced(
   }
   const live = await LiveKinds.of(deps.clusters.cluster(input.cluster), pace.signal());
   const replaced: ReplacedObject[] = [];
-  const isChanged = ({ action }: PlannedObject): boolean => action === (input.action ?? 'recreate');
-  for (const { resource, namespace, name } of await readList(
-    regions,
-    input.lists.region,
-    input.list,
-    pace.signal(),
-    isChanged,
-  )) {
+  for (const { resource, namespace, name } of objects) {
     const object = await live.find(resource, namespace, name);
     if (object !== null) replaced.push({ resource, uid: object.metadata.uid ?? '', object });
   }
@@ -174,7 +181,7 @@ async function waitUntilDeleted(
 
 export async function readReplaced(
   { regions, sealing: keyOf, pace }: Pick<RestoreDependencies, 'regions' | 'sealing' | 'pace'>,
-  input: ListedObjectsInput,
+  input: SavePlace,
   saved: StoredList,
 ): Promise<readonly ReplacedObject[]> {
   const sealing = keyOf();
@@ -194,6 +201,6 @@ export async function readReplaced(
   return replaced as ReplacedObject[];
 }
 
-function placeOf({ cluster, recoveryId }: ListedObjectsInput): string {
+function placeOf({ cluster, recoveryId }: SavePlace): string {
   return `replaced/${cluster}/${recoveryId}`;
 }

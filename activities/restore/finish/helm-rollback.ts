@@ -12,13 +12,35 @@ import { LiveKinds } from '../core/live-kinds.ts';
 import { indexSavedObjects } from '../core/saved-objects.ts';
 import type { RecordHelmRollbackInput } from './contract.ts';
 
-export async function recordHelmRollback(deps: RestoreDependencies, input: RecordHelmRollbackInput): Promise<string> {
+type RevisionDependencies = Pick<RestoreDependencies, 'clusters' | 'pace'>;
+type RevisionInput = Pick<RecordHelmRollbackInput, 'cluster' | 'release' | 'recoveryId' | 'workflowId'>;
+
+/** Has the record of the revision to return to. */
+interface RevisionSource {
+  readonly name: string;
+  read(): Promise<KubernetesObject | null>;
+}
+
+export function recordHelmRollback(deps: RestoreDependencies, input: RecordHelmRollbackInput): Promise<string> {
+  const { resource, namespace, name: release, revision } = input.release;
+  const read = async (): Promise<KubernetesObject | null> => {
+    const savedOf = indexSavedObjects((await openSaved(deps, input)).objects, {});
+    return savedOf({ resource, from: namespace, name: formatRecordName({ release, revision }) })?.object ?? null;
+  };
+  return addHelmRevision(deps, input, { name: `backup ${input.backup}`, read });
+}
+
+export async function addHelmRevision(
+  deps: RevisionDependencies,
+  input: RevisionInput,
+  source: RevisionSource,
+): Promise<string> {
   const { resource, namespace, name, revision, lastRevision } = input.release;
   const port = deps.clusters.cluster(input.cluster);
   const kind = resource === kinds.secret.plural ? kinds.secret : kinds.configMap;
   const records = await listLiveRecords(await LiveKinds.of(port, deps.pace.signal()), input.release);
   const next = records.find((one) => one.revision > lastRevision);
-  if (next === undefined) await port.create(kind, await buildRecord(deps, input, kind));
+  if (next === undefined) await port.create(kind, await buildRecord(deps, input, kind, source));
   else if (getRecoveryId(next.object) !== input.recoveryId) {
     throw new RekindleError(
       'drifted',
@@ -34,26 +56,23 @@ export async function recordHelmRollback(deps: RestoreDependencies, input: Recor
 }
 
 async function buildRecord(
-  deps: RestoreDependencies,
-  input: RecordHelmRollbackInput,
+  deps: RevisionDependencies,
+  input: RevisionInput,
   { kind }: Kind,
+  source: RevisionSource,
 ): Promise<KubernetesObject> {
-  const { resource, namespace, name: release, revision, lastRevision } = input.release;
+  const { namespace, name: release, revision, lastRevision } = input.release;
   const savedName = formatRecordName({ release, revision });
-  const savedOf = indexSavedObjects((await openSaved(deps, input)).objects, {});
-  const saved = savedOf({ resource, from: namespace, name: savedName })?.object;
+  const saved = await source.read();
   const content = saved && decodeRevision(saved);
   if (!saved || !content)
-    throw new RekindleError(
-      'backup-unreadable',
-      `backup ${input.backup} has no valid ${kind} ${namespace}/${savedName}`,
-    );
+    throw new RekindleError('backup-unreadable', `${source.name} has no valid ${kind} ${namespace}/${savedName}`);
   const version = lastRevision + 1;
   const info = {
     ...content.info,
     status: 'deployed',
     last_deployed: new Date(deps.pace.now()).toISOString(),
-    description: `Rollback to ${revision} from backup ${input.backup}`,
+    description: `Rollback to ${revision} from ${source.name}`,
   };
   return {
     ...saved,
