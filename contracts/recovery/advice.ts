@@ -37,14 +37,12 @@ export function mergeNextActions(all: readonly Pick<Advice, 'nextActions'>[]): P
   return distinct.size === 0 ? {} : { nextActions: [...distinct.values()].slice(0, maxNextActions) };
 }
 
-/** The report's `replacedVolumes` has the rest. */
-const maxUndoActions = 50;
-
+/** The distinct actions. The list is never cut, because that could separate the PVCs of a pod. */
 export function mergeUndo(all: readonly { readonly undo?: readonly NextAction[] }[]): {
   readonly undo?: readonly NextAction[];
 } {
-  const undo = all.flatMap((one) => one.undo ?? []).slice(0, maxUndoActions);
-  return undo.length === 0 ? {} : { undo };
+  const distinct = new Map(all.flatMap(({ undo = [] }) => undo).map((one) => [JSON.stringify(one), one]));
+  return distinct.size === 0 ? {} : { undo: [...distinct.values()] };
 }
 
 /** They describe one run, and not what it recovers. */

@@ -35,7 +35,7 @@ import { Listing } from './listing.ts';
 import { findMigration } from './migration/migration.ts';
 import { type AnnouncementContext, Announcements } from './notifications/announcements.ts';
 import { renderDetails } from './render/details.ts';
-import type { ReportAddition, ScenarioContext } from './scenario.ts';
+import type { Check, ReportAddition, ScenarioContext } from './scenario.ts';
 import { Answers, ReplayGuard } from './steering/answers.ts';
 import { ActorAuthenticator, proofOf } from './steering/authenticate-actor.ts';
 import { Gate } from './steering/gate.ts';
@@ -61,6 +61,8 @@ export class RecoveryRun {
   settings: RunSettings | null = null;
   /** The scenario's additions to the report. */
   addition: () => ReportAddition = () => ({});
+  /** The scenario's checks, for the current state of its steps. */
+  listChecks: () => readonly Check[] = () => [];
   readonly #parts = new ChildQuestions();
   readonly #listing = new Listing();
   /** The cluster whose lease holds the scopes. */

@@ -10,6 +10,7 @@ import {
   ContinueAsNew,
   condition,
   isCancellation,
+  patched,
   workflowInfo,
 } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
@@ -34,7 +35,7 @@ import { attempt, planAndApprove } from './plan-and-approve.ts';
 import { RecoveryRun } from './recovery-run.ts';
 import { renderReport } from './render/report.ts';
 import { acquireScopes, admitRecovery, closingActivities, releaseScopes } from './retries.ts';
-import type { Scenario } from './scenario.ts';
+import type { Check, Scenario } from './scenario.ts';
 import { registerHandlers } from './steering/handlers.ts';
 import { UndoStack } from './undo-stack.ts';
 import { problemsOf, verifyAll } from './verify.ts';
@@ -128,6 +129,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   const isConverted = !keepsEarlierSteps && convertSteps(run.journal, steps);
   // A lost run's changes may be rolled back only after this run has acquired the scopes.
   run.undo = undo;
+  run.listChecks = () => scenario.verify(work, memory, run.context(admitted.settings));
   if (run.journal.state.checkpoints !== undefined) {
     const isFirstRun = workflowInfo().continuedFromExecutionRunId === undefined;
     const opening = executing === null || isFirstRun || isConverted ? openingOf(run, admitted.input, work, taken) : {};
@@ -145,7 +147,6 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
 
   run.journal.enter('executing');
   run.journal.state.executionStartedAt ??= Date.now();
-  const context = run.context(admitted.settings);
   await executeSteps(steps, {
     journal: run.journal,
     gate: run.gate,
@@ -158,7 +159,7 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   run.journal.enter('verifying');
   await run.gate.pass();
   setActivitySummary('Verify');
-  const { evidence, ...remarks } = await verifyAll(scenario.verify(work, memory, context), run.gate);
+  const { evidence, ...remarks } = await verifyAll(run.listChecks(), run.gate);
   run.remark(remarks);
   run.journal.state.evidence.push(...evidence);
   const { evidence: allEvidence, problems, plan } = run.journal.state;
@@ -221,7 +222,14 @@ async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryRes
   const { checkpoints } = run;
   if (checkpoints !== null) await bestEffort(run, 'Save the checkpoint', () => checkpoints.undoing());
   const error = checkpoints?.superseded ? supersededFailure() : cause;
-  if (!checkpoints?.superseded) await run.undo?.unwind();
+  if (!checkpoints?.superseded) {
+    await run.undo?.unwind();
+    const checks = listChecksAfterCancel(run);
+    if (checks.length > 0) {
+      setActivitySummary('Record what was replaced');
+      run.remark(await verifyAll(checks));
+    }
+  }
   const { undone, left } = run.journal.state;
   if (isCancellation(error) || error instanceof AbortRequested) {
     const reason = error instanceof AbortRequested ? `aborted by ${error.actor}: ${error.message}` : run.cancelReason();
@@ -238,6 +246,13 @@ async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryRes
     nonRetryable: true,
     ...(error instanceof Error && { cause: error }),
   });
+}
+
+/** Runs that release 0.4.0 cancelled made no such check. */
+function listChecksAfterCancel(run: RecoveryRun): Check[] {
+  if (run.journal.state.left.length === 0) return [];
+  const checks = run.listChecks().filter(({ runsAfterCancel }) => runsAfterCancel);
+  return checks.length > 0 && patched('checks-after-cancel') ? checks : [];
 }
 
 /** Releases the scopes, saves the report, and lets every handler finish. A report that cannot be saved stays readable in the history. */

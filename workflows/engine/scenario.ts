@@ -120,6 +120,8 @@ export interface PlanOutline extends Pick<Plan, 'outline' | 'deletingSteps'> {
 export interface Check {
   readonly claim: Claim;
   readonly target: string;
+  /** Its remarks are about changes that a rollback leaves, so a cancelled or aborted run needs them too. */
+  readonly runsAfterCancel?: true;
   run(): Promise<Finding & Pick<Evidence, 'claim' | 'target' | 'source'>>;
 }
 

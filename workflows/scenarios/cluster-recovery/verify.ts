@@ -1,6 +1,6 @@
 import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.ts';
 import type { Claim, Evidence, Finding } from '../../../contracts/recovery/result.ts';
-import type { Check, ScenarioContext } from '../../engine/scenario.ts';
+import { type Check, listNoteChecks, type ScenarioContext } from '../../engine/scenario.ts';
 import { runConfiguredChecks } from '../../shared/database-checks/check-recovered.ts';
 import type { Layer } from './contract.ts';
 import type { ChildOutcome, ClusterPlanData, ClusterStepState } from './model.ts';
@@ -22,7 +22,6 @@ export function checks(work: ClusterPlanData, memory: ClusterStepState, context:
       ...outcomeOf(one),
       notes: one.notes ?? [],
       ...mergeNextActions([one]),
-      ...mergeUndo([one]),
     })),
   );
   const silent = layers
@@ -40,7 +39,12 @@ export function checks(work: ClusterPlanData, memory: ClusterStepState, context:
       detail: 'nothing was lost at planning time',
     })),
   );
-  return [...fine, ...ended, ...silent, ...namedData(work, memory, context)];
+  return [...fine, ...ended, ...silent, ...namedData(work, memory, context), ...listUndoChecks(memory)];
+}
+
+/** A cancel does not roll back the children that have finished. */
+function listUndoChecks({ ended }: ClusterStepState): Check[] {
+  return listNoteChecks([], mergeUndo(Object.values(ended))).map((one) => ({ ...one, runsAfterCancel: true }));
 }
 
 /** Runs the configured data checks that no child has run. This data was not lost, but its workloads were restarted. */

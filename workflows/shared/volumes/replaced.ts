@@ -1,7 +1,10 @@
-/** Records the replaced volumes for `rekindle cleanup`, and says how to get their data back. */
+/** Records the replaced volumes for `rekindle undo` and `rekindle cleanup`. */
 
 import { mergeUndo, type NextAction } from '../../../contracts/recovery/advice.ts';
+import type { ReplacedVolume } from '../../../contracts/recovery/report.ts';
 import type { Remarks } from '../../../contracts/recovery/result.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import { formatList } from '../../../lib/text.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { Check, ReportAddition, ScenarioContext } from '../../engine/scenario.ts';
 import type { VolumeStepState } from './machine.ts';
@@ -13,9 +16,6 @@ interface Options {
   /** Whether the new volume of this `namespace/name` may lack data of the old one. Default: yes. */
   hasLostData?(key: string): boolean;
 }
-
-const mixedDataNote =
-  'Before an undo, scale the workloads to 0 until all its commands have run, so that no pod starts on a mix of old and new data';
 
 /** It checks nothing, and cannot change the result's status. */
 export function listReplacementChecks(
@@ -33,25 +33,47 @@ export function listReplacementChecks(
     const read = await tryRead(() => recordReplacedVolumes(input));
     if (read.kind === 'silence')
       return {
-        notes: [`The old volumes could not be recorded, so \`rekindle cleanup\` will not find them: ${read.because}`],
+        notes: [
+          `The old volumes could not be recorded, so \`rekindle undo\` and \`rekindle cleanup\` will not find them: ${read.because}`,
+        ],
       };
     memory.replacedVolumes = read.answer;
-    const kept = read.answer.filter(
-      ({ namespace, pvc, oldVolumeId }) => oldVolumeId?.startsWith('vol-') && hasLostData(`${namespace}/${pvc}`),
-    );
-    const undo = kept.map(
-      ({ namespace, pvc, oldVolumeId }): NextAction => ({
-        scenario: 'volume-rebind',
-        input: { cluster, namespace, pvc, volumeId: oldVolumeId, force: true, approval: 'required' },
-      }),
-    );
-    if (zone !== undefined && undo.length > 0)
-      undo.unshift({ scenario: 'zone-evacuation', input: { cluster, zone, end: true, approval: 'required' } });
-    const sets = new Set(kept.map(({ namespace, pvc }) => memory.newVolumes?.[`${namespace}/${pvc}`]?.committed?.set));
-    return { ...mergeUndo([{ undo }]), ...(sets.size < kept.length && { notes: [mixedDataNote] }) };
+    const sets = groupBy(read.answer, (one) => memory.newVolumes?.[getKey(one)]?.committed?.set ?? '');
+    const lossy = [...sets.values()].filter((set) => set.some((one) => hasLostData(getKey(one))));
+    return offerUndo(cluster, lossy, zone);
   };
   const about = { claim: 'restored', target: '', source: 'none' } as const;
-  return pvcs.length === 0 ? [] : [{ ...about, run: async () => ({ ...about, ...(await record()) }) }];
+  const run: Check['run'] = async () => ({ ...about, ...(await record()) });
+  return pvcs.length === 0 ? [] : [{ ...about, runsAfterCancel: true, run }];
+}
+
+function getKey({ namespace, pvc }: ReplacedVolume): string {
+  return `${namespace}/${pvc}`;
+}
+
+function canReturn({ oldVolumeId }: ReplacedVolume): boolean {
+  return oldVolumeId?.startsWith('vol-') === true;
+}
+
+/** Offers only whole sets, so that no pod starts on volumes of different times. */
+function offerUndo(cluster: string, sets: readonly (readonly ReplacedVolume[])[], zone: string | undefined): Remarks {
+  const whole = sets.filter((set) => set.every(canReturn));
+  const undo = whole.flat().map(
+    ({ namespace, pvc, oldVolumeId }): NextAction => ({
+      scenario: 'volume-rebind',
+      input: { cluster, namespace, pvc, volumeId: oldVolumeId, force: true, approval: 'required' },
+    }),
+  );
+  if (zone !== undefined && undo.length > 0)
+    undo.unshift({ scenario: 'zone-evacuation', input: { cluster, zone, end: true, approval: 'required' } });
+  const notes = sets.filter((set) => set.some(canReturn) && !set.every(canReturn)).map(describeIncompleteSet);
+  return { ...mergeUndo([{ undo }]), notes };
+}
+
+function describeIncompleteSet(set: readonly ReplacedVolume[]): string {
+  const missing = set.filter((one) => !canReturn(one)).map(getKey);
+  const kept = set.filter(canReturn).map((one) => `${one.oldVolumeId} of PVC ${getKey(one)}`);
+  return `PVC ${formatList(missing)} has no old EBS volume, so an undo cannot return the volumes that belong with it. They are kept: ${formatList(kept)}`;
 }
 
 export function reportReplacements({ replacedVolumes }: VolumeStepState): ReportAddition {
