@@ -18,6 +18,7 @@ export const catalogue = {
   'cross-cluster-restore': 'Restore a backup into another cluster, with side effects disabled until promotion',
   'recovery-drill': 'Simulate the loss of a cluster in another one, measure RTO and RPO, and clean up',
   'consistency-check': 'Check the integrity of databases and services, optionally against a baseline',
+  undo: 'Return to the volumes and objects that a recovery replaced',
   cleanup: 'Delete the old volumes and snapshots that finished recoveries have left',
 } as const satisfies Readonly<Record<string, string>>;
 

@@ -9,6 +9,7 @@ import { etcdCodes } from './registry/etcd.ts';
 import { kastenCodes } from './registry/kasten.ts';
 import { nodeCodes } from './registry/nodes.ts';
 import { serverCodes } from './registry/server.ts';
+import { undoCodes } from './registry/undo.ts';
 import { veleroCodes } from './registry/velero.ts';
 import { volumeCodes } from './registry/volumes.ts';
 
@@ -17,6 +18,7 @@ export const codes = {
   ...coreCodes,
   ...codecCodes,
   ...volumeCodes,
+  ...undoCodes,
   ...etcdCodes,
   ...nodeCodes,
   ...veleroCodes,

@@ -31,6 +31,7 @@ import { checkpointInputs } from '../activities/storage/checkpoints/contract.ts'
 import { configurationInputs } from '../activities/storage/config-archives/contract.ts';
 import { s3Inputs } from '../activities/storage/reports/contract.ts';
 import { runbookInputs } from '../activities/storage/runbooks/contract.ts';
+import { undoInputs } from '../activities/undo/contract.ts';
 import { veleroInputs } from '../activities/velero/api/contract.ts';
 import { backupInputs } from '../activities/velero/backup/contract.ts';
 import { volumeSetInputs } from '../activities/volume-sets/contract.ts';
@@ -43,6 +44,7 @@ export const activityInputs = {
   coordination: coordinationInputs,
   claims: claimInputs,
   volumeSets: volumeSetInputs,
+  undo: undoInputs,
   leftovers: leftoverInputs,
   operators: operatorInputs,
   nodes: nodeInputs,

@@ -47,6 +47,7 @@ import { createConfigurationActivities } from '../activities/storage/config-arch
 import { ageFiles } from '../activities/storage/config-archives/client.ts';
 import { createS3Activities } from '../activities/storage/reports/activities.ts';
 import { createRunbookActivities } from '../activities/storage/runbooks/activities.ts';
+import { createUndoActivities } from '../activities/undo/activities.ts';
 import { createVeleroActivities } from '../activities/velero/api/activities.ts';
 import { httpSignedFiles } from '../activities/velero/api/client.ts';
 import { createBucketReader } from '../activities/velero/api/stored-backups.ts';
@@ -163,6 +164,7 @@ export function createAllActivities(
       regions: volumes,
       instancesOf: (name) => machines.region(findCluster(inventory, name).region),
     }),
+    undo: createUndoActivities(restoring),
     leftovers: createLeftoverActivities({ clusters, regions: volumes, stores: artefacts, keys }),
     operators: createOperatorActivities({
       clusters,

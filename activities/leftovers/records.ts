@@ -7,7 +7,13 @@ import { forEachLimited } from '../../lib/concurrency.ts';
 import { plural } from '../../lib/text.ts';
 import { listReports, type ReportBucket, readReport } from '../storage/reports/stored-reports.ts';
 
-const scenarios: readonly Slug[] = ['volume-rebind', 'namespace-restore', 'cross-cluster-restore', 'zone-evacuation'];
+const scenarios: readonly Slug[] = [
+  'volume-rebind',
+  'namespace-restore',
+  'cross-cluster-restore',
+  'zone-evacuation',
+  'undo',
+];
 const maxReports = 5_000;
 const reportsAtOnce = 8;
 

@@ -15,6 +15,7 @@ export const commands = {
   cancel: 'Cancel a recovery and roll back where possible',
   terminate: 'Terminate a stuck run without rollback',
   report: 'Print, export or verify a recovery report',
+  undo: 'Return to the data that a recovery replaced',
   cleanup: 'Delete the old volumes of finished recoveries',
   evidence: 'Export the reports and approvals of a period for an audit',
   readiness: 'Check whether clusters can be recovered now',
@@ -56,6 +57,7 @@ export const examples: Readonly<Record<CommandName, readonly string[]>> = {
     'rekindle recover etcd',
     'rekindle recover cluster',
   ],
+  undo: [`rekindle undo ${claim}`, 'rekindle undo namespace-restore/prod/shop --dry-run'],
   cleanup: ['rekindle cleanup --dry-run', 'rekindle cleanup -n shop --older-than 2d'],
   start: [
     'rekindle start volume-rebind -c prod -n shop --pvc data-db-0 --dry-run --wait',

@@ -124,7 +124,12 @@ async function recover(
   if (json) return printJson({ workflowId, runId, result, report: await recoveries.report(workflowId) });
   // The last frame has shown the result.
   if (screen.size() !== null && !display.isVerbose) return;
-  const labelled = { slug: scenario.slug, plan: followed.last?.plan ?? null };
+  const labelled = {
+    workflowId,
+    recoveryId: followed.last?.recoveryId ?? runId,
+    slug: scenario.slug,
+    plan: followed.last?.plan ?? null,
+  };
   printText(`\n${printable(withRunCommands(await recoveries.reportMarkdown(workflowId)))}`);
   printText(renderResult(printable(result), screen.style, labelled).join('\n'));
 }

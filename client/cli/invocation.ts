@@ -16,6 +16,7 @@ import { printable } from './render/format.ts';
 const throughServer = [
   'recover',
   'start',
+  'undo',
   'cleanup',
   'list',
   'show',

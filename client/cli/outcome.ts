@@ -62,7 +62,7 @@ export async function followToEnd(
       ...(failure !== null && { error: failure.message }),
     });
   } else if (result !== null && screen.size() === null) {
-    const run = last ?? { slug: workflowId.split('/')[0] ?? '', plan: null };
+    const run = last ?? { workflowId, slug: workflowId.split('/')[0] ?? '', plan: null };
     printText(renderResult(printable(result), screen.style, printable(run)).join('\n'));
   }
   if (failure !== null) throw failure;
@@ -107,6 +107,7 @@ export function createScreen(stream: NodeJS.WriteStream): Screen {
 const worksWithoutTemporal: readonly string[] = [
   'run',
   'recover',
+  'undo',
   'cleanup',
   'init',
   'rbac',

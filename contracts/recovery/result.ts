@@ -21,7 +21,7 @@ export type RecoveryResult = Remarks & Ending;
 export interface Remarks extends Pick<Advice, 'nextActions'> {
   /** What is imperfect and does not count as a problem, such as a workload that was already failing before the loss. */
   readonly notes?: readonly string[];
-  /** The recoveries that bring the replaced data back, in order. */
+  /** The recoveries that bring the replaced data back one PVC at a time, in order. The scenario `undo` returns them together. */
   readonly undo?: readonly NextAction[];
 }
 
@@ -78,6 +78,7 @@ const labelsByScenario: Readonly<Record<string, Partial<typeof labels>>> = {
   'config-backup': { recovered: 'Completed', partial: 'Completed with problems' },
   'consistency-check': checkLabels,
   'recovery-drill': checkLabels,
+  undo: { recovered: 'Undone', partial: 'Undone with problems' },
   cleanup: { recovered: 'Cleaned up', partial: 'Partly cleaned up' },
 };
 

@@ -23,6 +23,7 @@ export function groupsOf(slug: string): readonly string[] {
     'cluster-recovery': recoveries,
     // A rebind leaves something to clean up.
     cleanup: ['cluster-backup', 'volume-rebind'],
+    undo: ['volume-rebind', 'namespace-restore', 'namespace-restore-existing'],
     'config-backup': ['config-restore'],
     // What it breaks on purpose is recovered by these.
     'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', 'namespace-restore-existing', ...recoveries],

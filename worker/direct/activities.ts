@@ -25,6 +25,7 @@ import { scenario as crossClusterRestore } from '../../workflows/scenarios/cross
 import { scenario as namespaceRestore } from '../../workflows/scenarios/namespace-restore/part.ts';
 import { scenario as nodeReplacement } from '../../workflows/scenarios/node-replacement/part.ts';
 import { scenario as recoveryDrill } from '../../workflows/scenarios/recovery-drill/part.ts';
+import { scenario as undo } from '../../workflows/scenarios/undo/part.ts';
 import { scenario as volumeRebind } from '../../workflows/scenarios/volume-rebind/part.ts';
 import { scenario as zoneEvacuation } from '../../workflows/scenarios/zone-evacuation/part.ts';
 import { previewBackups } from '../../workflows/services/readiness/preview-backups.ts';
@@ -41,6 +42,7 @@ const scenarios: readonly AnyScenario[] = [
   namespaceRestore,
   nodeReplacement,
   recoveryDrill,
+  undo,
   volumeRebind,
   zoneEvacuation,
 ];

@@ -41,6 +41,20 @@ export async function listReports(
   });
 }
 
+/** The runs of one workflow id, newest first. S3 has whole seconds, and run ids grow with time. */
+export async function listRunReports(
+  { s3, bucket }: ReportBucket,
+  workflowId: string,
+): Promise<readonly Omit<ReportEntry, 'scenario' | 'cluster'>[]> {
+  const objects = await s3.list(bucket, reportFolder({ workflowId, recoveryId: '' }));
+  return objects
+    .flatMap(({ key, storedAt }) => {
+      const { workflowId: found, recoveryId = '' } = reportKey.exec(key)?.groups ?? {};
+      return found === workflowId ? { workflowId, recoveryId, storedAt: Date.parse(storedAt) } : [];
+    })
+    .sort((one, other) => other.storedAt - one.storedAt || other.recoveryId.localeCompare(one.recoveryId));
+}
+
 export async function readReport(
   { s3, bucket, keys }: ReportBucket,
   recovery: RecoveryIdentity,

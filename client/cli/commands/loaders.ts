@@ -6,6 +6,7 @@ export const commandLoaders: Readonly<Record<CommandName, () => Promise<Command>
   recover: async () => (await import('./recover.ts')).recoverCommand(),
   start: async () => (await import('./start.ts')).startCommand(),
   run: async () => (await import('./run.ts')).runCommand(),
+  undo: async () => (await import('./undo.ts')).undoCommand(),
   cleanup: async () => (await import('./cleanup.ts')).cleanupCommand(),
   list: async () => (await import('./list.ts')).listCommand(),
   show: async () => (await import('./follow-commands.ts')).showCommand(),

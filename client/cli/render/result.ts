@@ -3,27 +3,26 @@ import type { Progress } from '../../../contracts/recovery/progress.ts';
 import { type RecoveryResult, resultLabel } from '../../../contracts/recovery/result.ts';
 import {
   describeResult,
-  formatUndoCommand,
-  listNotes,
   listPassedChecks,
   listTasks,
+  listUndoCommands,
 } from '../../../contracts/recovery/wording/result.ts';
 import { plural } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 
-type Run = Pick<Progress, 'slug' | 'plan'> & Partial<Pick<Progress, 'evidence' | 'target'>>;
+type Run = Pick<Progress, 'slug' | 'plan' | 'workflowId'> &
+  Partial<Pick<Progress, 'evidence' | 'target' | 'recoveryId'>>;
 
 /** What is wrong comes first, with the commands that it advises. The notes follow. */
 export function renderResult(result: RecoveryResult, style: Style, run: Run): string[] {
-  const notes = listNotes(result, run);
-  const { nextActions = [], undo = [] } = result;
+  const { nextActions = [], notes = [] } = result;
   const lines = renderEnding(result, style, run);
   // `rekindle run` prints the same arguments under its own name.
   const isShown = (command: string): boolean =>
     [...lines, ...notes].some((line) => line.includes(command.replace('rekindle start', '')));
   const commands = nextActions.map(formatStartCommand).filter((command) => !isShown(command));
   const tasks = listTasks(result, run);
-  const undoCommands = undo.map(formatUndoCommand).filter((command) => !tasks.some((task) => task.endsWith(command)));
+  const undoCommands = listUndoCommands(result, run).filter((command) => !tasks.some((task) => task.endsWith(command)));
   const passed = listPassedChecks(run.evidence ?? []);
   return [
     ...lines,

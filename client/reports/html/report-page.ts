@@ -10,7 +10,7 @@ import {
 import type { Problem, RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { isAboutPlan, readTimeline } from '../../../contracts/recovery/timeline.ts';
-import { describeResult, formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { describeResult, listTasks, listUndoCommands } from '../../../contracts/recovery/wording/result.ts';
 import { listDetails, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { plural } from '../../../lib/text.ts';
 import { drillSection } from './drill-section.ts';
@@ -31,10 +31,11 @@ ${[result(report), times(report), drillSection(report), timelineSection(report),
   );
 }
 
-function result({ result: ended, slug, plan, problems, undone, left }: Report): Html {
+function result(report: Report): Html {
+  const { result: ended, slug, plan, problems, undone, left } = report;
   const next = ended !== null && 'next' in ended ? html`<p><strong>Next:</strong> ${withCode(ended.next)}</p>\n` : '';
   const code = ended !== null && 'reason' in ended ? html`<p>Reason: ${withCode(ended.reason)}</p>\n` : '';
-  const undo = (ended?.undo ?? []).map((action) => `\`${formatUndoCommand(action)}\``);
+  const undo = listUndoCommands(ended, report).map((command) => `\`${command}\``);
   const named = (title: string, items: readonly string[]) =>
     items.length === 0 ? '' : html`<h3>${title}</h3>\n${list(items.map(withCode))}`;
   return section(
@@ -42,7 +43,7 @@ function result({ result: ended, slug, plan, problems, undone, left }: Report): 
     'Result',
     html`<p>${badge(resultBadge(ended?.status ?? null, slug, plan))}</p>
 ${code}${next}${problems.length === 0 ? html`<p>No problems were reported.</p>\n` : problemsTable(problems)}${named('Rolled back', undone)}${named('Not rolled back', left)}
-${named('Still to do', listTasks(ended, { plan }))}${named('Notes', listNotes(ended, { plan }))}${named('Undo', undo)}`,
+${named('Still to do', listTasks(ended, { plan }))}${named('Notes', ended?.notes ?? [])}${named('Undo', undo)}`,
   );
 }
 

@@ -1,10 +1,10 @@
 /** Words a result, for the CLI, the console, the Temporal UI, notifications and reports. Pure. */
 
 import { quote } from '../../../lib/shell-quote.ts';
-import { plural } from '../../../lib/text.ts';
 import { formatStartCommand, type NextAction } from '../advice.ts';
 import type { Plan } from '../plan.ts';
 import { type Claim, detailOf, type Evidence, type RecoveryResult } from '../result.ts';
+import { listUndoActions } from '../undo.ts';
 import { formatEndCommand, wordOutline } from './outline.ts';
 
 export interface EndedRun {
@@ -18,8 +18,9 @@ export function describeResult(result: RecoveryResult, { plan, target }: EndedRu
   if (plan === null || !('summary' in result) || result.summary !== plan.summary) return detailOf(result);
   const words = plan.outline && wordOutline(plan.outline, null);
   if (result.status === 'planned') return words?.action ?? result.summary;
-  // The label of a backup, a drill, a check or a cleanup already says what was done.
-  const isLabelled = plan.recoveryPoint.ifLostNow || ['consistency-check', 'cleanup'].includes(plan.scenario ?? '');
+  // The label of a backup, a drill, a check, an undo or a cleanup already says what was done.
+  const isLabelled =
+    plan.recoveryPoint.ifLostNow || ['consistency-check', 'undo', 'cleanup'].includes(plan.scenario ?? '');
   return words?.recovered ?? ((isLabelled && target) || result.summary);
 }
 
@@ -27,14 +28,6 @@ export function describeResult(result: RecoveryResult, { plan, target }: EndedRu
 export function listTasks(result: RecoveryResult | null, { plan }: EndedRun): readonly string[] {
   if (!plan?.outline || (result?.status !== 'recovered' && result?.status !== 'partial')) return [];
   return wordOutline(plan.outline, null).tasks ?? [];
-}
-
-/** The result's own notes, and what its undo commands leave out. */
-export function listNotes(result: RecoveryResult | null, { plan }: EndedRun): readonly string[] {
-  const { notes = [], undo } = result ?? {};
-  const { update = 0, recreate = 0 } = (plan?.outline?.kind === 'restore' && plan.outline.objects) || {};
-  if (undo === undefined || update + recreate === 0) return notes;
-  return [...notes, `An undo brings back the data, but not the ${plural(update + recreate, 'overwritten object')}`];
 }
 
 const checkNames: Readonly<Record<Claim, string>> = {
@@ -53,10 +46,15 @@ export function listPassedChecks(evidence: readonly Evidence[]): string[] {
   return [...new Set(evidence.flatMap(({ claim }) => (failed.has(claim) ? [] : checkNames[claim])))];
 }
 
-/** `recover` asks first, and needs no Temporal service. */
+/** In order. */
+export function listUndoCommands(...ended: Parameters<typeof listUndoActions>): string[] {
+  return listUndoActions(...ended).map(formatUndoCommand);
+}
+
+/** `undo` and `recover` ask first, and need no Temporal service. */
 export function formatUndoCommand(action: NextAction): string {
-  const get = (field: string): string => quote(String(action.input[field]));
-  if (action.scenario === 'zone-evacuation') return formatEndCommand(action.input.cluster, String(action.input.zone));
-  if (action.scenario !== 'volume-rebind') return formatStartCommand(action);
-  return `rekindle recover pvc ${get('pvc')} -n ${get('namespace')} -c ${get('cluster')} --volume-id ${get('volumeId')} --force`;
+  const { cluster, zone, recovery, run } = action.input;
+  if (action.scenario === 'zone-evacuation') return formatEndCommand(cluster, String(zone));
+  if (action.scenario !== 'undo') return formatStartCommand(action);
+  return `rekindle undo ${quote(String(recovery))}${run ? ` --run ${quote(String(run))}` : ''}`;
 }

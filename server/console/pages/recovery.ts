@@ -1,12 +1,15 @@
+import { randomUUID } from 'node:crypto';
 import { subjectOf } from '../../../client/recoveries/scenario-input.ts';
 import { type Html, html, type Shown, withCode } from '../../../client/reports/html/html.ts';
 import { badge, list, section, table, warning } from '../../../client/reports/html/page.ts';
 import { outcomeBadge, resultBadge, utc } from '../../../client/reports/html/words.ts';
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
+import type { NextAction } from '../../../contracts/recovery/advice.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { OperatorRequest, Progress } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { describeResult, formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { listUndoActions } from '../../../contracts/recovery/undo.ts';
+import { describeResult, formatUndoCommand, listTasks } from '../../../contracts/recovery/wording/result.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Caller } from '../../auth/caller.ts';
 import { formatRoles, hasRole, type Role } from '../../auth/caller.ts';
@@ -31,6 +34,8 @@ export interface RecoveryView {
   readonly uiAddress: string | null;
 }
 
+type Viewer = Pick<RecoveryView, 'caller' | 'csrf'>;
+
 export function recoveryPage({ progress, status, trouble, caller, csrf, after, uiAddress }: RecoveryView): Html {
   const { slug, cluster, target, workflowId, phase, standstill, plan, operatorRequest } = progress;
   const over = status !== 'running';
@@ -44,7 +49,7 @@ export function recoveryPage({ progress, status, trouble, caller, csrf, after, u
 ${over ? '' : pendingActionForm(progress, caller, csrf)}${isDryRun && plan !== null ? dryRunSection(plan, progress) : ''}${after}
 ${plan !== null && (isAsked || isDryRun) ? planDetails(plan) : ''}
 <div id="live" data-state="${state}" data-over="${over ? 'yes' : 'no'}">
-${(progress.warnings ?? []).map(warning)}${statusLine(progress, status, trouble)}${stepTimeline(progress, over)}${evidence(progress)}${timeline(progress)}</div>
+${(progress.warnings ?? []).map(warning)}${statusLine(progress, status, trouble, { caller, csrf })}${stepTimeline(progress, over)}${evidence(progress)}${timeline(progress)}</div>
 ${plan === null || isAsked || isDryRun ? '' : fold('plan', 'Plan', [planSummary(plan, progress), planDetails(plan)])}
 ${over || phase === 'reporting' ? '' : controlForm(progress, caller, csrf)}
 <p>${over ? '' : html`<noscript><a href="${address}">Refresh</a> · </noscript>`}<a href="${address}/report">Report</a>${uiAddress === null ? '' : html` · <a href="${uiAddress}" rel="noreferrer">Temporal</a>`}</p>
@@ -57,24 +62,32 @@ export function hasCommentField({ progress, caller }: Pick<RecoveryView, 'progre
   return reaches('operator') || (progress.standstill === 'awaiting-approval' && reaches('approver'));
 }
 
-function statusLine(progress: Progress, status: string, trouble: string | null): Html {
+function statusLine(progress: Progress, status: string, trouble: string | null, viewer: Viewer): Html {
   const { result } = progress;
   if (trouble !== null) return html`<p>${badge({ mark: '✗', word: 'Failed', tone: 'bad' })} ${withCode(trouble)}</p>\n`;
-  if (result !== null) return resultSummary(result, progress);
+  if (result !== null) return resultSummary(result, progress, viewer);
   if (status !== 'running') return html`<p>${badge({ mark: '✗', word: status, tone: 'bad' })}</p>\n`;
   return runningStatus(progress);
 }
 
-function resultSummary(result: RecoveryResult, progress: Progress): Html {
+function resultSummary(result: RecoveryResult, progress: Progress, viewer: Viewer): Html {
   const { slug, plan, cluster, elapsedSeconds } = progress;
-  const notes = listNotes(result, progress);
-  const { undo = [] } = result;
+  const { notes = [] } = result;
   const listed = (id: string, title: string, items: readonly Html[]): Shown =>
     items.length === 0 ? '' : section(id, title, list(items));
-  const commands = undo.map((action) => html`<code>${formatUndoCommand(action)}</code>`);
+  const commands = listUndoActions(result, progress).map(
+    (action) => html`<code>${formatUndoCommand(action)}</code>${undoForm(action, viewer)}`,
+  );
   return html`<p>${badge(resultBadge(result.status, slug, plan))} on ${cluster}, after ${duration(elapsedSeconds)}</p>
 <p class="lead">${withCode(describeResult(result, progress))}</p>
 ${listed('tasks', 'Still to do', listTasks(result, progress).map(withCode))}${listed('notes', 'Notes', notes.map(withCode))}${listed('undo', 'Undo', commands)}`;
+}
+
+/** Posts to the start form's route, so the same role check and audit log apply. */
+function undoForm({ scenario, input }: NextAction, { caller, csrf }: Viewer): Shown {
+  if (scenario !== 'undo' || !hasRole(caller, 'operator', { scenario, clusters: [input.cluster] })) return '';
+  const fields = Object.fromEntries(Object.entries(input).map(([field, value]) => [`input.${field}`, String(value)]));
+  return html`<form method="post" action="/start/undo">${hiddenFields({ csrf, key: randomUUID(), ...fields })}<button class="small">Plan the undo</button></form>`;
 }
 
 function evidence({ evidence: all }: Progress): Shown {

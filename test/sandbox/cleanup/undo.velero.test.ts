@@ -2,7 +2,6 @@
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { listRbac } from '../../../config/rbac.ts';
-import { formatUndoCommand } from '../../../contracts/recovery/wording/result.ts';
 import { attachClusterPolicy } from '../../../sandbox/aws/parts.ts';
 import { applyObjects } from '../../../sandbox/cluster/apply-objects.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
@@ -52,13 +51,14 @@ it('rolls back, undoes that, cleans up after a backup, and recovers again', { ti
   await backUp();
   const newer = await writeOrders(database(), 150);
 
-  const rollback = await run('recovered', `recover namespace ${namespace} -c prod --as-of now`);
+  await run('recovered', `recover namespace ${namespace} -c prod --as-of now`);
   expect(await readOrders(database())).toEqual(table);
   const excluded = (await listPvs()).filter(({ metadata }) => metadata.labels?.['velero.io/exclude-from-backup']);
   expect(excluded).toMatchObject([{ status: { phase: 'Released' } }]);
   const { handle: discarded, volume } = await whenBound(api, namespace, pvc);
 
-  await run('recovered', formatUndoCommand(rollback.result.undo[0]));
+  await run('recovered', `undo namespace-restore/prod/${namespace}`);
+  record('undo.json', (await ground.rekindle('show', `undo/prod/namespace-restore/${namespace}`, '-o', 'json')).stdout);
   expect(await readOrders(database())).toEqual(newer);
   await expect.poll(() => cloud.volume(discarded), patience).toMatchObject({ State: 'available' });
   expect((await cleanUp('nothing-to-do')).result.notes.join()).toMatch(

@@ -199,6 +199,7 @@ async function run(slug: Slug, more: object): Promise<RecoveryStatus> {
 /** Those of a step come side by side. The last one has a volume brought back by `volume-rebind`. */
 const steps: readonly Readonly<Partial<Record<Slug, () => Promise<RecoveryStatus>>>>[] = [
   {
+    undo: () => run('undo', { recovery: 'volume-rebind/prod/unknown' }),
     cleanup: () => run('cleanup', {}),
     'etcd-backup': () => run('etcd-backup', {}),
     'config-backup': () => run('config-backup', {}),
@@ -285,7 +286,7 @@ it('every scenario, readiness, runbook and alerts leave no secret anywhere', { t
   }
   const saved = { 'cluster-backup': 'recovered', 'consistency-check': 'recovered', 'etcd-backup': 'recovered' };
   expect(ends).toEqual([
-    { ...saved, cleanup: 'nothing-to-do', 'config-backup': 'recovered' },
+    { ...saved, undo: 'refused', cleanup: 'nothing-to-do', 'config-backup': 'recovered' },
     {
       ...{ 'namespace-restore': 'recovered', 'cross-cluster-restore': 'recovered', 'node-replacement': 'recovered' },
       // Refused in words that quote a Secret, and planned alone.

@@ -17,6 +17,7 @@ const activityGroups = [
   ],
   ...['velero', 'offsite', 'etcd', 'restore', 'kasten', 'backup-tools', 'volume-staging', 'volume-sets', 'drills'],
   'leftovers',
+  'undo',
 ];
 
 /** Absolute paths of a machine's user, which do not belong into a repository. `/home/postgres` is in Zalando's image. */

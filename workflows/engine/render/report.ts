@@ -11,7 +11,7 @@ import {
   tabulateDrills,
 } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels, resultLabel } from '../../../contracts/recovery/result.ts';
-import { formatUndoCommand, listNotes, listTasks } from '../../../contracts/recovery/wording/result.ts';
+import { listTasks, listUndoCommands } from '../../../contracts/recovery/wording/result.ts';
 import { listDetails, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { duration, formatTime } from '../../../lib/text.ts';
@@ -34,10 +34,10 @@ export function renderReport(report: Report): string {
     ),
     ...list(
       'Undo',
-      (report.result?.undo ?? []).map((action) => markdownLine(`\`${formatUndoCommand(action)}\``)),
+      listUndoCommands(report.result, report).map((command) => markdownLine(`\`${command}\``)),
     ),
     ...list('Still to do', listTasks(report.result, report).map(markdownLine)),
-    ...list('Notes', listNotes(report.result, report).map(markdownLine)),
+    ...list('Notes', (report.result?.notes ?? []).map(markdownLine)),
     ...drillLines(report.drill, report.startedAt),
     ...evidence(report),
     ...steps(report),

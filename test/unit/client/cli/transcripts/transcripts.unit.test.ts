@@ -69,14 +69,6 @@ it.each(ordinary)('a take-over of %s shows that it is one, with all its warnings
   for (const line of ['Take over lost run', ...plan.warnings]) expect(text).toContain(line);
 });
 
-it('a rollback that overwrote objects says that its undo does not revert them', () => {
-  const run = readRun('namespace-rollback');
-  run.plan.outline.objects.update = 2;
-  expect(renderBriefProgress(run, 0, plain, width)).toContain(
-    'note: An undo brings back the data, but not the 2 overwritten objects',
-  );
-});
-
 const scenarioPages = readdirSync('docs/scenarios').flatMap((file) =>
   file === 'README.md' ? [] : `docs/scenarios/${file}`,
 );

@@ -1,0 +1,59 @@
+import type { PlanOutline, Scenario } from '../../engine/scenario.ts';
+import { reportReplacements } from '../../shared/volumes/replaced.ts';
+import { type EbsPlanData, type RebindStepState, scenario as rebind } from '../volume-rebind/part.ts';
+import { assess } from './assess.ts';
+import type { UndoInput } from './contract.ts';
+import { decide } from './decide.ts';
+import type { AssessedPvc, UndoFacts, UndoPlanData } from './model.ts';
+import { listChecks, listPvcs, listSteps } from './steps.ts';
+
+export const scenario: Scenario<UndoInput, UndoFacts, UndoPlanData, RebindStepState> = {
+  slug: 'undo',
+  plansInActivity: true,
+  checkpointed: true,
+  target: ({ recovery }) => recovery,
+  assess,
+  decide,
+  outline: outlinePlan,
+  identify: identifyPlan,
+  scopes: listScopes,
+  memory: () => ({ volumeId: null, snapshotName: null }),
+  steps: listSteps,
+  verify: listChecks,
+  // Each PVC has its own checks. Only returned objects can affect other workloads.
+  outcomeScope: (_input, { failingBefore = [] }, plan) =>
+    plan?.objects.length ? { namespaces: listNamespaces(plan), failingBefore } : null,
+  report: (_plan, state) => reportReplacements(state),
+};
+
+function listNamespaces(plan: UndoPlanData): string[] {
+  return [...new Set([...listPvcs(plan), ...plan.objects].flatMap(({ namespace }) => namespace ?? []))];
+}
+
+function listScopes(plan: UndoPlanData): string[] {
+  if (plan.objects.length > 0) return listNamespaces(plan).map((name) => `namespaces/${name}`);
+  return listPvcs(plan).flatMap(rebind.scopes);
+}
+
+function pairWithFacts(plan: UndoPlanData, { pvcs }: UndoFacts): (AssessedPvc & { readonly work: EbsPlanData })[] {
+  return listPvcs(plan).flatMap((work) =>
+    pvcs
+      .filter(({ recorded }) => recorded.namespace === work.namespace && recorded.pvc === work.claim)
+      .map((assessed) => ({ ...assessed, work })),
+  );
+}
+
+function identifyPlan(plan: UndoPlanData, all: UndoFacts): unknown {
+  const { sets, notes: _notes, ...rest } = plan;
+  return {
+    ...rest,
+    holds: sets.map(({ holds }) => holds),
+    pvcs: pairWithFacts(plan, all).map(({ work, facts, request }) => rebind.identify?.(work, facts, request.input)),
+    lost: all.overwritten.lost.map(({ resource, namespace, name }) => ({ resource, namespace, name })),
+  };
+}
+
+function outlinePlan(plan: UndoPlanData, all: UndoFacts): PlanOutline {
+  const outlines = pairWithFacts(plan, all).map(({ work, facts, request }) => rebind.outline?.(work, facts, request));
+  return { routine: outlines.flatMap((one) => one?.routine ?? []) };
+}
