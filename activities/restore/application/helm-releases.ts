@@ -20,14 +20,21 @@ export interface LiveRecord {
   readonly object: KubernetesObject;
 }
 
+interface SavedRevision {
+  readonly revision: number;
+  readonly record: SavedObject;
+}
+
 export interface SavedRelease {
   /** `namespace/name` in the backup. */
   readonly key: string;
   readonly namespace: string;
   readonly name: string;
   readonly records: readonly SavedObject[];
-  /** The last revision in the backup, which its objects are from. */
-  readonly saved: { readonly revision: number; readonly record: SavedObject };
+  /** The revision that was deployed at the time of the backup. */
+  readonly saved: SavedRevision;
+  /** The last revision in the backup. It may have failed, or been in progress. */
+  readonly newest: SavedRevision;
   /** The last revision in the cluster, if the release was upgraded, rolled back or uninstalled since. */
   readonly later?: LiveRecord;
 }
@@ -60,24 +67,42 @@ export async function readReleases(
   });
   const releases: SavedRelease[] = [];
   for (const [key, history] of groupBy(all, ({ namespace, release }) => `${namespace}/${release}`)) {
-    const saved = history.reduce((last, one) => (one.revision > last.revision ? one : last));
-    const { namespace, release: name, record } = saved;
+    const newest = history.reduce((last, one) => (one.revision > last.revision ? one : last));
+    const { namespace, release: name, record } = newest;
     if (isUninstalled(record.object)) continue;
     const isRenamed = (ownValue(namespaceMapping, namespace) ?? namespace) !== namespace;
     const last = isRenamed
       ? undefined
       : (await listLiveRecords(live, { resource: record.resource, namespace, name })).at(-1);
-    const isLater = last !== undefined && (last.revision > saved.revision || isUninstalled(last.object));
+    const isLater = last !== undefined && hasContinued(newest, last);
     releases.push({
       key,
       namespace,
       name,
-      saved,
+      saved: findDeployed(history) ?? newest,
+      newest,
       records: history.map((one) => one.record),
       ...(isLater && { later: last }),
     });
   }
   return releases;
+}
+
+/** Helm bases the next upgrade on this revision too. A failed rollback leaves it marked as superseded. */
+function findDeployed(history: readonly SavedRevision[]): SavedRevision | undefined {
+  return history
+    .toSorted((one, other) => other.revision - one.revision)
+    .find(({ record }) => ['deployed', 'superseded'].includes(getRecordStatus(record.object)));
+}
+
+/** Restoring the record of an operation that has ended since would block the next upgrade. */
+function hasContinued(newest: SavedRevision, last: LiveRecord): boolean {
+  const hasEnded = last.revision === newest.revision && isPending(newest.record.object) && !isPending(last.object);
+  return last.revision > newest.revision || hasEnded || isUninstalled(last.object);
+}
+
+function isPending(record: KubernetesObject): boolean {
+  return getRecordStatus(record).startsWith('pending');
 }
 
 function isUninstalled(record: KubernetesObject): boolean {
@@ -128,11 +153,11 @@ export async function planHelmHistory(
   const requirements: Requirement[] = [];
   const isWhole = input.resources === null && input.selector === null;
   for (const release of releases) {
-    const { key, namespace, name, saved, later } = release;
+    const { key, namespace, name, saved, newest, later } = release;
     const { resource, object } = saved.record;
     const command = `\`helm rollback ${name} ${saved.revision} -n ${namespace}\``;
-    if (later === undefined && isWhole && getRecordStatus(object).startsWith('pending')) {
-      const detail = `Helm was deploying revision ${saved.revision} of release ${key} during the backup`;
+    if (later === undefined && isWhole && isPending(newest.record.object)) {
+      const detail = `Helm was deploying revision ${newest.revision} of release ${key} during the backup`;
       requirements.push({ detail, next: `If Helm reports an operation in progress, run ${command}.`, isUnmet: false });
     }
     if (later === undefined || keepsLaterRevision(release, input) || isRolledBack(release)) continue;
@@ -142,6 +167,7 @@ export async function planHelmHistory(
       : '`resources` or `selector` limits the restore';
     if (obstacle === undefined) {
       rollbacks.push({ resource, namespace, name, revision: saved.revision, lastRevision: later.revision });
+      requirements.push(...describeUndeployed(release));
     } else {
       const detail = `The history of Helm release ${key} stays at revision ${later.revision}, because ${obstacle}`;
       requirements.push({
@@ -152,6 +178,14 @@ export async function planHelmHistory(
     }
   }
   return { rollbacks, requirements };
+}
+
+function describeUndeployed({ key, newest }: SavedRelease): Requirement[] {
+  const { object } = newest.record;
+  const status = getRecordStatus(object);
+  if (status !== 'failed' && !isPending(object)) return [];
+  const detail = `Revision ${newest.revision} of Helm release ${key} had the status ${status} during the backup, so the restored objects may have some of its changes`;
+  return [{ detail, next: 'Compare them with `helm get manifest`.', isUnmet: false }];
 }
 
 export function describeCopiedReleases(releases: readonly SavedRelease[]): Requirement[] {
