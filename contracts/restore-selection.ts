@@ -5,12 +5,17 @@ import type { InitializationInput } from './recovery/input.ts';
 /** Which engine restores: Rekindle (`direct`), Velero, or Rekindle for whatever it restores equally well (`auto`). */
 export type EngineChoice = 'auto' | 'direct' | 'velero';
 
+/** What to do with a Secret that has changed since the time of the data that its pod gets. */
+export type SecretPolicy = 'revert' | 'keep';
+
 /** The operator's choices about the data of PVCs. */
 export interface ClaimDataOptions {
   /** `backup`: never use a retained PV or a newer snapshot. Default `newest`. */
   readonly volumeSource?: 'newest' | 'backup';
   /** Existing PVCs, as `namespace/name` in the cluster, that get the saved data instead of their volume. */
   readonly replaceVolumes?: readonly string[];
+  /** Default `revert`, which needs approval. */
+  readonly changedSecrets?: SecretPolicy;
   /** PVCs that need a snapshot get the newest one up to this time, also from a named backup. */
   readonly snapshotsUntil?: string;
   /** RFC 3339. Restores the newest restore point at or before this time, and replaces the data of existing PVCs. */

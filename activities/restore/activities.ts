@@ -22,9 +22,11 @@ import type { FinishActivities } from './finish/contract.ts';
 import { restoreFieldManagers } from './finish/field-managers.ts';
 import { recordHelmRollback } from './finish/helm-rollback.ts';
 import { findHookPod, runRestoreHook } from './finish/hooks.ts';
+import { replaceOutdatedPods, restorePartition } from './finish/outdated-pods.ts';
 import { findStalePods, restartStalePod } from './finish/restart-readers.ts';
-
 import { findBackendProblem, holdWebhooks, releaseWebhooks } from './plan/webhooks.ts';
+import { findChangedSecrets } from './secrets/of-volume.ts';
+import { findUnrevertedSecrets, revertSecrets } from './secrets/revert-secrets.ts';
 import { surveyRestore } from './survey.ts';
 import { findBackup } from './velero/find-backup.ts';
 import { settleRestores, watchRestore } from './velero/watch.ts';
@@ -139,6 +141,11 @@ export function createRestoreActivities({
     recordHelmRollback: (input) => recordHelmRollback(deps, input),
     findHookPod: (input) => findHookPod(deps, input),
     runRestoreHook: (input) => runRestoreHook(deps, input),
+    replaceOutdatedPods: (input) => replaceOutdatedPods(open(input), input.rollout, input.deleted, pace),
+    restorePartition: (input) => restorePartition(open(input), input.rollout, pace.signal()),
+    findChangedSecrets: (input) => findChangedSecrets(deps, input),
+    revertSecrets: (input) => revertSecrets(deps, input),
+    findUnrevertedSecrets: (input) => findUnrevertedSecrets(deps, input),
     findStalePods: (input) => findStalePods(open(input), input, pace.signal()),
     restartStalePod: (input) => restartStalePod(open(input), input, pace),
   };

@@ -37,8 +37,10 @@ import { databaseResource, planOperators } from './plan/operators.ts';
 import { getsData, OwnerIndex } from './plan/owner-index.ts';
 import { planObjects } from './plan/plan-objects.ts';
 import { resolveResourceNames, resolveSelection, statusKinds } from './plan/resolve-selection.ts';
+import { planRollouts } from './plan/rollouts.ts';
 import { buildExclusionRules } from './plan/select-objects.ts';
 import { findUnreachableWebhooks } from './plan/webhooks.ts';
+import { markRevertedSecrets, planRestoredSecrets } from './secrets/of-restore.ts';
 import { readModifiers } from './transform/modifiers.ts';
 import { mergeRules, releaseHolds } from './transform/patches.ts';
 import { type PrepareContext, wantsStatus } from './transform/prepare-object.ts';
@@ -187,10 +189,12 @@ export async function planSaved(
   await pause();
   const { veleroVersion: version = '' } = input;
   assertUploaderSupported(planned, { infos, file: `BackupVolumeInfos of ${input.backup}`, version });
+  const secrets = await planRestoredSecrets(deps, input, { backup, content, saved, planned, live, claims });
+  const pods = await planRollouts(markRevertedSecrets(planned, secrets), input, { cluster, live, saved, signal });
   const { objects, share } = await assignEngines(
     cluster,
     { ...input, ownVolumes, ...(restoreStatus && { restoreStatus }), ...(hasInitHooks && { onlyVelero: onlyHooks }) },
-    planned,
+    pods.objects,
     { saved, volumes },
     signal,
   );
@@ -278,6 +282,7 @@ export async function planSaved(
       backup,
       saved,
       selected,
+      savedOf,
       planned: objects,
       restored: users,
       releases,
@@ -298,6 +303,8 @@ export async function planSaved(
   const survey: RestoreSurvey = {
     ...(placement && { placement }),
     ...application.plan,
+    ...(secrets && { secrets }),
+    ...(pods.rollouts.length > 0 && { rollouts: pods.rollouts }),
     ...(input.findsGaps && {
       gaps: {
         needed: await findNeededObjects({ saved, selected: restored }, live, input.namespaceMapping),

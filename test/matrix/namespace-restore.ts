@@ -25,6 +25,8 @@ import { uninstalledRelease, upgradedRelease } from './situations/helm-releases.
 import { kastenEntries, kastenSituations } from './situations/kasten-restore.ts';
 import { inRecycleBin } from './situations/recycle-bin.ts';
 import { retainedVolume } from './situations/retained-volume.ts';
+import { rotatedPassword } from './situations/rotated-password.ts';
+import { stuckRelease } from './situations/stuck-release.ts';
 import { atTransition, twoVolumes } from './situations/two-volumes.ts';
 
 const cluster = 'prod';
@@ -195,6 +197,8 @@ const situations = {
   'two-volumes': twoVolumes('namespace-restore'),
   'two-volumes-cancelled': twoVolumes('namespace-restore', { cancelledIn: 'applyObjects+' }),
   'two-volumes-by-velero': twoVolumes('namespace-restore', { engine: 'velero' }),
+  'rotated-password': rotatedPassword('namespace-restore'),
+  'stuck-release': stuckRelease(),
   hooks: withHooks,
   'reverted-secret': revertedSecret,
   'binned-volume': inRecycleBin('EBS_VOLUME'),
@@ -247,6 +251,10 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     releaseWebhooks: gone,
     removeResourceModifiers: byVelero,
     waitRestoredReady: gone,
+    revertSecrets: [atTransition('rotated-password', ['PATCH .*/secrets/'])],
+    findUnrevertedSecrets: [{ situation: 'rotated-password', points: ['effect'] }],
+    replaceOutdatedPods: [{ situation: 'stuck-release', points: ['effect'], writes: ['POST .*/eviction'] }],
+    restorePartition: [{ situation: 'stuck-release', points: ['effect'] }],
     findHookPod: [{ situation: 'hooks', points: ['effect'] }],
     runRestoreHook: [{ situation: 'hooks' }],
     findStalePods: [{ situation: 'reverted-secret', points: ['effect'] }],

@@ -210,6 +210,9 @@ export interface Workload extends KubernetesObject {
     readonly observedGeneration?: number;
     readonly replicas?: number;
     readonly readyReplicas?: number;
+    readonly updatedReplicas?: number;
+    readonly currentRevision?: string;
+    readonly updateRevision?: string;
     readonly conditions?: readonly Condition[];
   };
 }

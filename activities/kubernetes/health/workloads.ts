@@ -7,6 +7,7 @@ import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { Controller, LiveState } from './live-state.ts';
 import type { PodDiagnosis } from './pods.ts';
 import { type Diagnosis, describeCommand, diagnoseDeletion, diagnosePod, type PodContext, parseTime } from './pods.ts';
+import { isLeftOnOldRevision } from './revisions.ts';
 
 /** A top-level controller with its unfinished pods, or a pod whose controller is not among the listed ones. */
 export interface LiveWorkload extends Controller {
@@ -73,7 +74,7 @@ export function diagnoseWorkload(
 ): WorkloadDiagnosis | null {
   const { kind, object, pods } = workload;
   const diagnoses = pods.map((pod) => {
-    const diagnosis = diagnosePod(pod, context);
+    const diagnosis = withRevisionAdvice(diagnosePod(pod, context), workload, pod);
     return diagnosis && { ...diagnosis, unrelated: unrelated?.explainPod(pod, diagnosis) ?? null };
   });
   // Report a cause that counts, preferring the one that most needs an operator.
@@ -91,6 +92,19 @@ export function diagnoseWorkload(
   return (
     diagnosis && { ...diagnosis, healthy, unrelated: unrelated?.explainTemplate(object.spec?.template?.spec) ?? null }
   );
+}
+
+function withRevisionAdvice(
+  diagnosis: PodDiagnosis | null,
+  { kind, object }: Controller,
+  pod: Pod,
+): PodDiagnosis | null {
+  if (diagnosis === null || kind !== kinds.statefulSet || !isLeftOnOldRevision(object, pod)) return diagnosis;
+  const { namespace, name } = pod.metadata;
+  return {
+    ...diagnosis,
+    next: `The pod runs a replaced template. Run \`kubectl -n ${namespace} delete pod ${name}\`.`,
+  };
 }
 
 /** `shortfall`: how many replicas are available, if they are too few. */

@@ -64,6 +64,8 @@ export interface ClaimFacts {
   readonly consumers: readonly Consumer[];
   /** The other PVCs that its pods write to, sorted. Absent in results of release 0.1.0. */
   readonly siblings?: readonly string[];
+  /** The names of the Secrets that its pods read; absent if there are none. */
+  readonly secrets?: readonly string[];
   readonly operator?: ClaimOperator;
   /** Why its workload is taken to replicate its own data; absent if it does not. */
   readonly selfReplicating?: string;

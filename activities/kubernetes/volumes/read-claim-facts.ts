@@ -31,6 +31,7 @@ import { detectDatabase } from '../workloads/database-detection.ts';
 import { listManualSteps } from '../workloads/manual-steps.ts';
 import { readOperator, summarizeOperator } from '../workloads/operators.ts';
 import { PeerIndex } from '../workloads/peers.ts';
+import { listSecretsOfPvc } from '../workloads/pod-sources.ts';
 import { listReadOnlyClaims, otherClaimsOf, podUsesClaim, templateOf } from '../workloads/workload-reference.ts';
 import type { AttachmentState, ClaimFacts, ReadClaimFactsInput } from './contract.ts';
 import {
@@ -81,6 +82,7 @@ export async function readClaimFacts(
   const isStandalone = claim?.metadata.annotations?.[selfReplicatingAnnotation] === 'false';
   const group = isStandalone ? null : new PeerIndex(contents.workloads).find(name);
   const manualSteps = consumers.flatMap(({ object }) => listManualSteps(object as Workload, 'one', namespace));
+  const secrets = listSecretsOfPvc([...contents.workloads, ...contents.pods], name);
   const className = claim?.spec.storageClassName ?? volume?.spec.storageClassName ?? templateClass(consumers);
   const storageClass =
     classes.find(({ metadata }) => metadata.name === className) ??
@@ -116,6 +118,7 @@ export async function readClaimFacts(
     ...(operator !== null && { operator: summarizeOperator(operator) }),
     ...(selfReplicating !== null && { selfReplicating }),
     ...(group !== null && { replication: { ...group, peers: listBoundPeers(group, claims, volumes) } }),
+    ...(secrets.length > 0 && { secrets }),
     ...(manualSteps.length > 0 && { manualSteps }),
     attachments: attachments
       .filter(({ spec }) => volume !== null && spec.source.persistentVolumeName === volume.metadata.name)

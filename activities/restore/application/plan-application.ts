@@ -9,6 +9,7 @@ import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { ApplicationPlan, NamedList, PlannedObject, Requirement } from '../core/contract.ts';
 import { indexSavedObjects, isCustomResource, nameOf } from '../core/saved-objects.ts';
 import { storeList } from '../core/stored-list.ts';
+import { listAwaitedPvcs } from '../plan/awaited-pvcs.ts';
 import { changingActions } from '../plan/namespaces.ts';
 import { findKindsWithoutPermission } from '../plan/permissions.ts';
 import type { Selection } from '../plan/select-objects.ts';
@@ -53,6 +54,7 @@ export async function planApplication(
   );
   const created = rolledBack === null ? { pruned: [], requirements: [] } : await planNewObjects(sources, rolledBack);
   const peers = await findSurvivingPeers(sources);
+  const awaitedPvcs = listAwaitedPvcs(planned, sources.savedOf);
   const withoutRecords = releases.filter(({ namespace }) => input.neutralise !== false && copied.includes(namespace));
   return {
     plan: {
@@ -63,6 +65,7 @@ export async function planApplication(
       ...(created.pruned.length > 0 && { pruned: await store('pruned', created.pruned) }),
       ...(history.rollbacks.length > 0 && { helmRollbacks: history.rollbacks }),
       ...([...planned, ...outside].some(({ action }) => action === 'update') && { restoresManagers: true }),
+      ...(awaitedPvcs.length > 0 && { awaitedPvcs }),
       ...(peers.volumes.length > 0 && { peerVolumes: peers.volumes }),
     },
     manualSteps: await listStartSteps(sources),

@@ -43,6 +43,8 @@ export type {
   RecordedPv,
 } from './volume-data-contract.ts';
 
+import type { ChangedSecret } from './changed-secret.ts';
+
 /**
  * What a restore does with one object.
  * - `create`: it does not exist.
@@ -94,6 +96,8 @@ export interface PlannedObject {
   readonly shared?: true;
   /** An autoscaler sets the replicas of the existing workload, so they are neither compared nor reverted. */
   readonly keepsReplicas?: true;
+  /** Set if the workload's pods must run its restored template, or one of these revisions that they ran in the backup. */
+  readonly savedRevisions?: readonly string[];
   /** The saved API version that is used, if the cluster no longer serves the backup's preferred one. */
   readonly apiVersion?: string;
 }
@@ -264,6 +268,8 @@ export interface SnapshotVolume {
   readonly awsClusterName?: string;
   /** The record for a volume that gets a reserved PV. */
   readonly lineage?: Lineage;
+  /** The reclaim policy that a cleanup restores, if it is not that of the saved PV. */
+  readonly formerPolicy?: string;
   readonly fromZone: string;
   /** The zone of the new volume. */
   readonly zone: string;
@@ -302,6 +308,33 @@ export interface ConfigReader {
   readonly overridesBudget: boolean;
 }
 
+/** What a recovery does with the Secrets that have changed since the time of its data. */
+export interface SecretPlan {
+  readonly changed: readonly ChangedSecret[];
+  /** The operator has chosen to keep them. */
+  readonly isKept: boolean;
+  /** Absent if none is reverted. */
+  readonly revert?: {
+    readonly source: { readonly veleroNamespace: string; readonly backup: string; readonly content: string };
+    /** The reverted Secrets as planned objects, for `saveReplaced`. */
+    readonly list: StoredList;
+    readonly readers: readonly ConfigReader[];
+  };
+}
+
+/** A StatefulSet or DaemonSet whose controller may leave pods on the template that the restore reverts. */
+export interface Rollout {
+  readonly kind: 'StatefulSet' | 'DaemonSet';
+  readonly namespace: string;
+  readonly name: string;
+  /** As in `PlannedObject`. */
+  readonly savedRevisions: readonly string[];
+  /** A PodDisruptionBudget forbids evicting its pods. */
+  readonly overridesBudget: boolean;
+  /** The saved partition, if it may be lifted while the pods are replaced. */
+  readonly partition?: number;
+}
+
 /** The restore hooks that Rekindle runs. Their commands are in `list`, because they may hold secrets. */
 export interface PlannedHooks {
   readonly list: StoredList;
@@ -334,7 +367,7 @@ export interface HelmRollback {
   readonly resource: string;
   readonly namespace: string;
   readonly name: string;
-  /** The last revision in the backup, and the last in the cluster. */
+  /** The deployed revision in the backup, and the last revision in the cluster. */
   readonly revision: number;
   readonly lastRevision: number;
 }
@@ -354,6 +387,10 @@ export interface ApplicationPlan {
   readonly restoresManagers?: true;
   /** Volumes of database members with newer data than a restored member, which are snapshotted first. */
   readonly peerVolumes?: readonly PeerVolume[];
+  readonly secrets?: SecretPlan;
+  readonly rollouts?: readonly Rollout[];
+  /** The replaced PVCs that a written object may start a pod on, as `namespace/name`. */
+  readonly awaitedPvcs?: readonly string[];
 }
 
 /** What is disabled in a namespace copy. */
@@ -653,6 +690,7 @@ export const selection = {
   hasInitializationRate: z.exactOptional(z.boolean()),
   volumeSource: z.exactOptional(z.enum(['newest', 'backup'])),
   replaceVolumes: z.exactOptional(texts),
+  changedSecrets: z.exactOptional(z.enum(['revert', 'keep'])),
   snapshotsUntil: z.exactOptional(z.iso.datetime()),
   /** Every selected PVC gets the backup's data, and the result has `dataAt`. */
   asOf: z.exactOptional(z.iso.datetime()),

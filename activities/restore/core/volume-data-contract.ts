@@ -54,6 +54,8 @@ export interface ClaimReplacement {
 /** A saved volume that is restored from the Recycle Bin. */
 export interface BinnedClaimVolume extends Pick<BinnedVolume, 'volumeId' | 'zone' | 'sizeGiB'> {
   readonly lineage?: Lineage;
+  /** The reclaim policy that a cleanup restores, if it is not that of the saved PV. */
+  readonly formerPolicy?: string;
   readonly namespace: string;
   readonly claim: string;
   readonly attributesClassName?: string;

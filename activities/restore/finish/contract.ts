@@ -13,6 +13,7 @@ import {
   texts,
 } from '../../runtime/input-fields.ts';
 import { type DirectInput, restoreInputs, storedList } from '../core/contract.ts';
+import { type SecretActivities, secretInputs } from '../secrets/contract.ts';
 
 export interface HookResult {
   /** Null if the hook succeeded. Never contains the command or its output, which may hold secrets. */
@@ -25,7 +26,18 @@ export interface StalePods {
   readonly podCount: number;
 }
 
-export interface FinishActivities {
+export interface RolloutProgress {
+  /** The names of the pods that this call has deleted. */
+  readonly deleted: readonly string[];
+  readonly isFinished: boolean;
+  readonly problem: string | null;
+}
+
+export interface FinishActivities extends SecretActivities {
+  /** Deletes the outdated pods that fail, or else evicts one that works. Safe to retry: reads the revisions again, and acts by uid. */
+  replaceOutdatedPods(input: Input<typeof finishInputs.replaceOutdatedPods>): Promise<RolloutProgress>;
+  /** Safe to retry: changes only a partition of 0. */
+  restorePartition(input: Input<typeof finishInputs.restorePartition>): Promise<void>;
   /** Waits until each Service has a ready endpoint. Safe to retry: only reads. @throws RekindleError `not-yet` */
   waitForBackends(input: Input<typeof finishInputs.waitForBackends>): Promise<string>;
   /** Returns the number of objects. Safe to retry: writes the same managers again. */
@@ -49,8 +61,19 @@ export interface FinishActivities {
 const hook = { ...ofCluster, lists: z.object(store), list: storedList, index: count } as const;
 const hookPod = z.object({ name: objectName, uid: text, restartCount: count });
 const reader = z.object({ kind: text, namespace: name, name: text, reads: texts, overridesBudget: z.boolean() });
+const rollout = z.strictObject({
+  kind: z.enum(['StatefulSet', 'DaemonSet']),
+  namespace: name,
+  name: objectName,
+  savedRevisions: texts,
+  overridesBudget: z.boolean(),
+  partition: z.exactOptional(count),
+});
 
 export const finishInputs = {
+  ...secretInputs,
+  replaceOutdatedPods: z.strictObject({ ...ofCluster, rollout, deleted: texts }),
+  restorePartition: z.strictObject({ ...ofCluster, rollout }),
   waitForBackends: z.strictObject({
     ...ofCluster,
     services: z.array(z.strictObject({ namespace: name, name: objectName })),

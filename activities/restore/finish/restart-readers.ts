@@ -18,7 +18,7 @@ import {
 } from '../../kubernetes/nodes/node-workloads.ts';
 import { type DisruptionBudget, isNeverEvictable } from '../../kubernetes/workloads/members.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { type PollResult, poll } from '../../runtime/polling.ts';
 import { isRevertedConfig, listConfigReferences } from '../core/config-references.ts';
 import type { ConfigReader, PlannedObject } from '../core/contract.ts';
 import { type FinishActivities, finishLimits, type RestartPodInput, type StalePods } from './contract.ts';
@@ -103,35 +103,21 @@ export async function restartStalePod(
   pace: ActivityRuntime,
 ): ReturnType<FinishActivities['restartStalePod']> {
   let remaining = uids;
-  const remove = ({ metadata }: Pod): Promise<unknown> =>
-    port.remove(kinds.pod, metadata, { uid: metadata.uid ?? '' }).catch((error: unknown) => {
-      // A StatefulSet has already recreated the pod under the same name.
-      if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
-    });
   const check = async () => {
     const pods = await listPodsOfController(port, reader, pace.signal());
     const isHealthy = (pod: Pod): boolean => isPodHealthy(pod, pace.now());
     const stale = pods.filter(({ metadata }) => uids.includes(metadata.uid ?? ''));
     remaining = stale.map(({ metadata }) => metadata.uid ?? '');
-    for (const pod of stale) if (!isHealthy(pod) && !pod.metadata.deletionTimestamp) await remove(pod);
+    for (const pod of stale) if (!isHealthy(pod) && !pod.metadata.deletionTimestamp) await deletePod(port, pod);
     // An autoscaler may have lowered the number.
     const needed = Math.min(minHealthy, (await readDesiredPods(port, reader, pace.signal())) ?? minHealthy);
     const healthy = pods.filter(isHealthy).length;
     const leaving = stale.find((pod) => !isHealthy(pod));
     if (leaving !== undefined) return { missing: `pod ${leaving.metadata.name} is restarting` };
     if (healthy < needed) return { missing: `${healthy} of ${needed} pods work after the restart` };
-    if (stale.length < uids.length) return { done: null };
-    const [next] = stale.toSorted((one, other) =>
-      other.metadata.name.localeCompare(one.metadata.name, 'en', { numeric: true }),
-    );
-    if (next === undefined) return { done: null };
-    if (reader.overridesBudget) await remove(next);
-    else {
-      const { outcome, message } = await port.evict(next.metadata, next.metadata.uid ?? '');
-      if (outcome !== 'accepted' && outcome !== 'gone')
-        return { missing: `pod ${next.metadata.name} cannot be evicted: ${message}` };
-    }
-    return { missing: `pod ${next.metadata.name} is restarting` };
+    if (stale.length < uids.length || stale.length === 0) return { done: null };
+    const restart = await restartLastPod(port, stale, reader.overridesBudget);
+    return 'done' in restart ? { missing: `pod ${restart.done[0]?.metadata.name} is restarting` } : restart;
   };
   try {
     await poll(pace, finishLimits.podStart, 'not-yet', check, pace.began());
@@ -141,4 +127,30 @@ export async function restartStalePod(
       return { remaining, problem: error.message };
     throw error;
   }
+}
+
+/** Evicts the pod with the highest ordinal, as a rolling update would, and returns it. */
+export async function restartLastPod(
+  port: KubernetesPort,
+  pods: readonly Pod[],
+  overridesBudget: boolean,
+): Promise<PollResult<readonly Pod[]>> {
+  const [last] = pods.toSorted((one, other) =>
+    other.metadata.name.localeCompare(one.metadata.name, 'en', { numeric: true }),
+  );
+  if (last === undefined) return { done: [] };
+  if (overridesBudget) await deletePod(port, last);
+  else {
+    const { outcome, message } = await port.evict(last.metadata, last.metadata.uid ?? '');
+    if (outcome !== 'accepted' && outcome !== 'gone')
+      return { missing: `pod ${last.metadata.name} cannot be evicted: ${message}` };
+  }
+  return { done: [last] };
+}
+
+export async function deletePod(port: KubernetesPort, { metadata }: Pod): Promise<void> {
+  await port.remove(kinds.pod, metadata, { uid: metadata.uid ?? '' }).catch((error: unknown) => {
+    // A StatefulSet has already recreated the pod under the same name.
+    if (!(error instanceof RekindleError) || error.code !== 'conflict') throw error;
+  });
 }

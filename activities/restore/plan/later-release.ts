@@ -74,7 +74,7 @@ function isTopLevel(workload: Workload): boolean {
 }
 
 /** `differs` is empty if a modifier applies, and a full list may omit the template. */
-function changesPods({ action, differs = [] }: PlannedObject): boolean {
+export function changesPods({ action, differs = [] }: PlannedObject): boolean {
   if (!['update', 'recreate', 'conflict'].includes(action)) return false;
   return (
     [0, maxDifferences].includes(differs.length) || differs.some((path) => /^spec\.(template|jobTemplate)/.test(path))

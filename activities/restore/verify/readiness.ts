@@ -70,15 +70,15 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
       : await readList<Expectation>(regions, input.lists.region, input.expectations, pace.signal());
   let last: ReadinessState | null = null;
   let progressAt = pace.now();
-  let lastUnpulled: ReadinessState['unpulled'] = new Map();
+  let lastStalled: ReadinessState['stalled'] = new Map();
   try {
     last = await poll(pace, input.limitSeconds, 'not-yet', async () => {
       last = await checkReadiness(deps, input, { planned, kept, expectations });
-      const { claims, workloads, others, unpulled } = last;
-      const starting = claims.missing.length + workloads.missing.length - unpulled.size;
+      const { claims, workloads, others, stalled } = last;
+      const starting = claims.missing.length + workloads.missing.length - stalled.size;
       // A throttled registry lets the pods start one by one.
-      if (!isDeepStrictEqual(unpulled, lastUnpulled)) progressAt = pace.now();
-      lastUnpulled = unpulled;
+      if (!isDeepStrictEqual(stalled, lastStalled)) progressAt = pace.now();
+      lastStalled = stalled;
       if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
       const cutOff = (workloads.untestable ?? []).map(
         ({ name, needs }) => `${name} is not Ready, and may need ${needs}`,
@@ -138,8 +138,8 @@ interface ReadinessState extends Pick<Readiness, 'claims' | 'workloads' | 'start
   readonly others: { readonly met: number; readonly gaps: readonly Gap[] };
   /** PVCs that need not be bound and are not, as `namespace/name`. */
   readonly unbound: readonly string[];
-  /** The missing workloads with an image that cannot be pulled, each with the number of its pods that work. */
-  readonly unpulled: ReadonlyMap<string, number>;
+  /** The missing workloads that waiting will not fix, as with an image that cannot be pulled, each with the number of its pods that work. */
+  readonly stalled: ReadonlyMap<string, number>;
   /** One for each workload that is missing. */
   readonly commands: readonly string[];
 }
@@ -182,7 +182,7 @@ async function checkReadiness(
   const workloads = { missing: [] as string[], idle: [] as string[] };
   const ready = new Set<string>();
   const untestable: UntestableWorkload[] = [];
-  const unpulled = new Map<string, number>();
+  const stalled = new Map<string, number>();
   const startups: Startup[] = [];
   const [commands, unbound]: [string[], string[]] = [[], []];
   for (const object of planned) {
@@ -199,8 +199,8 @@ async function checkReadiness(
       untestable.push({ namespace: object.namespace ?? '', name: object.name, needs: standing.needs });
     else workloads[standing.kind].push(`${nameOf(object)}: ${standing.detail}`);
     if (standing.kind !== 'missing') continue;
-    if (standing.lacksImage) unpulled.set(nameOf(object), standing.healthy ?? 0);
-    commands.push(adviseDescribing(object));
+    if (standing.isStalled) stalled.set(nameOf(object), standing.healthy ?? 0);
+    commands.push(standing.next ?? adviseDescribing(object));
     startups.push(standing);
   }
   const readyCount = planned.filter((object) => ready.has(nameOf(object))).length;
@@ -225,7 +225,7 @@ async function checkReadiness(
     others: { met, gaps: [...gaps, ...keptGaps] },
     commands,
     unbound,
-    unpulled,
+    stalled,
     ...mergeStartups([...startups, ...gaps]),
   };
 }

@@ -20,15 +20,17 @@ import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { PlannedObject } from '../core/contract.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { getsData } from '../plan/owner-index.ts';
-import type { LiveObjects } from './check-expectations.ts';
+import type { Gap, LiveObjects } from './check-expectations.ts';
 import { findOutsideNeed } from './outside-needs.ts';
+import { checkRevision } from './restored-revision.ts';
 
 /** `idle`: it runs no pods by design, or did not work before the loss, so it cannot be verified. `untestable`: only in a drill. */
 export type RunStatus =
   | { readonly kind: 'ready' }
   | { readonly kind: 'untestable'; readonly needs: string }
   | ({ readonly kind: 'missing' | 'idle'; readonly detail: string } & Startup &
-      Pick<WorkloadDiagnosis, 'lacksImage' | 'healthy'>);
+      Partial<Pick<Gap, 'next' | 'isStalled'>> &
+      Pick<WorkloadDiagnosis, 'healthy'>);
 
 export interface RestoredHealth {
   isBound(object: PlannedObject): boolean;
@@ -67,10 +69,10 @@ export async function readRestoredHealth(
   const isolated = (await list(kinds.namespace, '')).flatMap(({ metadata }) =>
     metadata.labels?.[drillLabel] ? metadata.name : [],
   );
+  const isIgnored = (object: KubernetesObject): boolean =>
+    isOptedOut(object) || optedOut.has(object.metadata.namespace ?? '');
   const explainIgnored = (target: string, object: KubernetesObject, healthy: number): string | null =>
-    isOptedOut(object) || optedOut.has(object.metadata.namespace ?? '')
-      ? 'it is annotated to be ignored'
-      : excuseFailure(failingBefore, target, healthy);
+    isIgnored(object) ? 'it is annotated to be ignored' : excuseFailure(failingBefore, target, healthy);
   return {
     isBound: ({ namespace, name }) => context.pvcs.get(`${namespace}/${name}`)?.status?.phase === 'Bound',
     checkPvc(object) {
@@ -100,6 +102,10 @@ export async function readRestoredHealth(
       if (workload === undefined)
         return existing.has(nameOf(object)) ? idle('its Deployment is checked instead') : missing('absent');
       const diagnosis = diagnoseWorkload(workload, context);
+      if (diagnosis === null && object.savedRevisions !== undefined && !isIgnored(workload.object)) {
+        const outdated = await checkRevision(clusters.cluster(cluster), workload, object.savedRevisions, pace.signal());
+        if (outdated !== null) return { kind: 'missing', ...outdated };
+      }
       if (diagnosis === null)
         return kind !== kinds.pod && countReplicas(workload, 0).desired === 0 ? idle('it has no replicas') : ready;
       const ignored = explainIgnored(nameOf(object), workload.object, diagnosis.healthy ?? 0);
@@ -113,7 +119,7 @@ export async function readRestoredHealth(
         ? {
             ...missing(diagnosis.cause),
             ...mergeStartups([diagnosis]),
-            ...(diagnosis.lacksImage && { lacksImage: true, healthy: diagnosis.healthy ?? 0 }),
+            ...(diagnosis.lacksImage && { isStalled: true, healthy: diagnosis.healthy ?? 0 }),
           }
         : { kind: 'untestable', needs };
     },

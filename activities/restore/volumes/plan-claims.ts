@@ -29,6 +29,7 @@ import { compareSnapshots, describeSnapshots, type RecordedChoice, withHistory }
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, isBlankPvc, isRestoredPvc, originalNameAnnotation } from './lineage.ts';
 import { placeVolumes } from './place-volumes.ts';
+import { findChangedPolicy } from './reclaim-policy.ts';
 import { findReservationObstacle, listMissingPermissions } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
 import { describeUnread, type StorageWithBin } from './undelete.ts';
@@ -154,6 +155,12 @@ export class ClaimPlan {
       }
     }
     return needs;
+  }
+
+  /** The time of a snapshot that is not the backup's own, for a PVC by its `namespace/name` in the backup. */
+  findOtherDataTime(pvc: string): string | null {
+    const { history } = this.#claims.get(pvc) ?? {};
+    return history?.isOther ? history.certainTime : null;
   }
 
   listLiveVolumes(): Iterable<PersistentVolume> {
@@ -332,6 +339,7 @@ export class ClaimPlan {
     const annotations = { ...metadata.annotations, [originalNameAnnotation]: savedVolumeName };
     return {
       ...found,
+      ...findChangedPolicy({ claim, saved, current }, this.#live),
       ...(lineage && { lineage }),
       zone: zone ?? ownValue(this.#input.zones, found.zone) ?? found.zone,
       volume: { ...found.volume, metadata: { ...metadata, name: data.volumeName ?? '', annotations } },
@@ -348,6 +356,7 @@ export class ClaimPlan {
     claim: path,
     saved,
     binned,
+    current,
     data,
     savedVolumeName,
     history,
@@ -366,6 +375,7 @@ export class ClaimPlan {
     return {
       ...{ volumeId, zone, sizeGiB, namespace, claim, hasPv: this.#live.has(name) },
       ...(attributesClassName && { attributesClassName }),
+      ...findChangedPolicy({ claim: path, saved, current }, this.#live),
       ...(lineage && { lineage }),
       volume: { metadata: { name, annotations, ...(metadata.labels && { labels: metadata.labels }) }, spec },
     };

@@ -211,7 +211,7 @@ function describeRecordedZones(unplaced: readonly string[]): Precondition {
 const restoreOnlyOptions = [
   ...['resources', 'selector', 'existing', 'modifiers', 'restoreStatus', 'engine', 'validate', 'onCancel'],
   ...['volumeSource', 'replaceVolumes', 'neutralise', 'replicas', 'storageClassMapping', 'zoneMapping'],
-  ...['asOf', 'snapshotsUntil', 'backupSource'],
+  ...['asOf', 'snapshotsUntil', 'changedSecrets', 'backupSource'],
 ];
 
 function listIgnoredByPromotion(input: CrossClusterRestoreInput): string[] {

@@ -2,7 +2,9 @@ import type { ApplicationPlan, RestoreSurvey } from '../../../activities/restore
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { plural } from '../../../lib/text.ts';
+import { findMigration } from '../../engine/migration/migration.ts';
 import { refuse } from '../../engine/scenario.ts';
+import { listSecretApprovals, listSecretWarnings } from '../../shared/secrets/describe.ts';
 import { checkStagingPermissions } from '../../shared/volumes/stage-copy.ts';
 import { describeAsOfChoice, findAsOfRefusal } from './as-of.ts';
 import type { RestoringInput } from './assess.ts';
@@ -29,6 +31,7 @@ import { listIgnoredOptions } from './ignored-options.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
 import { listGitOpsWarnings } from './pause-gitops.ts';
 import { describePruned } from './rollback-steps.ts';
+import { listRolloutApprovals } from './rollout-steps.ts';
 import { planWaves, prependCrdWave, separateClusterScoped, separateVolumes, splitBetweenEngines } from './waves.ts';
 
 /** Plans which objects are restored, and in which order. Pure. */
@@ -150,6 +153,8 @@ function planRestore(
   const isDirectUpdate = counts.recreate === 0 && waves.length + (direct?.later.length ?? 0) === 0;
   const isEachPvcHeld = facts.replacedClaims?.every(({ consumers }) => consumers.length > 0);
   const canRevertObjects = claimPlan.work?.startsLast && settings.checkpoints && isDirectUpdate && isEachPvcHeld;
+  const savesForUndo =
+    survey.claimData?.revertsObjects && counts.update > 0 && settings.checkpoints && findMigration() === null;
   const work: RestorePlanData = {
     cluster: input.cluster,
     region: settings.region,
@@ -181,6 +186,7 @@ function planRestore(
     ...(survey.files !== undefined && { files: survey.files }),
     recreated: counts.recreate,
     ...(canRevertObjects && { savesUpdated: true }),
+    ...(savesForUndo && !canRevertObjects && { savesForUndo: true }),
     webhooks: survey.webhooks,
     ...(survey.gitOps?.reconcilers.length && { reconcilers: survey.gitOps.reconcilers }),
     targets: wholeBackup ? null : survey.namespaces.map(({ name }) => name),
@@ -205,6 +211,8 @@ function planRestore(
       draftPlan(work, survey, facts, now),
       [
         ...claimPlan.approvalReasons,
+        ...listSecretApprovals(work.secrets),
+        ...listRolloutApprovals(work),
         ...choice.approvalReasons,
         ...skipped,
         ...listRestartApprovals(survey),
@@ -217,6 +225,7 @@ function planRestore(
         ...skipped,
         ...mismatchedClaims.map(describeMismatch),
         ...claimPlan.warnings,
+        ...listSecretWarnings(work.secrets),
         ...listGitOpsWarnings(survey),
         ...listIgnoredOptions(input, survey, work),
       ],
@@ -226,7 +235,11 @@ function planRestore(
 
 function pickApplicationPlan(survey: RestoreSurvey): ApplicationPlan {
   const { dependencies, dependents, pruned, helmRollbacks, restoresManagers, peerVolumes } = survey;
+  const { secrets, rollouts, awaitedPvcs } = survey;
   return {
+    ...(secrets && { secrets }),
+    ...(rollouts && { rollouts }),
+    ...(awaitedPvcs && { awaitedPvcs }),
     ...(dependencies && { dependencies }),
     ...(dependents && { dependents }),
     ...(pruned && { pruned }),

@@ -8,15 +8,11 @@ import { runLimited } from '../../engine/concurrency.ts';
 import { reading, waiting } from '../../engine/retries.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { listNoteChecks } from '../../engine/scenario.ts';
+import { longestFinishSeconds, restartPods, workloadsAtOnce } from '../../shared/velero/restart-pods.ts';
 import type { RestorePlanData, RestoreStepState } from './model.ts';
 
-/** Each activity ends at its own, shorter limit. */
-const longestSeconds = 4 * 3_600 + 60;
-const { findHookPod, runRestoreHook, restartStalePod } = proxyActivities<FinishActivities>(waiting(longestSeconds));
+const { findHookPod, runRestoreHook } = proxyActivities<FinishActivities>(waiting(longestFinishSeconds));
 const { findStalePods } = proxyActivities<FinishActivities>(reading);
-
-/** Workloads at one time. The pods of one workload go in order, because a StatefulSet may start the next only after the hook. */
-const concurrency = 20;
 
 const nameOf = ({ kind, namespace, name }: ConfigReader): string => `${kind} ${namespace}/${name}`;
 
@@ -76,7 +72,7 @@ function createHookStep(
     skippable: true,
     undo: null,
     run: async () => {
-      await runLimited(workloads, concurrency, runInPods);
+      await runLimited(workloads, workloadsAtOnce, runInPods);
       const done = Object.values(memory.hooks ?? {})
         .flatMap(({ results }) => results)
         .filter((one) => one === null).length;
@@ -99,10 +95,7 @@ function createRestartStep(
       const minHealthy = failingBefore.find(({ target }) => target === name)?.healthy ?? podCount;
       restarts[name] = { remaining: uids, minHealthy, problem: null };
     }
-    for (let state = restarts[name]; state.remaining.length > 0 && state.problem === null; restarts[name] = state) {
-      const { remaining: uids, minHealthy } = state;
-      state = { minHealthy, ...(await restartStalePod({ cluster, reader, uids, minHealthy })) };
-    }
+    await restartPods(cluster, reader, restarts[name]);
   };
   return {
     id: 'restart-workloads',
@@ -113,7 +106,7 @@ function createRestartStep(
     skippable: true,
     undo: null,
     run: async () => {
-      await runLimited(readers, concurrency, restart);
+      await runLimited(readers, workloadsAtOnce, restart);
       const done = Object.values(memory.restarts ?? {}).filter(({ problem }) => problem === null);
       return `${done.length} of ${plural(readers.length, 'workload')} restarted`;
     },

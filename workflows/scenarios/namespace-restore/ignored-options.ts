@@ -31,6 +31,11 @@ export function listIgnoredOptions(input: RestoringInput, survey: RestoreSurvey,
       'holdBackCustomResources',
       'no selected custom resource needs to be held back',
     ),
+    ...warn(
+      input.changedSecrets === 'keep' && work.existing !== 'keep' && work.secrets === undefined,
+      'changedSecrets',
+      '`existing` reverts every selected Secret',
+    ),
     ...warn(input.prune === true && work.pruned === undefined, 'prune', 'no object that it may delete was found'),
     ...warn(input.volumeSource !== undefined && survey.claimData === undefined, 'volumeSource', 'no PVC is selected'),
   ];

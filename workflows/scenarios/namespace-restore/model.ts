@@ -23,7 +23,9 @@ import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { Remarks } from '../../../contracts/recovery/result.ts';
 import type { TimedPoint } from '../../../contracts/restore-points/as-of.ts';
 import type { KastenTransform } from '../../../contracts/restore-selection.ts';
+import type { SecretStepState } from '../../shared/secrets/steps.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
+import type { RestartProgress } from '../../shared/velero/restart-pods.ts';
 import type { VolumeStepState } from '../../shared/volumes/machine.ts';
 import type { MarkStepState } from '../../shared/volumes/mark-copies.ts';
 import type { PeerSnapshotState } from '../../shared/volumes/peer-snapshots.ts';
@@ -156,6 +158,8 @@ export interface RestorePlanData extends ApplicationPlan {
   readonly recreated: number;
   /** The objects are saved before they are updated, so that a cancel can revert them with the volumes. */
   readonly savesUpdated?: true;
+  /** A cancel cannot revert the updated objects, but they are saved for an undo. */
+  readonly savesForUndo?: true;
   readonly webhooks: readonly UnreachableWebhook[];
   /** The GitOps controllers that are paused while the restore writes, in that order; absent: none. */
   readonly reconcilers?: readonly Reconciler[];
@@ -203,6 +207,8 @@ export type CommonRestorePlanData = Pick<
   | 'mismatchedClaims'
   | 'dataFrom'
   | 'countedIn'
+  | 'secrets'
+  | 'store'
 >;
 
 export interface KastenPlanData extends CommonRestorePlanData {
@@ -216,7 +222,7 @@ export interface KastenPlanData extends CommonRestorePlanData {
 }
 
 /** State that the steps record. */
-export interface RestoreStepState extends VolumeStepState, PeerSnapshotState, MarkStepState {
+export interface RestoreStepState extends VolumeStepState, PeerSnapshotState, MarkStepState, SecretStepState {
   untestable?: readonly UntestableWorkload[];
   /** The current attempt of each wave, from 1. */
   attempts: number[];
@@ -240,10 +246,7 @@ export interface RestoreStepState extends VolumeStepState, PeerSnapshotState, Ma
   /** By workload: the pods that were given the hook, the problem or null of each that has ended, and a lower number of desired pods. */
   hooks?: Record<string, { pods: HookPod[]; results: (string | null)[]; desired?: number }>;
   /** By workload: the uids of the pods that still use replaced configuration. */
-  restarts?: Record<
-    string,
-    { readonly remaining: readonly string[]; readonly minHealthy: number; readonly problem: string | null }
-  >;
+  restarts?: Record<string, RestartProgress>;
   /** The final state of each K10 action, by name. */
   actions?: Record<string, ActionState>;
 }

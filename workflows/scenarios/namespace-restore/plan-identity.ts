@@ -1,6 +1,7 @@
 import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { kastenKey, veleroKey } from '../../../contracts/restore-point-key.ts';
 import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
+import { identifySecrets } from '../../shared/secrets/describe.ts';
 import type { CommonRestorePlanData, KastenPlanData, RestorePlanData, RestoreStepState, ToolFacts } from './model.ts';
 
 /** What the plan hash covers. Pure. */
@@ -41,6 +42,8 @@ export function identifyVeleroRestore(
     failingBefore: _failing,
     neutralisedCopy: _copy,
     remarks: _remarks,
+    awaitedPvcs: _awaited,
+    savesForUndo: _saves,
     expected,
     excludedResources,
     requirements = [],
@@ -50,6 +53,7 @@ export function identifyVeleroRestore(
   return {
     ...identity,
     ...identifyMismatches(work),
+    ...(work.secrets && { secrets: identifySecrets(work.secrets) }),
     ...(work.hooks && { hooks: work.hooks.list.sha256 }),
     ...(work.dependencies && { dependencies: work.dependencies.names }),
     ...(work.dependents && { dependents: work.dependents.list.sha256 }),

@@ -1,16 +1,14 @@
 /** What a restore over existing objects needs in addition to updating them: deletions, field managers and Helm's history. */
 
-import type { StoredList } from '../../../activities/restore/core/contract.ts';
 import { formatList, plural } from '../../../lib/text.ts';
-import { describeHistory } from '../../engine/bucket-outage.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import {
   putBackReplaced,
   recordHelmRollback,
   removeReplaced,
   restoreFieldManagers,
-  saveReplaced,
 } from '../../shared/velero/proxies.ts';
+import { saveObjects } from '../../shared/velero/save-objects.ts';
 import { buildListInput, directInput } from './direct-steps.ts';
 import { listWithRest } from './held-back.ts';
 import { locateList, type RestorePlanData, type RestoreStepState } from './model.ts';
@@ -72,7 +70,7 @@ function createDeletionSteps(
       skippable: false,
       undo: null,
       run: async () => {
-        const saved = await saveDefinitions(work, context);
+        const saved = await saveObjects(buildListInput(work, context), context);
         memory[field] = saved;
         return `${plural(saved.objects, 'object')} saved, encrypted, in ${locateList(saved)}`;
       },
@@ -114,30 +112,10 @@ export function createSaveUpdatedStep(work: RestorePlanData, memory: RestoreStep
     skippable: false,
     undo: null,
     run: async () => {
-      memory.savedUpdated = await saveDefinitions(work, context, 'update');
+      memory.savedUpdated = await saveObjects({ ...buildListInput(work, context), action: 'update' }, context);
       return `${plural(memory.savedUpdated.objects, 'object')} saved, encrypted, in ${locateList(memory.savedUpdated)}`;
     },
   };
-}
-
-/** The definitions are encrypted with the codec key, so no Secret value is readable in the history. */
-async function saveDefinitions(
-  work: RestorePlanData,
-  context: ScenarioContext,
-  action?: 'update',
-): Promise<StoredList> {
-  const { bucketOutage } = context;
-  for (;;) {
-    const saved = await saveReplaced({ ...buildListInput(work, context), ...(action && { action }) });
-    if (saved.inline === undefined) return saved;
-    const failure = { code: 'unavailable', message: saved.inline.reason } as const;
-    if (await bucketOutage.accept(failure, 'keep the encrypted definitions in the workflow history')) {
-      bucketOutage.record(
-        `The previous definitions of the ${action ? 'updated' : 'deleted'} objects are in ${describeHistory()}, encrypted, as the result of the saveReplaced activity.`,
-      );
-      return saved;
-    }
-  }
 }
 
 /** It is not undone, because a cancel does not revert the updated objects either. */

@@ -2,6 +2,7 @@ import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
 import { listArchiveRecordSteps } from '../../shared/operators/databases.ts';
+import { listSecretRestartSteps } from '../../shared/secrets/steps.ts';
 import {
   holdWebhooks,
   judgeRestored,
@@ -25,6 +26,7 @@ import { withGitOpsPaused } from './pause-gitops.ts';
 import { listBackendSteps, listOutsideSteps } from './requirements.ts';
 import { listVeleroModifiers, modifiersName } from './restore-object.ts';
 import { listDeletionSteps, listHelmSteps, listManagerSteps } from './rollback-steps.ts';
+import { listRolloutSteps } from './rollout-steps.ts';
 import { runRestore, verifyFileSteps } from './run-restore.ts';
 
 /** Bypasses unreachable webhooks, deletes the objects to recreate, restores each wave, and compares the result. */
@@ -45,7 +47,9 @@ export function steps(
     ...listOutsideSteps('dependencies', work, memory, context),
     ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched, otherSets)),
     compareObjectsStep(work, memory, context),
+    ...listRolloutSteps(work),
     ...listFinishSteps(work, memory, context),
+    ...listSecretRestartSteps(work, memory),
     // A backend may become ready only after its hook or restart.
     ...listBackendSteps(work),
     ...listOutsideSteps('dependents', work, memory, context),

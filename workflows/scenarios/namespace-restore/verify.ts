@@ -6,6 +6,7 @@ import { waitWhileStarting } from '../../engine/slow-starts.ts';
 import { checkRecovered } from '../../shared/database-checks/check-recovered.ts';
 import { createJoinedCheck } from '../../shared/operators/databases.ts';
 import { checkMembersJoined, limits as memberLimits } from '../../shared/operators/proxies.ts';
+import { listSecretChecks } from '../../shared/secrets/verify.ts';
 import { limits, waitRestoredReady } from '../../shared/velero/proxies.ts';
 import { listReplacementChecks } from '../../shared/volumes/replaced.ts';
 import { listRevertChecks } from '../../shared/volumes/reverted-holds.ts';
@@ -75,6 +76,7 @@ export function runningChecks(
       }),
     ),
     ...(work.claimsWithData > 0 || work.replayedPvcs ? [createDataCheck(work, state, context, patience.database)] : []),
+    ...listSecretChecks(work, memory, context, state),
   ];
 }
 

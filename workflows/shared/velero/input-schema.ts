@@ -11,6 +11,13 @@ const rule = z.looseObject({
   conditions: z.looseObject({ groupResource: z.string().min(1, 'a kind such as deployments.apps') }),
 });
 
+export const changedSecretsField = z
+  .enum(['revert', 'keep'])
+  .optional()
+  .describe(
+    'For Secrets that a pod reads and that are newer than its restored data: `revert` them after approval, or `keep` them. Default: `revert`.',
+  );
+
 /** The input fields common to namespace-restore and cross-cluster-restore. */
 export const restoreSelectionFields = {
   namespaces: z
@@ -65,6 +72,7 @@ export const restoreSelectionFields = {
     .describe(
       'Existing PVCs (namespace/name) to restore data into. Stops their workloads, keeps their PVs and needs approval. Default: none.',
     ),
+  changedSecrets: changedSecretsField,
   modifiers: z
     .array(rule)
     .max(100, 'at most 100 rules')

@@ -11,6 +11,7 @@ export function pickDataOptions({
   volumeSource,
   initializationRateMiBps,
   replaceVolumes,
+  changedSecrets,
   snapshotsUntil,
   asOf,
 }: RestoreSelection & { readonly backup?: string }): ClaimDataOptions &
@@ -19,6 +20,7 @@ export function pickDataOptions({
     ...(backup === 'latest' && { isLatest: true }),
     ...(volumeSource !== undefined && { volumeSource }),
     ...(initializationRateMiBps !== undefined && { hasInitializationRate: true }),
+    ...(changedSecrets !== undefined && { changedSecrets }),
     ...(replaceVolumes !== undefined && { replaceVolumes }),
     ...(snapshotsUntil !== undefined && asOf === undefined && { snapshotsUntil: normalizeAsOf(snapshotsUntil) }),
     ...(asOf !== undefined && { asOf: normalizeAsOf(asOf) }),

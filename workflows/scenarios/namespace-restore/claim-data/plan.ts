@@ -162,7 +162,7 @@ function planNewVolume(cluster: string, wanted: SnapshotVolume, snapshot: Snapsh
       sizeGiB: volume.sizeGiB,
       attributesClassName: claim.spec.volumeAttributesClassName,
     }),
-    formerPolicy: getFormerPolicy(saved),
+    formerPolicy: wanted.formerPolicy ?? getFormerPolicy(saved),
     ...(lineage && { lineage }),
   };
 }
@@ -173,7 +173,7 @@ function planUndeletedVolume({ volumeId, volume, hasPv, lineage, ...wanted }: Bi
     volumeId,
     desired: toPv({ object, lineage }, volumeId),
     hasPv,
-    formerPolicy: getFormerPolicy(volume),
+    formerPolicy: wanted.formerPolicy ?? getFormerPolicy(volume),
   };
 }
 

@@ -10,6 +10,8 @@ import { saveToBucket } from '../../../engine/bucket-outage.ts';
 import { runLimited } from '../../../engine/concurrency.ts';
 import { failure } from '../../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
+import { listReverted } from '../../../shared/secrets/describe.ts';
+import { listSecretRevertSteps } from '../../../shared/secrets/steps.ts';
 import { reserveVolumes, revertUpdated } from '../../../shared/velero/proxies.ts';
 import { VolumeMachine } from '../../../shared/volumes/machine.ts';
 import { saveDefinitions } from '../../../shared/volumes/proxies.ts';
@@ -46,6 +48,9 @@ export function listClaimDataSteps(
   const sets = [...otherSets, ...planSets(work)];
   const machine = new VolumeMachine({ cluster, region, stillPaused, listSets: () => sets }, memory, context);
   const startsLast = claimData?.startsLast === true;
+  const lists = { region, bucket: work.artefactBucket };
+  const hasOldVolumes = Boolean(claimData?.replacements.length);
+  const awaited = listAwaitedPvcs(work);
   return listVolumeSteps(machine, context, {
     ids: {
       created: claimData === undefined ? 'make-volumes' : 'create-volume-1',
@@ -55,10 +60,15 @@ export function listClaimDataSteps(
     },
     afterCreate: listVolumeUndeleteSteps(work),
     beforeBind: claimData === undefined ? [] : [createReserveStep(run, claimData, machine)],
+    afterBind: [
+      ...(work.savesForUndo ? [createSaveUpdatedStep(work, memory, context)] : []),
+      ...listSecretRevertSteps(work, { lists, hasOldVolumes }, memory, context),
+    ],
     objects: startsLast ? planObjectChanges(run, objectSteps) : undefined,
     beforeLateSets: startsLast ? [] : objectSteps,
     mayBeLate: (set) => {
       if (otherSets.includes(set) || restoresVolumesWithVelero(work)) return false;
+      if (set.pvcs.some((pvc) => awaited.has(getPvcKey(pvc)))) return false;
       return !startsLast || (set.holds.length === 0 && machine.needs(set, 'committed'));
     },
     afterLateSets: async () => {
@@ -66,6 +76,12 @@ export function listClaimDataSteps(
       if (length > (memory.applied?.volumes ?? length)) await applyAgain(work, memory, context);
     },
   });
+}
+
+/** No pod may find a restored workload or Secret together with the old volume of one of these. */
+function listAwaitedPvcs({ awaitedPvcs = [], secrets }: RestorePlanData): ReadonlySet<string> {
+  const withSecrets = secrets === undefined ? [] : listReverted(secrets).flatMap(({ pvcs }) => pvcs);
+  return new Set([...awaitedPvcs, ...withSecrets]);
 }
 
 /** Velero would create a volume of its own for each PV that is missing. */

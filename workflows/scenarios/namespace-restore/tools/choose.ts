@@ -215,6 +215,7 @@ export function findVeleroOnlyOptions(input: NamespaceRestoreInput): string | nu
     '`holdBackCustomResources`': input.holdBackCustomResources === true,
     '`neutralise`': input.neutralise === true,
     '`replaceVolumes`': input.replaceVolumes !== undefined,
+    '`changedSecrets: revert`': input.changedSecrets === 'revert',
     '`snapshotsUntil`': input.snapshotsUntil !== undefined,
     '`validate`': input.validate !== undefined,
     '`modifiers`': modifiers.length > 0,
