@@ -298,6 +298,8 @@ export const claimInputs = {
     targetZone: z.exactOptional(text),
     /** The PVCs that are replaced together, whose current volumes do not bind the pod to a zone. */
     batch: z.exactOptional(z.array(objectName)),
+    /** That of a deleted PVC's saved definition. */
+    storageClassName: z.exactOptional(objectName),
   }),
   readVolumeUsers: z.strictObject({ ...ofCluster, volumeIds: z.array(awsId), instanceIds: z.array(awsId) }),
   readClaimUse: z.strictObject({ ...ofClaim, recoveryId, workloads: awaited }),

@@ -53,7 +53,7 @@ const defaultClassAnnotation = 'storageclass.kubernetes.io/is-default-class';
  */
 export async function readClaimFacts(
   port: KubernetesPort,
-  { namespace, claim: name, volumeId, targetZone, batch = [] }: ReadClaimFactsInput,
+  { namespace, claim: name, volumeId, targetZone, batch = [], storageClassName }: ReadClaimFactsInput,
   signal: AbortSignal,
   operators: readonly OperatorRow[] = builtInOperators,
   cloud?: NodeCloud,
@@ -83,7 +83,8 @@ export async function readClaimFacts(
   const group = isStandalone ? null : new PeerIndex(contents.workloads).find(name);
   const manualSteps = consumers.flatMap(({ object }) => listManualSteps(object as Workload, 'one', namespace));
   const secrets = listSecretsOfPvc([...contents.workloads, ...contents.pods], name);
-  const className = claim?.spec.storageClassName ?? volume?.spec.storageClassName ?? templateClass(consumers);
+  const className =
+    claim?.spec.storageClassName ?? volume?.spec.storageClassName ?? storageClassName ?? templateClass(consumers);
   const storageClass =
     classes.find(({ metadata }) => metadata.name === className) ??
     (className === undefined ? classes.find(isDefaultClass) : undefined);

@@ -371,7 +371,15 @@ export class ClaimPlan {
     // The saved PV does not know the rollbacks since the backup.
     const abandoned = history?.abandoned ?? [];
     const lineage =
-      abandoned.length === 0 ? undefined : { recordedAt: binned.deletedAt, restoredFrom: null, abandoned, pending: [] };
+      abandoned.length === 0
+        ? undefined
+        : {
+            recordedAt: binned.deletedAt,
+            restoredFrom: null,
+            abandoned,
+            pending: [],
+            ...(history?.revived?.length && { revived: history.revived }),
+          };
     return {
       ...{ volumeId, zone, sizeGiB, namespace, claim, hasPv: this.#live.has(name) },
       ...(attributesClassName && { attributesClassName }),
