@@ -87,12 +87,14 @@ function findChange(
   );
   if (readers.length === 0) return null;
   const keys = candidates.filter((key) => readers.some((one) => dependsOn(one, live, key)));
-  const obstacle = findObstacle(secret) ?? (isNeededByNewerData(live, keys, contents) ? 'shared' : undefined);
+  const databases = contents.workloads.filter((one) => keys.some((key) => storesPassword(one, live, key)));
+  const obstacle =
+    findObstacle(secret) ?? (isNeededByNewerData([...readers, ...databases], contents) ? 'shared' : undefined);
   return {
     ...secret,
     keys,
     pvcs: older.filter((pvc) => readers.some((one) => usesPvc(one, pvc))),
-    hasPassword: keys.some((key) => readers.some((one) => storesPassword(one, live, key))),
+    hasPassword: readers.some((one) => databases.includes(one)),
     ...(obstacle && { obstacle }),
   };
 }
@@ -130,15 +132,10 @@ function findObstacle({ live, saved }: SecretVersions): SecretObstacle | undefin
   return controllerOf(live) === undefined ? undefined : 'managed';
 }
 
-/** Reverting the Secret would lock the clients out of a database that keeps its data. */
-function isNeededByNewerData(
-  secret: KubernetesObject,
-  keys: readonly string[],
-  { pvcs, restored, workloads }: NamespaceSecrets,
-): boolean {
+/** Whether another member, or another database, keeps data that needs the current values. */
+function isNeededByNewerData(workloads: readonly PodSource[], { pvcs, restored }: NamespaceSecrets): boolean {
   const names = restored.map(({ name }) => name);
-  const databases = workloads.filter((workload) => keys.some((key) => storesPassword(workload, secret, key)));
-  return databases.some((workload) => {
+  return workloads.some((workload) => {
     const ofRestoredPods = names.filter((pvc) => usesPvc(workload, pvc)).flatMap((pvc) => listPodPvcs(workload, pvc));
     return pvcs.some((pvc) => usesPvc(workload, pvc) && !ofRestoredPods.includes(pvc) && !isScaledAway(workload, pvc));
   });

@@ -9,7 +9,7 @@ const obstacles: Readonly<Record<SecretObstacle, string>> = {
   'not-saved': 'no readable Velero backup has its earlier values',
   immutable: 'it is immutable',
   managed: 'its controller would overwrite it',
-  shared: 'a database that keeps its data needs the current values',
+  shared: 'another pod keeps data that needs the current values',
   forbidden: 'the worker may not patch Secrets (deploy/rbac/namespace-restore-existing.yaml)',
   'no-codec-key': 'its current values cannot be saved without a codec key',
 };
