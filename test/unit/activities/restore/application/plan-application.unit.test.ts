@@ -96,6 +96,26 @@ describe("Helm's history", () => {
     expect((await plan(options)).helmRollbacks).toBeUndefined();
   });
 
+  it.each([
+    ['failed', 3],
+    ['pending-upgrade', 3],
+    ['pending-upgrade', 2],
+  ])(
+    'returns to the deployed revision, not to a later %s one in the backup, from revision %i',
+    async (status, lastRevision) => {
+      backup.save(kinds.secret, record(2, status));
+      backup.cluster.add(kinds.secret, record(lastRevision, 'deployed', [viewer]));
+      const { helmRollbacks, requirements } = await plan(rollback);
+      expect(helmRollbacks).toMatchObject([{ revision: 1, lastRevision }]);
+      expect(requirements).toContainEqual(saying(status, false));
+    },
+  );
+
+  it('stays if it still ends with the failed revision of the backup', async () => {
+    backup.save(kinds.secret, record(2, 'failed', [viewer]), {});
+    expect((await plan(rollback)).helmRollbacks).toBeUndefined();
+  });
+
   it('reports a damaged record', async () => {
     backup.save(kinds.secret, { ...record(1, 'deployed'), data: { release: 'AAAA' } });
     backup.cluster.add(kinds.secret, record(2, 'deployed'));
