@@ -159,6 +159,11 @@ export class FrontAdmin {
     return this.call('DELETE', `/volumes/${volumeId}`);
   }
 
+  /** Once the volume is deleted, a caller whose policy needs its tags gets UnauthorizedOperation. `*`: every volume. */
+  denyOnceDeleted(volumeId: string): Promise<void> {
+    return this.call('PUT', `/denied-once-deleted/${volumeId}`, {});
+  }
+
   /** Makes the volume fail its status check. EnableVolumeIO ends `io-disabled`. */
   impairVolume(volumeId: string, impairment: 'io-disabled' | 'stalled' = 'io-disabled'): Promise<void> {
     return this.call('PUT', `/volumes/${volumeId}`, { impairment });

@@ -1,5 +1,6 @@
 import { fault as apiServerDown } from './api-server-down.ts';
 import { fault as awsCapacityOut } from './aws/aws-capacity-out.ts';
+import { fault as awsDeletedVolumesDenied } from './aws/aws-deleted-volumes-denied.ts';
 import { fault as awsError } from './aws/aws-error.ts';
 import { fault as awsLatency } from './aws/aws-latency.ts';
 import { fault as awsReplyLost } from './aws/aws-reply-lost.ts';
@@ -77,6 +78,7 @@ export const faults: readonly Fault[] = [
   awsSizes,
   awsSlowSnapshots,
   awsVolumeError,
+  awsDeletedVolumesDenied,
   awsCapacityOut,
   launchSuspended,
   launchTemplateBroken,

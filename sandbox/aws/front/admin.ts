@@ -125,6 +125,9 @@ const routes: Readonly<Record<string, Route>> = {
     );
     setZoneOutage(world, zone.name, (body as { outage: ZoneOutage | null }).outage);
   },
+  'PUT /denied-once-deleted/:id': ({ world, id }) => {
+    world.setStandingFaults({ deniedOnceDeleted: [...world.standingFaults.deniedOnceDeleted, id] });
+  },
   'PUT /failing-snapshots/:id': ({ world, id, body }) => {
     const { failingSnapshots } = world.standingFaults;
     world.setStandingFaults({ failingSnapshots: { ...failingSnapshots, [id]: (body as { count: number }).count } });

@@ -57,6 +57,11 @@ export interface StandingFaults {
   readonly zonesDown: Readonly<Record<string, ZoneOutage>>;
   /** Names or ids of launch templates whose instances launch but never join their cluster. */
   readonly brokenLaunchTemplates: readonly string[];
+  /**
+   * Volume IDs, or `*`. Once such a volume is deleted, EC2 authorizes a call on it as on a volume without tags. For the others it answers
+   * "not found" first. AWS does not document which of the two it does.
+   */
+  readonly deniedOnceDeleted: readonly string[];
   /** On-demand vCPUs that may run at once in the account. */
   readonly vcpuQuota: number;
 }

@@ -1,6 +1,8 @@
 /**
  * Whether a caller may make a call: judged by the policies of `deploy/iam` and the tags of what it acts on, before anything is carried out.
  */
+
+import { userAgent as controllersAgent } from '../../controllers/user-agent.ts';
 import { requestedTags } from '../ec2/request.ts';
 import { readPermissionChanges } from '../ec2/snapshot-actions.ts';
 import { type EksCall, getEksResource } from '../eks/api.ts';
@@ -18,7 +20,7 @@ import type { World } from './world.ts';
 
 type Tags = Readonly<Record<string, string>>;
 type Known = Pick<World, 'groups' | 'instances' | 'volumes' | 'snapshots' | 'buckets' | 'iam'> &
-  Partial<Pick<World, 'zonalShifts'>>;
+  Partial<Pick<World, 'zonalShifts' | 'standingFaults'>>;
 
 export interface JudgedCall {
   readonly caller: Caller;
@@ -34,7 +36,7 @@ export interface JudgedCall {
 
 /** The refusal as AWS words it; undefined for what the caller may do. */
 export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined {
-  const identity = identityOf(known.iam, call.caller);
+  const identity = identityOf(known.iam, call.caller) ?? findDeniedDriver(known, call);
   // STS decides by itself: GetCallerIdentity needs no permission, and AssumeRole also depends on the trust policy.
   if (identity === undefined || call.caller.service === 'sts') return undefined;
   const denied = requestsOf(known, call).find((request) => !isAllowedTo(identity, request));
@@ -44,6 +46,24 @@ export function deniedTo(known: Known, call: JudgedCall): AwsFailure | undefined
   if (call.rbin !== undefined) return new AwsFailure('AccessDeniedException', message, 403);
   if (/^(kms|ecr)$/.test(call.caller.service)) return new AwsFailure('AccessDeniedException', message);
   return new AwsFailure(call.caller.service === 'ec2' ? 'UnauthorizedOperation' : 'AccessDenied', message, 403);
+}
+
+/** AmazonEBSCSIDriverPolicyV2 allows these only on a volume that has one of the driver's tags. */
+const taggedDriverActions = ['AttachVolume', 'DetachVolume', 'DeleteVolume', 'ModifyVolume', 'CreateSnapshot'];
+
+/** The CSI driver, real or simulated, is unrestricted except on a deleted volume. */
+function findDeniedDriver(known: Known, { caller, action, parameters }: JudgedCall): Identity | undefined {
+  const isDriver = ['aws-ebs-csi-driver', controllersAgent].some((name) => caller.userAgent.includes(name));
+  if (!isDriver || !taggedDriverActions.includes(action)) return undefined;
+  const id = parameters.get('VolumeId') ?? '';
+  const isDenied = known.volumes.get(id) === undefined && needsAuthorization(known, id);
+  return isDenied ? { name: 'ebs-csi-driver', policies: [] } : undefined;
+}
+
+/** False if EC2 answers "not found" to any caller. */
+function needsAuthorization({ volumes, standingFaults }: Known, volumeId: string): boolean {
+  const denied = standingFaults?.deniedOnceDeleted ?? [];
+  return volumes.get(volumeId) !== undefined || denied.includes(volumeId) || denied.includes('*');
 }
 
 function describeDenial({ name }: Identity, { action, resource }: PolicyRequest): string {
@@ -198,13 +218,15 @@ function ofEc2(
     case 'DeleteVolume': {
       const id = parameters.get('VolumeId') ?? '';
       const volume = known.volumes.get(id);
-      return volume === undefined ? [] : [on('volume', id, resourceTags(volume.tags))];
+      return needsAuthorization(known, id) ? [on('volume', id, resourceTags(volume?.tags))] : [];
     }
+    case 'AttachVolume':
     case 'DetachVolume': {
-      const volume = known.volumes.get(parameters.get('VolumeId') ?? '');
+      const id = parameters.get('VolumeId') ?? '';
+      const volume = known.volumes.get(id);
       const instanceId = parameters.get('InstanceId') ?? volume?.attachments[0]?.instanceId ?? '';
       const instance = on('instance', instanceId, resourceTags(known.instances.get(instanceId)?.tags));
-      return volume === undefined ? [] : [on('volume', volume.id, resourceTags(volume.tags)), instance];
+      return needsAuthorization(known, id) ? [on('volume', id, resourceTags(volume?.tags)), instance] : [];
     }
     case 'DeleteTags':
     case 'CreateTags': {

@@ -143,6 +143,7 @@ export class World {
       slowSnapshots: {},
       zonesDown: {},
       brokenLaunchTemplates: [],
+      deniedOnceDeleted: [],
       vcpuQuota: 10_000,
       ...stored,
     };

@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { Snapshot, Volume, VolumeType } from '@aws-sdk/client-ec2';
 import { waitFor } from '../../processes/wait-for.ts';
-import { awsCode, type Cloud, tagList } from '../cloud.ts';
+import { awsCode, type Cloud, describeDriverError, tagList } from '../cloud.ts';
 import {
   type AttachedNode,
   type CreatedSnapshot,
@@ -101,15 +101,15 @@ export function createEbsDriver({ cloud, cluster, directoryOf }: EbsDriverOption
 
     async attach(handle, node): Promise<Record<string, string>> {
       const volume = await cloud.volume(handle);
-      if (volume === undefined) throw gone(handle, node);
-      const other = volume.Attachments?.find((entry) => entry.InstanceId !== node.id && entry.State !== 'detached');
-      if (other !== undefined && volume.MultiAttachEnabled !== true) {
+      const other = volume?.Attachments?.find((entry) => entry.InstanceId !== node.id && entry.State !== 'detached');
+      if (other !== undefined && volume?.MultiAttachEnabled !== true) {
         throw new StorageError('FailedPrecondition', `Volume "${handle}" is attached to "${other.InstanceId}" already`);
       }
       if (attachmentTo(volume, node.id) !== undefined) return waitUntilAttached(handle, node);
       const device = await chooseDevice(node.id);
       try {
         await cloud.attachVolume(handle, node.id, device).catch((error: Error) => {
+          if (awsCode(error) === 'InvalidVolume.NotFound') throw gone(handle, node);
           const text = `Could not attach volume "${handle}" to node "${node.id}": api error ${awsCode(error)}: ${error.message}`;
           throw new StorageError('Internal', text, { cause: error });
         });
@@ -122,13 +122,15 @@ export function createEbsDriver({ cloud, cluster, directoryOf }: EbsDriverOption
     async detach(handle, node) {
       const volume = await cloud.volume(handle);
       const state = attachmentTo(volume, node.id);
-      if (state === undefined || state === 'detached') return;
+      // The real driver does not describe the volume first, so it also calls EC2 for a deleted one.
+      if (volume !== undefined && (state === undefined || state === 'detached')) return;
       if (state !== 'detaching') {
         try {
           await cloud.detachVolume(handle, node.id);
         } catch (error) {
+          const text = `Could not detach volume "${handle}" from node "${node.id}": ${describeDriverError(error)}`;
           if (!['InvalidVolume.NotFound', 'IncorrectState', 'InvalidAttachment.NotFound'].includes(awsCode(error)))
-            throw error;
+            throw new StorageError('Internal', text, { cause: error });
         }
       }
       await waitFor(
