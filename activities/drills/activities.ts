@@ -106,7 +106,10 @@ export function createDrillActivities({
     },
 
     /** Idempotent. @throws RekindleError `not-yet` if resources still exist at the limit */
-    removeDrillRemains: (input) => deleteDrillResources(open(input.cluster), input, pace),
+    removeDrillRemains: (input) => {
+      const ec2 = locate && volumes.region(locate(input.cluster).region);
+      return deleteDrillResources(open(input.cluster), input, pace, ec2);
+    },
   };
 }
 

@@ -9,11 +9,12 @@ import { type Kind, kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume, VolumeAttachment } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import { deleteAttachment } from '../kubernetes/nodes/terminated-instances.ts';
+import { finishPvDeletion, type VolumeSystems } from '../kubernetes/volumes/deleted-volumes.ts';
 import { getEbsVolumeId } from '../kubernetes/volumes/volume-state.ts';
 import { findUnusedIngressClass, ingressClassKind } from '../restore/cross-cluster/ingress-class.ts';
 import { isShared } from '../restore/cross-cluster/location.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
-import { poll } from '../runtime/polling.ts';
+import { type PollResult, poll } from '../runtime/polling.ts';
 import type { BackupObject, StorageLocationObject } from '../velero/api/objects.ts';
 import { veleroKinds } from '../velero/api/objects.ts';
 import type { DeleteDrillResourcesInput, DrillResources, DrillVolume, FindDrillResourcesInput } from './contract.ts';
@@ -43,6 +44,7 @@ export async function deleteDrillResources(
   drill: KubernetesPort,
   input: DeleteDrillResourcesInput,
   pace: ActivityRuntime,
+  ec2?: Ec2Region,
 ): Promise<string> {
   const { remains, veleroNamespace } = input;
   const began = pace.began();
@@ -51,7 +53,7 @@ export async function deleteDrillResources(
   const inVelero = (name: string) => ({ namespace: veleroNamespace, name });
   for (const name of remains.restores) await drill.remove(veleroKinds.restore, inVelero(name));
   await Promise.all(remains.namespaces.map(({ name, uid }) => deleteByUid(drill, kinds.namespace, name, uid)));
-  await poll(pace, input.limitSeconds, 'not-yet', () => checkDeleted(drill, input, pace), began);
+  await poll(pace, input.limitSeconds, 'not-yet', () => checkDeleted({ port: drill, ec2, pace }, input), began);
   for (const { name, uid } of remains.definitions) await deleteByUid(drill, kinds.definition, name, uid);
   for (const { name, uid } of remains.ingressClasses ?? []) await deleteByUid(drill, ingressClassKind, name, uid);
   for (const name of remains.locations) await deleteStorageLocation(drill, input, name, pace);
@@ -125,16 +127,19 @@ async function releaseAttachments(
   return attachments.length;
 }
 
-async function checkDeleted(drill: KubernetesPort, { remains }: DeleteDrillResourcesInput, pace: ActivityRuntime) {
+/** Also deletes the PV of a volume that the drill itself has deleted, if the driver does not. */
+async function checkDeleted(systems: VolumeSystems, { remains }: DeleteDrillResourcesInput): Promise<PollResult<true>> {
+  const { port, pace } = systems;
   const left: string[] = [];
-  const look = async (kind: Kind, objects: readonly { readonly name: string; readonly uid: string }[]) => {
-    for (const { name, uid } of objects) {
-      const there = await drill.read(kind, { name }, pace.signal());
-      if (there?.metadata.uid === uid) left.push(`${kind.kind} ${name}`);
-    }
-  };
-  await look(kinds.namespace, remains.namespaces);
-  await look(kinds.volume, remains.volumes);
+  for (const { name, uid } of remains.namespaces) {
+    const namespace = await port.read(kinds.namespace, { name }, pace.signal());
+    if (namespace?.metadata.uid === uid) left.push(`Namespace ${name}`);
+  }
+  for (const { name, uid } of remains.volumes) {
+    const pv = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
+    if (pv?.metadata.uid === uid && (await finishPvDeletion(systems, pv)) !== 'deleted')
+      left.push(`PersistentVolume ${name}`);
+  }
   return left.length === 0 ? { done: true } : { missing: `not yet deleted: ${left.slice(0, 10).join(', ')}` };
 }
 

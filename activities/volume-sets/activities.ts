@@ -1,3 +1,4 @@
+import { catchFailure } from '../../errors/rekindle-error.ts';
 import type { AutoScalingRegion } from '../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../aws/ec2/port.ts';
 import { TerminatedInstanceCleaner } from '../kubernetes/nodes/terminated-instances.ts';
@@ -13,6 +14,7 @@ import { startSet, stopClients, stopSet } from './holds.ts';
 import { readSet } from './read.ts';
 import { recordReplacedVolumes } from './replaced.ts';
 import { revertSet } from './revert.ts';
+import { removeStuckPvs } from './stuck-pvs.ts';
 
 export interface VolumeSetDependencies extends Pick<ClaimDependencies, 'clusters' | 'pace'> {
   readonly regions: Ec2Regions;
@@ -64,8 +66,12 @@ export function createVolumeSetActivities({
     /** Safe to retry: writes the same annotation again. */
     commitVolumeSets: (input) => run(input, commitSet),
 
-    /** Safe to retry: skips the PVs that it has labelled. */
-    recordReplacedVolumes: (input) => recordReplacedVolumes(open(input), input),
+    /** Safe to retry: skips the PVs that it has labelled or deleted. */
+    async recordReplacedVolumes(input) {
+      // The record matters more than a PV without a volume.
+      await catchFailure(removeStuckPvs(open(input), input));
+      return recordReplacedVolumes(open(input), input);
+    },
 
     /** Safe to retry: does nothing unless this recovery is a holder. */
     startVolumeSets: (input) => run(input, startSet),

@@ -8,6 +8,7 @@ import type { PersistentVolume } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { includeInBackups } from '../kubernetes/volumes/leftover-label.ts';
 import { recreateClaim } from '../kubernetes/volumes/recreate-claim.ts';
+import { waitForEarlierAttachments } from '../kubernetes/volumes/swap-volume.ts';
 import { getHandle } from '../kubernetes/volumes/volume-state.ts';
 import { waitClaimBound } from '../kubernetes/volumes/waits.ts';
 import { findRevertedHolds } from '../kubernetes/workloads/hold-pod.ts';
@@ -66,6 +67,9 @@ export async function moveStagedPv(context: SetContext, pvc: SetPvc, to: 'claim'
 /** Records on each new PV that it is now its PVC's. After the start, a reverted stop could no longer be seen. */
 export async function commitSet(context: SetContext, set: VolumeSet): Promise<SetResult> {
   const { port, pace, holder } = context;
+  // After a takeover, a set counts as bound as soon as it has its PVs.
+  for (const pvc of set.pvcs.filter(({ bind }) => bind === 'swap-pv' && set.zone === undefined))
+    await waitForEarlierAttachments(port, getNewPvName(pvc) ?? '', pace, context.cleaner);
   const workloads = set.holds.filter(({ pod }) => pod === undefined);
   const revertedHolds = await findRevertedHolds(port, workloads, pace.signal());
   const patch = { metadata: { annotations: { [marks.committed]: holder.recoveryId } } };

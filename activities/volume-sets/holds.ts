@@ -18,7 +18,7 @@ export async function stopSet(context: SetContext, set: VolumeSet): Promise<SetR
 }
 
 export async function stopPods(context: SetContext, set: VolumeSet): Promise<SetResult> {
-  const { port, pace, holder, cleaner } = context;
+  const { port, ec2, pace, holder, cleaner } = context;
   const held = await holdAll(context, set.holds);
   const details = new Set(held.detail === '' ? [] : [held.detail]);
   for (const pvc of set.pvcs.filter(isReplaced)) {
@@ -30,7 +30,7 @@ export async function stopPods(context: SetContext, set: VolumeSet): Promise<Set
       completedPodsCount: Boolean(pvc.newPvc?.replaceUid),
       ...(heldPod !== undefined && { heldPod: { name: heldPod, recoveryId: holder.recoveryId } }),
     };
-    details.add(await waitWorkloadQuiet(port, input, pace, cleaner));
+    details.add(await waitWorkloadQuiet(port, input, pace, cleaner, ec2));
   }
   return { ...held, detail: [...details].join('; ') };
 }

@@ -29,7 +29,7 @@ export async function createNewPv(
   pvc: SetPvc,
   claimUid: string | undefined,
 ): Promise<void> {
-  const { port, pace, holder, cleaner } = context;
+  const { port, ec2, pace, holder, cleaner } = context;
   const { namespace, name, newPv } = pvc;
   if (newPv === undefined) return;
   const volumeId = getNewVolumeId(pvc);
@@ -42,9 +42,9 @@ export async function createNewPv(
     { ...holder, oldUid, claim, desired, formerPolicy: newPv.formerPolicy },
     pace,
     zone !== undefined,
+    ec2,
   );
-  if (oldUid === null && zone === undefined)
-    await waitForEarlierAttachments(port, desired.metadata.name, pace, cleaner);
+  if (zone === undefined) await waitForEarlierAttachments(port, desired.metadata.name, pace, cleaner);
 }
 
 /** An in-tree handle keeps its zone. */

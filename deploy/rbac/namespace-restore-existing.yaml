@@ -78,6 +78,10 @@ rules:
   - apiGroups: [storage.k8s.io]
     resources: [csidrivers, storageclasses]
     verbs: [create, patch, delete]
+  # Removes the finalizer of a deleted EBS volume's attachment, which the CSI driver may be unable to detach.
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

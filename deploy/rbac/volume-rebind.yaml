@@ -113,6 +113,10 @@ rules:
   - apiGroups: [ceph.rook.io]
     resources: [cephblockpools]
     verbs: [list]
+  # Removes the finalizer of a deleted EBS volume's attachment, which the CSI driver may be unable to detach.
+  - apiGroups: [storage.k8s.io]
+    resources: [volumeattachments]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

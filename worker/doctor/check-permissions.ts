@@ -19,6 +19,18 @@ export interface Permissions {
   getFix(features: readonly Feature[]): string;
 }
 
+/** A feature works without these, so the roles of an earlier release get only a warning. */
+const optionalPermissions: Readonly<Partial<Record<Feature, readonly string[]>>> = {
+  'volume-rebind': ['patch volumeattachments'],
+  'node-replacement': ['patch volumeattachments'],
+  'zone-evacuation': ['patch volumeattachments'],
+  'namespace-restore-existing': ['patch volumeattachments'],
+};
+
+function isOptional(feature: Feature, { verb, resource }: KubernetesPermission): boolean {
+  return optionalPermissions[feature]?.includes(`${verb} ${resource}`) ?? false;
+}
+
 /** `veleroNamespace` is null for a cluster without Velero. */
 export function listRequiredPermissions(veleroNamespace: string | null = 'velero'): readonly RequiredPermissions[] {
   return featureNames.map((name) => ({ name, rights: listRbac([name], veleroNamespace).flatMap(listRolePermissions) }));
@@ -56,6 +68,9 @@ export async function checkPermissions(
     reviews.set(key, review);
     return review;
   };
+  const listDenied = async (permissions: readonly KubernetesPermission[]): Promise<string[]> => [
+    ...new Set((await Promise.all(permissions.map(reviewOnce))).flat()),
+  ];
   const chosen = listFeatures(cluster);
   // An inventory without `features` may have left one out on purpose.
   const report = cluster.features === undefined ? warn : fail;
@@ -63,10 +78,13 @@ export async function checkPermissions(
   const checks = listRequiredPermissions(veleroNamespace).map(({ name: feature, rights }) => {
     const check = `cluster ${name}: permissions, ${feature}`;
     return runCheck(check, 'Check the API server, then run `rekindle doctor` again.', async () => {
-      const denied = [...new Set((await Promise.all(rights.map(reviewOnce))).flat())];
-      missing.set(feature, denied);
+      const denied = await listDenied(rights);
+      const required = await listDenied(rights.filter((one) => !isOptional(feature, one)));
+      missing.set(feature, required);
       if (denied.length === 0) return [ok(check, 'all granted')];
       if (!chosen.includes(feature)) return [ok(check, 'not chosen')];
+      if (required.length === 0)
+        return [warn(check, `missing, but optional: ${formatList(denied)}`, getFix([feature]))];
       return [report(check, `missing: ${formatList(denied)}`, getFix([feature]))];
     });
   });

@@ -1,5 +1,6 @@
 import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import { readableMembers } from '../../../lib/readable-members.ts';
+import type { Ec2Region } from '../../aws/ec2/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import { cleanDefinition } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
@@ -23,6 +24,8 @@ export interface ClaimDependencies {
   /** Default: the built-in ones. */
   operatorsOf?(cluster: string): readonly OperatorRow[];
   nodeCloudOf?(cluster: string): NodeCloud;
+  /** EC2 in the cluster's region. Without it, the detach of a deleted volume is left to the CSI driver. */
+  ec2Of?(cluster: string): Ec2Region;
   readonly pace?: ActivityRuntime;
 }
 
@@ -30,6 +33,7 @@ export function createClaimActivities({
   clusters,
   operatorsOf,
   nodeCloudOf,
+  ec2Of,
   pace = activityRuntime,
 }: ClaimDependencies): ClaimActivities {
   const open = ({ cluster }: { readonly cluster: string }) => clusters.cluster(cluster);
@@ -63,7 +67,7 @@ export function createClaimActivities({
     findRevertedHolds: async (input) => findRevertedHolds(open(input), input.workloads, pace.signal()),
 
     /** Safe to retry: finds the VolumeAttachment that it created. @throws RekindleError `not-yet` on timeout */
-    detachStrayVolumes: async (input) => detachStrayVolumes(open(input), input, pace),
+    detachStrayVolumes: async (input) => detachStrayVolumes(open(input), input, pace, ec2Of?.(input.cluster)),
 
     /** Safe to retry: does nothing unless this recovery is a holder. */
     resumeReconcilers: async (input) => resumeReconcilers(open(input), input, pace),

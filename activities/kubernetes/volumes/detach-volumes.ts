@@ -4,20 +4,21 @@
  * EC2 permission of the worker.
  */
 
-import { createHash } from 'node:crypto';
 import { ebsDriver } from '../../../contracts/ebs-driver.ts';
 import { marks } from '../../../contracts/marks.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { fieldsOf } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
+import type { Ec2Region } from '../../aws/ec2/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { getRecoveryId, recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Node, PersistentVolume } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { isUnmounted, listAttachments } from './attachments.ts';
+import { describeDetachError, isUnmounted, listAttachments } from './attachments.ts';
 import type { DetachStrayVolumesInput } from './contract.ts';
+import { getAttachmentName, releaseStuckAttachments } from './deleted-volumes.ts';
 import { getEbsVolumeId } from './volume-state.ts';
 
 const concurrency = 10;
@@ -27,14 +28,14 @@ export async function detachStrayVolumes(
   port: KubernetesPort,
   { volumes, limitSeconds, recoveryId, workflowId }: DetachStrayVolumesInput,
   pace: ActivityRuntime,
+  ec2?: Ec2Region,
 ): Promise<string> {
   const detach = async ({ pvName, node: nodeName }: DetachStrayVolumesInput['volumes'][number]): Promise<void> => {
     const volume = await port.read<PersistentVolume>(kinds.volume, { name: pvName }, pace.signal());
     const volumeId = volume && getEbsVolumeId(volume);
     if (volume === null || volumeId === null) return;
     const attacher = volume.spec.csi?.driver ?? ebsDriver;
-    // The attach-detach controller's name for it.
-    const name = `csi-${createHash('sha256').update(`${volumeId}${attacher}${nodeName}`).digest('hex')}`;
+    const name = getAttachmentName(volumeId, attacher, nodeName);
     let isCreated = false;
     await poll(pace, limitSeconds, 'not-yet', async () => {
       const own = await listAttachments(port, pvName, pace.signal());
@@ -43,10 +44,12 @@ export async function detachStrayVolumes(
       // It may be from an earlier run that was interrupted.
       if (attachment !== undefined && getRecoveryId(attachment)) {
         isCreated = true;
+        const { awaited } = await releaseStuckAttachments({ port, ec2, pace }, [attachment]);
+        if (awaited.length === 0) return { done: true };
         const { attached, attachError } = fieldsOf(attachment.status);
         if (attached || attachError)
           await port.remove(kinds.attachment, attachment.metadata, { uid: attachment.metadata.uid ?? '' });
-        return { missing: `${volumeId} is being detached from ${nodeName}` };
+        return { missing: `${volumeId} is being detached from ${nodeName}${describeDetachError(awaited)}` };
       }
       // Kubernetes detaches a volume that has a VolumeAttachment.
       if (isCreated || attachment !== undefined || node === null || own.some(({ status }) => status?.attached))

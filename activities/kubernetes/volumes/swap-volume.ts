@@ -1,6 +1,7 @@
 import { listBlockingPvFinalizers } from '../../../contracts/finalizers.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { Ec2Region } from '../../aws/ec2/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { eagerIntervals, poll } from '../../runtime/polling.ts';
 import {
@@ -11,11 +12,12 @@ import {
 } from '../api/annotations.ts';
 import { withAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
-import type { PersistentVolume, PersistentVolumeClaim } from '../api/objects.ts';
+import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
-import { listAttachments } from './attachments.ts';
+import { describeDetachError, listAttachments } from './attachments.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
+import { findStuckAttachments, type VolumeSystems } from './deleted-volumes.ts';
 import { retainVolume } from './reclaim-policy.ts';
 
 /** A volume in a fenced zone cannot be detached. Its PV is retained only now, so a PVC that never moves is not changed. */
@@ -24,21 +26,24 @@ export async function replacePv(
   input: SwapVolumeInput,
   pace: ActivityRuntime,
   isFenced: boolean,
+  ec2?: Ec2Region,
 ): Promise<void> {
   const { oldUid: uid, desired } = input;
   if (isFenced && uid !== null) await retainVolume(port, { ...input, name: desired.metadata.name, uid });
-  await swapPersistentVolume(port, input, pace, isFenced ? 'attached-in-fenced-zone' : 'detached');
+  await swapPersistentVolume(port, input, pace, isFenced ? 'attached-in-fenced-zone' : 'detached', ec2);
 }
 
 /**
  * Replaces or creates the PV. Reads first, to find its own work after a crash. A volume in a fenced zone cannot be
- * detached, so its PV is replaced despite its VolumeAttachment.
+ * detached, so its PV is replaced despite its VolumeAttachment. So is the PV of a deleted volume that the driver fails
+ * to detach: no pod may then start before `waitForEarlierAttachments`.
  */
 export async function swapPersistentVolume(
   port: KubernetesPort,
   input: SwapVolumeInput,
   pace: ActivityRuntime,
   oldVolume: 'detached' | 'attached-in-fenced-zone' = 'detached',
+  ec2?: Ec2Region,
 ): Promise<SwappedVolume> {
   const { name } = input.desired.metadata;
   const there = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
@@ -51,7 +56,7 @@ export async function swapPersistentVolume(
     if (input.oldUid === null || there.metadata.uid !== input.oldUid) {
       throw new RekindleError('drifted', `PV ${name} was created or recreated after planning`);
     }
-    if (oldVolume === 'detached') await requireUnattached(port, name, pace);
+    if (oldVolume === 'detached') await requireUnattached({ port, ec2, pace }, there);
     await removeVolumeObject(port, there, pace);
   }
   const created = await createVolumeObject(port, input);
@@ -60,9 +65,13 @@ export async function swapPersistentVolume(
   return { name, uid: created.metadata.uid ?? '', alreadyThere: false };
 }
 
+/** The EBS driver's attacher retries at intervals of up to five minutes. */
+const attacherRetrySeconds = 330;
+
 /**
  * A VolumeAttachment that outlived a deleted PV refers to the new PV by name. It would pass for the attachment of an undeleted volume, and
  * its late removal would detach a new volume from the running pod. The attacher can remove it only while a PV of that name exists.
+ * Its next attempt names the new volume, so it also succeeds if EC2 has denied it the deleted one.
  */
 export async function waitForEarlierAttachments(
   port: KubernetesPort,
@@ -70,15 +79,21 @@ export async function waitForEarlierAttachments(
   pace: ActivityRuntime,
   cleaner?: TerminatedInstanceCleaner,
 ): Promise<void> {
-  await poll(pace, limitSeconds, 'workload-not-quiet', async () => {
+  await poll(pace, attacherRetrySeconds, 'workload-not-quiet', async () => {
     const all = await listAttachments(port, name, pace.signal());
-    const volume = all.length === 0 ? null : await port.read(kinds.volume, { name }, pace.signal());
-    const createdAt = volume?.metadata.creationTimestamp ?? '';
-    const earlier = all.filter(({ metadata }) => (metadata.creationTimestamp ?? '') < createdAt);
+    const volume = all.length === 0 ? null : await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
+    // Timestamps have whole seconds, so one that is being deleted may be earlier too.
+    const earlier = all.filter((one) => isOlder(one, volume) || one.metadata.deletionTimestamp !== undefined);
     if (earlier.length === 0) return { done: true };
     for (const attachment of earlier) await cleaner?.releaseAttachment(attachment);
-    return { missing: `the deleted PV ${name} is still attached to ${earlier[0]?.spec.nodeName}` };
+    const cause = describeDetachError(earlier);
+    const outlook = cause === '' ? '' : ', and the detach is retried within 5 min';
+    return { missing: `the deleted PV ${name} is still attached to ${earlier[0]?.spec.nodeName}${outlook}${cause}` };
   });
+}
+
+function isOlder({ metadata }: VolumeAttachment, pv: PersistentVolume | null): boolean {
+  return (metadata.creationTimestamp ?? '') < (pv?.metadata.creationTimestamp ?? '');
 }
 
 /**
@@ -97,7 +112,7 @@ export async function restorePersistentVolume(
       await annotatePvc(port, input.claim, null);
       return `PV ${name} is still the original`;
     }
-    await requireUnattached(port, name, pace);
+    await requireUnattached({ port, pace }, there);
     await removeVolumeObject(port, there, pace);
   }
   if (original === null) return `PV ${name} is deleted, as before the recovery`;
@@ -193,8 +208,13 @@ async function requireClaim(port: KubernetesPort, { claim }: SwapVolumeInput, pa
   throw new RekindleError('drifted', `PVC ${claim.namespace}/${claim.name} was deleted or recreated after planning`);
 }
 
-async function requireUnattached(port: KubernetesPort, name: string, pace: ActivityRuntime): Promise<void> {
-  const [attached] = await listAttachments(port, name, pace.signal());
+/** The VolumeAttachment that an earlier PV of the name has left does not count, and neither does that of a deleted volume. */
+async function requireUnattached(systems: VolumeSystems, pv: PersistentVolume): Promise<void> {
+  const { name } = pv.metadata;
+  const all = await listAttachments(systems.port, name, systems.pace.signal());
+  const own = all.filter((one) => one.metadata.deletionTimestamp === undefined || !isOlder(one, pv));
+  const stuck = await findStuckAttachments(systems, own);
+  const attached = own.find((one) => !stuck.has(one));
   if (attached === undefined) return;
   throw new RekindleError('workload-not-quiet', `PV ${name} is attached to ${attached.spec.nodeName}`);
 }

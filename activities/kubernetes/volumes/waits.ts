@@ -2,6 +2,7 @@ import { isStillLost } from '../../../contracts/ebs-driver.ts';
 import { marks } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { plural } from '../../../lib/text.ts';
+import type { Ec2Region } from '../../aws/ec2/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -17,7 +18,7 @@ import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
 import { findMember, listMemberNames } from '../workloads/members.ts';
 import { podUsesClaim, templateUseOf } from '../workloads/workload-reference.ts';
-import { listAttachments, releaseAttachments } from './attachments.ts';
+import { describeDetachError, listAttachments, releaseAttachments } from './attachments.ts';
 import type {
   ClaimBinding,
   ClaimName,
@@ -27,17 +28,19 @@ import type {
   WaitReadyInput,
   WorkloadReadiness,
 } from './contract.ts';
+import { releaseStuckAttachments } from './deleted-volumes.ts';
 import { sourceOf } from './volume-state.ts';
 
 /**
- * Waits until the controllers have observed the stop, no pod uses the PVC, and its volume is detached. Returns a
- * summary.
+ * Waits until the controllers have observed the stop, no pod uses the PVC, and its volume is detached or deleted.
+ * Returns a summary.
  */
 export async function waitWorkloadQuiet(
   port: KubernetesPort,
   input: WaitQuietInput,
   pace: ActivityRuntime,
   cleaner?: TerminatedInstanceCleaner,
+  ec2?: Ec2Region,
 ): Promise<string> {
   const { namespace, claim, volumeName, completedPodsCount, limitSeconds, workloads = [], heldPod } = input;
   const withNotes = (status: string) => `${status}${cleaner?.notes ?? ''}`;
@@ -74,12 +77,14 @@ export async function waitWorkloadQuiet(
       };
     }
     const attachments = volumeName === null ? [] : await listAttachments(port, volumeName, pace.signal());
-    if (attachments.length > 0) {
-      const nodes = attachments.map(({ spec }) => spec.nodeName).join(', ');
-      await releaseAttachments(port, attachments, pace.signal(), cleaner);
-      return { missing: withNotes(`the volume is still attached to ${nodes}`), hasChanged: cleaner?.notes !== notes };
+    const { awaited, notes: released } = await releaseStuckAttachments({ port, ec2, pace }, attachments);
+    if (awaited.length > 0) {
+      const nodes = awaited.map(({ spec }) => spec.nodeName).join(', ');
+      await releaseAttachments(port, awaited, pace.signal(), cleaner);
+      const missing = withNotes(`the volume is still attached to ${nodes}${describeDetachError(awaited)}`);
+      return { missing, hasChanged: cleaner?.notes !== notes };
     }
-    return { done: withNotes('no pod uses the PVC, and its volume is detached') };
+    return { done: withNotes(`no pod uses the PVC, and ${released.join('; ') || 'its volume is detached'}`) };
   });
 }
 
