@@ -242,16 +242,22 @@ const allowAssuming = (principal: object) => ({
   Condition: when('HasExternalId', { StringEquals: { 'sts:ExternalId': ref('ExternalId') } }),
 });
 
-const trustOperators = when('HasOperators', allowAssuming({ 'Fn::Split': [',', ref('OperatorArns')] }));
+/** A session passes on its source identity and its transitive tags, such as those of Pod Identity. Without these actions it cannot assume a role. */
+const allowSessionAttributes = (principal: object) => ({
+  Effect: 'Allow',
+  Action: ['sts:TagSession', 'sts:SetSourceIdentity'],
+  Principal: { AWS: principal },
+});
 
-/** Pod Identity's session tags are transitive, so a worker that uses it also needs `sts:TagSession`. */
+const trustPrincipal = (principal: object) => [allowAssuming(principal), allowSessionAttributes(principal)];
+
+const trustOperators = trustPrincipal({ 'Fn::Split': [',', ref('OperatorArns')] }).map((statement) =>
+  when('HasOperators', statement),
+);
+
 const trustWorkerRole = {
   Version: '2012-10-17',
-  Statement: [
-    allowAssuming(ref('TrustedRoleArn')),
-    { Effect: 'Allow', Action: 'sts:TagSession', Principal: { AWS: ref('TrustedRoleArn') } },
-    trustOperators,
-  ],
+  Statement: [...trustPrincipal(ref('TrustedRoleArn')), ...trustOperators],
 };
 
 /** Parameter, policy file and purpose of each optional policy. */
@@ -397,7 +403,7 @@ function clusterTemplate(readPolicy: PolicyReader) {
         Type: 'AWS::IAM::Role',
         Properties: {
           Description: sub(`Rekindle for cluster ${variable('Cluster')}`),
-          AssumeRolePolicyDocument: when('HasTrustedRole', trustWorkerRole, trustServiceAccount(trustOperators)),
+          AssumeRolePolicyDocument: when('HasTrustedRole', trustWorkerRole, trustServiceAccount(...trustOperators)),
           ManagedPolicyArns: [
             ref('OrchestratorPolicy'),
             ref('OrchestratorBucketsPolicy'),

@@ -48,6 +48,8 @@ export async function runCheck(check: string, mend: string, run: (signal: AbortS
   const looked = run(signal).catch((error: unknown): Finding[] => {
     const message = error instanceof Error ? error.message : String(error);
     if (error instanceof CredentialError) return [fail(check, message, error.advice || mend)];
+    // No permission, bucket or setting fixes a failed login.
+    if (error instanceof RekindleError && error.details.isLoginFailure) return [fail(check, message, error.next)];
     return [
       isForbidden(error)
         ? { ...fail(check, `unknown: ${message}`, mend), unknown: 'forbidden' }

@@ -1,6 +1,7 @@
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
+import { findLoginAdvice } from './login-advice.ts';
 
 export interface AwsCall {
   /** For example `EC2 CreateVolume`. */
@@ -34,9 +35,12 @@ export function translateAwsError(error: unknown, call: AwsCall, own: Readonly<R
   const code = own[name] ?? awsErrorCodes[name] ?? codeOfConnection(marks, call) ?? codeOfStatus(status, call);
   const detail =
     typeof marks.message === 'string' && marks.message !== '' ? vendorMessage(marks.message) : 'no message';
+  const advice = findLoginAdvice(name, detail);
   return new RekindleError(code, `${call.operation} of ${call.target} in ${call.region}: ${name}: ${detail}`, {
     cause: bareCause(name, detail),
+    ...(advice !== undefined && { advice }),
     details: {
+      ...(advice !== undefined && { isLoginFailure: true }),
       operation: call.operation,
       target: call.target,
       region: call.region,

@@ -169,6 +169,7 @@ async function callAws<Result>(cluster: string, call: () => Promise<Result>): Pr
     const fail = (code: RekindleError['code'], advice: string) =>
       new CredentialError(code, `${prefix}: ${error.message}`, { advice, details: { ...error.details, cluster } });
     if (error.retryable || error.code === 'kubeconfig-unusable') throw fail(error.code, error.next);
+    if (error.details.isLoginFailure) throw fail('unauthenticated', error.next);
     if (error.code === 'not-found') {
       throw fail(
         'unavailable',

@@ -92,9 +92,25 @@ describe('the CloudFormation templates', () => {
     const { WorkerRole } = deploy('stack.json', { ...eks, TrustedRoleArn: workerRole, ExternalId });
     expect(WorkerRole.AssumeRolePolicyDocument.Statement).toEqual([
       { Effect: 'Allow', Action: 'sts:AssumeRole', Principal: { AWS: workerRole }, Condition },
-      { Effect: 'Allow', Action: 'sts:TagSession', Principal: { AWS: workerRole } },
+      { Effect: 'Allow', Action: ['sts:TagSession', 'sts:SetSourceIdentity'], Principal: { AWS: workerRole } },
     ]);
   });
+
+  it.each(['', workerRole])(
+    'admit an operator whose session has a source identity or tags (worker role %j)',
+    (TrustedRoleArn) => {
+      const operator = 'arn:aws:iam::111122223333:role/on-call';
+      const { WorkerRole } = deploy('stack.json', { ...eks, TrustedRoleArn, OperatorArns: operator });
+      const own = WorkerRole.AssumeRolePolicyDocument.Statement.filter(({ Principal }) =>
+        Principal.AWS?.includes(operator),
+      );
+      expect(own.flatMap(({ Action }) => Action)).toEqual([
+        'sts:AssumeRole',
+        'sts:TagSession',
+        'sts:SetSourceIdentity',
+      ]);
+    },
+  );
 
   it('attach an optional policy only on request', () => {
     const { WorkerRole } = deploy('stack.json', { ...eks, ChaosDrills: 'true' });
