@@ -123,6 +123,7 @@ async function loseVolume(run: Run, signal: AbortSignal): Promise<string> {
   await database.scale(0);
   await waitUntil('the CSI driver to detach the volume', signal, async () => (await getState()) === 'available');
   await admin.ec2.deleteVolume({ VolumeId });
+  database.deletedVolumeIds.add(VolumeId);
   await waitUntil('the deletion of the volume', signal, async () => (await getState()) === undefined);
   await database.scale(1);
   await recover(run, signal, 'recover', 'pvc', pvcName, '-n', database.namespace);

@@ -1,7 +1,7 @@
 /** The run's PostgreSQL, in a namespace of its own. */
 import { randomBytes } from 'node:crypto';
-import type { CoreV1Event, V1Pod, V1StorageClass } from '@kubernetes/client-node';
-import type { PersistentVolume } from '../activities/kubernetes/api/objects.ts';
+import type { CoreV1Event, V1Pod } from '@kubernetes/client-node';
+import type { PersistentVolume, StorageClass } from '../activities/kubernetes/api/objects.ts';
 import { getEbsVolumeId } from '../activities/kubernetes/volumes/volume-state.ts';
 import { autoModeDriver, ebsDriver, inTreeEbs } from '../contracts/ebs-driver.ts';
 import type { Administrator } from './administrator.ts';
@@ -28,15 +28,17 @@ export function getVolumeGibibytes(size: number): number {
 }
 
 /** A new EKS cluster has no default class. */
-export function chooseStorageClass(classes: readonly V1StorageClass[], wanted: string | undefined): string {
+export function chooseStorageClass(classes: readonly StorageClass[], wanted: string | undefined): string {
   const ebs = classes.filter(({ provisioner }) => [ebsDriver, autoModeDriver, inTreeEbs].includes(provisioner));
-  const names = ebs.map(({ metadata }) => metadata?.name ?? '');
+  const names = ebs.map(({ metadata }) => metadata.name);
   const preferred = ebs.find(
-    ({ metadata }) => metadata?.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true',
+    ({ metadata }) => metadata.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true',
   );
-  const chosen = wanted ?? preferred?.metadata?.name ?? (names.length === 1 ? names[0] : undefined);
+  const chosen = wanted ?? preferred?.metadata.name ?? (names.length === 1 ? names[0] : undefined);
   if (chosen !== undefined && names.includes(chosen)) return chosen;
-  throw new Error(`Pass --storage-class with an EBS StorageClass. The cluster has: ${names.join(', ') || 'none'}.`);
+  throw new Error(
+    `Pass --storage-class with an EBS StorageClass whose driver is installed. The cluster has: ${names.join(', ') || 'none'}.`,
+  );
 }
 
 /** Meets the Pod Security Standard `baseline`. */
@@ -79,6 +81,8 @@ export class Database {
   readonly namespace: string;
   /** Every EBS volume that a PV of the namespace has had. */
   readonly volumeIds = new Set<string>();
+  /** Those that the run has deleted. A policy that needs their tags may deny the driver every call on them. */
+  readonly deletedVolumeIds = new Set<string>();
   readonly #admin: Administrator;
 
   constructor(admin: Administrator, namespace: string) {
@@ -96,7 +100,8 @@ export class Database {
     );
     const deadline = Date.now() + 600_000;
     await waitUntil('the database to start', signal, async () => {
-      if (Date.now() > deadline) throw new Error('the database did not start within 10 min');
+      if (Date.now() > deadline)
+        throw new Error(`the database did not start within 10 min${await this.describePendingPvc()}`);
       await this.checkDriver();
       return (await this.findPod())?.status?.containerStatuses?.[0]?.ready === true;
     });
@@ -158,11 +163,21 @@ export class Database {
     );
   }
 
+  /** The event of a PVC that no driver serves has the type Normal. Empty once the PVC has a PV. */
+  async describePendingPvc(): Promise<string> {
+    if ((await this.listPvs()).length > 0) return '';
+    const selection = [`--field-selector=involvedObject.name=${pvcName}`, '--sort-by=.metadata.creationTimestamp'];
+    const last = (await this.#admin.list<CoreV1Event>('events', '-n', this.namespace, ...selection)).at(-1);
+    return `: PVC ${pvcName} has no volume (${last === undefined ? 'no event' : `${last.reason}: ${last.message}`})`;
+  }
+
   /** Throws if AWS denies the CSI driver a call, which no amount of waiting fixes. */
   async checkDriver(): Promise<void> {
     const isDenial =
       /^(ProvisioningFailed|FailedAttachVolume):.*(UnauthorizedOperation|AccessDenied|AuthFailure|refresh cached credentials)/s;
-    const denial = (await this.listWarnings()).find((warning) => isDenial.test(warning));
+    const denial = (await this.listWarnings()).find(
+      (warning) => isDenial.test(warning) && ![...this.deletedVolumeIds].some((id) => warning.includes(id)),
+    );
     if (denial === undefined) return;
     throw new Error(
       `the EBS CSI driver lacks an AWS permission. Check that its IAM role has AmazonEBSCSIDriverPolicy and may use the KMS key. ${denial}`,

@@ -15,11 +15,12 @@ import { ownValue } from '../lib/objects.ts';
 import { connectAdministrator } from './administrator.ts';
 import { type Case, getPolicies, listCases, type Run } from './cases.ts';
 import { cleanUp } from './clean-up.ts';
-import { chooseStorageClass, Database } from './database.ts';
+import { Database } from './database.ts';
 import { namespacePrefix, type Options, parseOptions } from './options.ts';
 import { describeError } from './processes.ts';
 import { Rekindle } from './rekindle.ts';
 import { buildRecord, type CaseResult, describeEffects, renderTable } from './report.ts';
+import { requireStorageClass } from './storage.ts';
 
 const print = (...lines: string[]): void => console.log(printable(lines).join('\n'));
 
@@ -69,7 +70,7 @@ async function prepare(options: Options): Promise<Run> {
     name,
     cluster,
     admin,
-    storageClass: options.cleanUp ? '' : chooseStorageClass(await admin.list('storageclasses'), options.storageClass),
+    storageClass: options.cleanUp ? '' : await requireStorageClass(admin, name, cluster, options.storageClass),
     hasVelero: usesVelero && (await admin.find('customresourcedefinition', 'backups.velero.io')) !== null,
     database: new Database(admin, namespace),
     rekindle: new Rekindle(),
@@ -156,6 +157,6 @@ try {
   const run = await prepare(parseOptions());
   process.exitCode = await execute(run).finally(() => run.rekindle.stop());
 } catch (error) {
-  print(describeError(error), '0 passed, 1 failed');
+  print(...describeError(error).split('\n'), '0 passed, 1 failed');
   process.exitCode = 1;
 }

@@ -16,6 +16,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { plural } from '../../lib/text.ts';
 import { backupStoresOf } from '../aws-systems.ts';
 import { checkAwsAccount, checkEbsAccess, checkEksCluster, type EksTarget } from './check-aws-access.ts';
+import { checkEbsDriver } from './check-ebs-driver.ts';
 import { checkKmsKeys, listBucketKeys, listVolumeKeys } from './check-kms-keys.ts';
 import { checkAutoScalingGroups, checkVcpuQuota } from './check-nodes.ts';
 import { checkPermissions, type Permissions } from './check-permissions.ts';
@@ -113,8 +114,12 @@ async function checkKubernetes(target: Target, otherReads: Promise<unknown>): Pr
   const ec2 = systems.ec2.region(cluster.region);
   const { namespace } = cluster.velero;
   const getKeyState = connectKms(getAwsAccess(cluster));
-  const [grantTarget, ...read] = await Promise.all([
-    getGrantTarget(target, hasVelero),
+  const granting = getGrantTarget(target, hasVelero);
+  const [grantTarget, storage, ...read] = await Promise.all([
+    granting,
+    usesAny(cluster, volumeFeatures)
+      ? granting.then(({ kubectl }) => checkEbsDriver({ name, cluster, kubectl }, port))
+      : [],
     usesAny(cluster, ['volume-rebind']) ? checkSnapshotKinds(name, port) : [],
     usesAny(cluster, veleroFeatures) ? checkVelero(name, hasVelero ? port : null, namespace, Date.now()) : [],
     ...(usesAny(cluster, volumeFeatures)
@@ -135,7 +140,7 @@ async function checkKubernetes(target: Target, otherReads: Promise<unknown>): Pr
     veleroNamespace: hasVelero ? namespace : null,
     getFix: (features) => getGrantCommand(grantTarget, features),
   });
-  return { findings: [...reached, ...findings, ...read.flat()], permissions };
+  return { findings: [...reached, ...storage, ...findings, ...read.flat()], permissions };
 }
 
 interface ApiCheck {

@@ -34,7 +34,8 @@ interface Recovery {
 const [ebs, groups, velero, agents] = ['EBS', 'Auto Scaling groups', 'Velero', 'host agents'];
 const commonChecks = ['API', 'access entry', 'AWS account', 'bucket artefacts', 'KMS keys of buckets'];
 const serviceChecks = ['Temporal', 'search attributes', 'worker', 'codec keys'];
-const volumeChecks = [ebs, 'KMS keys of volumes'];
+const driver = 'EBS CSI driver';
+const volumeChecks = [driver, ebs, 'KMS keys of volumes'];
 
 const findNoTemporal: NonNullable<Recovery['findUnset']> = ({ hasTemporal }) =>
   !hasTemporal && {
@@ -76,7 +77,7 @@ const recoveries: readonly Recovery[] = [
     command: 'start cross-cluster-restore (into it)',
     features: ['cross-cluster-restore'],
     usually: ['namespace-restore-existing'],
-    checks: [velero, ebs],
+    checks: [velero, driver, ebs],
     findUnset: ({ hasOtherCluster }) =>
       !hasOtherCluster && { reason: 'needs a second cluster', fix: 'See docs/failover.md.' },
   },

@@ -61,6 +61,8 @@ it('names a missing access entry, untagged groups and a disabled key, and reads 
     'cluster prod: access entry': expect.stringMatching(/^fail: arn:aws:iam::.* has none/),
     'cluster prod: Auto Scaling groups': expect.stringMatching(`^fail: .*no tag kubernetes.io/cluster/${name}=owned`),
     'cluster prod: KMS keys of buckets': `fail: key ${Arn} of bucket ${name} is Disabled`,
+    'cluster prod: EBS CSI driver': expect.stringMatching(/^ok/),
+    'cluster prod: EBS StorageClass': expect.stringMatching(/^ok/),
     'cluster prod: KMS keys of volumes': expect.stringMatching(/^ok/),
     'cluster prod: bucket velero': expect.stringMatching(/^ok: .*contains 1 backup,/),
   });

@@ -42,7 +42,11 @@ it.each([
   expect(await listResources(env)).toEqual(before);
 });
 
-it('passes, and leaves nothing in either account', { timeout: 900_000 }, async () => {
+it('passes although EC2 denies calls on deleted volumes, and leaves nothing in either account', {
+  timeout: 900_000,
+}, async ({ onTestFinished }) => {
+  await sandbox.break('aws-deleted-volumes-denied');
+  onTestFinished(() => sandbox.heal('aws-deleted-volumes-denied'));
   const { code, output, record } = await runAcceptance(env, [...small, '--offsite']);
   console.log(output);
 

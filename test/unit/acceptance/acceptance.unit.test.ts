@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { isOwnSnapshot } from '../../../acceptance/clean-up.ts';
-import { chooseStorageClass } from '../../../acceptance/database.ts';
+import { chooseStorageClass, Database } from '../../../acceptance/database.ts';
 import { parseSize } from '../../../acceptance/options.ts';
 import { buildRecord } from '../../../acceptance/report.ts';
 import { translateAwsError } from '../../../activities/aws/core/translate.ts';
@@ -46,4 +46,12 @@ it('records the codes of errors, and nothing else of them', () => {
 
   expect(record.awsErrors).toEqual(['EC2 CreateVolume: UnauthorizedOperation', 'InvalidVolume.NotFound']);
   expect(JSON.stringify(record)).not.toMatch(/111122223333|acme|-01/);
+});
+
+it('blames the role of the driver for a denial, unless the run has deleted that volume', async () => {
+  const message = 'Could not attach volume "vol-01" to node "i-1": api error UnauthorizedOperation';
+  const database = new Database({ list: async () => [{ reason: 'FailedAttachVolume', message }] }, 'run');
+  await expect(database.checkDriver()).rejects.toThrow('lacks an AWS permission');
+  database.deletedVolumeIds.add('vol-01');
+  await expect(database.checkDriver()).resolves.toBeUndefined();
 });
