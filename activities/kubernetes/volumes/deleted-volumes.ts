@@ -71,12 +71,6 @@ export async function releaseStuckAttachments(
   return { awaited: attachments.filter((one) => !stuck.has(one)), notes };
 }
 
-/** A stuck VolumeAttachment would keep the PV in Terminating. Does nothing without the permissions. */
-export async function releaseStuckAttachmentsOfPv(systems: VolumeSystems, pvName: string): Promise<void> {
-  const attachments = await listAttachments(systems.port, pvName, systems.pace.signal()).catch(ignoreForbidden);
-  await releaseStuckAttachments(systems, attachments);
-}
-
 /** Whether Kubernetes should have deleted the PV by now, if its volume is deleted. */
 export function isPvDeletionOverdue(pv: PersistentVolume, now: number): boolean {
   const isWanted = pv.spec.persistentVolumeReclaimPolicy === 'Delete' || pv.metadata.deletionTimestamp !== undefined;
@@ -93,7 +87,7 @@ export async function finishPvDeletion(
   if (!isPvDeletionOverdue(pv, pace.now()) || !(await isDeleted(systems, getEbsVolumeId(pv)))) return 'not-stuck';
   if (listBlockingPvFinalizers(finalizers).length > 0) return 'kept';
   try {
-    await releaseStuckAttachmentsOfPv(systems, name);
+    await releaseStuckAttachments(systems, await listAttachments(port, name, pace.signal()));
     // The attacher can never remove a VolumeAttachment that has no PV.
     if ((await listAttachments(port, name, pace.signal())).length > 0) return 'kept';
     await port.remove(kinds.volume, { name }, { uid, resourceVersion });
