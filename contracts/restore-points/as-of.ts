@@ -44,6 +44,11 @@ export function isAtOrBefore(dataAt: string | null, asOf: string): boolean {
   return dataAt !== null && Date.parse(dataAt) <= getAsOfLimit(asOf);
 }
 
+/** Whether `asOf` is this time as Rekindle prints it. */
+export function isPrintedAs(time: string | null, asOf: string): boolean {
+  return isAtOrBefore(time, asOf) && Math.floor(Date.parse(time ?? '') / 1000) === Math.floor(parseAsOf(asOf) / 1000);
+}
+
 export function selectAsOf<Point extends TimedPoint>(points: readonly Point[], asOf: string): AsOfSelection<Point> {
   const timeOf = ({ dataAt }: TimedPoint) => Date.parse(dataAt ?? '');
   const newestFirst = points
@@ -60,13 +65,36 @@ export function selectAsOf<Point extends TimedPoint>(points: readonly Point[], a
 /** One line for the plan, with the restore points on either side of the time. */
 export function describeAsOf({ chosen, previous, next }: AsOfSelection<TimedPoint>, asOf: string): string {
   const time = parseAsOf(asOf);
-  const describe = ({ label, dataAt }: Dated<TimedPoint>, side: string) =>
-    `${label} (${formatTime(dataAt)}, ${duration(Math.abs(Date.parse(dataAt) - time) / 1000)} ${side})`;
+  const describe = ({ label, dataAt }: Dated<TimedPoint>) =>
+    `${label} (${formatTime(dataAt)}, ${duration(Math.abs(Date.parse(dataAt) - time) / 1000)} ${isAtOrBefore(dataAt, asOf) ? 'earlier' : 'later'})`;
   return [
-    `asOf ${formatTime(time)} selects ${chosen === null ? 'no restore point' : describe(chosen, 'earlier')}`,
-    next === null ? 'there is no later restore point' : `the next restore point is ${describe(next, 'later')}`,
-    ...(previous === null ? [] : [`the previous one is ${describe(previous, 'earlier')}`]),
+    `asOf ${formatTime(time)} selects ${chosen === null ? 'no restore point' : describe(chosen)}`,
+    next === null ? 'there is no later restore point' : `the next restore point is ${describe(next)}`,
+    ...(previous === null ? [] : [`the previous one is ${describe(previous)}`]),
   ].join('; ');
+}
+
+/** A scheduled snapshot starts a little after the time that people know it by. */
+const nearMs = 15 * 60_000;
+/** A long backup ends later still, but is much nearer than the previous one. */
+const nearShare = 0.1;
+
+/** Offers the next restore point if `asOf` narrowly misses it. A time that names the chosen one was meant as it is. */
+export function offerNextPoint({ chosen, next }: Omit<AsOfSelection<TimedPoint>, 'previous'>, asOf: string): string[] {
+  if (chosen === null || next === null || !isAtOrBefore(chosen.dataAt, asOf) || isPrintedAs(chosen.dataAt, asOf))
+    return [];
+  const time = parseAsOf(asOf);
+  const gapMs = Date.parse(next.dataAt) - time;
+  if (gapMs > Math.max(nearMs, (time - Date.parse(chosen.dataAt)) * nearShare)) return [];
+  const option = `--as-of ${new Date(next.dataAt).toISOString().replace(/\.\d+/, '')}`;
+  return [
+    `${next.label} is only ${duration(Math.ceil(gapMs / 1000))} after asOf, and is not used; to restore it, re-run with ${option}`,
+  ];
+}
+
+/** Data from after `asOf` may include the damage, so it needs approval. */
+export function describeLatePoint(label: string, dataAt: string): string {
+  return `asOf is the time of the backup or round that ${label} belongs to, but its data is from ${formatTime(dataAt)}`;
 }
 
 /** A future time is usually a mistake in the date or the offset. `now` is in milliseconds since the epoch. */

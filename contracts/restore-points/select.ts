@@ -2,13 +2,15 @@
 import { groupBy } from '../../lib/objects.ts';
 import { duration, formatTime } from '../../lib/text.ts';
 import { backedUpVolume, dataTime, snapshotMaker, unrelatedVolume } from '../backup-tools.ts';
-import { isAtOrBefore } from './as-of.ts';
+import { isAtOrBefore, isPrintedAs } from './as-of.ts';
 import { epoch, isAbandoned, listAbandonedAt, listEntries, timeOf } from './lineage.ts';
 import type { AbandonedData, RestorePoint } from './lineage-record.ts';
 
 export interface Candidate extends RestorePoint {
   /** `time` is not that of the data, as for a copied snapshot. */
   readonly isUndated?: boolean;
+  /** It is later than `asOf`, but that is the printed time of its backup or round. */
+  readonly isNamedByTime?: boolean;
   /** Why it cannot be restored now. */
   readonly obstacle?: string | null | undefined;
   /** Why it may hold another PVC's data. */
@@ -69,8 +71,8 @@ export function sortNewestFirst<Point extends Candidate>(points: readonly Point[
   );
 }
 
-function isInTime({ time, isUndated }: Candidate, asOf: string | undefined): boolean {
-  return asOf === undefined || (!isUndated && isAtOrBefore(time, asOf));
+function isInTime({ time, isUndated, isNamedByTime = false }: Candidate, asOf: string | undefined): boolean {
+  return asOf === undefined || isNamedByTime || (!isUndated && isAtOrBefore(time, asOf));
 }
 
 /** The points that are neither after `asOf` nor abandoned, usable or not. */
@@ -166,6 +168,31 @@ export function* listRounds<Point extends RestorePoint>(lists: readonly (readonl
     if (points.length < lists.length || !points.every(isMutual)) continue;
     yield { points, skewMs: Math.max(...points.flatMap((one) => points.map((other) => getDistance(one, other)))) };
   }
+}
+
+/**
+ * The snapshots of a round start one after the other. If `asOf` is the printed time of one, it also selects these later ones.
+ * `lists`: the usable points of each PVC of a pod.
+ */
+export function listRestOfRound<Point extends RestorePoint>(
+  lists: readonly (readonly Point[])[],
+  asOf: string,
+): Point[] {
+  for (const own of lists) {
+    const named = own.find(({ time }) => isPrintedAs(time, asOf));
+    if (named === undefined) continue;
+    const [round] = listRounds([[named, ...own], ...lists.filter((list) => list !== own && list.length > 0)]);
+    if (round?.points[0] === named) return round.points.filter(({ time }) => !isAtOrBefore(time, asOf));
+  }
+  return [];
+}
+
+/** The usable points after `asOf` that their own time would select, oldest first. */
+export function listNextPoints<Point extends Candidate>(history: PvcHistory<Point>, asOf: string | undefined): Point[] {
+  const entries = listEntries(history);
+  return listLater(history.candidates, asOf).filter(
+    (one) => !one.obstacle && !isAbandoned(one, listAbandonedAt(entries, one.time)),
+  );
 }
 
 export interface PassedOver<Point> {

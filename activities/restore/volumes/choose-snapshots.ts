@@ -1,4 +1,5 @@
 /** Compares the backup's data with the other snapshots of each PVC. Pure. */
+import { describeLatePoint, offerNextPoint } from '../../../contracts/restore-points/as-of.ts';
 import {
   describeUnconfirmed,
   describeUnusedVolume,
@@ -14,7 +15,9 @@ import {
   type Candidate,
   describePassedOver,
   listPassedOver,
+  listRestOfRound,
   listUnconfirmed,
+  rankRestorePoints,
   selectRestorePoints,
   toleratedSkewMs,
 } from '../../../contracts/restore-points/select.ts';
@@ -73,7 +76,33 @@ export function chooseSnapshots(
   policy: SnapshotPolicy,
 ): ReadonlyMap<string, SnapshotChoice> {
   const groups = groupBy(pvcs, ({ set }) => set);
-  return new Map([...groups.values()].flatMap((set) => chooseForSet(set, policy)));
+  return new Map([...groups.values()].flatMap((set) => chooseForSet(withRestOfRound(set, policy), policy)));
+}
+
+function withRestOfRound(set: readonly PvcInBackup[], { asOf, isLimit }: SnapshotPolicy): readonly PvcInBackup[] {
+  if (asOf === undefined || isLimit) return set;
+  const rest = listRestOfRound(
+    set.map((pvc) => [pvc.next ?? [], rankRestorePoints(pvc, { asOf })].flat()),
+    asOf,
+  );
+  return set.map((pvc) =>
+    pvc.next && rest.includes(pvc.next)
+      ? { ...pvc, candidates: [{ ...pvc.next, isNamedByTime: true }, ...pvc.candidates] }
+      : pvc,
+  );
+}
+
+/** The plan offers the next Velero backup once for all PVCs. */
+function offerNextSnapshot(
+  point: RestorePoint | null,
+  next: RestorePoint | undefined,
+  asOf: string | undefined,
+): string[] {
+  if (point === null || next?.backup !== null || asOf === undefined) return [];
+  return offerNextPoint(
+    { chosen: { label: point.id, dataAt: point.time }, next: { label: next.id, dataAt: next.time } },
+    asOf,
+  );
 }
 
 function chooseForSet(
@@ -102,6 +131,7 @@ function chooseForSet(
         recordedIds = [],
         unbound = [],
         laterVolumes = [],
+        next,
         isUnread,
         unconfirmed,
         unused = [],
@@ -128,6 +158,7 @@ function chooseForSet(
         ...(prefersNewest ? givenUp : []),
         ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
         ...(prefersNewest ? recordDoubts : []),
+        ...(point?.isNamedByTime ? [describeLatePoint(point.id, point.time)] : []),
         ...(isLimit && point?.volume && laterVolumes.includes(point.volume)
           ? [`${point.volume} also has snapshots from after \`snapshotsUntil\`, which are not used`]
           : []),
@@ -145,6 +176,7 @@ function chooseForSet(
       const warnings = [
         ...lost,
         ...lines.warnings,
+        ...(prefersNewest && !isLimit ? offerNextSnapshot(point, next, asOf) : []),
         ...(prefersNewest ? doubts : givenUp),
         ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
         ...(isBucketUnread && prefersNewest

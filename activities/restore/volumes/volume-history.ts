@@ -16,6 +16,7 @@ import {
   type Candidate,
   findEbsObstacle,
   limitCandidates,
+  listNextPoints,
   toEbsCandidate,
   toVolumeCandidate,
 } from '../../../contracts/restore-points/select.ts';
@@ -39,6 +40,8 @@ export interface VolumeHistory extends KnownLineage {
   readonly recordedIds?: readonly string[];
   /** The volumes that have snapshots from after `asOf`. */
   readonly laterVolumes?: readonly string[];
+  /** The first usable snapshot after `asOf`. */
+  readonly next?: Candidate | undefined;
   /** EC2 did not answer, so newer snapshots may exist. */
   readonly isUnread?: true;
   /** A record that cannot be read, so abandoned data may not be known as such. */
@@ -165,7 +168,10 @@ function findInEc2(
 function summarize(history: History<Candidate>, origin: BackupOrigin): VolumeHistory {
   const { points, head, abandoned, revived, presumed, unconfirmed, unused = [], saved, problems } = history;
   const doubt = `it was taken of another volume while the PVC had ${head}; ${useAnyway}`;
-  const isLater = ({ time }: Candidate): boolean => origin.asOf !== undefined && time > origin.asOf;
+  // The start of a backup selects it, and the record needs the true time of its snapshots.
+  const isLater = ({ id, time }: Candidate): boolean =>
+    origin.asOf !== undefined && time > origin.asOf && !origin.savedIds.has(id);
+  const later = points.filter((one) => isLater(one) && !one.doubt && !isAbandoned(one, presumed));
   const candidates = points
     .filter((one) => !isLater(one))
     .map((one) => (isAbandoned(one, presumed) ? { ...one, doubt } : one));
@@ -173,6 +179,7 @@ function summarize(history: History<Candidate>, origin: BackupOrigin): VolumeHis
     candidates: limitCandidates({ candidates, abandoned, revived }, origin, origin.savedIds),
     recordedIds: [saved.lineage?.restoredFrom?.id ?? [], saved.lineage?.volume ?? []].flat(),
     laterVolumes: [...new Set(points.flatMap((one) => (isLater(one) && one.volume) || []))],
+    next: listNextPoints({ candidates: later, abandoned, revived }, origin.asOf)[0],
     abandoned,
     revived,
     unconfirmed,

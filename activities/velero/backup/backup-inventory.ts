@@ -102,7 +102,13 @@ function scopeClaim(
     namespace,
     name,
     uid: metadata.uid,
-    ...(lineage && { lineage: { restoredFrom: lineage.restoredFrom, abandoned: lineage.abandoned } }),
+    ...(lineage && {
+      lineage: {
+        restoredFrom: lineage.restoredFrom,
+        abandoned: lineage.abandoned,
+        ...(lineage.revived && { revived: lineage.revived }),
+      },
+    }),
     ...(problem && { lineageProblem: problem }),
     phase: status?.phase ?? 'Pending',
     createdAt: metadata.creationTimestamp ?? null,

@@ -46,7 +46,7 @@ export interface ScopeClaim {
   /** Null while the PVC is unbound. */
   readonly volume: { readonly name: string; readonly backedBy: BackedBy } | null;
   /** Absent if no recovery has replaced its volume. */
-  readonly lineage?: Pick<Lineage, 'restoredFrom' | 'abandoned'>;
+  readonly lineage?: Pick<Lineage, 'restoredFrom' | 'abandoned' | 'revived'>;
   /** Absent in results of older workers. */
   readonly sizeGiB?: number;
   /** That of its StorageClass, if it has one. */

@@ -15,18 +15,26 @@ import { unfenceZone } from '../../../activities/kubernetes/zones/fence.ts';
 import { readZoneVolumes, snapshotZoneVolumes } from '../../../activities/kubernetes/zones/snapshots.ts';
 import { summarizeZone } from '../../../activities/kubernetes/zones/survey.ts';
 import { ZoneState } from '../../../activities/kubernetes/zones/zone-state.ts';
+import { createLeftoverActivities } from '../../../activities/leftovers/activities.ts';
 import { createRestoreActivities } from '../../../activities/restore/activities.ts';
 import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
+import { createBackupStoreActivities } from '../../../activities/restore/cross-cluster/activities.ts';
 import { createS3Activities } from '../../../activities/storage/reports/activities.ts';
+import { createUndoActivities } from '../../../activities/undo/activities.ts';
 import { veleroKinds } from '../../../activities/velero/api/objects.ts';
+import { createBackupActivities } from '../../../activities/velero/backup/activities.ts';
 import { readBackupInventory } from '../../../activities/velero/backup/backup-inventory.ts';
 import { createVolumeSetActivities } from '../../../activities/volume-sets/activities.ts';
+import { formatTime } from '../../../lib/text.ts';
 import { buildScenarioPlan } from '../../../workflows/engine/build-plan.ts';
 import { withDryRun } from '../../../workflows/engine/create-plan.ts';
 import { readOnlyContext } from '../../../workflows/engine/scenario.ts';
+import { scenario as cleanup } from '../../../workflows/scenarios/cleanup/part.ts';
+import { scenario as crossCluster } from '../../../workflows/scenarios/cross-cluster-restore/part.ts';
 import { listSnapshotUndeleteSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
 import * as restore from '../../../workflows/scenarios/namespace-restore/part.ts';
+import { scenario as undo } from '../../../workflows/scenarios/undo/part.ts';
 import { scenario as rebind, scenario as rebindScenario } from '../../../workflows/scenarios/volume-rebind/part.ts';
 import { assess as assessZone } from '../../../workflows/scenarios/zone-evacuation/assess.ts';
 import { decide as decideZone } from '../../../workflows/scenarios/zone-evacuation/decide.ts';
@@ -35,6 +43,7 @@ import { scenario as evacuation } from '../../../workflows/scenarios/zone-evacua
 import { steps as listZoneSteps } from '../../../workflows/scenarios/zone-evacuation/steps.ts';
 import { listRestorePoints } from '../../../workflows/shared/restore-points/list-restore-points.ts';
 import { listMarkSteps } from '../../../workflows/shared/volumes/mark-copies.ts';
+import { listReplacementChecks } from '../../../workflows/shared/volumes/replaced.ts';
 import { FakeEc2Region } from '../../adapters/fake-ec2.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { withActivities } from '../../adapters/workflow-context.ts';
@@ -64,6 +73,11 @@ const statefulSet = {
 const zoneLabel = 'topology.kubernetes.io/zone';
 const driver = 'ebs.csi.aws.com';
 const dlmTags = { 'aws:dlm:lifecycle-policy-id': 'policy-01' };
+const veleroStore = { region: settings.region, bucket: settings.artefactBucket, prefix: 'velero' };
+const account = { accountId: '111122223333', region: settings.region };
+const standby = { source: account, target: account, mapping: new Map(), storageClasses: {}, eks: null };
+/** The steps that restore objects, or wait for a Velero server. */
+const objectSteps = /^(location|sync|restore|modifiers|apply|judge|compare)/;
 const iso = (ms = Date.now()) => new Date(ms).toISOString();
 const kubernetesTime = () => iso().replace(/\.\d+/, '');
 const tick = () => vi.setSystemTime(Date.now() + 600_000);
@@ -92,6 +106,15 @@ export class FakeWorld implements World {
   #isTerminating = false;
   #omitsLineage = false;
   readonly #activities;
+  readonly #store = new SavedBackup();
+  /** The time between the start of a backup and its first snapshot, and between the snapshots of a round. */
+  lagMs = 0;
+  /** Velero takes its snapshots through the CSI driver, so no tag names their backup. */
+  usesCsiPlugin = false;
+  /** Replace the world's own activities. */
+  overrides = {};
+  /** The stored reports of the recoveries, oldest first. */
+  readonly reports = [];
 
   /** Replaces the execution of a recovery's steps. */
   execute = null;
@@ -127,6 +150,9 @@ export class FakeWorld implements World {
 
   now = () => Date.now();
   getVolumeId = () => this.#volumeId();
+  listVolumeIds = () => Promise.all(this.#pvcs.map((one) => this.#volumeId('prod', one)));
+  hasVolume = (id: string) => this.ec2.volumes.has(id);
+  getRows = (id: string) => this.#rows.get(id) ?? [];
 
   async write(row: number, cluster: 'prod' | 'standby' = 'prod') {
     tick();
@@ -145,7 +171,9 @@ export class FakeWorld implements World {
     tick();
     const backup = `nightly-${this.#backups.size}`;
     const bound = await Promise.all(pvcs.map((one) => this.#bound(source, one)));
+    const startedAt = kubernetesTime();
     const saved = bound.map(({ claim, volume }) => {
+      vi.setSystemTime(Date.now() + this.lagMs);
       const live = this.ec2.volumes.get(volume.spec.csi.volumeHandle);
       const tags = {
         dlm: { ...live.tags, ...dlmTags },
@@ -155,10 +183,10 @@ export class FakeWorld implements World {
         },
         untagged: {},
         velero: { ...live.tags, 'velero.io/backup': backup, 'velero.io/pv': volume.metadata.name },
-      }[tool];
+      }[tool === 'velero' && this.usesCsiPlugin ? 'csi' : tool];
       return { claim, volume, live, snapshotId: this.#snapshotVolume(live.volumeId, tags).snapshotId };
     });
-    if (tool === 'velero') await this.#addBackup(backup, source, saved);
+    if (tool === 'velero') await this.#addBackup(backup, source, saved, startedAt);
     if (tool === 'velero' && source === 'prod') {
       await this.destination.copy(backup, saved);
       vi.setSystemTime(Date.now() + 2_000);
@@ -276,6 +304,11 @@ export class FakeWorld implements World {
     return this.#recover(scenario, { ...input, ...options }, () => [], null);
   }
 
+  /** Runs volume-rebind for one PVC. */
+  rebind(name: string, options: object) {
+    return this.#rebind(options, [{ namespace, name }]);
+  }
+
   recover(by: Scenario, options: object = {}) {
     return by === 'volume-rebind' ? this.#rebind(options) : this.#restore('prod', options);
   }
@@ -328,15 +361,69 @@ export class FakeWorld implements World {
       ...this.#activities,
       admitRecovery: async () => ({ settings: runSettings }),
       readBackupStanding: () => readBackupInventory(this.clusters.prod, null, Date.now(), new AbortController().signal),
-      listFileCopies: async () => ({ copies: [], omitted: 0 }),
-      surveyClusterSnapshots: async () => ({ snapshots: [], skipped: [], omitted: 0 }),
-      listKastenPoints: async () => ({ points: [], skipped: [], omitted: 0 }),
-      findBackupTools: async () => ({ tools: [], unread: [] }),
       ...overrides,
     };
     return withActivities({ answer: (name, [input]) => activities[name](input) }, () =>
       listRestorePoints({ cluster: 'prod', namespace, claim: null, proofs: null }, () => {}),
     );
+  }
+
+  /** The time that `rekindle backups` prints for a snapshot, or for its backup. Null if it is not listed. */
+  async findPrintedTime(snapshotId: string, of: 'snapshot' | 'backup') {
+    const name = (of === 'backup' && this.#rounds.get(snapshotId).backup) || snapshotId;
+    const { points } = await this.listBackups({ readBackupStanding: this.#activities.readBackupStanding });
+    const point = points.find((one) => one.name === name);
+    return point === undefined ? null : formatTime(point.takenAt);
+  }
+
+  /** Binds one volume to each PVC, with the commands that the results of release 0.4.0 print. */
+  bindVolumes(ids: readonly string[]) {
+    return this.#rebind((index) => ({ volumeId: ids[index], force: true }));
+  }
+
+  /** The report of the recovery that gave the first PVC its volume, if its result offers an undo. */
+  async findUndoOffer() {
+    const id = await this.#volumeId();
+    const report = this.reports.findLast(({ replacedVolumes }) =>
+      replacedVolumes?.some(({ volumeId }) => volumeId === id),
+    );
+    const volumeIds = report?.result.undo?.map(({ input }) => input.volumeId);
+    return volumeIds && { workflowId: report.workflowId, run: report.recoveryId, volumeIds };
+  }
+
+  undo(recovery = this.reports.at(-1).workflowId, options: object = {}) {
+    return this.#recover(undo, { recovery, ...options }, (work, context, _facts, memory) =>
+      undo.steps(work, memory, context),
+    );
+  }
+
+  cleanUp() {
+    return this.#recover(cleanup, { olderThanSeconds: 0 }, (work, context) => cleanup.steps(work, {}, context), null);
+  }
+
+  /** Runs cross-cluster-restore, which reads the bucket of `prod`. */
+  async failOver(options: object = {}) {
+    await this.#uploadBackups();
+    const clusters = { cluster: 'standby', fromCluster: 'prod', toCluster: 'standby' };
+    const input = { ...clusters, namespaces: [namespace], backup: 'latest', ...options };
+    return this.#recover(crossCluster, input, (work, context, _facts, memory) => [
+      ...crossCluster.steps(work, memory, context).filter(({ id }) => !objectSteps.test(id)),
+      { run: () => this.#restoreWithVelero('standby', work.restore.backup) },
+    ]);
+  }
+
+  async #uploadBackups() {
+    for (const backup of await this.clusters.prod.list(veleroKinds.backup)) {
+      const { name } = backup.metadata;
+      const files = {
+        'velero-backup.json': Buffer.from(JSON.stringify(backup)),
+        [`${name}.tar.gz`]: this.#download(`BackupContents/${name}`),
+        [`${name}-results.gz`]: this.#download(`BackupResults/${name}`),
+        [`${name}-volumeinfo.json.gz`]: this.#download(`BackupVolumeInfos/${name}`),
+      };
+      for (const [file, body] of Object.entries(files))
+        this.#store.s3.place(`${veleroStore.bucket}/velero/backups/${name}/${file}`, body.toString('latin1'));
+    }
   }
 
   /** Deletes the PVCs with their PVs and volumes. */
@@ -382,8 +469,8 @@ export class FakeWorld implements World {
     return this.#restore(cluster, options);
   }
 
-  async rollBack(by: Scenario, asOf: number, isUnrecorded = false) {
-    const options = { asOf: iso(asOf) };
+  async rollBack(by: Scenario, asOf: number | string, isUnrecorded = false) {
+    const options = { asOf: typeof asOf === 'string' ? asOf : iso(asOf) };
     this.#omitsLineage = isUnrecorded;
     const recovery = await (by === 'volume-rebind' ? this.#rebind(options, [pvc]) : this.#restore('prod', options));
     this.#omitsLineage = false;
@@ -539,7 +626,7 @@ export class FakeWorld implements World {
     return snapshot;
   }
 
-  async #addBackup(name: string, source: string, saved) {
+  async #addBackup(name: string, source: string, saved, startTimestamp: string) {
     const workload = await this.clusters[source].read(kinds.statefulSet, statefulSet.metadata);
     const files = [
       ...this.#otherFiles,
@@ -560,7 +647,7 @@ export class FakeWorld implements World {
       listed[`${apiVersion}/${kind}`].push([metadata.namespace ?? [], metadata.name].flat().join('/'));
     }
     this.#backups.set(name, { saved, tarball, listed });
-    const status = { phase: 'Completed', startTimestamp: kubernetesTime(), completionTimestamp: kubernetesTime() };
+    const status = { phase: 'Completed', startTimestamp, completionTimestamp: kubernetesTime() };
     for (const cluster of Object.keys(this.clusters)) {
       const storageLocation = cluster === source ? 'default' : `rekindle-from-${source}`;
       const spec = { includedNamespaces: [namespace], storageLocation };
@@ -584,7 +671,7 @@ export class FakeWorld implements World {
 
   #createActivities() {
     const { ec2 } = this;
-    const { deps, pace: waiting } = new SavedBackup();
+    const { deps, pace: waiting } = this.#store;
     const open = (name: string) => this.clusters[name];
     const clusters = { cluster: open, bulk: open };
     const answerDownloads = async () => {
@@ -641,27 +728,37 @@ export class FakeWorld implements World {
         return created;
       };
     }
+    const restoring = {
+      ...deps,
+      clusters,
+      files,
+      pace,
+      ec2: ec2.regions,
+      recycleBins: bins,
+      awsClusterName: (name) => name,
+      artefactsOf: () =>
+        this.hasSourceBucket ? { region: settings.region, bucket: settings.artefactBucket } : undefined,
+    };
     return {
       ...createEc2Activities({ regions: ec2.regions, pace }),
       ...createRecycleBinActivities({ bins, ec2: ec2.regions, pace }),
       ...createClaimActivities({ clusters, pace }),
       ...createS3Activities({ regions: deps.regions, keys: deps.sealing, pace }),
-      ...createRestoreActivities({
-        ...deps,
-        clusters,
-        files,
-        pace,
-        ec2: ec2.regions,
-        recycleBins: bins,
-        awsClusterName: (name) => name,
-        artefactsOf: () =>
-          this.hasSourceBucket ? { region: settings.region, bucket: settings.artefactBucket } : undefined,
-      }),
+      ...createRestoreActivities(restoring),
+      ...createUndoActivities(restoring),
       readVeleroSettings: async () => ({ veleroNamespace: 'velero', priorities: [], criticalNamespaces: [] }),
       readVeleroHealth: async () => ({
         ...health,
         locations: ['default', 'rekindle-from-prod', 'rekindle-from-standby'].map((name) => ({ ...location, name })),
       }),
+      ...createBackupActivities({ clusters, files, keys: deps.sealing, pace }),
+      ...createLeftoverActivities({ clusters, regions: ec2.regions, stores: deps.regions, keys: deps.sealing, pace }),
+      ...createBackupStoreActivities({ ...restoring, openStandby: () => standby }),
+      readBackupStore: async () => ({ ...veleroStore, artefactBucket: settings.artefactBucket, readCredential: null }),
+      findEarlierDrills: async () => ({ drills: [] }),
+      surveyClusterSnapshots: async () => ({ snapshots: [], skipped: [], omitted: 0 }),
+      listKastenPoints: async () => ({ points: [], skipped: [], omitted: 0 }),
+      findBackupTools: async () => ({ tools: [], unread: [] }),
       listClusterSnapshots: async () => ({ supported: true, snapshots: [] }),
       findClaimCopies: async () => ({ copies: [], unusable: [], unread: [] }),
       markOffsiteCopies: ({ recoveryId }) => this.destination.mark(recoveryId),
@@ -701,7 +798,7 @@ export class FakeWorld implements World {
 
   /** Plans, approves, and runs the steps that `listSteps` returns. */
   #recover(
-    { assess, decide, scenario, dryRun = scenario?.dryRun },
+    { assess, decide, scenario, dryRun = scenario?.dryRun, slug = scenario.slug, memory = scenario.memory },
     given: object,
     listSteps,
     ending = this.#ending,
@@ -711,16 +808,17 @@ export class FakeWorld implements World {
     const context = {
       ...readOnlyContext,
       recoveryId: randomUUID(),
-      workflowId: 'w',
+      workflowId: `${slug}/${admitted.input.cluster}/${namespace}`,
       settings,
       report() {},
       ...this.context,
     };
     const answer = async (name: string, [input]) => {
-      if (this.#activities[name] === undefined) throw new Error(`the fake world has no activity ${name}`);
+      const activity = this.overrides[name] ?? this.#activities[name];
+      if (activity === undefined) throw new Error(`the fake world has no activity ${name}`);
       this.calls.push(name);
       const remote = name === 'surveyRestore' && input.cluster === 'remote' && (await this.#describeRemote(input));
-      return JSON.parse(JSON.stringify((await this.#activities[name]({ ...input, ...remote })) ?? null));
+      return JSON.parse(JSON.stringify((await activity({ ...input, ...remote })) ?? null));
     };
     return withActivities({ answer }, async () => {
       const facts = await assess(admitted, context);
@@ -733,7 +831,8 @@ export class FakeWorld implements World {
       const dataAt = recoveryPoint.seconds === null ? null : Date.now() - recoveryPoint.seconds * 1000;
       if (this.#omitsLineage) for (const volume of verdict.work.claimData.newVolumes) delete volume.lineage;
       const swapStep = assess === assessZone ? /^save-definitions/ : /^(swap-volume|replace-pvc)/;
-      const steps = listSteps(verdict.work, context, facts);
+      const [state, startedAt] = [memory(verdict.work), iso()];
+      const steps = listSteps(verdict.work, context, facts, state);
       await this.execute?.(steps);
       for (const step of this.execute ? [] : steps) {
         if (this.#isTerminating && swapStep.test(step.id ?? ''))
@@ -741,26 +840,33 @@ export class FakeWorld implements World {
         if (swapStep.test(step.id ?? '')) await this.beforeSwap?.();
         await step.run();
       }
-      const json = JSON.stringify({ result: { status: ending }, steps: [], left: [], endedAt: iso() });
-      const { region, artefactBucket: bucket } = settings;
-      if (ending !== null)
-        await this.#activities.saveReport({
-          region,
-          bucket,
-          prefix: `reports/w/${context.recoveryId}`,
-          json,
-          markdown: '',
-        });
+      const { cluster } = admitted.input;
+      if (ending !== null) await this.#saveReport({ status: ending, cluster, startedAt }, state, context);
       return { status, approval, dataAt, verdict };
     });
   }
 
+  /** With the record of the replaced volumes, which an undo and a cleanup read. */
+  async #saveReport({ status, ...fields }, state, context) {
+    const { recoveryId, workflowId } = context;
+    const [check] = status === 'recovered' ? listReplacementChecks(fields.cluster, state, context) : [];
+    const result = { status, undo: (await check?.run())?.undo };
+    const { replacedVolumes } = state;
+    const report = { ...fields, recoveryId, workflowId, result, replacedVolumes, steps: [], left: [], endedAt: iso() };
+    const { region, artefactBucket: bucket } = settings;
+    const prefix = `reports/${workflowId}/${recoveryId}`;
+    await this.#activities.saveReport({ region, bucket, prefix, json: JSON.stringify(report), markdown: '' });
+    this.reports.push(report);
+  }
+
   /** One after the other. Returns the first recovery with all approvals, or the one that failed. */
-  async #rebind(options: object, pvcs = this.#pvcs) {
-    const listSteps = (work, context) => rebind.steps(work, rebind.memory(work), context);
+  async #rebind(options: object | ((index: number) => object), pvcs = this.#pvcs) {
+    const listSteps = (work, context, _facts, memory) => rebind.steps(work, memory, context);
     const recoveries = [];
-    for (const { name } of pvcs)
-      recoveries.push(await this.#recover(rebind, { namespace, pvc: name, ...options }, listSteps));
+    for (const [index, { name }] of pvcs.entries()) {
+      const own = typeof options === 'function' ? options(index) : options;
+      recoveries.push(await this.#recover(rebind, { namespace, pvc: name, ...own }, listSteps));
+    }
     return (
       recoveries.find(({ status }) => status !== 'recovered') ?? {
         ...recoveries[0],
@@ -772,12 +878,12 @@ export class FakeWorld implements World {
   async #evacuate(options: object = {}) {
     const { zone } = this.ec2.volumes.get(await this.#volumeId());
     const input = { zone, addCapacity: false, zonalShift: false, ...options };
-    const listSteps = (work, context) =>
-      listZoneSteps(work, { pvcs: {} }, context).filter(({ id }) =>
+    const listSteps = (work, context, _facts, memory) =>
+      listZoneSteps(work, memory, context).filter(({ id }) =>
         /^(stop-pods|snapshot-volumes|create-volumes|save-definitions|move-)/.test(id),
       );
     const recovery = await this.#recover(
-      { assess: assessZone, decide: decideZone, dryRun: dryRunVolumes },
+      { assess: assessZone, decide: decideZone, dryRun: dryRunVolumes, scenario: evacuation },
       input,
       listSteps,
     );
@@ -788,9 +894,9 @@ export class FakeWorld implements World {
   /** Follows the command that a refusal prints. */
   async #restore(cluster: string, options: object = {}): Promise<Recovery> {
     const input = { cluster, namespaces: [namespace], backup: 'latest', ...options };
-    const recovery = await this.#recover(restore, input, (work, context) => [
+    const recovery = await this.#recover(restore, input, (work, context, _facts, memory) => [
       ...listSnapshotUndeleteSteps(work),
-      ...listClaimDataSteps(work, restore.scenario.memory(work), context),
+      ...listClaimDataSteps(work, memory, context),
       { run: () => this.#restoreWithVelero(cluster, work.backup) },
       ...listMarkSteps(work, {}, context),
     ]);

@@ -1,6 +1,12 @@
 /** With `asOf`, the same losses are recovered, from restore points at or before that time. */
 
-import { describeAsOf, parseAsOf, refuseAsOf, selectAsOf } from '../../../contracts/restore-points/as-of.ts';
+import {
+  describeAsOf,
+  offerNextPoint,
+  parseAsOf,
+  refuseAsOf,
+  selectAsOf,
+} from '../../../contracts/restore-points/as-of.ts';
 import { entryOf } from '../../../errors/codes.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import { previewWithFacts } from '../../engine/preview-plan.ts';
@@ -63,10 +69,11 @@ async function previewEtcdAsOf(
   }
   // A named snapshot also rules out a rebuild from a surviving member, whose data is newer.
   const timed = { ...part, input: { ...part.input, snapshot: selection.chosen.label } };
-  return { part: timed, foreseen: addWarning(await previewChild(timed, context), describeAsOf(selection, asOf)) };
+  const warnings = [describeAsOf(selection, asOf), ...offerNextPoint(selection, asOf)];
+  return { part: timed, foreseen: addWarnings(await previewChild(timed, context), warnings) };
 }
 
-function addWarning(preview: PlanPreview, warning: string): PlanPreview {
+function addWarnings(preview: PlanPreview, warnings: readonly string[]): PlanPreview {
   if (preview.kind !== 'planned') return preview;
-  return { ...preview, plan: { ...preview.plan, warnings: [warning, ...preview.plan.warnings] } };
+  return { ...preview, plan: { ...preview.plan, warnings: [...warnings, ...preview.plan.warnings] } };
 }

@@ -3,7 +3,7 @@ import type { RestoreSurvey } from '../../../activities/restore/core/contract.ts
 import { isAtOrBefore, refuseAsOf, selectAsOf, warnOfFutureAsOf } from '../../../contracts/restore-points/as-of.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
-import { describeChosen, isSelectedByAsOf, listNeighbours } from '../../shared/velero/as-of.ts';
+import { describeChosen, isSelectedByAsOf, listNeighbours, offerNextBackup } from '../../shared/velero/as-of.ts';
 import type { RestoringInput } from './assess.ts';
 import type { RestoreFacts } from './model.ts';
 
@@ -40,12 +40,14 @@ export function describeAsOfChoice(
   if (asOf === undefined) return { warnings: [], approvalReasons: [] };
   const isInTime = isAtOrBefore(dataAt, asOf);
   const chosen = { label: `Velero backup ${backup.name}`, dataAt: isInTime ? dataAt : backup.startedAt };
+  const others = [...listNeighbours(found), ...otherPoints];
   const newer = isInTime
     ? 'its volume data is older, but its objects may be newer'
     : `its data is from up to ${formatTime(dataAt ?? 'an unknown time')}`;
   return {
     warnings: [
-      describeChosen(chosen, [...listNeighbours(found), ...otherPoints], asOf),
+      describeChosen(chosen, others, asOf),
+      ...offerNextBackup(chosen, others, asOf),
       ...warnOfFutureAsOf(asOf, now),
     ],
     approvalReasons: isAtOrBefore(backup.completedAt, asOf)

@@ -4,14 +4,17 @@ import { prefetch } from '../../engine/concurrency.ts';
 import { findMigration } from '../../engine/migration/migration.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { dryRunChanges, readClaimFacts } from '../../shared/volumes/proxies.ts';
+import { findClaimDefinition } from './claim-plan.ts';
 import { decide } from './decide.ts';
 import { dryRunInput } from './dry-run.ts';
 import type { RebindFacts, RebindRequest } from './model.ts';
 import { withPeers } from './peers/assess.ts';
 import { findBatchZone, listBatch, toBatchRequest } from './pod-batch.ts';
+import { withPrintedTime } from './restore-points/printed-time.ts';
 import { readHistorySources } from './restore-points/read-sources.ts';
 import { toSiblingRequest } from './restore-points/siblings.ts';
-import { dryRunSource, findCopies, readOptional, withBackedUpClaim, withOtherSources } from './sources/assess.ts';
+import { dryRunSource, findCopies, readOptional, withOtherSources } from './sources/assess.ts';
+import { withBackedUpPvc } from './sources/backed-up-pvc.ts';
 
 /** If a PVC of the batch cannot join it, the plan restores only the requested one, and says so. */
 export async function assess(admitted: RebindRequest, context: ScenarioContext): Promise<RebindFacts> {
@@ -40,13 +43,7 @@ async function assessPvc(
   context: ScenarioContext,
   batch?: readonly string[],
 ): Promise<RebindFacts> {
-  const getCopies = prefetch(() => findCopies(admitted.input));
-  const sources = await withOtherSources(
-    admitted,
-    await withPeers(admitted, await readFacts(admitted, batch ?? admitted.returnsWith)),
-    getCopies,
-  );
-  const found = await withSiblings(admitted, await withBackedUpClaim(admitted, sources, context));
+  const found = await readPvc(admitted, context, batch ?? admitted.returnsWith);
   const facts = batch === undefined ? found : { ...found, batch };
   const verdict = decide(admitted, facts, Date.now());
   if (verdict.kind !== 'proceed') return facts;
@@ -69,6 +66,30 @@ async function assessPvc(
     : scaled;
 }
 
+async function readPvc(
+  admitted: RebindRequest,
+  context: ScenarioContext,
+  batch?: readonly string[],
+): Promise<RebindFacts> {
+  const { namespace, pvc } = admitted.input;
+  const getCopies = prefetch(() => findCopies(admitted.input));
+  const read = async (className?: string): Promise<RebindFacts> => {
+    const own = await withPeers(admitted, await readFacts(admitted, batch, className));
+    return withPrintedTime(
+      admitted,
+      await withSiblings(admitted, await withOtherSources(admitted, own, getCopies)),
+      context,
+    );
+  };
+  const facts = await withBackedUpPvc(admitted, await read(), context);
+  const { backedUp, cluster } = facts;
+  if ((cluster.claim ?? cluster.volume ?? findMigration()) !== null) return facts;
+  // The first read assumed the default StorageClass. The PVC's own decides the driver, the file system and the encryption.
+  const className = findClaimDefinition(namespace, pvc, facts, null)?.definition.spec.storageClassName;
+  if (!className || className === cluster.storageClass?.name) return facts;
+  return { ...(await read(className)), ...(backedUp && { backedUp }) };
+}
+
 /** Each sibling costs about five activities. Any further ones count as live, which needs approval. */
 const maxSiblings = 16;
 
@@ -76,19 +97,24 @@ async function withSiblings(admitted: RebindRequest, facts: RebindFacts): Promis
   const claims = (facts.cluster.siblings ?? [])
     .filter((one) => !admitted.returnsWith?.includes(one))
     .slice(0, maxSiblings);
-  if (claims.length === 0) return facts;
-  const verdict = decide(admitted, facts, Date.now());
-  if (verdict.kind !== 'proceed') return facts;
-  const { source, dataFrom } = verdict.work;
-  // Earlier releases read no siblings for an existing volume.
-  if (source.kind === 'ebs-volume' && !source.undelete && (dataFrom === 'now' || findMigration() !== null))
-    return facts;
+  if (claims.length === 0 || !mayLoseData(admitted, facts)) return facts;
   const unread = [...(facts.unread ?? [])];
   const read = async (claim: string) => [{ claim, facts: await readFacts(toSiblingRequest(admitted, claim)) }];
   const siblings = await Promise.all(
     claims.map((claim) => readOptional(`PVC ${claim}`, () => read(claim), [], unread)),
   );
   return { ...facts, siblings: siblings.flat(), unread };
+}
+
+function mayLoseData(admitted: RebindRequest, facts: RebindFacts): boolean {
+  const verdict = decide(admitted, facts, Date.now());
+  // A migration has only the reads that the earlier release made.
+  const isCurrent = findMigration() === null;
+  // A printed time, or the definition in a backup, may still lift a refusal.
+  if (verdict.kind !== 'proceed')
+    return isCurrent && (admitted.input.asOf !== undefined || facts.cluster.claim === null);
+  const { source, dataFrom } = verdict.work;
+  return source.kind !== 'ebs-volume' || source.undelete === true || (isCurrent && dataFrom !== 'now');
 }
 
 function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimFacts {
@@ -99,7 +125,11 @@ function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimF
   return { ...rest, consumers, siblings: member.pvcs.filter((name) => name !== input.pvc) };
 }
 
-async function readFacts(admitted: RebindRequest, batch?: readonly string[]): Promise<RebindFacts> {
+async function readFacts(
+  admitted: RebindRequest,
+  batch?: readonly string[],
+  storageClassName?: string,
+): Promise<RebindFacts> {
   const { cluster: name, namespace, pvc, volumeId, zone } = admitted.input;
   const cluster = withMember(
     await readClaimFacts({
@@ -109,6 +139,7 @@ async function readFacts(admitted: RebindRequest, batch?: readonly string[]): Pr
       ...(volumeId && { volumeId }),
       ...(zone && { targetZone: zone }),
       ...(batch && { batch }),
+      ...(storageClassName && { storageClassName }),
     }),
     admitted,
   );

@@ -71,8 +71,36 @@ interface FoundDefinition {
 export function findClaimDefinition(
   namespace: string,
   name: string,
-  { cluster: facts, saved, backedUp }: RebindFacts,
+  facts: RebindFacts,
   snapshotSizeGiB: number | null,
+): FoundDefinition | null {
+  const { backedUp, cluster } = facts;
+  const known = findOwnDefinition(namespace, name, facts);
+  if (backedUp !== undefined && (known === null || isSameStorage(known.definition, asClaim(backedUp.claim))))
+    return { definition: asClaim(backedUp.claim), basis: `its definition in backup ${backedUp.backup}` };
+  if (known !== null || snapshotSizeGiB === null) return known;
+  const definition = buildMinimalClaim(namespace, name, {
+    accessModes: ['ReadWriteOnce'],
+    storage: `${snapshotSizeGiB}Gi`,
+    ...(cluster.storageClass && { storageClassName: cluster.storageClass.name }),
+  });
+  return { definition, basis: 'the size of the snapshot, ReadWriteOnce and the default StorageClass' };
+}
+
+/** Otherwise the PVC was recreated since the backup, and the saved one would not bind its PV. A template may name no class. */
+function isSameStorage({ spec }: PersistentVolumeClaim, { spec: saved }: PersistentVolumeClaim): boolean {
+  return (
+    (spec.storageClassName ?? saved.storageClassName) === saved.storageClassName &&
+    (spec.volumeMode === 'Block') === (saved.volumeMode === 'Block') &&
+    (saved.accessModes ?? []).every((mode) => spec.accessModes?.includes(mode))
+  );
+}
+
+/** From the cluster, or from an earlier recovery. */
+function findOwnDefinition(
+  namespace: string,
+  name: string,
+  { cluster: facts, saved }: RebindFacts,
 ): FoundDefinition | null {
   if (facts.claim !== null) return { definition: asClaim(facts.claim.definition), basis: 'its current definition' };
   const kept = saved.find(({ kind }) => kind === 'PersistentVolumeClaim');
@@ -85,15 +113,7 @@ export function findClaimDefinition(
     const volume = facts.volume.definition as unknown as PersistentVolume;
     return { definition: claimFromVolume(volume, namespace, name), basis: `PV ${facts.volume.name}` };
   }
-  if (backedUp !== undefined)
-    return { definition: asClaim(backedUp.claim), basis: `its definition in backup ${backedUp.backup}` };
-  if (snapshotSizeGiB === null) return null;
-  const definition = buildMinimalClaim(namespace, name, {
-    accessModes: ['ReadWriteOnce'],
-    storage: `${snapshotSizeGiB}Gi`,
-    ...(facts.storageClass && { storageClassName: facts.storageClass.name }),
-  });
-  return { definition, basis: 'the size of the snapshot, ReadWriteOnce and the default StorageClass' };
+  return null;
 }
 
 /**

@@ -91,8 +91,10 @@ export interface RebindFacts {
   readonly peers?: readonly SurvivingPeer[];
   /** Copies of the PVC in backup tools; absent for a sibling. */
   readonly tools?: ClaimCopies;
-  /** The PVC in a Velero backup; read only if no other definition remains. */
+  /** The PVC in a Velero backup; read only if it was deleted. */
   readonly backedUp?: { readonly backup: string; readonly claim: KubernetesObject };
+  /** The IDs of the restore points after `asOf` whose backup or round has that printed time. */
+  readonly namedByTime?: readonly string[];
   /** Zones with Fast Snapshot Restore for the chosen snapshot; absent where that is not known. */
   readonly fastZones?: readonly string[];
   /** Permissions that the worker lacks to restore the chosen backup copy. */

@@ -6,10 +6,11 @@ import type { OffsiteSurvey } from '../../../activities/offsite/contract.ts';
 import type { StorageLocationSummary } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, FileCopies, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
 import { type History, readPvcHistory } from '../../../contracts/restore-points/history/read-history.ts';
-import { epoch, explainEarlierPvc, isAbandoned } from '../../../contracts/restore-points/lineage.ts';
+import { epoch, explainEarlierPvc, findLastWrite, isAbandoned } from '../../../contracts/restore-points/lineage.ts';
 import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { formatTime } from '../../../lib/text.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import type { RestorePoint, RestoreProof } from './contract.ts';
@@ -78,6 +79,20 @@ export function flagOtherLineage(points: readonly FoundPoint[], { standing, reco
 
 export function withDoubt(point: FoundPoint, doubt: string): FoundPoint {
   return { ...point, certain: false, because: point.because === null ? doubt : `${point.because}. ${doubt}` };
+}
+
+/** After an undo, the snapshots that a policy took of the unused volume count again. Their time belongs to other data. */
+export function noteIdleVolumes(points: readonly FoundPoint[], { standing, records }: PointFacts): FoundPoint[] {
+  const lineages = new Map(standing.claims.map((claim) => [pathOf(claim), claim.lineage]));
+  return points.map((point) => {
+    const { claim, certain, takenAt, because } = point;
+    const { revived } = lineages.get(claim ?? '') ?? records?.[claim ?? '']?.lineage ?? {};
+    if (revived === undefined || !certain || takenAt === null) return point;
+    const leftAt = findLastWrite(toCandidate(point), revived);
+    if (leftAt === takenAt) return point;
+    const note = `its volume had been out of service since ${formatTime(leftAt)}, so select it by name, not by its time`;
+    return { ...point, because: because === null ? note : `${because}. ${note}` };
+  });
 }
 
 function explainPassedOver(

@@ -5,7 +5,16 @@ import { groupBy } from '../../../lib/objects.ts';
 import { backupObstacle, explainUnsaved } from '../velero/coverage.ts';
 import type { RestoreProof } from './contract.ts';
 import type { PointFacts } from './found-point.ts';
-import { driverOf, type FoundPoint, flagOtherLineage, lastOf, newestFirst, noLocation, pathOf } from './found-point.ts';
+import {
+  driverOf,
+  type FoundPoint,
+  flagOtherLineage,
+  lastOf,
+  newestFirst,
+  noLocation,
+  noteIdleVolumes,
+  pathOf,
+} from './found-point.ts';
 import { kastenPoints } from './kasten-points.ts';
 import { offsitePoints } from './offsite-points.ts';
 import { snapshotPoints } from './snapshot-points.ts';
@@ -29,7 +38,7 @@ export function pointsOf(facts: PointFacts, proofs: readonly RestoreProof[]): re
   const byVelero = Object.entries(saved).flatMap(([backup, volumes]) =>
     (volumes ?? []).flatMap((volume) => savedPoint(volume, backup, known, facts)),
   );
-  return flagOtherLineage([...points, ...byVelero], facts)
+  return noteIdleVolumes(flagOtherLineage([...points, ...byVelero], facts), facts)
     .map(provedBy(proofs, facts))
     .toSorted(newestFirst);
 }
@@ -62,9 +71,11 @@ function fileCopyPoint(copy: FileCopy, facts: PointFacts): FoundPoint {
     phase !== 'Completed' || handle === null
       ? `Velero reports it as ${phase}${message === null ? '' : `: ${message}`}`
       : bucketObstacle(backup, facts);
+  // A namespace restore takes all file copies from one backup, which only its start selects.
+  const takenAt = facts.standing.backups.find(({ name }) => name === backup)?.startedAt ?? startedAt;
   return {
     ...{ kind: 'file-copy', name: backup, maker: null, claim: `${namespace}/${claim}`, namespaces: [] },
-    ...{ takenAt: startedAt, sizeBytes, usable: because === null, because, certain: true, provedAt: null },
+    ...{ takenAt, sizeBytes, usable: because === null, because, certain: true, provedAt: null },
     ...placeOf(storageLocation, facts),
     keys: [veleroKey(backup, `${namespace}/${claim}`), ...(handle === null ? [] : [snapshotKey(handle)])],
   };

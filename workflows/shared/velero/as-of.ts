@@ -3,7 +3,8 @@ import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/cor
 import {
   describeAsOf,
   isAtOrBefore,
-  parseAsOf,
+  isPrintedAs,
+  offerNextPoint,
   selectAsOf,
   type TimedPoint,
 } from '../../../contracts/restore-points/as-of.ts';
@@ -16,7 +17,7 @@ export function isSelectedByAsOf(
   { backup, dataAt = null }: Pick<RestoreSurvey, 'backup' | 'dataAt'>,
   asOf: string,
 ): boolean {
-  return isAtOrBefore(dataAt, asOf) || Date.parse(backup.startedAt ?? '') === parseAsOf(asOf);
+  return isAtOrBefore(dataAt, asOf) || isPrintedAs(backup.startedAt, asOf);
 }
 
 /** The backups on either side of the one that was found. Pure. */
@@ -29,4 +30,9 @@ export function describeChosen(chosen: TimedPoint, others: readonly TimedPoint[]
   const isSkipped = ({ dataAt }: TimedPoint) =>
     isAtOrBefore(dataAt, asOf) && Date.parse(dataAt ?? '') > Date.parse(chosen.dataAt ?? '');
   return describeAsOf(selectAsOf([chosen, ...others.filter((one) => !isSkipped(one))], asOf), asOf);
+}
+
+/** Offers the first of the others after `asOf`, if that time narrowly misses it. Pure. */
+export function offerNextBackup(chosen: TimedPoint, others: readonly TimedPoint[], asOf: string): string[] {
+  return offerNextPoint({ chosen: selectAsOf([chosen], asOf).chosen, next: selectAsOf(others, asOf).next }, asOf);
 }

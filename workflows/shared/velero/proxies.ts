@@ -45,7 +45,7 @@ export const { readVeleroSettings } = proxyReads<InventoryActivities>(reading);
 export const { readVeleroHealth } = proxyReads<VeleroActivities>(waiting(limits.health + margin));
 export const { findBackup } = proxyReads<RestoreActivities>(reading);
 export const { listBackupChanges, findInEarlierBackups } = proxyReads<ChangeActivities>(surveying);
-export const { surveyRestore, judgeRestored, readSavedClaim } = proxyReads<RestoreActivities>(surveying);
+export const { surveyRestore, judgeRestored } = proxyReads<RestoreActivities>(surveying);
 export const { createRestore } = proxyActivities<VeleroActivities>(changing);
 export const { holdWebhooks, saveReplaced, removeReplaced, putResourceModifiers } =
   proxyActivities<RestoreActivities>(changing);

@@ -10,7 +10,7 @@ import {
 } from '../../../../contracts/restore-points/as-of.ts';
 import { formatTime, plural } from '../../../../lib/text.ts';
 import { refuse } from '../../../engine/scenario.ts';
-import { describeChosen } from '../../../shared/velero/as-of.ts';
+import { describeChosen, offerNextBackup } from '../../../shared/velero/as-of.ts';
 import { describeSubject } from '../as-of.ts';
 import { describeMismatch, listMismatchProblems, refuseMismatch } from '../claim-data/plan.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
@@ -89,6 +89,7 @@ export function decideKasten(
           ? []
           : [
               describeChosen({ label: describePoints(points), dataAt: work.dataFrom }, around, asOf),
+              ...offerNextBackup({ label: describePoints(points), dataAt: work.dataFrom }, around, asOf),
               'K10 records when its backup started, and takes its snapshots shortly afterwards: choose an `asOf` that leaves time for that',
               ...warnOfFutureAsOf(asOf, now),
             ]),

@@ -129,7 +129,19 @@ function toSource(member: DatabaseMember, verdict: Proceeding, now: number): Sou
   const isEarlier = Date.parse(time) < Date.parse(member.pvcs[0]?.createdAt ?? '');
   const doubt = isEarlier ? `it is of an earlier member with the name ${member.name}` : null;
   const isUndated = dataFrom === 'unknown';
-  return { kind: 'volume', id, volume: null, backup: null, time, isUndated, doubt, member, verdict };
+  // The member's plan has applied `asOf` already.
+  return {
+    kind: 'volume',
+    id,
+    volume: null,
+    backup: null,
+    time,
+    isUndated,
+    isNamedByTime: !isUndated,
+    doubt,
+    member,
+    verdict,
+  };
 }
 
 /** The other members' snapshots are of other moments, and a standby that is ahead of its primary never follows it. */

@@ -3,13 +3,16 @@
 import type { TimedPoint } from '../../../../contracts/restore-points/as-of.ts';
 import {
   describeAsOf,
+  describeLatePoint,
+  isAtOrBefore,
+  offerNextPoint,
   parseAsOf,
   refuseAsOf,
   selectAsOf,
   warnOfFutureAsOf,
 } from '../../../../contracts/restore-points/as-of.ts';
 import { listAbandonedAt, listEntries } from '../../../../contracts/restore-points/lineage.ts';
-import { listEligible } from '../../../../contracts/restore-points/select.ts';
+import { listEligible, listNextPoints } from '../../../../contracts/restore-points/select.ts';
 import type { Code } from '../../../../errors/codes.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
@@ -65,15 +68,32 @@ export function explainAsOf(
   const { timed, undated } = listTimedPoints(lineage, asOf);
   const older = timed.filter(({ dataAt }) => Date.parse(dataAt ?? '') < Date.parse(dataFrom));
   const used = { label: labelOf(source), dataAt: dataFrom };
-  const shown = { ...selectAsOf([used, ...older], asOf), next: selectAsOf(timed, asOf).next };
+  const isLate = dataFrom !== 'unknown' && !isAtOrBefore(dataFrom, asOf);
+  const shown = {
+    ...selectAsOf([used, ...older], isLate ? dataFrom : asOf),
+    next: selectAsOf(timed, isLate ? dataFrom : asOf).next,
+  };
+  const late = isLate ? [describeLatePoint(withBackupName(used.label, lineage), dataFrom)] : [];
+  const [next] = listNextPoints({ ...lineage, candidates: lineage.points }, asOf);
+  const offer =
+    next &&
+    offerNextPoint(
+      { ...shown, next: { label: next.label ?? withBackupName(next.id, lineage), dataAt: next.time } },
+      asOf,
+    );
   const { doubts = [], warnings = [] } = describeReplacedData(input, facts, dataFrom);
   // A snapshot in the Recycle Bin has no time yet.
   const choice = `${dataFrom === 'unknown' ? 'outside the Recycle Bin, ' : ''}${describeAsOf(shown, asOf)}`;
   return {
-    doubts,
-    warnings: [choice, ...warnOfFutureAsOf(asOf, now), ...undated, ...warnings],
+    doubts: [...doubts, ...late],
+    warnings: [choice, ...late, ...(offer ?? []), ...warnOfFutureAsOf(asOf, now), ...undated, ...warnings],
     routine: [choice, ...warnings],
   };
+}
+
+function withBackupName(label: string, { points }: PvcLineage): string {
+  const backup = points.find(({ id }) => id === label)?.backup;
+  return backup ? `${label} (backup ${backup})` : label;
 }
 
 export function labelOf(source: DataSource): string {

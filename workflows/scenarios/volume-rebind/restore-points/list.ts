@@ -25,7 +25,9 @@ function listPoints(request: RebindRequest, facts: RebindFacts): RebindPoint[] {
       : route.kind === 'ebs'
         ? listEbsPoints(request, facts)
         : [];
-  return [...snapshots, ...listCopyPoints(request, facts)];
+  return [...snapshots, ...listCopyPoints(request, facts)].map((one) =>
+    facts.namedByTime?.includes(one.id) ? { ...one, isNamedByTime: true } : one,
+  );
 }
 
 /** `points` are only the PVC's own, and `abandoned` includes `presumed`. */

@@ -6,7 +6,6 @@ import { failureFacts } from '../../../engine/failure.ts';
 import { findMigration } from '../../../engine/migration/migration.ts';
 import { tryRead } from '../../../engine/retries.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
-import { readSavedClaim, readVeleroSettings } from '../../../shared/velero/proxies.ts';
 import {
   findClaimCopies,
   findFastRestores,
@@ -15,7 +14,6 @@ import {
   rehearseCreateVolume,
   rehearseSnapshotFetch,
 } from '../../../shared/volumes/proxies.ts';
-import { findClaimDefinition } from '../claim-plan.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts, RebindPlanData } from '../model.ts';
 import { findLineage } from '../restore-points/list.ts';
@@ -46,25 +44,6 @@ export async function withOtherSources(
   if (findRbdPool(facts.cluster) === null) return { ...facts, tools, unread };
   const mirrors = await readOptional('RBD mirroring', () => findMirroredPools({ cluster }), [], unread);
   return { ...facts, tools, mirrors, unread };
-}
-
-/** A restore point supplies the definition as well as the data. Reading it means downloading the backup. */
-export async function withBackedUpClaim(
-  { input }: Admitted<VolumeRebindInput>,
-  facts: RebindFacts,
-  { recoveryId, workflowId }: ScenarioContext,
-): Promise<RebindFacts> {
-  const { cluster, namespace, pvc: name } = input;
-  const backup = facts.tools?.copies.find(({ from }) => from.kind !== 'kasten')?.name;
-  if (backup === undefined || findClaimDefinition(namespace, name, facts, null) !== null || findMigration() !== null)
-    return facts;
-  const unread = [...(facts.unread ?? [])];
-  const read = async (): ReturnType<typeof readSavedClaim> => {
-    const { veleroNamespace } = await readVeleroSettings({ cluster });
-    return readSavedClaim({ cluster, veleroNamespace, recoveryId, workflowId, backup, claim: { namespace, name } });
-  };
-  const claim = await readOptional(`the PVC in backup ${backup}`, read, null, unread);
-  return { ...facts, unread, ...(claim && { backedUp: { backup, claim } }) };
 }
 
 type Copies = Awaited<ReturnType<typeof findCopies>>;
