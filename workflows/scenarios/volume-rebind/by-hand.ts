@@ -116,7 +116,8 @@ until FOUND=$(${kubectl} get volumeattachments -o json) && jq -e --arg pv "\${PV
 echo "nothing holds $PV"`,
         note:
           'The patch stops a StatefulSet from deleting its PVCs on scale-down. If the wait exceeds six minutes, the node is dead: see ' +
-          'node-replacement. Never delete a VolumeAttachment by hand.',
+          'node-replacement. Never delete a VolumeAttachment by hand. Only if it has a `detachError` and EC2 reports its volume as not found, run ' +
+          `\`${kubectl} patch volumeattachment NAME --type merge -p '{"metadata":{"finalizers":null}}'\`.`,
       },
       {
         what: 'Choose the zone and size.',
