@@ -21,6 +21,7 @@ import { unlessProved } from './afterwards.ts';
 import { approveWhenAsked } from './approve.ts';
 import { reportOf, unlike } from './expectations.ts';
 import type { Ground, ScenarioMatrix, Situation } from './scenario-matrix.ts';
+import { rotatedPassword } from './situations/rotated-password.ts';
 
 const [region, sharer] = ['eu-west-1', '444455556666'];
 
@@ -187,6 +188,7 @@ const situations = {
     end: /"status":"refused".*copy-not-restorable.*(checksum|decrypt)/,
   }),
   'lost-node': lostNode,
+  'rotated-password': rotatedPassword('volume-rebind'),
   'kasten-claim': situation({ ...kasten, proves: 'k10-restore-point' }),
   'kasten-claim-cancelled': situation({ ...kasten, cancelledIn: 'bindVolumeSets+', end: undone }),
 };
@@ -199,6 +201,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
   situations,
   storeLostIn: ['kasten-claim'],
   entries: {
+    findChangedSecrets: [once('rotated-password')],
+    revertSecrets: [{ situation: 'rotated-password', points: ['effect', 'cancelled'] }],
     findFastRestores: [once('fast-restore')],
     rehearseSnapshotFetch: [once('shared')],
     startSnapshotFetch: [once('archived'), { situation: 'other-region' }],

@@ -5,6 +5,7 @@
 
 import { boundedId } from '../../../contracts/recovery/identity.ts';
 import type { InitializationInput, RecoveryInput } from '../../../contracts/recovery/input.ts';
+import type { SecretPolicy } from '../../../contracts/restore-selection.ts';
 
 export interface VolumeRebindInput extends RecoveryInput, InitializationInput {
   readonly namespace: string;
@@ -22,6 +23,8 @@ export interface VolumeRebindInput extends RecoveryInput, InitializationInput {
   readonly asOf?: string;
   /** With `asOf`: whether the pod's other PVCs go back too. Default: true. */
   readonly withSiblings?: boolean;
+  /** Default `revert`, which needs approval. */
+  readonly changedSecrets?: SecretPolicy;
   /** Default: the newest data that is usable within the RTO. */
   readonly prefer?: 'newest' | 'fastest';
   /** Availability Zone of the new volume. Default: the old zone, if the pods can run there. */

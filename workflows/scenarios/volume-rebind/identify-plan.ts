@@ -1,4 +1,5 @@
 import { quiesceFailed } from '../../../contracts/backup-tools.ts';
+import { identifySecrets } from '../../shared/secrets/describe.ts';
 import { checkSet } from '../../shared/volumes/rules.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { listOtherVolumes } from './ebs/other-volumes.ts';
@@ -20,6 +21,7 @@ export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: Vo
   const { lineage: _lineage, lostSiblings: _lostSiblings, attributes, companions, ...stable } = work;
   return {
     ...stable,
+    ...(work.secrets && { secrets: identifySecrets(work.secrets) }),
     ...(companions && {
       companions: companions.map((one, index) => identifyPlan(one, facts.companions?.[index]?.facts ?? facts, input)),
     }),

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { asOfSchema } from '../../../contracts/as-of-schema.ts';
 import { label, subdomain, volumeId, zone } from '../../../contracts/name-schemas.ts';
 import { checkpointedInputFields, initializationFields } from '../../../contracts/recovery/input-schema.ts';
+import { changedSecretsField } from '../../shared/velero/input-schema.ts';
 
 /** Strict, so that a misspelt option does not silently get its default. */
 export const inputSchema = z.strictObject({
@@ -33,6 +34,7 @@ export const inputSchema = z.strictObject({
     .describe(
       'Restore the newest restore point at or before this RFC 3339 time, even if the volume still exists. Default: the newest data.',
     ),
+  changedSecrets: changedSecretsField,
   prefer: z
     .enum(['newest', 'fastest'])
     .optional()

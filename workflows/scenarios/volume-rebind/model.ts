@@ -23,6 +23,7 @@ import type {
 import type { ClaimFacts, DryRunOutcome, VolumeUsers } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { BoundPeer, Consumer, PeerVolume } from '../../../activities/kubernetes/workloads/contract.ts';
 import type { ManagedDatabase } from '../../../activities/operators/core/contract.ts';
+import type { SecretPlan } from '../../../activities/restore/core/contract.ts';
 import type { ClaimCopies, ClaimCopy, Staging, StagingState } from '../../../activities/volume-staging/contract.ts';
 import type { VolumeAttributes } from '../../../contracts/ebs-volume-types.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
@@ -36,6 +37,7 @@ import type {
 } from '../../../contracts/restore-points/lineage-record.ts';
 import type { Candidate } from '../../../contracts/restore-points/select.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
+import type { SecretStepState } from '../../shared/secrets/steps.ts';
 import type { VolumeStepState } from '../../shared/volumes/machine.ts';
 import type { MarkStepState } from '../../shared/volumes/mark-copies.ts';
 import type { PeerSnapshotState } from '../../shared/volumes/peer-snapshots.ts';
@@ -99,6 +101,10 @@ export interface RebindFacts {
   readonly fastZones?: readonly string[];
   /** Permissions that the worker lacks to restore the chosen backup copy. */
   readonly missingRights?: readonly string[] | null;
+  /** Absent if no Secret of the pod has changed since the time of the data. */
+  readonly secrets?: SecretPlan;
+  /** Why that is not known. */
+  readonly secretsUnread?: string;
   /** Absent unless the PVC is on Ceph RBD. */
   readonly mirrors?: readonly MirroredPool[];
   /** Sources that could not be read, one line each. */
@@ -114,6 +120,8 @@ export type RebindRequest = Admitted<VolumeRebindInput> & {
   readonly member?: { readonly cluster: Consumer; readonly pvcs: readonly string[] } | undefined;
   /** For an undo: all PVCs of the namespace that get their former volumes back together, including this one. */
   readonly returnsWith?: readonly string[] | undefined;
+  /** For an undo: the names of the Secrets that it returns itself. Without them, no Secret is compared. */
+  readonly returnedSecrets?: readonly string[] | undefined;
 };
 
 /** A restore point of the PVC, with what its source knows of it. */
@@ -221,6 +229,7 @@ interface CommonPlanData {
   }[];
   /** It gives up data of which off-site copies may exist. */
   readonly marksCopies?: true;
+  readonly secrets?: SecretPlan;
   /** Set if the PVC becomes the only member of its database. */
   readonly onlyMember?: OnlyMember;
   /** The volumes of a peer with newer data, which are snapshotted before the PVC's pod starts. */
@@ -279,7 +288,7 @@ export function isCopyPlan(work: RebindPlanData): work is CopyPlanData {
 export type RebindPlanData = EbsPlanData | CsiPlanData | CopyPlanData;
 
 /** State that the steps record. */
-export interface RebindStepState extends VolumeStepState, PeerSnapshotState, MarkStepState {
+export interface RebindStepState extends SecretStepState, VolumeStepState, PeerSnapshotState, MarkStepState {
   /** The CSI handle of a volume that is provisioned only when its pod starts. Other volumes are in `newVolumes`. */
   volumeId: string | null;
   snapshotName: string | null;

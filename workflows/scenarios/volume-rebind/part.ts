@@ -2,6 +2,7 @@
 
 import { kastenKey, snapshotKey } from '../../../contracts/restore-point-key.ts';
 import type { Scenario } from '../../engine/scenario.ts';
+import { listSecretChecks } from '../../shared/secrets/verify.ts';
 import { listReplacementChecks, reportReplacements } from '../../shared/volumes/replaced.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { computeRecoveryPoint } from './draft.ts';
@@ -15,6 +16,7 @@ import { listDatabaseChecks } from './operator/verify.ts';
 import { outlinePlan } from './outline.ts';
 import { listParts } from './pod-batch.ts';
 import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
+import { withSecretFacts, withSecretPlan } from './secrets.ts';
 import { steps } from './steps.ts';
 import { checks } from './verify.ts';
 
@@ -33,8 +35,8 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData
     plansInActivity: true,
     checkpointed: true,
     target: ({ namespace, pvc }) => `claim ${namespace}/${pvc}`,
-    assess: assessWithOperator,
-    decide: decideWithOperator,
+    assess: async (request, context) => withSecretFacts(request, await assessWithOperator(request, context), context),
+    decide: (request, facts, now) => withSecretPlan(decideWithOperator(request, facts, now), facts),
     outline: (work, facts, admitted) => ('route' in work ? { routine: [] } : outlinePlan(work, facts, admitted)),
     identify: (work, facts, input) =>
       'route' in work
@@ -52,6 +54,7 @@ export const scenario: Scenario<VolumeRebindInput, OperatorFacts, RebindPlanData
         ),
       ),
       ...listDatabaseChecks(work, memory, context),
+      ...listSecretChecks(work, memory, context),
       ...listReplacementChecks(work.cluster, memory, context, {
         hasLostData: () => 'route' in work || work.dataFrom !== 'now' || work.source.kind === 'ebs-volume',
       }),

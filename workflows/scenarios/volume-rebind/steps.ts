@@ -3,6 +3,7 @@ import { withLineage } from '../../../contracts/restore-points/lineage-record.ts
 import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
+import { listSecretRestartSteps, listSecretRevertSteps } from '../../shared/secrets/steps.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import type { Transition } from '../../shared/volumes/machine.ts';
 import { VolumeMachine } from '../../shared/volumes/machine.ts';
@@ -53,6 +54,8 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
   }));
   const member = listOnlyMemberSteps(work, context);
   const strays = ebs?.attachedTo?.map((node) => ({ pvName: ebs.volumeObject.name, node })) ?? [];
+  const lists = { region, bucket: work.bucket };
+  const secrets = listSecretRevertSteps(work, { lists, hasOldVolumes: true }, memory, context);
   const workloads = listBatchWorkloads(work);
   return [
     ...forEachPvc(listSourceSteps),
@@ -69,7 +72,11 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
         ...(fresh?.replica ? [createFlushStep(work, fresh.replica)] : []),
         ...(final ? [final, ...precede('created', saveLineage)] : []),
       ],
-      afterBind: [...(strays.length === 0 ? [] : [createDetachStep(cluster, strays, context)]), ...member.before],
+      afterBind: [
+        ...(strays.length === 0 ? [] : [createDetachStep(cluster, strays, context)]),
+        ...secrets,
+        ...member.before,
+      ],
       objects: { steps: member.primary },
       afterStart: [...listPromotionSteps(work), ...member.after],
     }),
@@ -77,6 +84,7 @@ export function steps(work: RebindPlanData, memory: RebindStepState, context: Sc
     ...listMarkSteps(work, memory, context),
     ...listReadySteps({ ...work, workloads }, machine, context),
     ...member.ready,
+    ...listSecretRestartSteps(work, memory),
   ];
 }
 

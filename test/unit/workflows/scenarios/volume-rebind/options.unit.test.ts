@@ -16,7 +16,15 @@ const examples: Partial<VolumeRebindInput> = {
 
 describe('an option', () => {
   it('has an example here', () => {
-    const others = [...Object.keys(checkpointedInputFields), 'namespace', 'pvc', 'force', 'asOf', 'withSiblings'];
+    const others = [
+      ...Object.keys(checkpointedInputFields),
+      'namespace',
+      'pvc',
+      'force',
+      'asOf',
+      'withSiblings',
+      'changedSecrets',
+    ];
     expect(Object.keys(inputSchema.shape).filter((name) => !others.includes(name))).toEqual(Object.keys(examples));
   });
 
