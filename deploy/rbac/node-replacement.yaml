@@ -25,6 +25,13 @@ rules:
   - apiGroups: [apps]
     resources: [replicasets, statefulsets]
     verbs: [list]
+  # Finds the local PVs of a node, and another node for each of its pods.
+  - apiGroups: [""]
+    resources: [persistentvolumes, namespaces]
+    verbs: [list]
+  - apiGroups: [storage.k8s.io]
+    resources: [csinodes]
+    verbs: [list]
   # Detects other node repair controllers.
   - apiGroups: [apps]
     resources: [deployments, daemonsets]

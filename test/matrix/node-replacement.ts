@@ -6,7 +6,7 @@ import { readyPods } from '../../sandbox/seed/wait-for-workload.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/node-replacement/contract.ts';
 import { endedMachines, wronglyEnded } from '../worlds/nodes/ended-machines.ts';
 import { hangRuntime } from '../worlds/nodes/hung-runtime.ts';
-import { statefulSetOn } from '../worlds/nodes/node-pods.ts';
+import { createLocalVolume, statefulSetOn } from '../worlds/nodes/node-pods.ts';
 import { nodeWorld, replacedProblems, settingsProblems } from '../worlds/nodes/node-world.ts';
 import { settled } from '../worlds/settled-pods.ts';
 import { approveEveryRun } from './approve.ts';
@@ -102,7 +102,47 @@ const fenceOnly: Situation = {
   },
 };
 
+/** The drained node is the only one in the zone of a database, and also has an unused local PV. */
+const withData: Situation = {
+  workflowId: (name) => `${workflowId({ cluster: 'prod' })}/${name}`,
+  async prepare({ sandbox, access, temporal }, name) {
+    const { api } = access;
+    const world = await nodeWorld(sandbox, access, name, { zones: ['a', 'b'] });
+    const before = await world.read();
+    const drained = before.Instances?.find(({ AvailabilityZone }) => AvailabilityZone?.endsWith('b'))?.InstanceId ?? '';
+    const db = { namespace: name, name: 'db', node: world.nodeOf(drained) };
+    const { pv } = createLocalVolume({ ...db, name: 'cache' });
+    const pvName = pv.metadata?.name ?? '';
+    await api.create<V1Namespace>(resources.namespaces, { metadata: { name } });
+    await api.create(resources.volumes, pv);
+    await api.create(resources.statefulSets, statefulSetOn(db, true));
+    await settled(api, db);
+    const stopApproving = approveEveryRun(temporal.client.workflow.getHandle(withData.workflowId(name)));
+    return {
+      input: { ...world.input, drainNodes: [db.node] },
+      async problems(result) {
+        if (result.status !== 'recovered') return [`the run ended ${JSON.stringify(result)} instead of recovered`];
+        await readyPods(api, name, db.name, 1);
+        return [
+          ...(await replacedProblems(world, before, [drained])),
+          ...(result.notes?.some((note) => note.includes(pvName)) ? [] : [`no note names PV ${pvName}`]),
+        ];
+      },
+      async remove() {
+        stopApproving();
+        try {
+          await api.delete(resources.volumes, { name: pvName });
+          await removeNamespace(access, name);
+        } finally {
+          await world.remove();
+        }
+      },
+    };
+  },
+};
+
 const situations = {
+  'node-with-data': withData,
   'node-terminated': afterNodeTerminated('node-replacement'),
   'fence-only': fenceOnly,
   'node-dead': situation('dead'),
@@ -129,6 +169,10 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     readNodes: everyTime,
     readNodeWorkloads: [{ situation: 'fence-only' }],
     hasRoomElsewhere: [{ situation: 'node-hung' }],
+    readLocalVolumes: [{ situation: 'node-with-data' }],
+    previewDrain: drained,
+    placeDrainedPods: [...drained, { situation: 'node-with-data', call: 2 }],
+    findBoundVolumes: [{ situation: 'node-with-data' }],
     readGroups: everyTime,
     readVcpuQuota: everyTime,
     holdGroups: everyTime,

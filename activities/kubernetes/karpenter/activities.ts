@@ -6,6 +6,7 @@ import type { DisruptionBudget, NodePool } from '../api/node-objects.ts';
 import { karpenterKinds } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { NodeDependencies } from '../nodes/activities.ts';
+import { requireApprovedLoss } from '../nodes/local-volumes.ts';
 import type { KarpenterActivities, PauseDisruptionInput } from './contract.ts';
 import { deleteNodeClaims, findNodeClaims, findRemainingNodeClaims, waitNodeClaimsRemoved } from './node-claims.ts';
 
@@ -33,8 +34,11 @@ export function createKarpenterActivities({
      * Safe to retry: each deletion names the NodeClaim's uid, and one that is already terminating is not deleted again.
      * @throws RekindleError `machine-alive` or `instance-state-unknown` before anything is deleted
      */
-    deleteNodeClaims: async ({ cluster, region, nodes }) =>
-      deleteNodeClaims(clusters.cluster(cluster), regions.region(region), nodes, pace),
+    async deleteNodeClaims({ cluster, region, nodes, approvedPvs }) {
+      const port = clusters.cluster(cluster);
+      await requireApprovedLoss(port, nodes, approvedPvs, pace.signal());
+      return deleteNodeClaims(port, regions.region(region), nodes, pace);
+    },
 
     /** Safe to retry: its only change is the taint of `fenceNodes`. At its limit it returns the remaining NodeClaims and does not fail. */
     waitNodeClaimsRemoved: async (input) =>

@@ -30,7 +30,7 @@ export interface KarpenterActivities {
   readNodeClaims(input: Omit<DeleteNodeClaimsInput, 'region'>): Promise<readonly KubernetesDefinition[]>;
   deleteNodeClaims(input: DeleteNodeClaimsInput): Promise<string>;
   waitNodeClaimsRemoved(input: WaitNodeClaimsInput): Promise<RemainingNodeClaims>;
-  findRemainingNodeClaims(input: DeleteNodeClaimsInput): Promise<RemainingNodeClaims>;
+  findRemainingNodeClaims(input: Input<typeof ofNodes>): Promise<RemainingNodeClaims>;
 }
 
 /** Dead nodes, each with the NodeClaim that owned it at planning time. */
@@ -51,12 +51,15 @@ export const karpenterInputs = {
   pauseDisruption: z.strictObject({ ...ofCluster, recoveryId, nodePools: z.array(objectName) }),
   resumeDisruption: z.strictObject({ ...ofCluster, recoveryId }),
   readNodeClaims: z.strictObject({ ...ofCluster, nodes }),
-  deleteNodeClaims: ofNodes,
+  deleteNodeClaims: ofNodes.extend({
+    /** The local PVs whose loss the plan names. */
+    approvedPvs: z.exactOptional(z.array(objectName)),
+  }),
   waitNodeClaimsRemoved: z.strictObject({ ...ofCluster, ...identity, region, nodes, limitSeconds: seconds }),
   findRemainingNodeClaims: ofNodes,
 };
 
 export type PauseDisruptionInput = Input<typeof karpenterInputs.pauseDisruption>;
-export type DeleteNodeClaimsInput = Input<typeof ofNodes>;
+export type DeleteNodeClaimsInput = Input<typeof karpenterInputs.deleteNodeClaims>;
 export type WaitNodeClaimsInput = Input<typeof karpenterInputs.waitNodeClaimsRemoved>;
 export type NodeClaimRef = Input<typeof nodes.element>;

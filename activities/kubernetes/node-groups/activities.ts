@@ -10,8 +10,9 @@ import {
 import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { KubernetesClusters } from '../api/port.ts';
-import { hasRoomElsewhere } from '../scheduler/spare-room.ts';
+import { hasRoomElsewhere } from '../scheduler/leaving-pods.ts';
 import type { AutoscalingActivities, GroupFacts } from './contract.ts';
+import { placeDrainedPods, previewDrain } from './drain-placement.ts';
 import { readGroupHold } from './group-hold.ts';
 import { findBusyNodeGroup, holdGroups, raiseCapacity, requireNoNodeGroupUpdate } from './hold-groups.ts';
 import { releaseGroups } from './release-groups.ts';
@@ -42,6 +43,13 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
   return {
     /** Safe to retry: reads only. */
     hasRoomElsewhere: async ({ cluster, nodes }) => hasRoomElsewhere(clusters.cluster(cluster), nodes, pace.signal()),
+
+    /** Safe to retry: reads only. */
+    previewDrain: async (input) => previewDrain(clusters.cluster(input.cluster), input, pace.signal()),
+
+    /** Safe to retry: reads only. */
+    placeDrainedPods: async (input) =>
+      placeDrainedPods(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
 
     /** Safe to retry: reads only. */
     async readGroups(input) {

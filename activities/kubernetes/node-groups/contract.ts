@@ -2,6 +2,7 @@
  * Replaces nodes through their Auto Scaling groups. The activities suspend scaling processes, add capacity, terminate
  * instances and restore the groups' settings.
  */
+
 import { z } from 'zod';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
 import type { Input } from '../../runtime/checked-inputs.ts';
@@ -17,6 +18,7 @@ import {
   seconds,
   text,
 } from '../../runtime/input-fields.ts';
+import type { Placement } from '../scheduler/contract.ts';
 
 export interface GroupFacts {
   readonly name: string;
@@ -54,7 +56,36 @@ export interface GroupsView {
   readonly well: number;
 }
 
+export interface DrainPreview {
+  readonly placement: Placement;
+  /** The zones in which pods with a volume need a new node. */
+  readonly neededZones: readonly string[];
+}
+
+/** A live node that must not be drained. */
+export interface KeptNode {
+  readonly node: string;
+  /** Its local PVs whose loss is not approved. */
+  readonly pvs: readonly string[];
+  /** Some of its pods that no other node can run. `zone` is that of their volumes. */
+  readonly pods: readonly {
+    readonly name: string;
+    readonly zone: string | null;
+    readonly reasons: readonly string[];
+  }[];
+}
+
+export interface DrainPlacement {
+  readonly kept: readonly KeptNode[];
+  /** The further nodes that would let a kept node go, and how many zones their group spans. */
+  readonly lacking: readonly { readonly group: string; readonly nodes: number; readonly zones: number }[];
+  /** Empty new nodes that are not needed. */
+  readonly surplus: readonly PlannedNode[];
+}
+
 export interface AutoscalingActivities {
+  previewDrain(input: PreviewDrainInput): Promise<DrainPreview>;
+  placeDrainedPods(input: PlaceDrainInput): Promise<DrainPlacement>;
   hasRoomElsewhere(input: Input<typeof autoscalingInputs.hasRoomElsewhere>): Promise<boolean>;
   readGroups(input: ReadGroupsInput): Promise<GroupsView>;
   holdGroups(input: HoldGroupsInput): Promise<string>;
@@ -66,6 +97,8 @@ export interface AutoscalingActivities {
 
 const place = { ...ofCluster, region } as const;
 const held = { ...place, ...identity } as const;
+/** The local PVs whose loss the plan names. */
+const approvedPvs = z.array(objectName);
 const instanceIds = z.array(awsId);
 const nodes = z.array(
   z.object({
@@ -83,6 +116,19 @@ const groups = <Fields extends z.core.$ZodLooseShape>(fields: Fields) =>
 
 export const autoscalingInputs = {
   hasRoomElsewhere: z.strictObject({ ...ofCluster, nodes: z.array(objectName) }),
+  previewDrain: z.strictObject({
+    ...ofCluster,
+    nodes: z.array(objectName),
+    groups: groups({ zones: z.array(text), memberIds: instanceIds }),
+  }),
+  placeDrainedPods: z.strictObject({
+    ...held,
+    nodes,
+    groups: groups({ formerMembers: instanceIds }),
+    approvedPvs,
+    /** How long a Ready node may take to accept pods. */
+    limitSeconds: seconds,
+  }),
   readGroups: z.strictObject({
     ...place,
     /** Null: the cluster's groups in the inventory, and those of its EKS managed node groups. */
@@ -121,6 +167,7 @@ export const autoscalingInputs = {
     nodes,
     /** `dead`: EC2 must confirm it. `drained`: each node must be cordoned and have no evictable pods. */
     as: z.enum(['dead', 'drained']),
+    approvedPvs: z.exactOptional(approvedPvs),
     limitSeconds: seconds,
   }),
   releaseGroups: z.strictObject({
@@ -138,6 +185,8 @@ export const autoscalingInputs = {
 };
 
 export type ReadGroupsInput = Input<typeof autoscalingInputs.readGroups>;
+export type PreviewDrainInput = Input<typeof autoscalingInputs.previewDrain>;
+export type PlaceDrainInput = Input<typeof autoscalingInputs.placeDrainedPods>;
 export type HoldGroupsInput = Input<typeof autoscalingInputs.holdGroups>;
 export type RaiseCapacityInput = Input<typeof autoscalingInputs.raiseCapacity>;
 export type WaitReplacementsInput = Input<typeof autoscalingInputs.waitReplacements>;

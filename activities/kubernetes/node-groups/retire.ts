@@ -17,6 +17,7 @@ import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { explainUndrained, keepCordoned, listOccupiedNodes } from '../nodes/drain.ts';
+import { requireApprovedLoss } from '../nodes/local-volumes.ts';
 import { listLiveNodes } from '../nodes/terminated-instances.ts';
 import type { PlannedNode, RetireInput } from './contract.ts';
 import { getGroupsByName, getHeldGroup } from './hold-groups.ts';
@@ -45,6 +46,7 @@ export async function retireMachines(
     members.filter((one) => ids.includes(one.instanceId) && isOutOfService(one)),
   );
   if (taken.length > 0) throw new RekindleError('drifted', `no instance was terminated: ${describeMembers(taken)}`);
+  await requireApprovedLoss(port, input.nodes, input.approvedPvs, pace.signal());
   if (input.as === 'dead') await requireDead(port, region, input.nodes, pace);
   else await requireDrained(port, input.nodes, pace);
   let ended = 0;

@@ -5,6 +5,7 @@ import { clearNodes } from './clear-nodes.ts';
 import type { NodeActivities } from './contract.ts';
 import { drainNodes, uncordonNodes } from './drain.ts';
 import { fenceNodes, unfenceNodes } from './fencing.ts';
+import { findBoundVolumes, readLocalVolumes } from './local-volumes.ts';
 import { readNodeWorkloads } from './node-workloads.ts';
 import { readNodes } from './read-nodes.ts';
 import { waitPodsRescheduled, waitPodsStarted } from './rescheduled-pods.ts';
@@ -23,6 +24,12 @@ export function createNodeActivities({ clusters, regions, pace = activityRuntime
 
     /** Safe to retry: reads only. Lists pods, VolumeAttachments, PVCs and ReplicaSets. */
     readNodeWorkloads: async ({ cluster, nodes }) => readNodeWorkloads(clusters.cluster(cluster), nodes, pace.signal()),
+
+    /** Safe to retry: reads only. Lists nodes, pods, PVCs and PVs. */
+    readLocalVolumes: async ({ cluster, nodes }) => readLocalVolumes(clusters.cluster(cluster), nodes, pace.signal()),
+
+    /** Safe to retry: reads only. */
+    findBoundVolumes: async ({ cluster, pvs }) => findBoundVolumes(clusters.cluster(cluster), pvs, pace.signal()),
 
     /**
      * Safe to retry: skips nodes that this recovery has tainted. @throws RekindleError `machine-alive` if a node is

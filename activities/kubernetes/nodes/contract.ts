@@ -122,7 +122,33 @@ export interface RescheduledNode {
   readonly workloads: readonly WorkloadStatus[];
 }
 
+/** A PV whose data is on the disks of nodes. */
+export interface LocalVolume {
+  readonly pv: string;
+  readonly uid: string;
+  /** ISO 8601. */
+  readonly createdAt: string | null;
+  readonly nodes: readonly string[];
+  /** Its current or last PVC. */
+  readonly pvc: { readonly namespace: string; readonly name: string } | null;
+  readonly isBound: boolean;
+  /** When another PVC took that name, ISO 8601. */
+  readonly replacedAt: string | null;
+  /** The unfinished pods that use it. */
+  readonly pods: readonly string[];
+}
+
+export interface LocalVolumes {
+  readonly volumes: readonly LocalVolume[];
+  /** PVs that may be on any node. */
+  readonly unlocated: readonly string[];
+  /** The worker may not list PVs, so `volumes` follows from the PVCs. */
+  readonly isInferred: boolean;
+}
+
 export interface NodeActivities {
+  readLocalVolumes(input: Input<typeof nodeInputs.readLocalVolumes>): Promise<LocalVolumes>;
+  findBoundVolumes(input: Input<typeof nodeInputs.findBoundVolumes>): Promise<readonly string[]>;
   readNodes(input: Input<typeof nodeInputs.readNodes>): Promise<NodesView>;
   readNodeWorkloads(input: Input<typeof nodeInputs.readNodeWorkloads>): Promise<readonly NodeWorkloads[]>;
   fenceNodes(input: FenceInput): Promise<string>;
@@ -143,6 +169,8 @@ const workloads = z.array(z.object({ kind: text, namespace: name, name: text, po
 export const nodeInputs = {
   readNodes: z.strictObject({ ...ofCluster, named: z.array(objectName) }),
   readNodeWorkloads: z.strictObject({ ...ofCluster, nodes: z.array(objectName) }),
+  readLocalVolumes: z.strictObject({ ...ofCluster, nodes: z.array(objectName) }),
+  findBoundVolumes: z.strictObject({ ...ofCluster, pvs: z.array(objectName) }),
   fenceNodes: z.strictObject({ ...marked, region }),
   unfenceNodes: ofRecovery,
   clearNodes: z.strictObject({

@@ -22,7 +22,7 @@ export function explainUnschedulable(
   if (ready !== 'True') return 'not ready';
   if (node.spec.unschedulable === true) return 'cordoned';
   const reason = explainTaints(node, pod) ?? explainNodeAffinity(node, pod);
-  if (reason !== null || volumePlaces.every((place) => place.some((term) => matches(node, term)))) return reason;
+  if (reason !== null || volumePlaces.every((place) => place.some((term) => matchesTerm(node, term)))) return reason;
   return 'node affinity of another volume of the pod';
 }
 
@@ -38,7 +38,7 @@ export function explainNodeAffinity(node: Node, pod: PodSpec): string | null {
     if (node.metadata.labels?.[label] !== value) return `node selector ${label}=${value}`;
   }
   const terms = pod.affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms;
-  return terms === undefined || terms.some((term) => matches(node, term)) ? null : 'required node affinity';
+  return terms === undefined || terms.some((term) => matchesTerm(node, term)) ? null : 'required node affinity';
 }
 
 function blocksScheduling({ effect }: Taint): boolean {
@@ -53,7 +53,7 @@ function tolerates({ key, operator = 'Equal', value, effect }: Toleration, taint
 }
 
 /** An empty term matches nothing, as in the scheduler. */
-function matches(node: Node, { matchExpressions = [], matchFields = [] }: NodeSelectorTerm): boolean {
+export function matchesTerm(node: Node, { matchExpressions = [], matchFields = [] }: NodeSelectorTerm): boolean {
   if (matchExpressions.length + matchFields.length === 0) return false;
   return (
     matchExpressions.every((requirement) => meets(node.metadata.labels?.[requirement.key], requirement)) &&

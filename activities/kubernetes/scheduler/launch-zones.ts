@@ -14,13 +14,13 @@ export class LaunchZones {
   readonly #labels = new Map<string, Labels>();
   readonly #withNodes = new Set<string>();
 
-  constructor({ nodes, groups = [], poolZones = {} }: Omit<Occupants, 'pods'>, evacuatedZone?: string) {
+  constructor({ nodes, groups = [], poolZones = {}, leaving }: Omit<Occupants, 'pods'>, evacuatedZone?: string) {
     for (const zone of groups.flatMap(({ zones }) => zones)) this.#add(zone, {});
     for (const { name, id } of Object.values(poolZones).flat())
       this.#add(name, id ? { 'topology.k8s.aws/zone-id': id } : {});
     for (const [zone, members] of groupBy(nodes, zoneOf)) {
       if (zone === null) continue;
-      const labels = members.find(isUsableWorker)?.metadata.labels;
+      const labels = members.find((node) => isUsableWorker(node) || leaving?.has(node.metadata.name))?.metadata.labels;
       if (labels === undefined || members.some((node) => isEvacuated(node) || isInShiftedZone(node))) {
         this.#labels.delete(zone);
         continue;

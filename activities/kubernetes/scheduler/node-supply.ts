@@ -30,6 +30,8 @@ export interface NodeSupply {
 export interface Occupants extends NodeSupply {
   readonly nodes: readonly Node[];
   readonly pods: readonly Pod[];
+  /** The nodes that are about to be terminated. They take no pod, but show what their groups launch, and where. */
+  readonly leaving?: ReadonlySet<string>;
 }
 
 /** Without the Auto Scaling groups. */

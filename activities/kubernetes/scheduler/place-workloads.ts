@@ -115,7 +115,7 @@ function describeReplica(
 }
 
 /** Running pods keep their room. A pod with an affinity follows its neighbours. Otherwise the most constrained and the largest go first. */
-export function sortReplicas(replicas: readonly Replica[]): Replica[] {
+export function sortReplicas<One extends Replica>(replicas: readonly One[]): One[] {
   const ranked = replicas.map((replica) => {
     const { pods, preferredNode, zone } = replica;
     const spec = pods[0]?.pod.spec ?? {};

@@ -85,7 +85,9 @@ export class Placer {
 
   /** `cluster.pods` are those that stay, and those still to be placed, which have no node. */
   constructor(cluster: Occupants, volumes: Iterable<PersistentVolume> = [], evacuatedZone?: string) {
-    const nodes = cluster.nodes.map((node) => (zoneOf(node) === evacuatedZone ? fence(node) : node));
+    const nodes = cluster.nodes
+      .filter(({ metadata }) => !cluster.leaving?.has(metadata.name))
+      .map((node) => (zoneOf(node) === evacuatedZone ? fence(node) : node));
     this.#cluster = cluster;
     this.#zones = new LaunchZones(cluster, evacuatedZone);
     this.#pools = new NodePools(this.#zones, cluster);

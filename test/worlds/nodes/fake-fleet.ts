@@ -59,7 +59,7 @@ export class FakeFleet {
 
   constructor({ nodes, dead, groups = ['workers-a', 'workers-b', 'workers-c'], podsPerNode = 2 }: FleetShape) {
     this.region = new FakeRegion(
-      (id, group) => this.#join(id, group, podsPerNode),
+      (id, zone) => this.#join(id, zone, podsPerNode),
       (id) => this.kubernetes.leave(id),
     );
     this.kubernetes = new CountedKubernetes();
@@ -89,11 +89,11 @@ export class FakeFleet {
     return nodeName(id);
   }
 
-  #join(id: string, group: string, pods: number): void {
+  #join(id: string, zone: string, pods: number): void {
     const name = nodeName(id);
     const { kubernetes } = this;
-    const providerID = `aws:///${zoneOf(group)}/${id}`;
-    const labels = { 'topology.kubernetes.io/zone': zoneOf(group) };
+    const providerID = `aws:///${zone}/${id}`;
+    const labels = { 'topology.kubernetes.io/zone': zone };
     const status = { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime: '2026-01-01T00:00:00Z' }] };
     kubernetes.add<Node>(kinds.node, { metadata: { name, labels }, spec: { providerID }, status });
     const renewed = { metadata: { name, namespace: leaseNamespace }, spec: { renewTime: new Date().toISOString() } };
@@ -173,12 +173,13 @@ class FakeRegion implements AutoScalingRegion {
   joining = true;
   /** While false, a group launches nothing. */
   launching = true;
+  chooseZone = ({ name }: Group): string => zoneOf(name);
   readonly #machines = new Map<string, Machine>();
-  readonly #joins: (id: string, group: string) => void;
+  readonly #joins: (id: string, zone: string) => void;
   readonly #leaves: (id: string) => Promise<void>;
   #last = 0;
 
-  constructor(joins: (id: string, group: string) => void, leaves: (id: string) => Promise<void>) {
+  constructor(joins: (id: string, zone: string) => void, leaves: (id: string) => Promise<void>) {
     this.#joins = joins;
     this.#leaves = leaves;
   }
@@ -310,12 +311,13 @@ class FakeRegion implements AutoScalingRegion {
     for (let group = this.table.get(name); this.launching && group !== undefined && sizeOf(group) < group.desired; ) {
       this.#last += 1;
       const instanceId = `i-${zoneOf(name).slice(-1)}${String(this.#last).padStart(16, '0')}`;
-      const about = { instanceId, zone: zoneOf(name), group: name, state: 'running', checks: 'ok' } as const;
+      const zone = this.chooseZone(group);
+      const about = { instanceId, zone, group: name, state: 'running', checks: 'ok' } as const;
       this.#machines.set(instanceId, { ...about, fencedBy: null });
-      const member = { instanceId, zone: zoneOf(name), lifecycle: 'InService' };
+      const member = { instanceId, zone, lifecycle: 'InService' };
       group = { ...group, members: [...group.members, member] };
       this.table.set(name, group);
-      if (this.joining) this.#joins(instanceId, name);
+      if (this.joining) this.#joins(instanceId, zone);
     }
   }
 }

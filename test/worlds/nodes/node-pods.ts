@@ -1,5 +1,12 @@
 /** Workloads on the nodes of a node world. Pure. */
-import type { V1Deployment, V1PodDisruptionBudget, V1PodSpec, V1StatefulSet } from '@kubernetes/client-node';
+import type {
+  V1Deployment,
+  V1PersistentVolume,
+  V1PersistentVolumeClaim,
+  V1PodDisruptionBudget,
+  V1PodSpec,
+  V1StatefulSet,
+} from '@kubernetes/client-node';
 import { startupSecondsAnnotation } from '../../../sandbox/cluster/kwok-stages.ts';
 import { storageClassNames } from '../../../sandbox/seed/cluster-objects.ts';
 import { worldKey } from './node-world.ts';
@@ -80,5 +87,29 @@ export function budgetOf({ namespace, name }: NodePods, minAvailable: number): V
   return {
     metadata: { name, namespace },
     spec: { minAvailable, selector: { matchLabels: { app: name } } },
+  };
+}
+
+/** A `local` PV on the node, and the PVC that the first pod of `statefulSetOn` uses. */
+export function createLocalVolume({ namespace, name, node }: NodePods): {
+  pv: V1PersistentVolume;
+  pvc: V1PersistentVolumeClaim;
+} {
+  const volumeName = `${namespace}-${name}`;
+  const claimRef = { namespace, name: `data-${name}-0` };
+  const common = { accessModes: ['ReadWriteOnce'], storageClassName: namespace };
+  const here = { key: 'kubernetes.io/hostname', operator: 'In', values: [node] };
+  return {
+    pv: {
+      metadata: { name: volumeName },
+      spec: {
+        ...common,
+        claimRef,
+        capacity: { storage: '1Gi' },
+        local: { path: `/mnt/${volumeName}` },
+        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [here] }] } },
+      },
+    },
+    pvc: { metadata: claimRef, spec: { ...common, volumeName, resources: { requests: { storage: '1Gi' } } } },
   };
 }

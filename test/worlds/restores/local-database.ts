@@ -16,12 +16,7 @@ import { useNodeAgent } from './kopia-world.ts';
 import { deleteNamespace, openPort, takeBackup } from './restore-world.ts';
 
 /** Backup, storage class and group of nodes are named after the namespace. */
-export async function lostLocalDatabase(
-  sandbox: Sandbox,
-  access: ClusterAccess,
-  namespace: string,
-  lost: 'namespace' | 'node' = 'namespace',
-) {
+export async function createLocalDatabase(sandbox: Sandbox, access: ClusterAccess, namespace: string) {
   const { api, context, cluster } = access;
   const port = openPort(sandbox);
   const pod = { cluster, namespace, name: 'db-0' };
@@ -32,7 +27,7 @@ export async function lostLocalDatabase(
     provisioner: 'kubernetes.io/no-provisioner',
     volumeBindingMode: 'WaitForFirstConsumer',
   });
-  const lostDisk = await addDisk(access, namespace, first);
+  const disk = await addDisk(access, namespace, first);
   await api.create(resources.namespaces, { metadata: { name: namespace } });
   await api.create(resources.secrets, credentialsSecret(namespace));
   const set = databaseStatefulSet(
@@ -48,21 +43,36 @@ export async function lostLocalDatabase(
   const backup = await takeBackup(port, namespace, [namespace], { defaultVolumesToFsBackup: true }, 400);
   if (backup.phase !== 'Completed') throw new Error(`the file-system backup ended ${JSON.stringify(backup)}`);
 
-  await access.front.endInstance(nodes.instances[0] ?? '', 'terminated');
-  if (lost === 'namespace') await api.delete(resources.statefulSets, { namespace, name: 'db' });
-  await api.delete(resources.pods, pod, { gracePeriodSeconds: 0 });
-  if (lost === 'namespace') await deleteNamespace(port, namespace);
-  const newDisk = await addDisk(access, namespace, second);
-  await lostDisk.remove();
+  const spare = await addDisk(access, namespace, second);
   return {
-    ...{ table, pod, survivor: second },
+    table,
+    pod,
+    nodes,
+    disk,
+    survivor: second,
     async remove() {
       await deleteNamespace(port, namespace);
-      await newDisk.remove();
+      await spare.remove();
       await api.delete(resources.storageClasses, { name: namespace });
       await nodes.remove();
     },
   };
+}
+
+export async function lostLocalDatabase(
+  sandbox: Sandbox,
+  access: ClusterAccess,
+  namespace: string,
+  lost: 'namespace' | 'node' = 'namespace',
+) {
+  const { api } = access;
+  const { nodes, disk, ...database } = await createLocalDatabase(sandbox, access, namespace);
+  await access.front.endInstance(nodes.instances[0] ?? '', 'terminated');
+  if (lost === 'namespace') await api.delete(resources.statefulSets, { namespace, name: 'db' });
+  await api.delete(resources.pods, database.pod, { gracePeriodSeconds: 0 });
+  if (lost === 'namespace') await deleteNamespace(openPort(sandbox), namespace);
+  await disk.remove();
+  return database;
 }
 
 async function addDisk(access: ClusterAccess, storageClassName: string, node: string) {

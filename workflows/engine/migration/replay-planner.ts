@@ -13,6 +13,7 @@ const neutralResults: Readonly<Record<string, unknown>> = {
   listBinnedVolumes: { volumes: [] },
   listHeldBack: [],
   placeLiveWorkloads: { placed: 0, unplaced: [], doubts: [] },
+  readLocalVolumes: null,
   readNodeWorkloads: [],
 };
 

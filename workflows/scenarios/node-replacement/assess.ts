@@ -13,10 +13,12 @@ import {
   isKarpenterNode,
 } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
+import { decide } from './decide.ts';
 import { findFenceCandidates, findTerminated, isFenceOnly } from './fence-plan.ts';
 import { findDeadKarpenterNodes } from './karpenter-plan.ts';
-import type { NodeFacts } from './model.ts';
-import { readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
+import { readLocalData } from './local-backups.ts';
+import { listWaveNodes, type NodeFacts, type ReplacementPlanData } from './model.ts';
+import { previewDrain, readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
 import { describeMissingNodes } from './skipped-nodes.ts';
 
 /** Kubernetes marks a silent node NotReady after 50 s. Twice that lets Kubernetes and EC2 agree. */
@@ -24,9 +26,37 @@ const maxPolls = 10;
 const pauseMs = 10_000;
 /** Keeps the pod names in one activity result well below Temporal's payload limit. */
 const nodesPerRead = 100;
+/** Each pod is tried on every node. The steps place the pods of every wave. */
+const maxPreviewedNodes = 100;
 
-/** Reads the input of `decide` without changing anything. Polls while the state of a node is unclear. */
+/** Reads the input of `decide` without changing anything: first what selects the nodes, then what depends on those nodes. */
 export async function assess(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
+  const facts = await assessNodes(admitted, context);
+  const verdict = decide(admitted, facts, Date.now());
+  if (verdict.kind !== 'proceed') return facts;
+  const { cluster, waves, karpenter, terminated = [], fenced = [] } = verdict.work;
+  const ending = [
+    ...waves.flatMap(({ nodes }) => nodes),
+    ...(karpenter?.waves.flat() ?? []),
+    ...terminated,
+    ...fenced.filter(({ instanceState }) => instanceState === 'terminated'),
+  ].map(({ node }) => node);
+  const local = ending.length === 0 ? null : await readLocalData(cluster, ending, context);
+  return local === null ? facts : addDrainPreview(verdict.work, { ...facts, local });
+}
+
+async function addDrainPreview(work: ReplacementPlanData, facts: NodeFacts): Promise<NodeFacts> {
+  const drained = listWaveNodes(work, 'drained').slice(0, maxPreviewedNodes);
+  if (drained.length === 0) return facts;
+  const groups = facts.cloud.groups
+    .filter(({ name }) => drained.some(({ group }) => group === name))
+    .map(({ name, zones, memberIds }) => ({ name, zones, memberIds }));
+  const nodes = drained.map(({ node }) => node);
+  return { ...facts, drain: await previewDrain({ cluster: work.cluster, nodes, groups }) };
+}
+
+/** Polls while the state of a node is unclear. */
+async function assessNodes(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
   for (let poll = 1; ; poll += 1) {
     const facts = await observe(admitted);
     const classified = classifyNodes(facts, admitted.input.drainNodes);

@@ -61,7 +61,7 @@ ${aws} autoscaling describe-auto-scaling-groups${groups.length === 0 ? '' : ` --
         commands: `
 ${aws} autoscaling terminate-instance-in-auto-scaling-group --instance-id "\${INSTANCE:?}" --no-should-decrement-desired-capacity
 ${aws} ec2 wait instance-terminated --instance-ids "\${INSTANCE:?}" && echo "$INSTANCE is terminated"`,
-        note: 'Data on its local disks is lost. If it is in no group, run `aws ec2 terminate-instances --instance-ids ID` and launch a replacement yourself. **Continue only when EC2 reports `terminated`, or does not find it in the correct account and region.** Until then its pods may still write to their volumes.',
+        note: 'Data on its local disks is lost, including local PVs: `kubectl describe pv` shows their node affinity. If it is in no group, run `aws ec2 terminate-instances --instance-ids ID` and launch a replacement yourself. **Continue only when EC2 reports `terminated`, or does not find it in the correct account and region.** Until then its pods may still write to their volumes.',
       },
       {
         what: 'Apply the out-of-service taint to force-delete its pods and detach its volumes, then delete the Node.',
@@ -165,7 +165,7 @@ ${kubectl} get volumeattachments`,
 NODECLAIM=$(${kubectl} get nodeclaims -o json | jq -r --arg node "\${NODE:?}" '.items[] | select(.status.nodeName == $node) | .metadata.name')
 ${kubectl} get nodeclaim "\${NODECLAIM:?}" -o yaml > "nodeclaim-\${NODECLAIM:?}.yaml"
 ${kubectl} delete nodeclaim "\${NODECLAIM:?}" --wait=false`,
-        note: 'If the NodeClaim remains, check that the Karpenter controller runs. During a zonal shift it remains until the shift ends. Do not remove its finalizer: the instance would be left behind.',
+        note: 'This destroys any local PV on the node. If the NodeClaim remains, check that the Karpenter controller runs. During a zonal shift it remains until the shift ends. Do not remove its finalizer: the instance would be left behind.',
       },
       {
         what: 'When no pod is Pending, resume consolidation in each NodePool.',

@@ -10,6 +10,7 @@ import type { NodeReplacementInput } from './contract.ts';
 import { draftPlan } from './draft.ts';
 import { findTerminated, planFencing } from './fence-plan.ts';
 import { planKarpenter } from './karpenter-plan.ts';
+import { identifyLostVolumes, planLostVolumes } from './local-plan.ts';
 import type { GroupPlan, NodeFacts, ReplacementPlanData } from './model.ts';
 import { listDeadInstances } from './model.ts';
 import {
@@ -34,8 +35,12 @@ const defaults = {
 const startingShare = 0.1;
 
 /** Plans which nodes are replaced or fenced. Pure. */
-export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFacts): Verdict<ReplacementPlanData> {
-  const verdict = planReplacement(admitted, facts);
+export function decide(
+  admitted: Admitted<NodeReplacementInput>,
+  facts: NodeFacts,
+  now: number,
+): Verdict<ReplacementPlanData> {
+  const verdict = planReplacement(admitted, facts, now);
   const { waves = [], groups = [], fenced = [], karpenter } = verdict.kind === 'proceed' ? verdict.work : {};
   const replacesDead = waves.some(({ kind }) => kind === 'dead') || karpenter !== undefined;
   const grows = groups.some(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
@@ -62,6 +67,7 @@ export function decide(admitted: Admitted<NodeReplacementInput>, facts: NodeFact
 function planReplacement(
   { input, settings }: Admitted<NodeReplacementInput>,
   facts: NodeFacts,
+  now: number,
 ): Verdict<ReplacementPlanData> {
   const { cloud } = facts;
   const classified = classifyNodes(facts, input.drainNodes);
@@ -140,6 +146,7 @@ function planReplacement(
     ...(karpenter !== null && { karpenter }),
     ...(outsideGroups.length > 0 && facts.failingBefore && { failingBefore: facts.failingBefore }),
     ...(unreplaceable.length > 0 && { unreplaceable }),
+    ...(facts.local && { lostVolumes: planLostVolumes(facts, facts.local) }),
     joinTimeoutSeconds: input.joinTimeoutSeconds ?? defaults.joinTimeoutSeconds,
     launchPatienceSeconds: input.launchPatienceSeconds ?? defaults.launchPatienceSeconds,
     drainTimeoutSeconds: input.drainTimeoutSeconds ?? defaults.drainTimeoutSeconds,
@@ -147,7 +154,15 @@ function planReplacement(
     startingPods: Math.ceil(waveLimits.pods * startingShare),
   };
   const maxUnhealthyPercent = input.maxUnhealthyPercent ?? defaults.maxUnhealthyPercent;
-  const draft = draftPlan({ work, facts, classified, leftAlone: aside, maxUnhealthyPercent, approval: input.approval });
+  const draft = draftPlan({
+    work,
+    facts,
+    classified,
+    leftAlone: aside,
+    maxUnhealthyPercent,
+    approval: input.approval,
+    now,
+  });
   const fallback =
     fenced.length + terminated.length > 0
       ? 'dead nodes that are not replaced still hold pods or volumes'
@@ -267,7 +282,7 @@ function findDrainRefusal(
     if (state === 'partitioned' && group !== null)
       return 'several unresponsive nodes suggest a network partition; name one at a time';
     if (node.computeType === 'karpenter')
-      return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it';
+      return 'a Karpenter node; `kubectl delete node` has Karpenter drain and replace it, which destroys any local PV on it';
     return group === null ? 'not in a selected Auto Scaling group' : (lifecycle ?? state);
   });
   return { code: 'node-not-drainable', message: `${describeNodes(unfit)}: ${[...new Set(why)].join(', ')}` };
@@ -315,6 +330,7 @@ export function identifyPlan(work: ReplacementPlanData, facts: NodeFacts, input:
   return {
     ...work,
     failingBefore: undefined,
+    lostVolumes: identifyLostVolumes(work.lostVolumes),
     statefulNodes: classified
       .map(({ node: { instanceId, statefulPods = 0, attachments = 0 } }) => ({ instanceId, statefulPods, attachments }))
       .filter(

@@ -1,9 +1,12 @@
 import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
 import { plural } from '../../../lib/text.ts';
+import { checkPlacement } from '../../shared/volumes/placement.ts';
 import { type ClassifiedNode, describeNodes } from './classify.ts';
 import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
 import { listKarpenterWarnings, summarizeKarpenter } from './karpenter-plan.ts';
+import { listDrainWarnings } from './kept-nodes.ts';
+import { estimateDataLoss, listLocalApprovalReasons, listLocalWarnings } from './local-plan.ts';
 import type { NodeFacts, Wave } from './model.ts';
 import { listDeadInstances, listWaveNodes, type ReplacementPlanData } from './model.ts';
 
@@ -15,6 +18,7 @@ export interface DraftParts {
   readonly leftAlone: readonly string[];
   readonly maxUnhealthyPercent: number;
   readonly approval: 'automatic' | 'required';
+  readonly now: number;
 }
 
 /** Limits the per-node warnings, so that the plan for a mass failure stays readable. */
@@ -40,13 +44,12 @@ export function draftPlan(parts: DraftParts): PlanDraft {
         ? []
         : [`Release the pods and volumes of ${plural(work.terminated.length, 'terminated instance')}`]),
     ].join('. '),
-    recoveryPoint: {
-      seconds: 0,
-      basis: 'persistent volumes are kept; data in memory or on the local disks of the affected nodes is lost',
-    },
+    recoveryPoint: estimateDataLoss(work.lostVolumes, parts.facts.local, parts.now),
     preconditions: listPreconditions(parts),
     ...(reasons.length > 0 && { approvalBecause: reasons.join('; ') }),
     warnings: [
+      ...listLocalWarnings(work.lostVolumes, parts.facts.local),
+      ...listDrainWarnings(work, parts.facts),
       ...(work.fenced ?? []).slice(0, maxListedNodes).flatMap(listFenceWarnings),
       ...(work.karpenter === undefined ? [] : listKarpenterWarnings(work.karpenter)),
       ...shiftedZones.map(
@@ -99,6 +102,7 @@ function listApprovalReasons(parts: DraftParts, replaced: readonly ClassifiedNod
   const open = countUnreplaced(parts);
   const isMassFailure = parts.approval !== 'required' && getShare(open, parts) > parts.maxUnhealthyPercent;
   return [
+    ...listLocalApprovalReasons(parts.work.lostVolumes),
     ...(hung.length === 0
       ? []
       : [
@@ -151,6 +155,7 @@ function listPreconditions(parts: DraftParts): Precondition[] {
       met: false,
       detail: `its status is ${status}`,
     })),
+    ...checkPlacement(facts.drain?.placement),
     // Karpenter chooses the instance types, so its launches cannot be estimated.
     ...(work.karpenter !== undefined && work.groups.length === 0 ? [] : [vcpuPrecondition(work, facts)]),
   ];

@@ -5,6 +5,7 @@ import { groupBy } from '../../../lib/objects.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import { type ClassifiedNode, isKarpenterNode } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
+import { omitPodsWithoutData } from './local-plan.ts';
 import type { KarpenterNode, KarpenterPlanData, NodeFacts } from './model.ts';
 import { splitIntoWaves, type WaveLimits } from './waves.ts';
 
@@ -36,7 +37,7 @@ export function findDeadKarpenterNodes(
 
 /** Null if no Karpenter node is dead. */
 export function planKarpenter(
-  { cluster, workloads = [] }: NodeFacts,
+  { cluster, workloads = [], local }: NodeFacts,
   classified: readonly ClassifiedNode[],
   input: NodeReplacementInput,
   limits: WaveLimits,
@@ -55,7 +56,7 @@ export function planKarpenter(
     waves: waves
       .flatMap((nodes) => splitIntoWaves(nodes, limits))
       .map((wave) => wave.map(({ pods: _, ...ref }) => ref)),
-    workloads: mergeWorkloads(displaced),
+    workloads: mergeWorkloads(displaced.map((one) => omitPodsWithoutData(one, local))),
     unmanagedPods: displaced.flatMap(({ unmanagedPods }) => unmanagedPods).sort(),
     notReadySince,
   };

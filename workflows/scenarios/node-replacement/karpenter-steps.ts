@@ -6,7 +6,7 @@ import { formatList, plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeWorkloads } from './fence-steps.ts';
-import type { KarpenterPlanData, ReplacementPlanData } from './model.ts';
+import { getApprovedLoss, type KarpenterPlanData, type ReplacementPlanData } from './model.ts';
 import {
   clearNodes,
   deleteNodeClaims,
@@ -113,7 +113,7 @@ function createWaveSteps(
       skippable: false,
       undo: null,
       pointOfNoReturn: 'NodeClaims were deleted; Karpenter terminates their instances',
-      run: () => deleteNodeClaims({ cluster, region, nodes }),
+      run: () => deleteNodeClaims({ cluster, region, nodes, ...getApprovedLoss(work) }),
     },
   ];
 }

@@ -1,9 +1,17 @@
 import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
 import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
 import type { NodeClaimRef } from '../../../activities/kubernetes/karpenter/contract.ts';
-import type { GroupsView, PlannedNode } from '../../../activities/kubernetes/node-groups/contract.ts';
+import type {
+  DrainPlacement,
+  DrainPreview,
+  GroupsView,
+  KeptNode,
+  PlannedNode,
+} from '../../../activities/kubernetes/node-groups/contract.ts';
 import type {
   DisplacedWorkload,
+  LocalVolume,
+  LocalVolumes,
   NodeRef,
   NodesView,
   NodeView,
@@ -12,6 +20,22 @@ import type {
 
 export type { PlannedNode } from '../../../activities/kubernetes/node-groups/contract.ts';
 
+export type LastBackup =
+  | { readonly kind: 'found'; readonly name: string; readonly takenAt: string }
+  | { readonly kind: 'none' }
+  | { readonly kind: 'unknown'; readonly because: string };
+
+export interface LocalData extends LocalVolumes {
+  readonly volumes: readonly (LocalVolume & { readonly backup: LastBackup })[];
+}
+
+/** A PV that exists only on nodes of the plan. */
+export interface LostVolume extends LocalVolume {
+  readonly backup: LastBackup;
+  /** Its instance was terminated before the plan. */
+  readonly isAlreadyLost: boolean;
+}
+
 /** The input of `decide`. */
 export interface NodeFacts {
   readonly cluster: NodesView;
@@ -19,6 +43,10 @@ export interface NodeFacts {
   /** Workloads on the dead nodes that no Auto Scaling group replaces; absent when there is no such node. */
   readonly workloads?: readonly NodeWorkloads[];
   readonly failingBefore?: readonly FailingObject[];
+  /** Absent when no node is terminated. */
+  readonly local?: LocalData;
+  /** Absent when no node is drained. */
+  readonly drain?: DrainPreview;
   /** Null where nothing would be launched. */
   readonly quota: VcpuQuota | null;
 }
@@ -96,6 +124,8 @@ export interface ReplacementPlanData {
   readonly karpenter?: KarpenterPlanData;
   /** Absent when there are none. */
   readonly unreplaceable?: readonly UnreplaceableNode[];
+  /** Absent if no node is terminated, and in plans of release 0.4.0 and earlier, whose steps check neither PVs nor placement. */
+  readonly lostVolumes?: readonly LostVolume[];
   readonly joinTimeoutSeconds: number;
   readonly launchPatienceSeconds: number;
   readonly drainTimeoutSeconds: number;
@@ -108,6 +138,8 @@ export interface ReplacementPlanData {
 export interface ReplacementStepState {
   /** The requested capacity was reached, so releasing the groups keeps it. */
   grown: boolean;
+  /** By the number of a wave of live nodes. */
+  drains?: Record<number, Pick<DrainPlacement, 'kept' | 'surplus'>>;
 }
 
 /** Instances of the dead nodes that are replaced, by their groups or by Karpenter. */
@@ -120,4 +152,13 @@ export function listWaveNodes(
   kind: Wave['kind'],
 ): readonly PlannedNode[] {
   return waves.flatMap((wave) => (wave.kind === kind ? wave.nodes : []));
+}
+
+export function listKeptNodes({ drains = {} }: ReplacementStepState): readonly KeptNode[] {
+  return Object.values(drains).flatMap(({ kept }) => kept);
+}
+
+/** The input field that lets an activity terminate nodes with these local PVs, and no others. */
+export function getApprovedLoss({ lostVolumes }: ReplacementPlanData): { readonly approvedPvs?: readonly string[] } {
+  return lostVolumes === undefined ? {} : { approvedPvs: lostVolumes.map(({ pv }) => pv) };
 }

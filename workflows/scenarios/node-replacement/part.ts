@@ -4,6 +4,7 @@ import type { Scenario } from '../../engine/scenario.ts';
 import { assess } from './assess.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
+import { reportLoss } from './local-checks.ts';
 import type { NodeFacts, ReplacementPlanData, ReplacementStepState } from './model.ts';
 import { outlinePlan } from './outline.ts';
 import { steps } from './steps.ts';
@@ -23,4 +24,5 @@ export const scenario: Scenario<NodeReplacementInput, NodeFacts, ReplacementPlan
   steps,
   verify: checks,
   outcomeScope: getOutcomeScope,
+  report: reportLoss,
 };

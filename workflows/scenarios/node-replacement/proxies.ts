@@ -21,6 +21,8 @@ export const limits = {
   started: 180,
   /** Covers a 300 s toleration, a volume attach, an image pull and a database's crash recovery. */
   rescheduled: 600,
+  /** For a Ready node to lose its startup taints, and for its DaemonSets to register their drivers and devices. */
+  settled: 180,
 } as const;
 
 /** Added to Temporal's timeout, so that the activity times out first and reports the cause. */
@@ -28,12 +30,13 @@ const margin = 30;
 /** The longest timeout that the input allows, plus the wait that follows it. */
 const longest = 7_200 + limits.empty;
 
-export const { readNodes, readNodeWorkloads } = proxyReads<NodeActivities>(reading);
-export const { hasRoomElsewhere, readGroups } = proxyReads<AutoscalingActivities>(reading);
+export const { findBoundVolumes, readLocalVolumes, readNodes, readNodeWorkloads } = proxyReads<NodeActivities>(reading);
+export const { hasRoomElsewhere, previewDrain, readGroups } = proxyReads<AutoscalingActivities>(reading);
 export const { readVcpuQuota } = proxyReads<QuotaActivities>(reading);
 export const { holdGroups, raiseCapacity } = proxyActivities<AutoscalingActivities>(changing);
 export const { fenceNodes } = proxyActivities<NodeActivities>(changing);
 export const { waitReplacements } = proxyActivities<AutoscalingActivities>(waiting(longest + margin));
+export const { placeDrainedPods } = proxyActivities<AutoscalingActivities>(waiting(longest + margin));
 export const { retireMachines } = proxyActivities<AutoscalingActivities>(waiting(limits.terminated + margin));
 export const { clearNodes } = proxyActivities<NodeActivities>(waiting(longest + margin));
 export const { drainNodes } = proxyActivities<NodeActivities>(waiting(longest + margin));

@@ -21,7 +21,7 @@ export const unreplaceableRemarks: Readonly<Record<UnreplaceableNode['computeTyp
   },
   karpenter: {
     what: 'dead Karpenter node whose NodeClaim was not found',
-    next: 'apply deploy/rbac/node-replacement.yaml so that the worker can list NodeClaims, or run `kubectl delete node` to have Karpenter remove it',
+    next: 'apply deploy/rbac/node-replacement.yaml so that the worker can list NodeClaims, or run `kubectl delete node` to have Karpenter remove it with any local PV',
   },
 };
 
@@ -79,7 +79,7 @@ export function findSkippedNodes(
 function remarkOn(one: ClassifiedNode): Remark | null {
   const { node, machine, lifecycle, group, state } = one;
   const troubles = node.troubles?.join(', ') || 'no reason given';
-  const replace = isKarpenterNode(one) ? '`kubectl delete node`' : '`drainNodes`';
+  const replace = isKarpenterNode(one) ? '`kubectl delete node`, which destroys any local PV on them' : '`drainNodes`';
   switch (state) {
     case 'changing':
       return null;

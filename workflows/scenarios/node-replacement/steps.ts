@@ -1,6 +1,7 @@
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createFenceSteps, createRescheduleSteps } from './fence-steps.ts';
 import { createKarpenterSteps, createPauseSteps } from './karpenter-steps.ts';
+import { listDestroyed } from './local-plan.ts';
 import { listWaveNodes, type ReplacementPlanData, type ReplacementStepState, type Wave } from './model.ts';
 import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
 import { createReleaseSteps } from './terminated.ts';
@@ -19,7 +20,7 @@ export function steps(
   context: ScenarioContext,
 ): readonly Step[] {
   const listWaveSteps = (kind: Wave['kind']): readonly Step[] =>
-    work.waves.flatMap((wave, index) => (wave.kind === kind ? waveSteps(work, index, context) : []));
+    work.waves.flatMap((wave, index) => (wave.kind === kind ? waveSteps(work, index, memory, context) : []));
   return [
     ...(work.groups.length === 0 ? [] : [suspendGroupsStep(work, memory, context)]),
     ...createPauseSteps(work, context),
@@ -36,6 +37,8 @@ export function steps(
 function suspendGroupsStep(work: ReplacementPlanData, memory: ReplacementStepState, context: ScenarioContext): Step {
   const identity = identityOf(work, context);
   const target = work.groups.map(({ name }) => name).join(', ');
+  // A cancel must not destroy the data that the operator may have cancelled for.
+  const withData = new Set(listDestroyed(work.lostVolumes).flatMap(({ nodes }) => nodes));
   return {
     id: 'hold-groups',
     title: 'Suspend the Auto Scaling processes that replace or rescale instances',
@@ -57,7 +60,7 @@ function suspendGroupsStep(work: ReplacementPlanData, memory: ReplacementStepSta
               nodes.filter(({ group }) => group === name).map(({ instanceId }) => instanceId),
             ),
           })),
-          dead: listWaveNodes(work, 'dead'),
+          dead: listWaveNodes(work, 'dead').filter(({ node }) => !withData.has(node)),
         }),
     },
     run: () =>

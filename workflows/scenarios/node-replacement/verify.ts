@@ -6,6 +6,8 @@ import type { Check } from '../../engine/scenario.ts';
 import type { NodeReplacementInput } from './contract.ts';
 import { createRescheduleChecks } from './fence-steps.ts';
 import { createKarpenterChecks } from './karpenter-steps.ts';
+import { createKeptNodeChecks } from './kept-nodes.ts';
+import { createLostVolumeChecks } from './local-checks.ts';
 import type { NodeFacts } from './model.ts';
 import { type GroupPlan, listWaveNodes, type ReplacementPlanData, type ReplacementStepState } from './model.ts';
 import { readGroups, readNodes } from './proxies.ts';
@@ -23,6 +25,8 @@ export function checks(work: ReplacementPlanData, memory: ReplacementStepState):
     return cached;
   };
   return [
+    ...createKeptNodeChecks(work, memory),
+    ...createLostVolumeChecks(work, memory),
     ...work.groups.flatMap((group) => [
       createCapacityCheck(memory, group, readState),
       ...createOtherMembersChecks(work, group, readState),

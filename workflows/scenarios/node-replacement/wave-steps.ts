@@ -1,13 +1,23 @@
 import { patched } from '@temporalio/workflow';
-import { formatList } from '../../../lib/text.ts';
+import type { DrainPlacement } from '../../../activities/kubernetes/node-groups/contract.ts';
+import { formatList, plural } from '../../../lib/text.ts';
+import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import type { ReplacementPlanData, Wave } from './model.ts';
+import { describeKeptNode } from './kept-nodes.ts';
+import {
+  getApprovedLoss,
+  listWaveNodes,
+  type ReplacementPlanData,
+  type ReplacementStepState,
+  type Wave,
+} from './model.ts';
 import {
   clearNodes,
   drainNodes,
   fenceNodes,
   hasRoomElsewhere,
   limits,
+  placeDrainedPods,
   raiseCapacity,
   retireMachines,
   uncordonNodes,
@@ -16,9 +26,15 @@ import {
   waitReplacements,
 } from './proxies.ts';
 
+/** One round reaches every zone of a balanced group, and a second the fullest zone of an unbalanced one. */
+const extraLaunchRounds = 2;
+/** For each group and round: enough for a default wave whose nodes are all in one of three zones. */
+const maxExtraLaunches = 20;
+
 interface WaveContext {
   readonly work: ReplacementPlanData;
   readonly wave: Wave;
+  readonly memory: ReplacementStepState;
   readonly context: ScenarioContext;
   /** From 1. */
   readonly number: number;
@@ -27,13 +43,19 @@ interface WaveContext {
   readonly target: string;
 }
 
-export function waveSteps(work: ReplacementPlanData, index: number, context: ScenarioContext): readonly Step[] {
+export function waveSteps(
+  work: ReplacementPlanData,
+  index: number,
+  memory: ReplacementStepState,
+  context: ScenarioContext,
+): readonly Step[] {
   const wave = work.waves[index];
   if (wave === undefined) return [];
   const number = index + 1;
   const about = {
     work,
     wave,
+    memory,
     context,
     number,
     title: `Wave ${number} of ${work.waves.length}`,
@@ -59,8 +81,7 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
     // The undo of `hold-groups` restores the group sizes.
     undo: null,
     run: async () => {
-      const groups = wave.groups.map(({ name, desired }) => ({ name, desired }));
-      await raiseCapacity({ ...identityOf(work, context), groups });
+      await raiseGroups(work, wave.groups, context);
       if (
         mayTerminateEarly(wave) &&
         (await hasRoomElsewhere({ cluster: work.cluster, nodes: wave.nodes.map(({ node }) => node) }))
@@ -69,6 +90,13 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
       return waitForReplacements(work, wave.groups, context);
     },
   };
+}
+
+function raiseGroups(work: ReplacementPlanData, groups: Wave['groups'], context: ScenarioContext): Promise<string> {
+  return raiseCapacity({
+    ...identityOf(work, context),
+    groups: groups.map(({ name, desired }) => ({ name, desired })),
+  });
 }
 
 function isHung({ nodes }: Wave): boolean {
@@ -103,7 +131,8 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
   };
 }
 
-function drainStep({ work, wave, context, number, title, target }: WaveContext): Step {
+function drainStep(about: WaveContext): Step {
+  const { work, context, number, title, target } = about;
   return {
     id: `drain-${number}`,
     title: `${title}: cordon the live nodes and evict their pods within their PodDisruptionBudgets`,
@@ -116,15 +145,72 @@ function drainStep({ work, wave, context, number, title, target }: WaveContext):
       title: `Uncordon the nodes of wave ${number}`,
       run: () => uncordonNodes({ cluster: work.cluster, recoveryId: context.recoveryId }),
     },
-    run: () => {
-      const { region: _region, ...identity } = identityOf(work, context);
-      return drainNodes({ ...identity, nodes: toNodeRefs(wave), limitSeconds: work.drainTimeoutSeconds });
-    },
+    run: () => (work.lostVolumes === undefined ? drain(about) : placeAndDrain(about)),
   };
 }
 
-function terminateStep({ work, wave, context, number, title, target }: WaveContext): Step {
-  const { kind, nodes } = wave;
+function drain(about: WaveContext): Promise<string> {
+  const { work, context } = about;
+  const { region: _region, ...identity } = identityOf(work, context);
+  return drainNodes({ ...identity, nodes: toNodeRefs(getLeaving(about)), limitSeconds: work.drainTimeoutSeconds });
+}
+
+/** A retry places the pods again, because the cluster may have changed while the step waited for an operator. */
+async function placeAndDrain(about: WaveContext): Promise<string> {
+  const { memory, number } = about;
+  const { kept, surplus } = await launchUntilPlaced(about);
+  memory.drains = { ...memory.drains, [number]: { kept, surplus } };
+  const lines = kept.map(describeKeptNode);
+  if (surplus.length > 0) lines.push(`${plural(surplus.length, 'new node')} not needed`);
+  if (getLeaving(about).nodes.length > 0) lines.push(await drain(about));
+  return lines.join('; ');
+}
+
+/** Auto Scaling launches in the zone with the fewest members, so a node in one zone may take a launch in each of the others. */
+async function launchUntilPlaced(about: WaveContext): Promise<DrainPlacement> {
+  const { work, context } = about;
+  let { groups } = about.wave;
+  for (let round = 0; round < extraLaunchRounds; round += 1) {
+    const placement = await placePods(about);
+    const lacking = placement.lacking.filter(({ zones }) => zones > 1);
+    if (lacking.length === 0) return placement;
+    groups = groups.map(({ name, desired, ready }) => {
+      const { nodes = 0, zones = 1 } = lacking.find(({ group }) => group === name) ?? {};
+      const count = Math.min(nodes * (zones - 1), maxExtraLaunches);
+      return { name, desired: desired + count, ready: ready + count };
+    });
+    context.report('Launching further nodes, because the new ones cannot run every pod');
+    await raiseGroups(work, groups, context);
+    const joined = await tryRead(() => waitForReplacements(work, groups, context));
+    if (joined.kind === 'silence') {
+      context.report(`Not all further nodes joined: ${joined.because}`);
+      break;
+    }
+  }
+  return placePods(about);
+}
+
+function placePods({ work, wave, context }: WaveContext): Promise<DrainPlacement> {
+  const groups = work.groups.filter(({ name }) => wave.groups.some((one) => one.name === name));
+  return placeDrainedPods({
+    ...identityOf(work, context),
+    nodes: wave.nodes,
+    groups: groups.map(({ name, members }) => ({ name, formerMembers: members })),
+    approvedPvs: getApprovedLoss(work).approvedPvs ?? [],
+    limitSeconds: Math.min(limits.settled, work.joinTimeoutSeconds),
+  });
+}
+
+/** The wave without the nodes that are kept, and with the new nodes that are not needed. */
+function getLeaving({ wave, memory, number }: WaveContext): Wave {
+  const { kept = [], surplus = [] } = memory.drains?.[number] ?? {};
+  const going = wave.nodes.filter(({ node }) => !kept.some((one) => one.node === node));
+  return { ...wave, nodes: [...going, ...surplus] };
+}
+
+function terminateStep(about: WaveContext): Step {
+  const { work, context, number, title, target } = about;
+  const { kind } = about.wave;
   return {
     id: `retire-${number}`,
     title: `${title}: terminate the ${kind} instances through Auto Scaling`,
@@ -135,8 +221,16 @@ function terminateStep({ work, wave, context, number, title, target }: WaveConte
     undo: null,
     pointOfNoReturn: 'terminated instances and the data on their local disks cannot be restored',
     run: async () => {
+      const wave = getLeaving(about);
+      if (wave.nodes.length === 0) return 'no node was drained';
       const identity = identityOf(work, context);
-      const ended = await retireMachines({ ...identity, nodes, as: kind, limitSeconds: limits.terminated });
+      const ended = await retireMachines({
+        ...identity,
+        ...getApprovedLoss(work),
+        nodes: wave.nodes,
+        as: kind,
+        limitSeconds: limits.terminated,
+      });
       if (kind === 'drained' && !patched('clears-drained-nodes')) return ended;
       // Instances that were still running are terminated by now, so their nodes can be fenced.
       await fenceNodes({ ...identity, nodes: toNodeRefs(wave) });
@@ -193,13 +287,16 @@ export function waitForReplacements(
 ): Promise<string> {
   const names = new Set(groups.map(({ name }) => name));
   const dead = work.waves.flatMap((wave) => (wave.kind === 'dead' ? wave.nodes : []));
+  // A live node that an earlier wave has kept may be NotReady.
+  const live = work.lostVolumes === undefined ? [] : listWaveNodes(work, 'drained');
+  const leftAlone = work.groups.flatMap((group) => (names.has(group.name) ? group.leftAlone : []));
   return waitReplacements({
     cluster: work.cluster,
     region: work.region,
     recoveryId,
     groups: groups.map(({ name, ready }) => ({ name, ready })),
     deadIds: dead.filter(({ group }) => names.has(group)).map(({ instanceId }) => instanceId),
-    notReadyIds: work.groups.flatMap(({ name, leftAlone }) => (names.has(name) ? leftAlone : [])),
+    notReadyIds: [...leftAlone, ...live.map(({ instanceId }) => instanceId)],
     limitSeconds: work.joinTimeoutSeconds,
     patienceSeconds: work.launchPatienceSeconds,
   });

@@ -1,9 +1,9 @@
 /** Placement on the nodes that EKS would launch. */
 
 import { describe, expect, it } from 'vitest';
+import { hasRoomElsewhere } from '../../../../../activities/kubernetes/scheduler/leaving-pods.ts';
 import { placeWorkloads } from '../../../../../activities/kubernetes/scheduler/place-workloads.ts';
 import { Placer } from '../../../../../activities/kubernetes/scheduler/placer.ts';
-import { hasRoomElsewhere } from '../../../../../activities/kubernetes/scheduler/spare-room.ts';
 import { summarizeZone } from '../../../../../activities/kubernetes/zones/survey.ts';
 import { ZoneState } from '../../../../../activities/kubernetes/zones/zone-state.ts';
 import { chooseZones } from '../../../../../activities/restore/cross-cluster/relocate.ts';
@@ -159,6 +159,7 @@ it.each([
     nodes: [hung, other],
     pods: [pod],
     persistentvolumes: [{ metadata: { name: 'pv' }, spec }],
+    persistentvolumeclaims: [{ metadata: spec.claimRef, spec: { volumeName: 'pv' } }],
     csinodes: [
       { metadata: { name: 'a' }, spec: { drivers: [{ name: 'ebs.csi.aws.com' }] } },
       { metadata: { name: 'b' }, spec: { drivers: [{ name }] } },
