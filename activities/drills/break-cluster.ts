@@ -16,6 +16,7 @@ import { poll } from '../runtime/polling.ts';
 import type { BreakInput, DeleteEvacuatedVolumesInput } from './contract.ts';
 import { workerOf } from './inspect-cluster.ts';
 import { probePod } from './isolate.ts';
+import { requireNoForeignVolumes } from './local-data.ts';
 
 /** Timeout for deleting a namespace with its volumes, or an attached volume. */
 const deletionTimeoutSeconds = 240;
@@ -42,6 +43,7 @@ export async function breakCluster(
   pace: ActivityRuntime,
 ): Promise<string> {
   if (instanceIds.length + groups.length > 0) await requireOwnMachines(drill, machines, { instanceIds, groups }, pace);
+  if (instanceIds.length > 0) await requireNoForeignVolumes(drill, instanceIds, pace.signal());
   for (const name of groups) await machines.suspend(name, replacement);
   if (instanceIds.length > 0) {
     await deleteProbePods(drill, recoveryId, pace);

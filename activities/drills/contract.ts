@@ -60,6 +60,8 @@ export interface WorkerNode {
   readonly name: string;
   readonly instanceId: string;
   readonly zone: string;
+  /** It has a local PV that no drill has restored, so it must not be stopped. */
+  readonly hasLocalData?: true;
 }
 
 export interface Leftover {

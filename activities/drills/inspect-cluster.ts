@@ -6,6 +6,7 @@ import { OptionalLists } from '../kubernetes/api/permissions.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
 import { readSource } from '../runtime/optional-source.ts';
 import type { DrillClusterFacts, InspectDrillClusterInput, Leftover, WorkerNode } from './contract.ts';
+import { listForeignVolumes } from './local-data.ts';
 
 const maxNames = 20;
 const maxWorkers = 500;
@@ -52,8 +53,18 @@ export async function inspectDrillCluster(
     nodes: { source: countIdentifiableNodes(ownNodes), drill: countIdentifiableNodes(otherNodes) },
     taken: namespaces.map(({ metadata }) => metadata.name).filter((name) => wanted.includes(name)),
     leftovers: leftoversOf(namespaces, workflowId),
-    workers: otherNodes.flatMap(workerOf).slice(0, maxWorkers),
+    workers: await flagLocalData(drill, otherNodes.flatMap(workerOf).slice(0, maxWorkers), signal),
   };
+}
+
+async function flagLocalData(
+  drill: KubernetesPort,
+  workers: readonly WorkerNode[],
+  signal: AbortSignal,
+): Promise<readonly WorkerNode[]> {
+  const volumes = await listForeignVolumes(drill, () => true, signal);
+  const withData = new Set(volumes.flatMap(({ nodes }) => nodes));
+  return workers.map((worker) => (withData.has(worker.name) ? { ...worker, hasLocalData: true } : worker));
 }
 
 /** Counts the nodes that report a machine id. Only those can be compared. */

@@ -10,6 +10,7 @@ import {
   type Pod,
 } from '../api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../api/port.ts';
+import { isDirectory } from '../nodes/local-volumes.ts';
 import { explainUnschedulable, zoneOf } from '../nodes/scheduling.ts';
 import { listClaimsAndVolumes, zoneOfVolume } from '../volumes/volume-state.ts';
 
@@ -106,6 +107,9 @@ export class ZoneState {
   isZonal(key: string): boolean {
     const volume = this.getVolume(key);
     if (volume === undefined) return false;
+    // Whatever its node affinity allows, the pod would find an empty directory on another node.
+    if (isDirectory(volume) && this.listUsers(key).some((pod) => this.isInZone(pod) && !isNodeBoundPod(pod)))
+      return true;
     const terms = volume.spec.nodeAffinity?.required?.nodeSelectorTerms;
     const zone = zoneOfVolume(volume);
     if (terms === undefined) return zone === this.zone || (zone === null && this.#isEbsInZone(key, volume));

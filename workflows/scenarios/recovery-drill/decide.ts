@@ -35,9 +35,10 @@ export function decide({ input }: Admitted<RecoveryDrillInput>, facts: DrillFact
     return refuse('drill-cluster-unmarked', `${cluster} does not have \`drill: true\` in the inventory`);
   }
   if (chaos?.victim === '') {
+    const without = ground.workers.some(({ hasLocalData }) => hasLocalData) ? ' without local PVs' : '';
     return refuse(
       'drill-kind-impossible',
-      `${cluster} has no ${input.kind === 'etcd' ? 'etcd host' : `spare ${input.kind === 'node' ? 'node' : 'zone'}`} in which to inject the failure`,
+      `${cluster} has no ${input.kind === 'etcd' ? 'etcd host' : `spare ${input.kind === 'node' ? 'node' : 'zone'}${without}`} in which to inject the failure`,
     );
   }
   if (restore === null || (store.bucket === null && !facts.usesCopies)) {

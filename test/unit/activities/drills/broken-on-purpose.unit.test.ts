@@ -66,7 +66,7 @@ describe('a drill breaks', () => {
 
   it('nodes after deleting its own probe pods, which an evacuation would not move', async () => {
     const probes = ['shop', 'theirs'].map((namespace) => ({ namespace, name: 'rekindle-drill-probe' }));
-    for (const metadata of probes) dr.add(kinds.pod, { metadata });
+    for (const metadata of probes) dr.add(kinds.pod, { metadata, spec: {} });
     await breaking({ instanceIds: ['i-1'] });
     expect(probes.map((ref) => dr.has(kinds.pod, ref))).toEqual([false, true]);
   });

@@ -10,7 +10,7 @@ interface Ground extends Pick<DrillClusterFacts, 'workers'> {
 
 /**
  * Chooses what to break, deterministically, so that a second assessment agrees. `victim` is empty if no node or zone
- * would remain.
+ * would remain, or if each has local data.
  */
 export function chaosOf(
   kind: DrillKind | undefined,
@@ -20,7 +20,8 @@ export function chaosOf(
   if (kind === undefined) return null;
   const nobody: Chaos = { kind, victim: '', instanceIds: [], namespaces: [], host: null };
   const sorted = workers.toSorted((left, right) => (left.name < right.name ? -1 : 1));
-  const [first] = sorted;
+  const first = sorted.find(({ hasLocalData }) => !hasLocalData);
+  const spared = new Set(workers.flatMap(({ zone, hasLocalData }) => (hasLocalData ? zone : [])));
   const inDrill = Object.values(names);
   switch (kind) {
     case 'namespace':
@@ -32,18 +33,23 @@ export function chaosOf(
         ? nobody
         : { ...nobody, victim: `node ${first.name}`, instanceIds: [first.instanceId] };
     case 'zone': {
-      const zone = smallestZone(sorted);
+      const zone = smallestZone(sorted.filter((worker) => !spared.has(worker.zone)));
       const own = sorted.filter((worker) => worker.zone === zone);
       return own.length === 0 || own.length === sorted.length
         ? nobody
         : { ...nobody, victim: `zone ${zone}`, instanceIds: own.map(({ instanceId }) => instanceId) };
     }
     case 'zone-evacuation': {
-      const zones = [...new Set(workers.map(({ zone }) => zone))].sort().map((zone) => ({
-        zone,
-        instanceIds: sorted.filter((worker) => worker.zone === zone).map(({ instanceId }) => instanceId),
-      }));
-      return zones.length < 2 ? nobody : { ...nobody, victim: `the zone of a PVC in ${inDrill.join(', ')}`, zones };
+      const all = [...new Set(workers.map(({ zone }) => zone))].sort();
+      const zones = all
+        .filter((zone) => !spared.has(zone))
+        .map((zone) => ({
+          zone,
+          instanceIds: sorted.filter((worker) => worker.zone === zone).map(({ instanceId }) => instanceId),
+        }));
+      return all.length < 2 || zones.length === 0
+        ? nobody
+        : { ...nobody, victim: `the zone of a PVC in ${inDrill.join(', ')}`, zones };
     }
     case 'etcd': {
       const host = etcdHosts.toSorted().at(-1);
