@@ -16,7 +16,14 @@ import {
   isRetained,
   type SavedClaim,
 } from './lineage.ts';
-import { findLoss, findRetainedVolume, type LiveStorage, type RetainedSearch, reservedAnnotation } from './retained.ts';
+import {
+  findLoss,
+  findRetainedVolume,
+  isPvStuck,
+  type LiveStorage,
+  type RetainedSearch,
+  reservedAnnotation,
+} from './retained.ts';
 import { type BinSearch, findBinnedVolume, type StorageWithBin } from './undelete.ts';
 
 export interface WantedClaim {
@@ -265,7 +272,8 @@ async function chooseForUnbound(
   const { snapshotId, volume, method } = saved;
   const occupant = live.volumes.get(saved.claim.spec.volumeName ?? '');
   if (snapshotId !== undefined) {
-    if (occupant !== undefined && !isCopy && isStaying(occupant)) return reserveSnapshot(wanted, snapshotId, live);
+    if (occupant !== undefined && !isCopy && (isStaying(occupant) || (await isPvStuck(occupant, live))))
+      return reserveSnapshot(wanted, snapshotId, live);
     return { data: { source: 'snapshot', snapshotId }, description: `gets a new volume from snapshot ${snapshotId}` };
   }
   if (method !== 'none') {

@@ -11,6 +11,7 @@ import {
 import { fieldsOf } from '../../../lib/objects.ts';
 import type { Node, PersistentVolume } from '../../kubernetes/api/objects.ts';
 import { hostLabel } from '../../kubernetes/scheduler/pod-topology.ts';
+import { isPvDeletionOverdue } from '../../kubernetes/volumes/deleted-volumes.ts';
 import { getHandle, getReleaseTime, toPvCandidates, zoneOfVolume } from '../../kubernetes/volumes/volume-state.ts';
 import { descendsFrom, type EbsVolumes, isRetained, isSameVolume, type SavedClaim } from './lineage.ts';
 
@@ -85,6 +86,11 @@ export async function findRetainedVolume(
 
 export function isNodeOf({ nodes }: LiveStorage, instanceId: string): boolean {
   return nodes.some(({ spec }) => String(fieldsOf(spec).providerID).endsWith(instanceId));
+}
+
+/** Whether the CSI driver fails to delete the PV although its volume is deleted. No wait then frees its name. */
+export async function isPvStuck(volume: PersistentVolume, { ebs }: LiveStorage): Promise<boolean> {
+  return isPvDeletionOverdue(volume, Date.now()) && (await ebs.get(volume)) === 'missing';
 }
 
 /** Why the volume behind a PV no longer exists; null if it does or may. */

@@ -12,7 +12,7 @@ import type { SnapshotChoice } from './choose-snapshots.ts';
 import type { SavedClaim } from './lineage.ts';
 import { isRetained } from './lineage.ts';
 import type { LiveStorage } from './retained.ts';
-import { bindAnyway, isNodeOf } from './retained.ts';
+import { bindAnyway, isNodeOf, isPvStuck } from './retained.ts';
 
 /** EC2 appends thousands of encoded characters to an authorization error. */
 const maxErrorLength = 200;
@@ -138,8 +138,9 @@ export async function findBinnedVolume(
   if (volume === undefined)
     return { ...ask(successors), ...(state === 'deleting' && (await bin.retainsVolumes()) && { isLeaving: true }) };
   if (deleter === undefined) return { volume, doubts: successors };
-  const obstacle = `${volumeId} is in the Recycle Bin, but PV ${deleter.metadata.name} would delete it again. Delete that PV, or set \`volumeSource: backup\``;
-  return { obstacle, isLeaving: true };
+  const retain = `kubectl patch pv ${deleter.metadata.name} -p '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}'`;
+  const obstacle = `${volumeId} is in the Recycle Bin, but PV ${deleter.metadata.name} would delete it again. Run \`${retain}\`, or set \`volumeSource: backup\``;
+  return (await isPvStuck(deleter, live)) ? { obstacle } : { obstacle, isLeaving: true };
 }
 
 function isReleased(volume: PersistentVolume | undefined): boolean {

@@ -63,6 +63,15 @@ function bind(volumeName: string, volumeId: string, metadata: object = {}): void
 
 const release = (name = savedName, volumeId = savedId, spec: object = {}) =>
   world.cluster.add(kinds.volume, volumeOf(name, volumeId, 'Released', spec));
+/** The CSI driver should have deleted this PV long ago. */
+function releaseLongAgo(): void {
+  release(savedName, savedId, { persistentVolumeReclaimPolicy: 'Delete' });
+  world.cluster.edit(
+    kinds.volume,
+    { name: savedName },
+    { status: { lastPhaseTransitionTime: '2020-01-01T00:00:00Z' } },
+  );
+}
 const blank = () => ec2.addVolume({}).volumeId;
 const restoredFrom = (sourceSnapshotId: string) => ec2.addVolume({ sourceSnapshotId }).volumeId;
 
@@ -92,6 +101,16 @@ beforeEach(() => {
     status: { conditions: [{ type: 'Ready', status: 'True' }] },
   });
   save('NativeSnapshot');
+});
+
+it('waits for a Released PV with the policy Delete only while its volume exists', async () => {
+  releaseLongAgo();
+  expect((await plan()).survey.claims).toContainEqual(expect.objectContaining({ leaving: true }));
+  await ec2.deleteVolume(savedId);
+  ec2.volume = async () => ({ notFound: savedId });
+  const { survey, data } = await plan();
+  expect(survey.claims).toEqual([]);
+  expect(data).toMatchObject({ snapshotId, volumeName: `${savedName}-restored-1` });
 });
 
 describe('a PVC that exists', () => {
@@ -260,6 +279,14 @@ describe('a volume in the Recycle Bin', () => {
   it('is not used after its retention period', async () => {
     put({ expiresAt: new Date(world.pace.now() - 1).toISOString() });
     expect((await plan()).data?.source).toBe('snapshot');
+  });
+
+  it('is restored once a PV that the driver fails to delete is retained, as the refusal advises', async () => {
+    releaseLongAgo();
+    const { leaving, obstacles } = await plan();
+    expect(leaving).toBeUndefined();
+    world.cluster.edit(kinds.volume, { name: savedName }, JSON.parse(/-p '(.+)'/.exec(obstacles[0])[1]));
+    expect(await plan()).toMatchObject({ obstacles: [], data: { source: 'retained', handle: savedId } });
   });
 
   it('is not restored while a PV would delete it again', async () => {
