@@ -14,10 +14,10 @@ rules:
   - apiGroups: [""]
     resources: [pods/eviction]
     verbs: [create]
-  # Deletes those of a terminated instance whose Node is gone.
+  # Deletes those of a terminated instance whose Node is gone. Removes the finalizer from that of a deleted EBS volume.
   - apiGroups: [storage.k8s.io]
     resources: [volumeattachments]
-    verbs: [list, delete]
+    verbs: [list, patch, delete]
   # Finds the workloads that a fenced node blocks, and checks that they are available again.
   - apiGroups: [""]
     resources: [persistentvolumeclaims, replicationcontrollers]

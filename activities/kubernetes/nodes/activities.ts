@@ -1,4 +1,5 @@
 import type { AutoScalingRegions } from '../../aws/autoscaling/port.ts';
+import type { Ec2Region } from '../../aws/ec2/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { KubernetesClusters } from '../api/port.ts';
 import { clearNodes } from './clear-nodes.ts';
@@ -14,13 +15,21 @@ export interface NodeDependencies {
   readonly clusters: KubernetesClusters;
   /** Used to confirm that an instance is dead. */
   readonly regions: AutoScalingRegions;
+  /** EC2 in the cluster's region. Without it, the detach of a deleted volume is left to the CSI driver. */
+  ec2Of?(cluster: string): Ec2Region;
   readonly pace?: ActivityRuntime;
 }
 
-export function createNodeActivities({ clusters, regions, pace = activityRuntime }: NodeDependencies): NodeActivities {
+export function createNodeActivities({
+  clusters,
+  regions,
+  ec2Of,
+  pace = activityRuntime,
+}: NodeDependencies): NodeActivities {
   return {
     /** Safe to retry: reads only. Lists nodes, Leases, pods, VolumeAttachments and other node repair controllers. */
-    readNodes: async ({ cluster, named }) => readNodes(clusters.cluster(cluster), named, pace.now(), pace.signal()),
+    readNodes: async ({ cluster, named }) =>
+      readNodes(clusters.cluster(cluster), named, pace.now(), pace.signal(), ec2Of?.(cluster)),
 
     /** Safe to retry: reads only. Lists pods, VolumeAttachments, PVCs and ReplicaSets. */
     readNodeWorkloads: async ({ cluster, nodes }) => readNodeWorkloads(clusters.cluster(cluster), nodes, pace.signal()),
@@ -44,7 +53,8 @@ export function createNodeActivities({ clusters, regions, pace = activityRuntime
      * Safe to retry: deletes pods by uid, and only just after EC2 confirmed that their instance is dead.
      * @throws RekindleError `node-not-empty` on timeout
      */
-    clearNodes: async (input) => clearNodes(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
+    clearNodes: async (input) =>
+      clearNodes(clusters.cluster(input.cluster), regions.region(input.region), input, pace, ec2Of?.(input.cluster)),
 
     /**
      * Safe to retry: skips cordoned nodes, and evicts by uid.

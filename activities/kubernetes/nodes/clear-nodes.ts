@@ -1,8 +1,10 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
-import { plural } from '../../../lib/text.ts';
+import { groupBy } from '../../../lib/objects.ts';
+import { formatList, plural } from '../../../lib/text.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
 import { type AutoScalingRegion, isConfirmedDead } from '../../aws/autoscaling/port.ts';
+import type { Ec2Region } from '../../aws/ec2/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
@@ -10,6 +12,8 @@ import { fencedByAnnotation } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
 import { isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { describeDetachError } from '../volumes/attachments.ts';
+import { releaseStuckAttachments } from '../volumes/deleted-volumes.ts';
 import type { ClearNodesInput } from './contract.ts';
 import {
   attachmentsOf,
@@ -30,7 +34,8 @@ const concurrency = 10;
  * - at once: the pods of a terminated instance, its VolumeAttachments if its Node is gone, its Node if that has none, and
  *   Terminating pods on a fenced node, which Kubernetes would collect only every 20 s;
  * - after `patienceSeconds`: other stuck pods, then the Node of a terminated instance, then pods that tolerate every taint.
- * It never removes finalizers. Clear fenced nodes before terminating their instances: without the Node and its taint, Kubernetes needs up
+ * It does not wait for the stuck attachment of a deleted volume, and removes no other finalizer.
+ * Clear fenced nodes before terminating their instances: without the Node and its taint, Kubernetes needs up
  * to a minute to notice a detach.
  */
 export async function clearNodes(
@@ -38,10 +43,12 @@ export async function clearNodes(
   region: AutoScalingRegion,
   input: ClearNodesInput,
   pace: ActivityRuntime,
+  ec2?: Ec2Region,
 ): Promise<string> {
   const began = pace.began();
   const patience = began + input.patienceSeconds * 1000;
   const forced = { pods: 0, nodes: 0, attachments: 0 };
+  const released = new Set<string>();
   const check = async () => {
     const contents = selectNodes(await readNodeContents(port, input.nodes, pace.signal()), input);
     const all = podsOf(contents);
@@ -51,7 +58,9 @@ export async function clearNodes(
     // A pod that stays on its node keeps its volumes attached.
     const staying = all.filter((pod) => !pods.includes(pod) && pod.spec.volumes?.some(isClaimed));
     const kept = new Set(staying.map(({ spec }) => spec.nodeName));
-    const attachments = attachmentsOf(contents).filter(({ spec }) => !kept.has(spec.nodeName));
+    const { awaited, notes } = await releaseStuckAttachments({ port, ec2, pace }, attachmentsOf(contents));
+    for (const note of notes) released.add(note);
+    const attachments = awaited.filter(({ spec }) => !kept.has(spec.nodeName));
     const isEmpty = pods.length === 0 && attachments.length === 0;
     const hasRemains =
       input.which === 'all' && (all.length > 0 || contents.theirs.some(({ node }) => contents.nodes.has(node)));
@@ -59,7 +68,7 @@ export async function clearNodes(
       await forceDelete(
         port,
         region,
-        contents,
+        { ...contents, attachments: groupBy(awaited, ({ spec }) => spec.nodeName) },
         { which: input.which, isOverdue: pace.now() >= patience },
         forced,
         pace,
@@ -70,11 +79,12 @@ export async function clearNodes(
           ? ''
           : `; force-deleted ${plural(forced.pods, 'pod')} and ${plural(forced.nodes, 'Node object')}`;
       const detached = forced.attachments === 0 ? '' : `; deleted ${plural(forced.attachments, 'VolumeAttachment')}`;
-      return { done: `cleared ${plural(contents.theirs.length, 'dead node')}${by}${detached}` };
+      const stuck = released.size === 0 ? '' : `; ${formatList([...released])}`;
+      return { done: `cleared ${plural(contents.theirs.length, 'dead node')}${by}${detached}${stuck}` };
     }
     const description = pods.length === 0 ? '' : ` (${describePods(pods)})`;
     return {
-      missing: `${plural(pods.length, 'pod')}${description} and ${plural(attachments.length, 'VolumeAttachment')} remain on dead nodes`,
+      missing: `${plural(pods.length, 'pod')}${description} and ${plural(attachments.length, 'VolumeAttachment')} remain on dead nodes${describeDetachError(attachments)}`,
     };
   };
   return poll(pace, input.limitSeconds, 'node-not-empty', check, began);

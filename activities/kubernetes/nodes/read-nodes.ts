@@ -2,6 +2,7 @@ import { missedHeartbeatSeconds } from '../../../contracts/aws-states.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
+import type { Ec2Region } from '../../aws/ec2/port.ts';
 import { kinds } from '../api/kinds.ts';
 import {
   getConditionStatus,
@@ -21,6 +22,7 @@ import {
 import type { Pod, VolumeAttachment, Workload } from '../api/objects.ts';
 import { controllerOf } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { findStuckAttachments } from '../volumes/deleted-volumes.ts';
 import type { NodeClaimView, NodesView, NodeView } from './contract.ts';
 import { sortPending } from './scheduling.ts';
 import { findAttachedInstance, readLeaseAges } from './terminated-instances.ts';
@@ -37,6 +39,7 @@ export async function readNodes(
   named: readonly string[],
   now: number,
   signal: AbortSignal,
+  ec2?: Ec2Region,
 ): Promise<NodesView> {
   const [nodes, leaseAges, pods, attachments, others] = await Promise.all([
     port.list<Node>(nodeKinds.node, {}, signal),
@@ -60,7 +63,12 @@ export async function readNodes(
   const nodeClaims = await readNodeClaims(port, detailed, signal);
   const shiftedZones = listShiftedZones(nodes);
   const podsOf = groupBy(pods, ({ spec }) => spec.nodeName ?? '');
-  const attached = groupBy(attachments, ({ spec }) => spec.nodeName);
+  // The attachment of a deleted volume blocks no pod, and may never go away.
+  const stuck = await findStuckAttachments({ port, ec2, pace: { now: () => now, signal: () => signal } }, attachments);
+  const attached = groupBy(
+    attachments.filter((one) => !stuck.has(one)),
+    ({ spec }) => spec.nodeName,
+  );
   const view = (node: Node): NodeView => {
     const { name, uid = '' } = node.metadata;
     const condition = readyCondition(node);
