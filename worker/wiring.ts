@@ -144,6 +144,7 @@ export function createAllActivities(
     groupsOf: (cluster: string) => ownValue(inventory.clusters, cluster)?.autoScalingGroups ?? [],
     listNodeGroups: async (cluster: string) => (await eks.get(cluster)?.listNodeGroups()) ?? [],
   };
+  const ec2Of = (name: string) => volumes.region(findCluster(inventory, name).region);
   const zonalShifts = createZonalShiftActivities({ clusters: connectZonalShifts(inventory) });
   const zones = createZoneActivities({ ...nodeGroups, ec2: volumes, nodeCloudOf });
   const systems = {
@@ -158,7 +159,7 @@ export function createAllActivities(
       leases,
       heartbeatIntervalMs: resolveHeartbeat(inventory.temporal).intervalMs,
     }),
-    claims: createClaimActivities({ clusters, operatorsOf, nodeCloudOf }),
+    claims: createClaimActivities({ clusters, operatorsOf, nodeCloudOf, ec2Of }),
     volumeSets: createVolumeSetActivities({
       clusters,
       regions: volumes,
@@ -171,7 +172,7 @@ export function createAllActivities(
       regions: volumes,
       getIdentitySources: (cluster) => connectIdentitySources(inventory, cluster),
     }),
-    nodes: createNodeActivities({ clusters, regions: machines }),
+    nodes: createNodeActivities({ clusters, regions: machines, ec2Of }),
     karpenter: createKarpenterActivities({ clusters, regions: machines }),
     autoscaling: createAutoscalingActivities(nodeGroups),
     zones,

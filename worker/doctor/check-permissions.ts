@@ -22,7 +22,14 @@ export interface Permissions {
 /** A feature works without these, so the roles of an earlier release get only a warning. */
 const optionalPermissions: Readonly<Partial<Record<Feature, readonly string[]>>> = {
   'volume-rebind': ['patch volumeattachments'],
-  'node-replacement': ['patch volumeattachments'],
+  'node-replacement': [
+    'patch volumeattachments',
+    'list persistentvolumes',
+    'list namespaces',
+    'list csinodes',
+    'list ec2nodeclasses',
+    'list nodeclasses',
+  ],
   'zone-evacuation': ['patch volumeattachments'],
   'namespace-restore-existing': ['patch volumeattachments'],
 };
