@@ -204,7 +204,11 @@ function adviseMovingVolume(namespace: string, pvc: string, { cluster, nodes, pv
   const usable = [...nodes.values()].filter((node) => isReady(node) && !isControlPlane(node) && !isEvacuated(node));
   const zones = usable.map(zoneOf).sort();
   const other = zones.find((one) => one !== zone && one !== '');
-  if (zone === null || other === undefined) return { next: "Add a node in the volume's Availability Zone." };
+  if (zone === null)
+    return {
+      next: "Add a node that matches the PV's node affinity. If it is a local PV whose node was terminated, restore or recreate the PVC.",
+    };
+  if (other === undefined) return { next: "Add a node in the volume's Availability Zone." };
   const describe = (command: string): string =>
     `Add a node in ${zone}, or move the data without loss with \`${command}\`.`;
   return zones.includes(zone)
