@@ -17,6 +17,7 @@ import { listBackends } from '../plan/webhooks.ts';
 import { type Dependency, planDependencies } from './dependencies.ts';
 import { describeCopiedReleases, planHelmHistory } from './helm-releases.ts';
 import { planNewObjects } from './new-objects.ts';
+import { findPasswordsOfNewerData } from './newer-data.ts';
 import type { ApplicationSources } from './sources.ts';
 import { findSurvivingPeers, isDataWorkload } from './surviving-peers.ts';
 
@@ -73,6 +74,7 @@ export async function planApplication(
       ...peers.requirements,
       ...needed.requirements,
       ...history.requirements,
+      ...(await findPasswordsOfNewerData(sources)),
       ...created.requirements,
       ...describeCopiedReleases(withoutRecords),
     ],

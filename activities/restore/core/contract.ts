@@ -34,6 +34,7 @@ import type { BackupSummary, KopiaCopy, RestoreSummary } from '../../velero/api/
 import type { ClaimData, ClaimDataCheck, ClaimDataSurvey } from './volume-data-contract.ts';
 
 export type { ClaimDataOptions } from '../../../contracts/restore-selection.ts';
+export type { ChangedSecret, SecretObstacle } from './changed-secret.ts';
 export type {
   BinnedClaimVolume,
   ClaimDataCheck,

@@ -46,8 +46,8 @@ export const secretInputs = {
     lists: z.object(store),
     namespace: name,
     pvcs: z.array(objectName),
-    /** Those that the users of the PVCs read. */
-    secrets: texts,
+    /** Those that the users of the PVCs read, if the caller knows them. */
+    secrets: z.exactOptional(texts),
     /** Those that the caller reverts itself. */
     exempt: texts,
     /** The time of the data that the PVCs get, in epoch milliseconds. */

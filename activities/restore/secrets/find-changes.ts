@@ -114,7 +114,7 @@ function needsKey(workload: PodSource, secret: KubernetesObject, key: string): b
 }
 
 /** A database's Secret often has passwords that only its clients read. Redis takes its password from its configuration. */
-function storesPassword(workload: PodSource, secret: KubernetesObject, key: string): boolean {
+export function storesPassword(workload: PodSource, secret: KubernetesObject, key: string): boolean {
   const isPassword = listSecretSources(workload)
     .filter(({ name }) => name === secret.metadata.name)
     .some(({ keys, variable }) => passwordName.test(key) || (keys?.includes(key) && passwordName.test(variable ?? '')));

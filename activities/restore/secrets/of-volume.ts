@@ -2,8 +2,9 @@
 
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { kinds } from '../../kubernetes/api/kinds.ts';
-import type { KubernetesObject } from '../../kubernetes/api/port.ts';
+import type { KubernetesObject, KubernetesPort } from '../../kubernetes/api/port.ts';
 import { readNamespaceContents } from '../../kubernetes/volumes/read-claim-facts.ts';
+import { listSecretsOfPvc, type PodSource } from '../../kubernetes/workloads/pod-sources.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { openSaved, type SavedBackup } from '../archive/open-saved.ts';
 import type { SecretPlan } from '../core/contract.ts';
@@ -25,23 +26,27 @@ export async function findChangedSecrets(
   const port = deps.clusters.cluster(input.cluster);
   const signal = deps.pace.signal();
   const secrets = await port.list(kinds.secret, { namespace, labelSelector: withoutHelmRecords }, signal);
-  const written = secrets.filter(
-    (one) => input.secrets.includes(one.metadata.name) && mayHaveChangedSince(one, dataAt),
-  );
+  const users = input.secrets ? [] : await listPodSources(port, namespace, signal);
+  const names = input.secrets ?? input.pvcs.flatMap((pvc) => listSecretsOfPvc(users, pvc));
+  const written = secrets.filter((one) => names.includes(one.metadata.name) && mayHaveChangedSince(one, dataAt));
   if (written.length === 0) return null;
   const backup = await findBackupOfTime(deps, input, written).catch(ignoreUnreadable);
-  const { workloads, pods } = await readNamespaceContents(port, namespace, signal);
   const changed = findSecretChanges({
     namespace,
     from: namespace,
     restored: input.pvcs.map((name) => ({ name, source: 'other', dataAt })),
     pvcs: (await port.list(kinds.claim, { namespace }, signal)).map(({ metadata }) => metadata.name),
-    workloads: [...workloads, ...pods],
+    workloads: await listPodSources(port, namespace, signal),
     secrets: secrets
       .filter(({ metadata }) => !input.exempt.includes(metadata.name))
       .map((live) => ({ live, saved: findSavedVersion(backup, live) })),
   });
   return planSecrets(deps, input, changed, backup);
+}
+
+async function listPodSources(port: KubernetesPort, namespace: string, signal: AbortSignal): Promise<PodSource[]> {
+  const { workloads, pods } = await readNamespaceContents(port, namespace, signal);
+  return [...workloads, ...pods];
 }
 
 /** The next backup is exact if its Secrets were last written before the data. Otherwise the last earlier one is the best evidence. */

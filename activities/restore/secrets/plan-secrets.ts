@@ -4,7 +4,7 @@ import type { SavedBackup } from '../archive/open-saved.ts';
 import type { ChangedSecret, SecretObstacle } from '../core/changed-secret.ts';
 import type { PlannedObject, SecretPlan, SurveyInput } from '../core/contract.ts';
 import { storeList } from '../core/stored-list.ts';
-import { findConfigReaders } from '../finish/restart-readers.ts';
+import { findConfigReaders } from '../plan/config-readers.ts';
 
 type SecretRequest = Pick<
   SurveyInput,

@@ -12,7 +12,7 @@ import type { RestoreDependencies } from '../archive/dependencies.ts';
 import { openSaved } from '../archive/open-saved.ts';
 import type { ConfigReader } from '../core/contract.ts';
 import { indexSavedObjects } from '../core/saved-objects.ts';
-import { findConfigReaders } from '../finish/restart-readers.ts';
+import { findConfigReaders } from '../plan/config-readers.ts';
 import type { SavedSecretsInput, StaleReader } from './contract.ts';
 import { toPlannedUpdate } from './plan-secrets.ts';
 

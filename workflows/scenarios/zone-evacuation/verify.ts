@@ -24,6 +24,7 @@ import {
   type ZonePlanData,
   type ZoneStepState,
 } from './model.ts';
+import { listPasswordChecks } from './password-checks.ts';
 import { checkZoneEvacuated, limits, readZoneStatus } from './proxies.ts';
 import type { Restore } from './sets.ts';
 import { listMoved, listRestorableSets } from './sets.ts';
@@ -110,6 +111,7 @@ export function checks(work: ZonePlanData, memory: ZoneStepState, context: Scena
           ),
         ]),
     ...listDataChecks(work, memory, context),
+    ...listPasswordChecks(cluster, listRestored(work, memory), context),
   ];
 }
 

@@ -1,7 +1,11 @@
 /** What a plan and a result say about Secrets that have changed since the time of the restored data. Pure. */
 
-import type { ChangedSecret, SecretObstacle } from '../../../activities/restore/core/changed-secret.ts';
-import type { ConfigReader, SecretPlan } from '../../../activities/restore/core/contract.ts';
+import type {
+  ChangedSecret,
+  ConfigReader,
+  SecretObstacle,
+  SecretPlan,
+} from '../../../activities/restore/core/contract.ts';
 import { describeObject, formatList } from '../../../lib/text.ts';
 
 const obstacles: Readonly<Record<SecretObstacle, string>> = {

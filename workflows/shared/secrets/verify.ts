@@ -1,4 +1,4 @@
-import type { ChangedSecret } from '../../../activities/restore/core/changed-secret.ts';
+import type { ChangedSecret } from '../../../activities/restore/core/contract.ts';
 import type { SavedSecretsInput } from '../../../activities/restore/secrets/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import { describeObject, formatList, plural } from '../../../lib/text.ts';
@@ -6,6 +6,9 @@ import { type Check, listNoteChecks, type ScenarioContext } from '../../engine/s
 import { describeChange, mayLockOut, nameSecret } from './describe.ts';
 import { findUnrevertedSecrets } from './proxies.ts';
 import { buildSecretsInput, type SecretStepState, type SecretWork } from './steps.ts';
+
+export const passwordAdvice =
+  "Log in to the database with the Secret's passwords. Set each one that it rejects, for example with ALTER USER.";
 
 /** The Secrets are read after `waitForPods`, because a resumed GitOps controller may overwrite one meanwhile. */
 export function listSecretChecks(
@@ -63,7 +66,7 @@ function createLockOutCheck(secret: ChangedSecret): Check {
   return createCheck(`Secret ${secret.namespace}/${secret.name}`, () => ({
     outcome: 'unknown',
     detail: describeChange(secret),
-    next: "Log in to the database with the Secret's passwords. Set each one that it rejects, for example with ALTER USER.",
+    next: passwordAdvice,
   }));
 }
 

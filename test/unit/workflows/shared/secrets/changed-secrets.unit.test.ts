@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
+import { listPasswordChecks } from '../../../../../workflows/scenarios/zone-evacuation/password-checks.ts';
 import { listSecretChecks } from '../../../../../workflows/shared/secrets/verify.ts';
 import { FakeWorld } from '../../../../worlds/histories/fake-world.ts';
+import { runSettings } from '../../../../worlds/run-settings.ts';
 
 beforeAll(() => void vi.useFakeTimers({ toFake: ['Date'], now: Date.parse('2026-01-01T00:00:00.250Z') }));
 afterAll(() => void vi.useRealTimers());
@@ -166,4 +168,28 @@ it('a failover asks about the other password of a standby that is already instal
   remote.add(kinds.statefulSet, await prod.read(kinds.statefulSet, { namespace, name: 'db' }));
   remote.add(kinds.secret, { metadata: { namespace, name: 'db' }, data: mapValues(rotated, btoa) });
   expect((await world.planFailover()).approval).toContain('Secret shop/db (password)');
+});
+
+it.each([
+  [rotated, 'unknown'],
+  [original, undefined],
+])('an evacuation from an older snapshot judges the Secret %j as %s', async (values, outcome) => {
+  const { world, asOf } = await createDatabase();
+  await setSecret(world, values);
+  const move = { namespace, name: 'data-db-0', isDatabase: true };
+  const context = { recoveryId: 'r', workflowId: 'w', settings: runSettings };
+  const [check] = listPasswordChecks('prod', [{ move, snapshot: { startedAt: asOf } }], context);
+  const findings = [];
+  world.execute = async () => findings.push(await check.run());
+  await world.plan('volume-rebind', { force: true });
+  expect(findings.map((one) => [one.outcome, one.notes ?? []])).toEqual([[outcome, []]]);
+});
+
+it('a restore of objects alone warns of a reverted password whose database keeps its data', async () => {
+  const { world } = await createDatabase();
+  await setSecret(world, rotated);
+  const { verdict } = await world.plan('namespace-restore', { backup: 'latest', existing: 'update' });
+  expect(verdict.work.requirements).toMatchObject([
+    { detail: expect.stringContaining('Secret shop/db (password)'), isUnmet: false },
+  ]);
 });
