@@ -90,6 +90,15 @@ const since030: Points = {
   'zone-evacuation': { 'two-volumes': ['holdZoneVolumes', 'createVolumeFromSnapshot'] },
 };
 
+/** Its runs replay without a migration. */
+const release040 = '1729865c';
+const in040: Points = {
+  'volume-rebind': { 'with-database': [approval, 'bindVolumeSets'], 'cancelled-late': ['bindVolumeSets'] },
+  'namespace-restore': { 'two-volumes': ['bindVolumeSets', 'applyObjects'] },
+  'node-replacement': { 'node-dead': [approval, 'fenceNodes'], 'node-drained': ['drainNodes'] },
+  'zone-evacuation': { 'zone-down': ['fenceZone'] },
+};
+
 /** Drills are left to the recorded histories: earlier releases cannot be pointed at the sandbox's metadata endpoint. */
 export function listUpgrades(matrices: readonly ScenarioMatrix[], filter: CaseFilter): Upgrade[] {
   if (!kept(filter.point, upgraded)) return [];
@@ -114,6 +123,7 @@ export function listUpgrades(matrices: readonly ScenarioMatrix[], filter: CaseFi
     ...list(since010, earlierReleases),
     ...list(since020, earlierReleases.slice(1)),
     ...list(since030, earlierReleases.slice(2)),
+    ...list(in040, [release040]),
   ].filter(
     ({ matrix, situation, activity }) =>
       kept(filter.scenario, matrix.slug) && kept(filter.situation, situation) && kept(filter.activity, activity),
@@ -145,7 +155,8 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
   const situation = matrix.situations[upgrade.situation];
   const workflowId = situation.workflowId(name);
   const isMigrated =
-    migratedReleases.includes(upgrade.release) || getHistoryMarker(matrix.workflowType) !== 'history-version-3';
+    migratedReleases.includes(upgrade.release) ||
+    (upgrade.release !== release040 && getHistoryMarker(matrix.workflowType) !== 'history-version-3');
   const struck = matrix.slug === 'cluster-recovery' && activity !== approval ? 'volume-rebind/*' : workflowId;
   const startWorker = (diesIn: string, from = repository): Promise<WorkerProcess> => {
     const marker = join(sandbox.dir, `${name}-${diesIn}.died`);
@@ -191,7 +202,7 @@ async function recover(ground: Ground, { matrix, activity, ...upgrade }: Upgrade
     if (death !== 'SIGKILL') return [`no worker was killed: ${JSON.stringify(death)}\n${worker.logTail()}`];
     const before = await countCalls(ground, handle, activity);
     if (situation.cancelledIn !== undefined) await handle.cancel();
-    if (upgrade.situation === 'two-volumes') {
+    if (isMigrated && upgrade.situation === 'two-volumes') {
       worker = await startWorker(struckInUpgrade);
       check('the end of the first new worker', await within(patienceMs, 'the conversion', worker.ended), 'SIGKILL');
     }

@@ -167,7 +167,7 @@ function recordVariant(sandbox: Sandbox, { matrix, situation, activity }: Case, 
     const chosen = situations[situation];
     if (chosen === undefined) throw new Error(`${slug} has no situation ${situation}`);
     // These situations automatically approve any run that has their workflow id.
-    const workflowId = `${chosen.workflowId(name)}${slug === 'etcd-restore' || variant === 'held' ? '/recorded' : ''}`;
+    const workflowId = `${chosen.workflowId(name)}${['etcd-restore', 'cleanup', 'undo'].includes(slug) || variant === 'held' ? '/recorded' : ''}`;
     const marker = join(sandbox.dir, `${name}.failed`);
     const denial = { workflowId, activity, point: 'denied', call: 1, marker, cancelIn: null } as const;
     const logFile = join(sandbox.dir, 'logs', `${name}.log`);
