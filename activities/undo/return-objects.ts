@@ -15,7 +15,7 @@ import { saveLiveObjects } from '../restore/apply/replaced.ts';
 import { LiveKinds } from '../restore/core/live-kinds.ts';
 import { addHelmRevision } from '../restore/finish/helm-rollback.ts';
 import type { ReturnedObject, ReturnInput } from './contract.ts';
-import { findLists, getObjectKey, readPreviousObjects, type UndoDependencies } from './saved-objects.ts';
+import { getObjectKey, readPreviousObjects, type UndoDependencies } from './saved-objects.ts';
 
 export async function returnObjects(deps: UndoDependencies, input: ReturnInput): Promise<string> {
   const port = deps.clusters.cluster(input.cluster);
@@ -47,8 +47,10 @@ export async function returnObjects(deps: UndoDependencies, input: ReturnInput):
 
 /** So that the undo can be undone. A retry must not save what its first attempt has written. */
 async function saveOnce(deps: UndoDependencies, input: ReturnInput): Promise<void> {
-  if ((await findLists(deps, input, input, 'replaced')).length > 0) return;
-  const { inline } = await saveLiveObjects(deps, { ...input, lists: input }, input.objects);
+  const saved = await readPreviousObjects(deps, { ...input, sources: [input] });
+  const unsaved = input.objects.filter((one) => one.action !== 'create' && !saved.has(getObjectKey(one)));
+  if (unsaved.length === 0) return;
+  const { inline } = await saveLiveObjects(deps, { ...input, lists: input }, unsaved);
   if (inline) throw new RekindleError('unavailable', `the current objects could not be saved: ${inline.reason}`);
 }
 

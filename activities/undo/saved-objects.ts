@@ -20,7 +20,7 @@ export function getObjectKey({ resource, namespace, name }: Omit<ObjectName, 'ki
 }
 
 /** Newest first. */
-export async function findLists(
+async function findLists(
   { regions, pace }: UndoDependencies,
   { region, bucket }: Query,
   run: RecoveryIdentity,

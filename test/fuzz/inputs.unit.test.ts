@@ -15,7 +15,7 @@ const valid: Partial<Record<Slug, Record<string, unknown>>> = {
   'etcd-restore': { snapshot: 's3://backups/etcd/prod/x.db', fallback: 'velero', backup: 'latest' },
   'node-replacement': { autoScalingGroups: ['workers'], desiredCapacity: 3, drainNodes: ['ip-10-0-0-1.ec2.internal'] },
   'zone-evacuation': { zone: 'us-east-1a', movePvcs: ['shop/data'], snapshotTimeoutSeconds: 60 },
-  undo: { recovery: 'volume-rebind/prod/shop/data-db-0', keepObjects: true },
+  undo: { recovery: 'volume-rebind/prod/shop/data-db-0', changedSecrets: 'keep' },
   cleanup: { olderThanSeconds: 60, namespaces: ['shop'] },
   'cluster-backup': { policy: 'default' },
   'config-backup': { restore: { archive: 'latest', kinds: ['Role'] } },

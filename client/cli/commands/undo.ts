@@ -10,23 +10,30 @@ export function undoCommand(): Command {
         `It always asks, and keeps the current volumes.\n\n${exitCodeHelp}`,
     )
     .argument('<workflow>', 'Workflow id of the recovery, or a unique part of it')
-    .option('--run <run id>', 'The run to undo (default: the latest that replaced a volume)')
-    .option('--keep-objects', 'Return only the volumes');
+    .option('--run <run id>', 'The run to undo (default: the latest that replaced a volume)', collect)
+    .option(
+      '--changed-secrets <revert|keep>',
+      'For changed Secrets of which the recovery saved no copy (default: ask)',
+      collect,
+    );
   return addRecoveryOptions(command)
     .addOption(timeoutOption())
     .addOption(unfinishedOption())
-    .action(async (id: string, { run, ...given }: StartOptions & { readonly run?: string }) => {
+    .action(async (id: string, given: StartOptions) => {
       const recovery = await expandId(id);
       const cluster = given.cluster ?? parseWorkflowId(recovery)?.cluster;
       const options = {
         ...given,
         ...(cluster && { cluster }),
-        ...(run !== undefined && { run: [run] }),
         recovery: [recovery],
         wait: true,
       };
       await (await import('../start-recovery.ts')).start('undo', options, { confirm: true });
     });
+}
+
+function collect(value: string, earlier: string[] = []): string[] {
+  return [...earlier, value];
 }
 
 /** A full id needs no Temporal service. */

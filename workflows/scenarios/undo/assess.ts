@@ -30,7 +30,7 @@ export async function assess(admitted: Admitted<UndoInput>, context: ScenarioCon
   const overwritten = await findOverwrittenObjects({ ...place, sources: record.sources, namespaces, veleroNamespace });
   const pvcs: AssessedPvc[] = [];
   await runLimited([...offered.entries()], pvcsAtOnce, async ([index, recorded]) => {
-    const request = toRebindRequest(admitted, recorded, offered);
+    const request = toRebindRequest(admitted, recorded, offered, overwritten);
     pvcs[index] = { recorded, request, facts: await rebind.assess(request, context) };
   });
   if (overwritten.objects.length === 0) return { record, pvcs, overwritten };
@@ -44,13 +44,26 @@ export async function assess(admitted: Admitted<UndoInput>, context: ScenarioCon
 }
 
 function toRebindRequest(
-  { input: { cluster, dryRun, approval }, settings }: Admitted<UndoInput>,
+  { input: { cluster, dryRun, approval, changedSecrets }, settings }: Admitted<UndoInput>,
   { namespace, pvc, oldVolumeId = '' }: RecordedVolume,
   all: readonly RecordedVolume[],
+  { objects, lost }: OverwrittenObjects,
 ): RebindRequest {
   return {
-    input: { cluster, dryRun, approval, namespace, pvc, volumeId: oldVolumeId, force: true },
+    input: {
+      cluster,
+      dryRun,
+      approval,
+      namespace,
+      pvc,
+      volumeId: oldVolumeId,
+      force: true,
+      ...(changedSecrets && { changedSecrets }),
+    },
     settings,
+    returnedSecrets: [...objects, ...lost].flatMap((one) =>
+      one.kind === 'Secret' && one.namespace === namespace ? one.name : [],
+    ),
     returnsWith: all.flatMap((one) => (one.namespace === namespace ? one.pvc : [])),
   };
 }

@@ -8,8 +8,8 @@ export interface UndoInput extends RecoveryInput {
   readonly recovery: string;
   /** Its run id or recovery id. Default: the latest run that replaced a volume. */
   readonly run?: string;
-  /** Returns only the volumes. Default: false. */
-  readonly keepObjects?: boolean;
+  /** For Secrets that have changed since, and of which the recovery saved no copy. Default: the plan asks. */
+  readonly changedSecrets?: 'revert' | 'keep';
 }
 
 export const workflowType = 'undo';

@@ -1,6 +1,6 @@
 /** Plans an undo, or says why there can be none. Pure. */
 
-import type { LostObject, OverwrittenObjects, UndoRecord } from '../../../activities/undo/contract.ts';
+import type { LostObject, UndoRecord } from '../../../activities/undo/contract.ts';
 import { createRerun, formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
@@ -26,7 +26,7 @@ export function decide(
   );
   const planned = returning.flat();
   // The objects belong to all the data, so they return only with all of it.
-  const hasObjects = overwritten.objects.length > 0 && !input.keepObjects;
+  const hasObjects = overwritten.objects.length > 0;
   if (blocked.length > 0 && (hasObjects || planned.length === 0))
     return refuseUndo(
       input,
@@ -38,9 +38,9 @@ export function decide(
       kind: 'nothing-to-do',
       code: 'already-undone',
       message: `${input.recovery} is already undone`,
-      notes: describeKeptObjects(overwritten, false),
+      notes: describeKept(overwritten.objects.map(describeObject)),
     };
-  const secrets = input.keepObjects ? [] : listNeededSecrets(overwritten.lost, planned);
+  const secrets = input.changedSecrets === 'keep' ? [] : listNeededSecrets(overwritten.lost, planned);
   if (secrets.length > 0) return refuseWithoutSecrets(input, secrets);
 
   const work: UndoPlanData = {
@@ -49,12 +49,12 @@ export function decide(
     bucket: settings.artefactBucket,
     sources: record.sources,
     sets: hasObjects ? [toSet(planned, overwritten.clients.workloads)] : returning.map((own) => toSet(own)),
-    objects: hasObjects ? overwritten.objects : [],
-    releases: hasObjects ? overwritten.releases : [],
-    notes: [...blocked.map(describeBlocked), ...describeKeptObjects(overwritten, hasObjects)],
+    objects: overwritten.objects,
+    releases: overwritten.releases,
+    notes: [...blocked.map(describeBlocked), ...describeKept(overwritten.lost.map(describeLost))],
   };
   const reason = `${input.recovery} replaced ${plural(record.volumes.length, 'volume')} at ${formatTime(record.startedAt)}`;
-  const doubts = [...listDoubts(work, planned), ...(hasObjects ? overwritten.clients.doubts : [])];
+  const doubts = [...listDoubts(work, planned), ...overwritten.clients.doubts];
   return { kind: 'proceed', reason, work, draft: draftPlan(work, planned, doubts, { since: record.startedAt, now }) };
 }
 
@@ -91,7 +91,7 @@ function listNeededSecrets(lost: readonly LostObject[], planned: readonly Planne
 }
 
 function refuseWithoutSecrets(input: UndoInput, secrets: readonly LostObject[]): Verdict<never> {
-  const action = createRerun('undo', input, { keepObjects: true });
+  const action = createRerun('undo', input, { changedSecrets: 'keep' });
   const refusal = refuse(
     'undo-impossible',
     `the old data may need Secrets that the recovery overwrote: ${formatList(secrets.map(describeLost))}`,
@@ -109,9 +109,8 @@ function describeBlocked({ planned, obstacles }: PvcGroup): string {
   return `Not undone: ${formatList(obstacles)}${others.length > 0 ? `, so PVC ${formatList(others)} stays too` : ''}`;
 }
 
-function describeKeptObjects({ objects, lost }: OverwrittenObjects, hasObjects: boolean): string[] {
-  const kept = [...lost.map(describeLost), ...(hasObjects ? [] : objects.map(describeObject))];
-  return kept.length === 0 ? [] : [`These objects keep their current content: ${formatList(kept)}`];
+function describeKept(objects: readonly string[]): string[] {
+  return objects.length === 0 ? [] : [`These objects keep their current content: ${formatList(objects)}`];
 }
 
 function listDoubts({ sets, notes }: UndoPlanData, planned: readonly PlannedPvc[]): string[] {

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { uuid } from '../../../contracts/name-schemas.ts';
 import { checkpointedInputFields } from '../../../contracts/recovery/input-schema.ts';
+import { changedSecretsField } from '../../shared/velero/input-schema.ts';
 
 export const inputSchema = z.strictObject({
   ...checkpointedInputFields,
@@ -11,8 +12,5 @@ export const inputSchema = z.strictObject({
     .regex(/^[a-z-]+(\/[\w*][\w.,:=+*@-]*)+$/, 'a workflow id such as volume-rebind/prod/shop/data-db-0')
     .describe('Workflow id of the recovery to undo.'),
   run: uuid.optional().describe('Run id of that recovery. Default: its latest run that replaced a volume.'),
-  keepObjects: z
-    .boolean()
-    .optional()
-    .describe('Return only the volumes, and keep Secrets and other objects as they are. Default: false.'),
+  changedSecrets: changedSecretsField,
 });

@@ -1,7 +1,8 @@
 import type { FailingObject } from '../../../activities/kubernetes/health/contract.ts';
 import type { OverwrittenObjects, RecordedVolume, ReturnInput, UndoRecord } from '../../../activities/undo/contract.ts';
 import type { SetHold } from '../../../activities/volume-sets/contract.ts';
-import type { EbsPlanData, OperatorFacts, RebindRequest } from '../volume-rebind/part.ts';
+import type { SecretStepState } from '../../shared/secrets/steps.ts';
+import type { EbsPlanData, OperatorFacts, RebindRequest, RebindStepState } from '../volume-rebind/part.ts';
 
 /** A PVC, assessed as a rebind of its old volume. */
 export interface AssessedPvc {
@@ -29,4 +30,9 @@ export interface UndoPlanData extends Omit<ReturnInput, 'recoveryId' | 'workflow
   readonly sets: readonly UndoSet[];
   /** What the undo leaves as it is, with the reason. */
   readonly notes: readonly string[];
+}
+
+export interface UndoStepState extends RebindStepState {
+  /** In the order of `listSecretOwners`. */
+  readonly secrets: readonly SecretStepState[];
 }

@@ -1,13 +1,13 @@
 import type { PlanOutline, Scenario } from '../../engine/scenario.ts';
 import { reportReplacements } from '../../shared/volumes/replaced.ts';
-import { type EbsPlanData, type RebindStepState, scenario as rebind } from '../volume-rebind/part.ts';
+import { type EbsPlanData, scenario as rebind } from '../volume-rebind/part.ts';
 import { assess } from './assess.ts';
 import type { UndoInput } from './contract.ts';
 import { decide } from './decide.ts';
-import type { AssessedPvc, UndoFacts, UndoPlanData } from './model.ts';
-import { listChecks, listPvcs, listSteps } from './steps.ts';
+import type { AssessedPvc, UndoFacts, UndoPlanData, UndoStepState } from './model.ts';
+import { listChecks, listPvcs, listSecretOwners, listSteps } from './steps.ts';
 
-export const scenario: Scenario<UndoInput, UndoFacts, UndoPlanData, RebindStepState> = {
+export const scenario: Scenario<UndoInput, UndoFacts, UndoPlanData, UndoStepState> = {
   slug: 'undo',
   plansInActivity: true,
   checkpointed: true,
@@ -17,7 +17,7 @@ export const scenario: Scenario<UndoInput, UndoFacts, UndoPlanData, RebindStepSt
   outline: outlinePlan,
   identify: identifyPlan,
   scopes: listScopes,
-  memory: () => ({ volumeId: null, snapshotName: null }),
+  memory: (plan) => ({ volumeId: null, snapshotName: null, secrets: listSecretOwners(plan).map(() => ({})) }),
   steps: listSteps,
   verify: listChecks,
   // Each PVC has its own checks. Only returned objects can affect other workloads.

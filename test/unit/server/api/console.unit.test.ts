@@ -55,6 +55,32 @@ describe('the console', () => {
     expect(done.at(-1)?.slice(-2)).toMatchObject([{ slug: 'zone-evacuation' }, { ...input, dryRun: true }]);
   });
 
+  it('offers an operator one undo for all the PVCs of a result', async () => {
+    const run = '00000000-0000-7000-8000-000000000001';
+    const undo = ['vol-1', 'vol-2'].map((volumeId) => ({
+      scenario: 'volume-rebind',
+      input: { cluster: 'prod', volumeId },
+    }));
+    const recoveries = {
+      progress: async () =>
+        progressOf({ workflowId: id, recoveryId: run, result: { status: 'recovered', summary: '', undo } }),
+      describe: async () => ({ status: 'completed' }),
+    };
+    const { open, send, logIn, done } = browser({ recoveries });
+    const readForms = async () => (await open(address)).body.match(/action="\/start\/undo".*?<\/form>/gs) ?? [];
+    await logIn('viewer');
+    expect(await readForms()).toEqual([]);
+    await logIn('operator');
+    const forms = await readForms();
+    expect(forms).toHaveLength(1);
+    const fields = [...forms[0].matchAll(/name="([^"]+)" value="([^"]+)"/g)].map((match) => match.slice(1));
+    await send('/start/undo', Object.fromEntries(fields));
+    expect(done.at(-1)?.slice(-2)).toMatchObject([
+      { slug: 'undo' },
+      { cluster: 'prod', recovery: id, run, dryRun: true },
+    ]);
+  });
+
   it('leads whoever is not logged in to the login, and back to the page of the notification', async () => {
     const { open, logIn } = browser();
     const { statusCode, headers } = await open(address);
