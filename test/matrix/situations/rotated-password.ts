@@ -14,7 +14,7 @@ const bindingKind = kind(`${apiGroup}/v1`, 'ClusterRoleBinding', 'clusterrolebin
 const roles = ['volume-rebind', 'namespace-restore', 'namespace-restore-existing'];
 const formatUrl = (password: string) => `postgres://postgres:${password}@db`;
 
-/** A database goes back to before its password was rotated. Its client has that password in a Secret of its own, beside an unrelated token. */
+/** A database goes back to before its password was rotated. Its client has that password in a Secret of its own, next to an unrelated token. */
 export function rotatedPassword(slug: 'volume-rebind' | 'namespace-restore'): Situation {
   const idOf = (namespace: string) => `${slug}/${cluster}/${namespace}`;
   return {

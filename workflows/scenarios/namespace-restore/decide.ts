@@ -31,7 +31,7 @@ import { listIgnoredOptions } from './ignored-options.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
 import { listGitOpsWarnings } from './pause-gitops.ts';
 import { describePruned } from './rollback-steps.ts';
-import { listRolloutApprovals } from './rollout-steps.ts';
+import { listRolloutApprovals, listRolloutWarnings } from './rollout-steps.ts';
 import { planWaves, prependCrdWave, separateClusterScoped, separateVolumes, splitBetweenEngines } from './waves.ts';
 
 /** Plans which objects are restored, and in which order. Pure. */
@@ -226,6 +226,7 @@ function planRestore(
         ...mismatchedClaims.map(describeMismatch),
         ...claimPlan.warnings,
         ...listSecretWarnings(work.secrets),
+        ...listRolloutWarnings(work),
         ...listGitOpsWarnings(survey),
         ...listIgnoredOptions(input, survey, work),
       ],

@@ -63,3 +63,10 @@ export function listRolloutApprovals({ rollouts = [] }: RestorePlanData): string
     ];
   });
 }
+
+/** The plan already names the workloads that it stops. Pure. */
+export function listRolloutWarnings({ rollouts = [], claimData }: RestorePlanData): string[] {
+  const stopped = new Set(claimData?.workloads.map(({ workload }) => describeObject(workload)));
+  const running = rollouts.map(describeObject).filter((name) => !stopped.has(name));
+  return running.length === 0 ? [] : [`Pods that stay on the reverted release are deleted: ${formatList(running)}`];
+}

@@ -41,7 +41,7 @@ export function mayLockOut({ hasPassword, obstacle }: ChangedSecret, { isKept }:
 export function listSecretApprovals(plan: SecretPlan | undefined): string[] {
   if (plan === undefined || plan.isKept) return [];
   const { changed, revert } = plan;
-  const reverted = `and is reverted to backup ${revert?.source.backup} (to keep it, re-run with --changed-secrets keep)`;
+  const reverted = `and is reverted to backup ${revert?.source.backup} (to keep it, re-run with \`changedSecrets: keep\`)`;
   const blocked = revert?.readers.filter(({ kind, overridesBudget }) => overridesBudget && kind !== 'Pod') ?? [];
   return [
     ...changed.map((one) => (one.obstacle ? describeChange(one) : `${describeChange(one)}, ${reverted}`)),
@@ -68,7 +68,7 @@ export function listSecretWarnings(plan: SecretPlan | undefined): string[] {
 function predictLockOut(secret: ChangedSecret): string {
   const prediction = `The result will be partial: the restored database may not accept ${nameSecret(secret)}`;
   return secret.obstacle === 'not-saved'
-    ? `${prediction}. If its passwords are unchanged, re-run with --changed-secrets keep`
+    ? `${prediction}. If its passwords are unchanged, re-run with \`changedSecrets: keep\``
     : prediction;
 }
 
