@@ -331,7 +331,7 @@ class AwsEc2Region implements Ec2Region {
         await this.#ec2.send(new DeleteVolumeCommand({ VolumeId: volumeId }));
         return 'accepted';
       } catch (error) {
-        if (awsErrorName(error) !== 'InvalidVolume.NotFound') throw error;
+        if (awsErrorName(error) !== 'InvalidVolume.NotFound') await this.#rethrowUnlessDeleted(error, volumeId);
         return 'already-gone';
       }
     });
@@ -344,7 +344,9 @@ class AwsEc2Region implements Ec2Region {
         if (kind === 'volume') await this.#ec2.send(new DeleteVolumeCommand({ VolumeId: id, DryRun: true }));
         else await this.#ec2.send(new DeleteSnapshotCommand({ SnapshotId: id, DryRun: true }));
       } catch (error) {
-        if (!deletable.includes(awsErrorName(error))) throw error;
+        if (deletable.includes(awsErrorName(error))) return;
+        if (kind === 'snapshot') throw error;
+        await this.#rethrowUnlessDeleted(error, id);
       }
     });
   }
@@ -354,9 +356,16 @@ class AwsEc2Region implements Ec2Region {
       try {
         await this.#ec2.send(new DetachVolumeCommand({ VolumeId: volumeId, InstanceId: instanceId, Force: true }));
       } catch (error) {
-        if (!notAttached.includes(awsErrorName(error))) throw error;
+        if (!notAttached.includes(awsErrorName(error))) await this.#rethrowUnlessDeleted(error, volumeId);
       }
     });
+  }
+
+  /** Our policies allow a change only by the volume's tags, so EC2 may deny one for a deleted volume, as after a lost reply. */
+  async #rethrowUnlessDeleted(error: unknown, volumeId: string): Promise<void> {
+    if (awsErrorName(error) !== 'UnauthorizedOperation') throw error;
+    const answer = await this.#volumeAlone(volumeId);
+    if (!('notFound' in answer) && answer.state !== 'deleted') throw error;
   }
 
   async #call<Answer>(operation: string, target: string, effect: boolean, run: () => Promise<Answer>): Promise<Answer> {
