@@ -36,6 +36,14 @@ export function downloadsForbidden(): boolean {
   return process.env.REKINDLE_PARTS_OFFLINE === '1';
 }
 
+/** The limit of one download or package installation (`REKINDLE_INSTALL_MINUTES`). The slowest takes two minutes on a busy machine. */
+export function getInstallLimitMs(): number {
+  const value = process.env.REKINDLE_INSTALL_MINUTES || '10';
+  const minutes = Number(value);
+  if (minutes > 0 && minutes <= 1_440) return Math.ceil(minutes * 60_000);
+  throw new Error(`REKINDLE_INSTALL_MINUTES is ${JSON.stringify(value)}. Set it to a positive number of at most 1440.`);
+}
+
 /** The minor version of Kubernetes to test (`REKINDLE_SANDBOX_KUBERNETES`). Default: whichever is quickest to get. */
 export function requestedKubernetes(): string | undefined {
   return process.env.REKINDLE_SANDBOX_KUBERNETES || undefined;

@@ -37,6 +37,20 @@ export const partVersions = {
   mysql: '8.4',
   mongodb: '8',
   mongosh: '2.12.0',
+  /** The oldest and newest series in conda-forge. Only the tests of the database checks need them. */
+  'postgresql-oldest': '9.5',
+  'postgresql-newest': '18',
+  'mysql-oldest': '5.7',
+  'mysql-newest': '9.6',
+  'mongodb-oldest': '4.2',
+  'mongodb-newest': '8.3',
+  'redis-oldest': '6.2',
+  'redis-newest': '8.8',
+  'valkey-oldest': '9.0',
+  'valkey-newest': '9.1',
+  /** Two builds of one version with different collation libraries, as before and after an image update. */
+  'postgresql-icu75': '17',
+  'postgresql-icu78': '17',
   /** Only `npm run conformance` needs it. */
   schemathesis: '4.32.5',
   /** With promtool and Alertmanager, as Debian has them. Only tests of alerts need them. */

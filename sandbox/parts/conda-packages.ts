@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { type PartName, partVersions } from './catalogue.ts';
 import { findOnPath } from './installed-program.ts';
 import type { Recipe, Report } from './recipe.ts';
-import { runTool } from './run-tool.ts';
+import { runInstaller } from './run-tool.ts';
 
 export interface CondaRequest {
   /** With the wanted version: `mysql-server=8.4`. */
@@ -21,10 +21,10 @@ export function findConda(): string | undefined {
   return tools.map(findOnPath).find((found) => found !== undefined);
 }
 
-/** A part that is a conda environment with `packages` in the part's version. */
-export function condaEnvironment(name: PartName, packages: readonly string[]): Recipe {
+/** A part that is a conda environment with `packages` in the part's version. `others` keep their own versions. */
+export function condaEnvironment(name: PartName, packages: readonly string[], others: readonly string[] = []): Recipe {
   const request = {
-    packages: packages.map((one) => `${one}=${partVersions[name]}`),
+    packages: [...packages.map((one) => `${one}=${partVersions[name]}`), ...others],
     task: `${name} ${partVersions[name]}: installing from conda-forge`,
     advice: 'Install micromamba, and run the command again.',
   };
@@ -45,6 +45,6 @@ export async function installFromConda(directory: string, request: CondaRequest,
   const downloads = `${directory}-downloads`;
   const env = { CONDA_PKGS_DIRS: downloads };
   const from = ['--override-channels', '--channel', 'conda-forge'];
-  await runTool(tool, ['create', '--yes', '--prefix', directory, ...from, ...packages], { task, report, env });
+  await runInstaller(tool, ['create', '--yes', '--prefix', directory, ...from, ...packages], { task, report, env });
   rmSync(downloads, { recursive: true, force: true });
 }

@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { findOnPath } from './installed-program.ts';
 import type { Report } from './recipe.ts';
-import { runTool } from './run-tool.ts';
+import { InstallTimeout, runInstaller } from './run-tool.ts';
 
 export interface DebianRequest {
   /** As apt takes them, with the wanted version: `redis-tools=5:7.0*`. */
@@ -30,11 +30,12 @@ export async function unpackDebianPackages(directory: string, request: DebianReq
   };
   const apt = (own: Readonly<Record<string, string>>, args: readonly string[]) => {
     const options = Object.entries({ ...settings, ...own }).flatMap(([name, value]) => ['-o', `${name}=${value}`]);
-    return runTool('apt-get', [...options, ...args], { task, report });
+    return runInstaller('apt-get', [...options, ...args], { task, report });
   };
   const download = ['--download-only', '--no-install-recommends', '--yes', 'install', ...packages];
   try {
-    await apt({}, download).catch(async () => {
+    await apt({}, download).catch(async (error: unknown) => {
+      if (error instanceof InstallTimeout) throw error;
       // The machine's own lists may be missing or name packages that were replaced since: fresh ones, beside them.
       const lists = join(scratch, 'lists');
       mkdirSync(join(lists, 'partial'), { recursive: true });
@@ -43,10 +44,11 @@ export async function unpackDebianPackages(directory: string, request: DebianReq
       await apt(fresh, download);
     });
   } catch (error) {
+    if (error instanceof InstallTimeout) throw error;
     throw new Error(`${task}: apt-get has none of ${packages.join(', ')}. ${advice}`, { cause: error });
   }
   const archives = join(scratch, 'archives');
   for (const file of readdirSync(archives).filter((name) => name.endsWith('.deb')))
-    await runTool('dpkg-deb', ['--extract', join(archives, file), directory]);
+    await runInstaller('dpkg-deb', ['--extract', join(archives, file), directory]);
   rmSync(scratch, { recursive: true, force: true });
 }

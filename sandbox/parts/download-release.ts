@@ -3,9 +3,9 @@ import { chmodSync, createReadStream, createWriteStream, mkdirSync, rmSync } fro
 import { dirname, join } from 'node:path';
 import { Readable, Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { downloadsForbidden } from '../environment.ts';
+import { downloadsForbidden, getInstallLimitMs } from '../environment.ts';
 import type { Release, Report } from './recipe.ts';
-import { runTool } from './run-tool.ts';
+import { InstallTimeout, runTool } from './run-tool.ts';
 
 /** Milliseconds to the first answer; a machine without internet should go on to the next way at once. */
 const connectTimeoutMs = 4_000;
@@ -68,8 +68,9 @@ export async function downloadRelease(
   report(`${task}: downloading ${fileName}`);
   const scratch = `${target}.download`;
   mkdirSync(dirname(target), { recursive: true });
+  const signal = AbortSignal.timeout(getInstallLimitMs());
   try {
-    const response = await fetch(release.url);
+    const response = await fetch(release.url, { signal });
     if (!response.ok || !response.body) return false;
     const total = Number(response.headers.get('content-length') ?? 0);
     await pipeline(Readable.fromWeb(response.body), progress(task, total, report), createWriteStream(scratch));
@@ -77,6 +78,8 @@ export async function downloadRelease(
     if (found !== expected) throw new Error(`${fileName} has SHA-256 ${found}, its publisher says ${expected}`);
     await unpack(scratch, release.member, target);
     return true;
+  } catch (error) {
+    throw signal.aborted ? new InstallTimeout(`${task}: downloading`, getInstallLimitMs()) : error;
   } finally {
     rmSync(scratch, { force: true });
   }

@@ -2,7 +2,7 @@ import { mkdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { findOnPath, isExecutable } from './installed-program.ts';
 import type { Report } from './recipe.ts';
-import { runTool } from './run-tool.ts';
+import { runInstaller, runTool } from './run-tool.ts';
 
 const modules = new URL('./modules/', import.meta.url).pathname;
 // The same flags on every machine, so that Go's own build cache makes the second build of a part a matter of seconds.
@@ -71,7 +71,7 @@ export async function buildCommand(
 
 /** The directory in which Go keeps the source of that module, after fetching it. */
 export async function moduleDirectory(module: string, version: string): Promise<string> {
-  const output = await runTool(goTool(), ['mod', 'download', '-json', `${module}@v${version}`]);
+  const output = await runInstaller(goTool(), ['mod', 'download', '-json', `${module}@v${version}`]);
   const { Dir } = JSON.parse(output) as { Dir?: string };
   if (!Dir) throw new Error(`Go did not say where ${module} is`);
   return Dir;

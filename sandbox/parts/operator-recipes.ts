@@ -5,7 +5,7 @@ import { type PartName, partVersions } from './catalogue.ts';
 import { installFromConda } from './conda-packages.ts';
 import { buildFromModule, moduleDirectory } from './go-build.ts';
 import { cachedOnly, type Recipe } from './recipe.ts';
-import { runTool } from './run-tool.ts';
+import { runInstaller } from './run-tool.ts';
 
 interface Program {
   readonly goModule: string;
@@ -38,7 +38,7 @@ const barman = cachedOnly('barman', 'conda', async (dir, report) => {
   const advice = 'Install micromamba, and run the command again.';
   await installFromConda(prefix, { packages: ['python=3.13', 'pip', 'psycopg2'], task, advice }, report);
   const pip = ['-m', 'pip', 'install', '--no-input', `barman[cloud]==${partVersions.barman}`];
-  await runTool(join(prefix, 'bin/python'), pip, { task, report });
+  await runInstaller(join(prefix, 'bin/python'), pip, { task, report });
   for (const script of readdirSync(join(prefix, 'bin')).filter((file) => file.startsWith('barman'))) {
     const path = join(prefix, 'bin', script);
     writeFileSync(path, readFileSync(path, 'utf8').replace(/^#!.*/, `#!${barmanPrefix}/bin/python`));

@@ -1,6 +1,6 @@
 import { findOnPath } from './installed-program.ts';
 import type { Report } from './recipe.ts';
-import { runTool } from './run-tool.ts';
+import { runInstaller } from './run-tool.ts';
 
 function python(): string {
   const found = findOnPath('python3');
@@ -16,13 +16,13 @@ export async function installInVenv(
   task: string,
   report: Report,
 ): Promise<void> {
-  await runTool(python(), ['-m', 'venv', directory], { task, report });
+  await runInstaller(python(), ['-m', 'venv', directory], { task, report });
   const pip = ['-m', 'pip', 'install', '--disable-pip-version-check', '--no-input', '--no-compile', ...requirements];
-  await runTool(`${directory}/bin/python`, pip, { task, report });
+  await runInstaller(`${directory}/bin/python`, pip, { task, report });
 }
 
 /** Unpacks one wheel below `directory`, without what it depends on. */
 export async function unpackWheel(directory: string, requirement: string, task: string, report: Report): Promise<void> {
   const pip = ['-m', 'pip', 'install', '--disable-pip-version-check', '--no-input', '--no-deps', '--only-binary=:all:'];
-  await runTool(python(), [...pip, '--target', directory, requirement], { task, report });
+  await runInstaller(python(), [...pip, '--target', directory, requirement], { task, report });
 }

@@ -3,6 +3,7 @@ import { copyFileSync, existsSync, mkdirSync, readdirSync, symlinkSync } from 'n
 import { dirname, join } from 'node:path';
 import { type PartName, partVersions } from './catalogue.ts';
 import { condaEnvironment, installFromConda } from './conda-packages.ts';
+import { databaseVersionRecipes } from './database-version-recipes.ts';
 import { unpackDebianPackages } from './debian-packages.ts';
 import { buildCommand, buildFromModule, moduleDirectory } from './go-build.ts';
 import { findOnPath, findVersionOnPath, isExecutable } from './installed-program.ts';
@@ -10,7 +11,7 @@ import { operatorRecipes } from './operator-recipes.ts';
 import { installInVenv, unpackWheel } from './python-install.ts';
 import { realHostRecipes } from './real-host-recipes.ts';
 import type { Recipe, Release } from './recipe.ts';
-import { runTool } from './run-tool.ts';
+import { runInstaller, runTool } from './run-tool.ts';
 
 const architecture = process.arch === 'arm64' ? 'arm64' : 'amd64';
 const platform = `linux-${architecture}`;
@@ -324,7 +325,7 @@ const mongosh: Recipe = {
   async build(dir, report) {
     const task = `mongosh ${partVersions.mongosh}: installing`;
     const install = ['install', '--no-audit', '--no-fund', '--ignore-scripts', '--prefix', dir];
-    await runTool('npm', [...install, `mongosh@${partVersions.mongosh}`], { task, report });
+    await runInstaller('npm', [...install, `mongosh@${partVersions.mongosh}`], { task, report });
   },
 };
 
@@ -452,6 +453,7 @@ function definitions(
 export const recipes: Readonly<Record<PartName, Recipe>> = {
   ...realHostRecipes,
   ...operatorRecipes,
+  ...databaseVersionRecipes,
   temporal: { ...temporal(), prebuilt: 'temporal-conda' },
   'temporal-conda': condaEnvironment('temporal-conda', ['temporalio-cli']),
   'kubernetes-conda': condaEnvironment('kubernetes-conda', ['kubernetes-server', 'kubernetes-client']),

@@ -41,6 +41,7 @@ export function mongodbKind(
           // The shell is a program of Node, and keeps its settings at home.
           PATH: [dirname(shell), dirname(process.execPath), programEnvironment(prefix).PATH].join(delimiter),
           HOME: scratch,
+          MONGOSH_FORCE_DISABLE_TELEMETRY_FOR_TESTING: '1',
           TMPDIR: scratch,
           MONGODB_PORT_NUMBER: `${writer.port}`,
         },
