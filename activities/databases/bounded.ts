@@ -1,15 +1,11 @@
 /** What the bounded checks of all engines share. A line `sampled` has a table, the rows seen, and 1 if those are all its rows. */
 
 import { plural } from '../../lib/text.ts';
-import type { ScriptOutput } from './script-output.ts';
+import { hasSeenRows, type ScriptOutput } from './script-output.ts';
 
-/** Whether what ran out of time may be left to a full scan. A check that has seen no row has shown nothing. */
+/** Whether what ran out of time may be left to a full scan. */
 export function mayPostpone(lines: ScriptOutput): boolean {
-  const seen = [...lines.all('rows'), ...lines.all('sampled')];
-  return (
-    lines.first('bounded') !== undefined &&
-    seen.some(([, count, , origin]) => Number(count) > 0 && origin !== 'extension')
-  );
+  return lines.first('bounded') !== undefined && hasSeenRows(lines);
 }
 
 /** The number of rows of each table that was counted, in its sample or afterwards. */

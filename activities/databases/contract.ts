@@ -61,6 +61,12 @@ export interface CheckFinding {
   readonly mayBeCache?: boolean;
   /** Figures of data that a crash-consistent snapshot cannot contain. After a restore, only a baseline shows that nothing was lost. */
   readonly volatile?: readonly string[];
+  /** The result of a check that passes shows it as a note. */
+  readonly isNote?: boolean;
+  /** Identifies a fault that is no damage to the data. A baseline records it, and a recovery of that data then only notes it. */
+  readonly conditions?: readonly string[];
+  /** The user may not read part of the data, which is then unchecked like a PVC without a check. */
+  readonly isDenied?: boolean;
 }
 
 export interface CheckAnswer {
@@ -71,6 +77,10 @@ export interface CheckAnswer {
   readonly figures: Readonly<Record<string, number>>;
   /** Prefixes of figures that this run could not count. Their absence is inconclusive, not a loss. */
   readonly uncounted?: readonly string[];
+  /** Figures of collections from which the server itself deletes expired documents. */
+  readonly expiring?: readonly string[];
+  /** Figures of tables whose count includes their partitions. */
+  readonly partitioned?: readonly string[];
   /** What a bounded check has read, if it has left the rest to a full scan. */
   readonly coverage?: string;
 }

@@ -2,6 +2,7 @@ import { plural } from '../../lib/text.ts';
 import { describeCoverage, getRowFigures, isTimeout, mayPostpone } from './bounded.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
 import {
+  checkAccess,
   checkCustomFigures,
   emptyDatabase,
   finding,
@@ -14,6 +15,8 @@ import {
 } from './script-output.ts';
 
 const decisive = { decides: true } as const;
+const accessAdvice =
+  'Declare the database under `consistencyChecks` in the inventory, with a `defaultsFile` whose user can read every table, or with the one `database` to check.';
 
 /** Evaluates the output of `scripts/mysql.sh` for MariaDB or MySQL. Missing output is `unknown`, never success. */
 export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
@@ -35,6 +38,7 @@ export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
   }
   const [version = '', forced = ''] = server;
   const title = /mariadb/i.test(version) ? `MariaDB ${version.split('-')[0]}` : `MySQL ${version}`;
+  const denied = lines.all('denied').flat();
   return {
     server: title,
     findings: [
@@ -48,6 +52,7 @@ export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
       ),
       checkTables(lines),
       ...checkRows(lines),
+      ...checkAccess(lines, denied, accessAdvice),
       ...volatileTables(
         'MEMORY',
         lines.all('table').flatMap(([name = '', engine]) => (engine === 'MEMORY' ? [name] : [])),
@@ -57,7 +62,7 @@ export function evaluateMysql(lines: ScriptOutput): CheckAnswer {
     ],
     figures: { ...getRowFigures(lines), ...lines.figures('database', 'figure') },
     ...(isPostponed(lines) && { coverage: describeCoverage(lines, 'table') }),
-    uncounted: isListed(lines) ? listUncounted(lines).map((name) => `rows ${name}`) : ['rows '],
+    uncounted: isListed(lines) ? [...listUncounted(lines), ...denied].map((name) => `rows ${name}`) : ['rows '],
   };
 }
 
@@ -132,20 +137,26 @@ function checkRows(lines: ScriptOutput): readonly CheckFinding[] {
   const total = counted.reduce((sum, [, count]) => sum + Number(count), 0);
   return [
     finding('rows', 'proved', `${plural(total, 'row')} in ${plural(counted.length, 'table')}`, decisive),
-    ...(total === 0 ? [emptyDatabase('contents', 'the database is empty: no user table has a row')] : []),
+    ...(total === 0 && !lines.first('denied')
+      ? [emptyDatabase('contents', 'the database is empty: no user table has a row')]
+      : []),
   ];
 }
 
 function checkReplication(lines: ScriptOutput): readonly CheckFinding[] {
-  if (lines.first('replication-status')?.[0] !== '0') {
-    const next = 'Grant the user REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB).';
-    return [finding('replication', 'unknown', 'the replica status could not be read', { ...decisive, next })];
+  const [status] = lines.first('replication-status') ?? [];
+  if (status === 'denied') {
+    const detail =
+      'replication was not checked, because the user lacks REPLICATION CLIENT (MySQL) or REPLICA MONITOR (MariaDB)';
+    return [finding('replication', 'not-available', detail, { isNote: true })];
   }
+  if (status !== '0') return [finding('replication', 'unknown', 'the replica status could not be read', decisive)];
   const threads = lines.all('replication').map(([text = '']) => text);
   if (threads.length === 0) return [];
   const stopped = threads.filter((text) => text.endsWith(' No'));
   const connecting = threads.filter((text) => !text.endsWith(' Yes'));
   const next =
     'Read the last error in SHOW REPLICA STATUS, fix its cause, and run START REPLICA. Re-create the replica if the source no longer has its binary logs.';
-  return [summarizeFinding('replication', stopped, connecting, threads.join(', '), { ...decisive, next })];
+  const conditions = [`replication ${stopped.length} stopped and ${connecting.length - stopped.length} connecting`];
+  return [summarizeFinding('replication', stopped, connecting, threads.join(', '), { ...decisive, next, conditions })];
 }

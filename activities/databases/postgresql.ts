@@ -1,17 +1,21 @@
 import { plural } from '../../lib/text.ts';
 import { describeCoverage, isTimeout, listRowCounts, mayPostpone } from './bounded.ts';
 import type { CheckAnswer, CheckFinding } from './contract.ts';
+import { checkCollations } from './postgresql-collations.ts';
 import {
+  checkAccess,
   checkCustomFigures,
   emptyDatabase,
   finding,
   findLoginFailure,
   formatNames,
+  hasSeenRows,
   type ScriptOutput,
   summarizeFinding,
   unreadAdvice,
   volatileTables,
 } from './script-output.ts';
+import { isDamage, permissionDenied, timedOut } from './sqlstate.ts';
 
 /** Exit codes of pg_isready. */
 const readiness: Readonly<Record<string, string>> = {
@@ -26,14 +30,12 @@ const startupAdvice =
   'Read the server log with `kubectl logs`. Run consistency-check once the server has replayed its WAL.';
 const reindexAdvice =
   'If only indexes are damaged, rebuild them with REINDEX. Otherwise stop writes and restore an older snapshot or backup.';
+const accessAdvice =
+  'Declare the database under `consistencyChecks` in the inventory, with a `user` that can read every table, or with the one `database` to check.';
 
-/** SQLSTATE class XX: the data is corrupt; class 58: the system cannot read it. */
-const isDamage = (state = '') => /^(XX|58)/.test(state);
-const timedOut = '57014';
 const unreadCauses: Readonly<Record<string, string>> = {
   [timedOut]: 'time budget exceeded',
   '55P03': 'locked',
-  '42501': 'permission denied',
 };
 
 /** Evaluates the output of `scripts/postgresql.sh`. Missing output is `unknown`, never success. */
@@ -74,19 +76,27 @@ export function evaluatePostgresql(lines: ScriptOutput): CheckAnswer {
       finding('accepts-connections', 'proved', `PostgreSQL ${version} responds`, decisive),
       checkRole(recovering === 'yes', standby === 'yes', receiver ?? 'none'),
       ...checkTables(lines),
+      ...checkAccess(lines, listDenied(lines), accessAdvice),
       ...volatileTables(
         'UNLOGGED',
         lines.all('unlogged').map(([name = '']) => name),
       ),
       ...checkPages(lines, checksums ?? ''),
       ...checkIndexes(lines),
+      checkCollations(lines),
       ...checkCustomFigures(lines),
     ],
     figures: { ...figures, ...lines.figures('figure', 'database', 'turnover') },
     uncounted,
+    partitioned: lines.all('partitioned').map(([name]) => `rows ${name}`),
     ...(mayPostpone(lines) &&
       (areTablesLeft(lines) || areIndexesLeft(lines)) && { coverage: describeCoverage(lines, 'table') }),
   };
+}
+
+function listDenied(lines: ScriptOutput): readonly string[] {
+  const tables = [...lines.all('unread'), ...lines.all('unsampled')].filter(([, state]) => state === permissionDenied);
+  return [...lines.all('denied-database'), ...tables].map(([name = '']) => name);
 }
 
 function areTablesLeft(lines: ScriptOutput): boolean {
@@ -96,7 +106,7 @@ function areTablesLeft(lines: ScriptOutput): boolean {
 function areIndexesLeft(lines: ScriptOutput): boolean {
   return (
     lines.first('postponed-indexes') !== undefined ||
-    lines.all('index').some(([, state]) => state === timedOut) ||
+    [...lines.all('index'), ...lines.all('collation')].some(([, state]) => state === timedOut) ||
     lines.all('amcheck').some(([, code]) => isTimeout(code))
   );
 }
@@ -114,7 +124,7 @@ function checkRole(recovering: boolean, standby: boolean, receiver: string): Che
   const detail = `a standby that is not streaming (receiver: ${receiver}), so its replication lag is unknown`;
   const next =
     'Check that the primary is reachable and still has the WAL that this standby needs; otherwise re-create the standby.';
-  return finding('role', 'unknown', detail, { ...decisive, next });
+  return finding('role', 'unknown', detail, { ...decisive, next, conditions: ['not-streaming'] });
 }
 
 /** Databases whose scan did not finish, or did not report every table that it listed. */
@@ -146,10 +156,10 @@ function countRows(lines: ScriptOutput): Required<Pick<CheckAnswer, 'figures' | 
     children.get(parent)?.push(child);
   }
   const figures: Record<string, number> = {};
-  const postponed = lines.all('postponed').flat();
+  const skipped = [...lines.all('postponed'), ...lines.all('denied-database')].flat();
   const uncounted = [
     ...lines.all('unread').map(([name]) => name),
-    ...[...listIncomplete(lines), ...postponed].map((name) => `${name}.`),
+    ...[...listIncomplete(lines), ...skipped].map((name) => `${name}.`),
   ];
   for (const name of own.keys()) {
     const family = new Set([name]);
@@ -169,7 +179,10 @@ function checkTables(lines: ScriptOutput): readonly CheckFinding[] {
   const unread = lines.all('unread');
   const incomplete = listIncomplete(lines);
   const isPostponed = mayPostpone(lines) && areTablesLeft(lines);
-  const failed = [...unread, ...lines.all('unsampled').filter(([, state]) => isDamage(state) || state === '42501')];
+  const failed = [
+    ...unread.filter(([, state]) => state !== permissionDenied),
+    ...lines.all('unsampled').filter(([, state]) => isDamage(state)),
+  ];
   const damaged = [
     ...new Set(failed.flatMap(([name, state]) => (isDamage(state) ? `${name} cannot be read (${state})` : []))),
   ];
@@ -202,8 +215,7 @@ function checkTables(lines: ScriptOutput): readonly CheckFinding[] {
       ? ''
       : `; the TOAST data of ${plural(byValue, 'table')} was read by value, because the user is not a superuser`;
   const detail = `${plural(sumColumn(rows, 1), 'row')} in ${plural(rows.length, 'table')} of ${formatNames(databases)}; ${coverage}${note}`;
-  // Extensions such as PostGIS fill their own tables in a new database.
-  const isEmpty = !rows.some(([, count, , origin]) => Number(count) > 0 && origin !== 'extension');
+  const isEmpty = !hasSeenRows(lines) && listDenied(lines).length === 0;
   return [
     finding('tables', 'proved', detail, decisive),
     ...(isEmpty ? [emptyDatabase('contents', 'the database is empty: no user table has a row')] : []),
@@ -259,9 +271,6 @@ function checkPages(lines: ScriptOutput, checksums: string): readonly CheckFindi
 
 function checkIndexes(lines: ScriptOutput): readonly CheckFinding[] {
   const invalid = lines.all('invalid-index').map(([name = '']) => name);
-  const collations = lines.all('collation').map(([name]) => `${name} was created with a different collation version`);
-  const next =
-    'Run REINDEX, then ALTER DATABASE ... REFRESH COLLATION VERSION or ALTER COLLATION ... REFRESH VERSION. Alternatively, run the image that created the data.';
   // A failed CREATE INDEX CONCURRENTLY leaves an invalid index. Queries ignore it, so it does not decide the result.
   const warning = `${formatNames(invalid)}: no data is lost; run REINDEX INDEX CONCURRENTLY or DROP INDEX`;
   return [
@@ -269,7 +278,6 @@ function checkIndexes(lines: ScriptOutput): readonly CheckFinding[] {
       ? finding('indexes', 'proved', 'none is invalid')
       : finding('invalid-indexes', 'unknown', warning),
     ...checkIndexPages(lines),
-    summarizeFinding('collations', collations, [], 'no version has changed', { next }),
   ];
 }
 

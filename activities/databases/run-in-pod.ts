@@ -24,7 +24,10 @@ export function joinScripts(...names: readonly string[]): string {
 const reportSeconds = 20;
 
 export const engines = {
-  postgresql: { script: joinScripts('postgresql-login', 'postgresql'), judge: evaluatePostgresql },
+  postgresql: {
+    script: joinScripts('postgresql-login', 'postgresql-collations', 'postgresql'),
+    judge: evaluatePostgresql,
+  },
   mysql: { script: joinScripts('mysql'), judge: evaluateMysql },
   redis: { script: joinScripts('redis-login', 'redis'), judge: evaluateRedis },
   mongodb: { script: joinScripts('mongodb'), judge: evaluateMongodb },

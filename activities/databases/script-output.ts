@@ -116,5 +116,18 @@ export function volatileTables(type: 'UNLOGGED' | 'MEMORY', names: readonly stri
   return [finding('volatile-tables', 'not-available', detail, { volatile, next })];
 }
 
+/** Names what the user may not read. `next` says how to give this engine's check another user. */
+export function checkAccess(lines: ScriptOutput, denied: readonly string[], next: string): readonly CheckFinding[] {
+  if (denied.length === 0) return [];
+  const detail = `not read (permission denied): ${formatNames([...new Set(denied)])}`;
+  return [finding('access', 'unknown', detail, { ...decisive, isDenied: hasSeenRows(lines), next })];
+}
+
+/** A check that has seen no row has shown nothing. Extensions such as PostGIS fill their own tables in a new database. */
+export function hasSeenRows(lines: ScriptOutput): boolean {
+  const seen = [...lines.all('rows'), ...lines.all('sampled')];
+  return seen.some(([, count, , origin]) => Number(count) > 0 && origin !== 'extension');
+}
+
 export const unreadAdvice =
-  'Run consistency-check for the namespace. If it runs out of time or permissions too, declare the database under `consistencyChecks` in the inventory with a higher `timeoutSeconds` or a user that can read every table.';
+  'Run consistency-check for the namespace. If it runs out of time too, declare the database under `consistencyChecks` in the inventory with a higher `timeoutSeconds`.';

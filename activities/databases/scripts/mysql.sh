@@ -23,12 +23,14 @@ if [ -z "$file" ]; then
   fi
   export MYSQL_PWD
 fi
+# The server's own settings could change how names are quoted, or cut a list of tables short.
+session="set sql_mode = '', sql_select_limit = 18446744073709551615, sql_big_selects = 1 /*!50708 , max_execution_time = 0 */ /*M! , max_statement_time = 0 */"
 # The options file must be the first argument. `$limit` is empty, or `until_deadline`.
 limit=
 connect() {
   if [ -n "$file" ]; then set -- "--defaults-extra-file=$file" "$@"; else set -- "$@" "--user=${user:-root}"; fi
   if [ -S "${spec_socket:-}" ]; then set -- "$@" "--socket=$spec_socket"; fi
-  $limit "$client" "$@" --batch --raw --unbuffered --connect-timeout=5
+  $limit "$client" "$@" --batch --raw --unbuffered --connect-timeout=5 --default-character-set=utf8mb4 "--init-command=$session"
 }
 ask() { connect "$@" --skip-column-names 2>/dev/null; }
 
@@ -47,8 +49,9 @@ tell server "$server"
 
 # The first form is MariaDB's and includes named connections. MySQL before 8.0.22 knows only the last.
 for statement in 'SHOW ALL SLAVES STATUS' 'SHOW REPLICA STATUS' 'SHOW SLAVE STATUS'; do
-  replica=$(connect --vertical --column-names -e "$statement" 2>/dev/null)
+  replica=$(connect --vertical --column-names -e "$statement" 2>&1)
   status=$?
+  case $replica in *'ERROR 1227'*) status=denied && break ;; esac
   [ "$status" -eq 0 ] && break
 done
 tell replication-status "$status"
@@ -60,6 +63,23 @@ own="table_type in ('BASE TABLE', 'SYSTEM VERSIONED') and table_schema not in ('
 if [ -n "$database" ]; then own="$own and table_schema = '$(printf %s "$database" | sed "s/['\\\\]/\\\\&/g")'"; fi
 called="replace(concat(table_schema, '.', table_name), char(9), ' ')"
 quoted="concat('\`', replace(table_schema, '\`', '\`\`'), '\`.\`', replace(table_name, '\`', '\`\`'), '\`')"
+
+# A user also sees the tables that it may only write, or read in part. Prints the hexadecimal names of those, as the rest of an SQL list.
+list_denied() {
+  ask -e "select concat('select ''at'', ''', hex($called), '''; select * from ', $quoted, ' limit 0;')
+    from information_schema.tables where $own" | (
+    limit=until_deadline
+    connect --skip-column-names --force 2>&1
+  ) | while read -r word value _; do
+    case "$word $value" in 'at '*) table=$value ;; 'ERROR 114'[23]) printf ", '%s'" "$table" ;; esac
+  done
+}
+if [ -n "$file" ] || [ "$user" != root ]; then
+  denied="hex($called) in (''$(list_denied))"
+  ask -e "select 'denied', $called from information_schema.tables where $own and $denied"
+  own="$own and not ($denied)"
+fi
+
 user_tables="$own and table_schema not in ('mysql', 'sys')"
 size='coalesce(data_length + index_length, 0)'
 plan_time "$(ask -e "select ceil(coalesce(sum($size), 0) / 1048576) from information_schema.tables where $user_tables")"

@@ -14,10 +14,14 @@ if command -v pg_isready >/dev/null 2>&1; then
   [ "$ready" -eq 0 ] || exit 0
 fi
 
+receiver=pg_stat_wal_receiver
+# PostgreSQL 9.5 lacks that view.
+[ "$(ask -c "select to_regclass('$receiver') is null")" != t ] || receiver="(select ''::text as status where false) r"
+
 # A standby tries to reach a restarted primary every five seconds.
 attempts=0
 while [ "$attempts" -lt 20 ] && [ "$attempts" -lt $((seconds / 4)) ] &&
-  [ "$(ask -c "select pg_is_in_recovery() and not exists (select from pg_stat_wal_receiver where coalesce(status, 'streaming') = 'streaming')")" = t ]; do
+  [ "$(ask -c "select pg_is_in_recovery() and not exists (select from $receiver where coalesce(status, 'streaming') = 'streaming')")" = t ]; do
   attempts=$((attempts + 1))
   sleep 1
 done
@@ -27,8 +31,8 @@ failures="select coalesce(sum(checksum_failures), 0) from pg_stat_database"
 server=$(ask -c "select current_setting('server_version_num')::int / 10000, current_setting('server_version'),
   case when pg_is_in_recovery() then 'yes' else 'no' end,
   case when exists (select from pg_settings where name = 'primary_conninfo' and setting <> '')
-    or exists (select from pg_stat_wal_receiver) then 'yes' else 'no' end,
-  coalesce((select status from pg_stat_wal_receiver limit 1), 'none'), current_setting('data_checksums')")
+    or exists (select from $receiver) then 'yes' else 'no' end,
+  coalesce((select status from $receiver limit 1), 'none'), current_setting('data_checksums')")
 status=$?
 tell server-status "$status"
 if [ "$status" -ne 0 ]; then
@@ -47,14 +51,14 @@ tell failures-before "$(ask -c "$failures")"
 
 databases="from pg_database where datallowconn and not datistemplate and datconnlimit <> -2
   and ('$(printf %s "$database" | sed "s/'/''/g")' in ('', datname))"
-size="case when has_database_privilege(oid, 'connect') then pg_database_size(oid) else 0 end"
+ask -c "select 'denied-database', datname $databases and not has_database_privilege(oid, 'connect')"
+databases="$databases and has_database_privilege(oid, 'connect')"
+size='pg_database_size(oid)'
 names=$(ask -c "select datname $databases order by datname")
 tell databases-status "$?"
 plan_time "$(ask -c "select ceil(sum($size) / 1048576) $databases")"
-[ "$major" -ge 15 ] && ask -c "select E'collation\t' || datname from pg_database
-  where datallowconn and datcollversion <> pg_database_collation_actual_version(oid)"
 
-# Runs the SQL on standard input, which uses \gexec to send separate statements for each relation. Locks and snapshots are therefore
+# Runs the SQL on standard input, which builds separate `:statements` for each relation. Locks and snapshots are therefore
 # short, and a failure affects one relation. `:report` prints the relation's result and limits the next statement to the remaining time.
 scan() {
   {
@@ -72,9 +76,11 @@ set rekindle.max_mib = :'max_mib';
 select $$select current_setting('rekindle.result') where set_config('statement_timeout',
   greatest(1000, 1000 * (current_setting('rekindle.deadline')::bigint - extract(epoch from clock_timestamp())))::bigint::text,
   false) <> ''$$ as report \gset
+-- A standby has no data of UNLOGGED relations.
+select $$(c.relpersistence = 'p' or c.relpersistence = 'u' and not pg_is_in_recovery())$$ as is_readable \gset
 SQL
     cat
-  } | psql -X -q -A -t -w -F "$tab" -v deadline="$deadline" -v max_mib="${sampling:+$statement_mib}" 2>/dev/null | summarize
+  } | psql -X -q -A -t -w -F "$tab" -v deadline="$deadline" -v max_mib="${sampling:+$statement_mib}" "$@" 2>/dev/null | summarize
 }
 
 # The output of an exec is limited to 1 MiB, so catalogs and indexes that were read are only counted.
@@ -101,26 +107,27 @@ read_tables() {
 set enable_seqscan = on;
 set enable_indexscan = off;
 set enable_indexonlyscan = off;
-select $$select c.oid, c.relpages, c.relpersistence,
+select $$select c.oid, c.relpages, c.relpersistence, c.relkind,
     regexp_replace(concat_ws('.', current_database(), n.nspname, c.relname), '[[:cntrl:]]', ' ', 'g') as name,
     case when n.nspname in ('pg_catalog', 'information_schema') then 'catalog'
       when exists (select from pg_depend where classid = 'pg_class'::regclass and objid = c.oid and deptype = 'e') then 'extension'
       else 'user' end as origin
   from pg_class c join pg_namespace n on n.oid = c.relnamespace
-  where c.relkind in ('r', 'm', 'p') and c.relpersistence <> 't'
+  where c.relkind in ('r', 'm', 'p') and :is_readable
     and (n.nspname <> 'pg_catalog' or has_table_privilege(c.oid, 'select')
       or c.oid = 'pg_largeobject'::regclass and pg_relation_size(c.oid) > 0)
     and (n.nspname <> 'information_schema' or has_table_privilege(c.oid, 'select'))$$ as tables \gset
 begin isolation level repeatable read;
 select 'tables', current_database(), count(*) from (:tables) t;
-select 'unlogged', name from (:tables) t where relpersistence = 'u';
+select 'unlogged', name from (:tables) t where relpersistence = 'u' and origin = 'user';
+select 'partitioned', name from (:tables) t where relkind = 'p';
 with t as (:tables) select 'inherits', child.name, parent.name
   from pg_inherits join t child on child.oid = inhrelid join t parent on parent.oid = inhparent;
-select array_agg(array[oid::text, name, origin] order by relpages, name) as list from (:tables) t \gset
+select string_agg(format($$set rekindle.result = ''; set rekindle.relation = %L; set rekindle.name = %L; set rekindle.origin = %L; :block; :report;$$,
+  oid, name, origin), ' ' order by relpages, name) as statements from (:tables) t \gset
 commit;
 :report;
-select format($$set rekindle.result = ''; set rekindle.relation = %L; set rekindle.name = %L; set rekindle.origin = %L$$,
-  list[i][1], list[i][2], list[i][3]), $block$do $$
+select $block$do $$
 declare
   one record;
   total bigint := 0;
@@ -157,8 +164,8 @@ begin
     when query_canceled or others then result := concat_ws(E'\t', 'unread', current_setting('rekindle.name'), sqlstate, bytes);
   end;
   perform set_config('rekindle.result', result, false);
-end $$$block$, :'report'
-from (select :'list'::text[] as list) l, generate_subscripts(list, 1) i order by i \gexec
+end $$$block$ as block \gset
+:statements
 select 'counted', current_database();
 SQL
 }
@@ -168,8 +175,7 @@ SQL
 sample_tables() {
   scan <<'SQL'
 set rekindle.has_rows = '';
-select format($$set rekindle.result = ''; set rekindle.relation = %s; set rekindle.name = %L; set statement_timeout = '10s'$$, c.oid,
-  regexp_replace(concat_ws('.', current_database(), n.nspname, c.relname), '[[:cntrl:]]', ' ', 'g')), $block$do $$
+select $block$do $$
 declare
   relation regclass := current_setting('rekindle.relation')::oid;
   pages bigint;
@@ -196,11 +202,18 @@ begin
   perform set_config('rekindle.result', concat_ws(E'\t', 'sampled', current_setting('rekindle.name'), total, is_counted::int), false);
 exception when query_canceled or others then
   perform set_config('rekindle.result', concat_ws(E'\t', 'unsampled', current_setting('rekindle.name'), sqlstate), false);
-end $$$block$, $$select current_setting('rekindle.result')$$
-from pg_class c join pg_namespace n on n.oid = c.relnamespace
-where c.relkind in ('r', 'm') and c.relispopulated and not c.relhassubclass and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'information_schema')
-  and not exists (select from pg_depend where classid = 'pg_class'::regclass and objid = c.oid and deptype = 'e')
-order by c.relpages desc limit 1000 \gexec
+end $$$block$ as block \gset
+select coalesce(string_agg(format($$set rekindle.result = ''; set rekindle.relation = %s; set rekindle.name = %L; :block; show rekindle.result;$$,
+  oid, name), ' ' order by relpages desc), '') as statements
+from (
+  select c.oid, c.relpages, regexp_replace(concat_ws('.', current_database(), n.nspname, c.relname), '[[:cntrl:]]', ' ', 'g') as name
+  from pg_class c join pg_namespace n on n.oid = c.relnamespace
+  where c.relkind in ('r', 'm') and c.relispopulated and not c.relhassubclass and :is_readable and n.nspname not in ('pg_catalog', 'information_schema')
+    and not exists (select from pg_depend where classid = 'pg_class'::regclass and objid = c.oid and deptype = 'e')
+  order by c.relpages desc limit 1000
+) t \gset
+set statement_timeout = '10s';
+:statements
 SQL
 }
 
@@ -210,10 +223,10 @@ read_indexes() {
 set enable_seqscan = off;
 set enable_sort = off;
 select $$from pg_index i join pg_class c on c.oid = i.indexrelid join pg_namespace n on n.oid = c.relnamespace
-  where i.indisvalid and c.relkind = 'i' and c.relpersistence <> 't' and n.nspname not in ('pg_catalog', 'pg_toast')$$ as indexes \gset
+  where i.indisvalid and c.relkind = 'i' and :is_readable and n.nspname not in ('pg_catalog', 'pg_toast')$$ as indexes \gset
 select 'indexes', count(*) :indexes;
 :report;
-select format($$set rekindle.result = ''; set rekindle.relation = %s$$, i.indexrelid), $block$do $$
+select $block$do $$
 declare
   one record;
   query text;
@@ -228,7 +241,7 @@ begin
       select format('select count(*) from (select from only %s order by %s offset 0) s', one.indrelid::regclass,
           string_agg(format('%I %s nulls %s', attname, case when one.indoption[k] & 1 = 1 then 'desc' else 'asc' end,
             case when one.indoption[k] & 2 = 2 then 'first' else 'last' end), ', ' order by k))
-        into query from generate_series(0, one.indnkeyatts - 1) k
+        into query from generate_subscripts(one.indoption, 1) k
         join pg_attribute on attrelid = one.indrelid and attnum = one.indkey[k];
       execute 'explain (format json) ' || query into plan;
       if plan #>> '{0,Plan,Plans,0,Index Name}' = one.relname then
@@ -240,8 +253,10 @@ begin
   end;
   perform set_config('rekindle.result', concat_ws(E'\t', 'index',
     regexp_replace(concat(current_database(), '.', one.indexrelid::regclass), '[[:cntrl:]]', ' ', 'g'), state), false);
-end $$$block$, :'report'
-:indexes order by c.relpages \gexec
+end $$$block$ as block \gset
+select coalesce(string_agg(format($$set rekindle.result = ''; set rekindle.relation = %s; :block; :report;$$, i.indexrelid),
+  ' ' order by c.relpages), '') as statements :indexes \gset
+:statements
 SQL
 }
 
@@ -262,8 +277,7 @@ printf '%s\n' "$names" | while IFS= read -r name; do
   ask -c "select E'database\t' || current_database() || E'\t' || pg_database_size(current_database())"
   ask -c "select E'invalid-index\t' || regexp_replace(current_database() || '.' || indexrelid::regclass, '[[:cntrl:]]', ' ', 'g')
     from pg_index where not indisvalid"
-  ask -c "select E'collation\t' || current_database() || '.' || collname from pg_collation
-    where collversion <> pg_collation_actual_version(oid)"
+  list_changed_collations
   # Work queues. A large table with many deletions has a retention period instead, and must not empty.
   ask -c "select 'turnover', regexp_replace(concat_ws('.', current_database(), schemaname, s.relname), '[[:cntrl:]]', ' ', 'g'), n_tup_del
     from pg_stat_user_tables s join pg_class c on c.oid = s.relid
@@ -273,8 +287,8 @@ printf '%s\n' "$names" | while IFS= read -r name; do
 done
 
 while [ "$#" -ge 2 ]; do
-  # Rolled back: some functions write even in a read-only transaction (large objects, before PostgreSQL 16).
-  answer=$(ask -c 'begin read only' -c "select ($2)::numeric" -c 'rollback')
+  # Never committed: some functions write even in a read-only transaction (large objects, before PostgreSQL 16).
+  answer=$(ask -c "begin read only; select ($2)::numeric")
   printf 'figure\t%s\t%s\n' "$1" "$answer"
   shift 2
 done
@@ -285,6 +299,7 @@ printf '%s\n' "$names" | while IFS= read -r name; do
   if is_bound_reached || { [ -n "$sampling" ] && [ "$total_mib" -gt "$statement_mib" ]; }; then tell postponed-indexes "$name" && continue; fi
   export PGDATABASE="$name"
   show_progress "$name: reading the indexes"
+  check_sort_order
   if command -v pg_amcheck >/dev/null 2>&1 &&
     [ "$(ask -c "select 1 from pg_extension where extname = 'amcheck' and current_setting('is_superuser') = 'on'")" = 1 ]; then
     found=$(export PGOPTIONS="$PGOPTIONS -c statement_timeout=$((deadline - $(date +%s) + 5))s" &&

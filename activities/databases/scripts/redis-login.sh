@@ -11,8 +11,14 @@ configured() {
   tr -d '\r' <"$spec_configFile" | sed -n "s/^[[:space:]]*$1[[:space:]]\{1,\}//p" | tail -n 1 | sed "s/[[:space:]]*\$//; s/^[\"']\(.*\)[\"']\$/\1/"
 }
 
+# Prints the password of an ACL rule for the default user, unless it is hashed.
+acl_password() {
+  sed -n 's/^[[:space:]]*user default.* >\([^[:space:]]*\).*/\1/p' "${spec_configFile:-}" "$(configured aclfile)" 2>/dev/null | tail -n 1
+}
+
 REDISCLI_AUTH=$(setting REDISCLI_AUTH ${spec_passwordVariable:-} REDIS_PASSWORD VALKEY_PASSWORD)
 REDISCLI_AUTH=${REDISCLI_AUTH:-$(configured requirepass)}
+REDISCLI_AUTH=${REDISCLI_AUTH:-$(acl_password)}
 if [ -n "$REDISCLI_AUTH" ]; then export REDISCLI_AUTH; else unset REDISCLI_AUTH; fi
 
 # Prints the first argument that is a port. For a Service named `redis`, Kubernetes sets REDIS_PORT to a URL.
@@ -32,7 +38,9 @@ authority=${spec_tlsAuthority:-${REDIS_TLS_CA_FILE:-${VALKEY_TLS_CA_FILE:-$(conf
 certificate=${spec_tlsCertificate:-${REDIS_TLS_CERT_FILE:-${VALKEY_TLS_CERT_FILE:-$(configured tls-cert-file)}}}
 key=${spec_tlsKey:-${REDIS_TLS_KEY_FILE:-${VALKEY_TLS_KEY_FILE:-$(configured tls-key-file)}}}
 
+acl_user=
 ask() {
+  if [ -n "$acl_user" ]; then set -- --user "$acl_user" "$@"; fi
   if [ -n "$tls_port" ]; then
     if [ -n "$certificate" ]; then set -- --cert "$certificate" --key "$key" "$@"; fi
     if [ -n "$authority" ]; then set -- --cacert "$authority" "$@"; fi
@@ -40,3 +48,9 @@ ask() {
   fi
   "$client" -p "${tls_port:-$port}" "$@" 2>&1 | tr -d '\r'
 }
+
+# The default user may be disabled, and the password be that of a named user.
+named_user=$(setting REDIS_USERNAME REDIS_USER VALKEY_USERNAME VALKEY_USER)
+if [ -n "$named_user" ]; then
+  case $(ask INFO server) in *NOAUTH* | *NOPERM* | *WRONGPASS*) acl_user=$named_user ;; esac
+fi

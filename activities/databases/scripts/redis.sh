@@ -7,7 +7,7 @@ printf '%s\n' "$answer" | while IFS=: read -r field value; do
       rdb_last_bgsave_status | aof_last_bgrewrite_status | aof_last_write_status | db[0-9]*) tell "$field" "$value" ;;
   esac
   case $field$value in
-    NOAUTH* | NOPERM*) tell login-failed 'the password is missing or wrong, or the user may not run INFO' ;;
+    NOAUTH* | NOPERM* | *WRONGPASS*) tell login-failed 'the password is missing or wrong, or the user may not run INFO' ;;
     *'certificate verify failed'*) tell login-failed 'the TLS certificate could not be verified' ;;
   esac
 done

@@ -14,7 +14,6 @@ import {
   writeFileSync,
   writeSync,
 } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -33,6 +32,7 @@ import { type EvaluationOptions, evaluateCheck } from '../../../workflows/shared
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { realPace } from '../../adapters/test-pace.ts';
+import { freePort } from '../../worlds/databases/server.ts';
 import { createHistory, damagePage, extendTable } from '../../worlds/large-database.ts';
 
 type Kind = 'postgresql' | 'mariadb' | 'redis' | 'mongodb';
@@ -48,14 +48,6 @@ afterAll(async () => {
   for (const kind of ['postgresql', 'mariadb', 'redis', 'mongodb']) await killServer(join(root, kind));
   rmSync(root, { recursive: true, force: true });
 });
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
 
 async function start(kind: Kind, environment: Variables = {}): Promise<Variables> {
   const directory = join(root, kind);

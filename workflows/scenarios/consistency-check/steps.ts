@@ -1,10 +1,17 @@
 import { patched } from '@temporalio/workflow';
-import type { Baseline, CheckAnswer, CheckFigures, LocatedCheck } from '../../../activities/databases/contract.ts';
+import type {
+  Baseline,
+  CheckAnswer,
+  CheckFigures,
+  CheckFinding,
+  LocatedCheck,
+} from '../../../activities/databases/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { tryOrNull } from '../../shared/database-checks/check-recovered.ts';
 import { compare } from '../../shared/database-checks/compare.ts';
+import { getConditionFigures, leavesCountsValid } from '../../shared/database-checks/conditions.ts';
 import { confirmedEmpty, evaluateCheck } from '../../shared/database-checks/evaluate.ts';
 import {
   findBaseline,
@@ -90,7 +97,7 @@ function createInitializationStep({ cluster, region, namespace, checks }: CheckP
   };
 }
 
-/** Records only checks that passed. Otherwise the baseline would hide the loss permanently. */
+/** Records only checks that found no loss or damage. Otherwise the baseline would hide the loss permanently. */
 function record(work: CheckPlanData, memory: CheckStepState, recoveryId: string): Step {
   const { cluster, region, artefactBucket: bucket, checks } = work;
   return {
@@ -126,7 +133,7 @@ export interface BaselineReview {
 }
 
 /** Decides whether an answer becomes the check's new baseline. A loss or an empty database needs `acceptLoss`. Pure. */
-function reviewForBaseline(
+export function reviewForBaseline(
   check: LocatedCheck,
   answer: CheckAnswer | null,
   previous: Baseline | null,
@@ -138,12 +145,19 @@ function reviewForBaseline(
   const findings = answer.findings.map((one) =>
     acceptLoss && one.empty ? { ...one, empty: false, decides: false } : one,
   );
-  const judgement = evaluateCheck(check, { ...answer, findings }, acceptLoss ? null : measure, { purpose: 'record' });
-  if (judgement.outcome !== 'proved') return { judgement, entry: null };
+  const evaluate = (own: readonly CheckFinding[]): Judgement =>
+    evaluateCheck(check, { ...answer, findings: own }, acceptLoss ? null : measure, { purpose: 'record' });
+  const judgement = evaluate(findings);
+  if (evaluate(findings.filter((one) => !leavesCountsValid(one))).outcome !== 'proved')
+    return { judgement, entry: null };
   const isEmpty = answer.findings.some(({ empty }) => empty === true);
   const accepted = compare(check, answer, measure).missing.map((loss) => `accepted a loss ${loss}`);
   return {
     judgement: { ...judgement, detail: [judgement.detail, ...accepted].join('; ') },
-    entry: { namespace, name, figures: { ...answer.figures, ...(isEmpty && { [confirmedEmpty]: 1 }) } },
+    entry: {
+      namespace,
+      name,
+      figures: { ...answer.figures, ...getConditionFigures(answer), ...(isEmpty && { [confirmedEmpty]: 1 }) },
+    },
   };
 }

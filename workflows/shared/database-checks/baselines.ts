@@ -71,9 +71,11 @@ export function evaluateAgainstBaseline(
   answer: CheckAnswer | null,
   { baseline, skipped, unsupported }: BaselineSearch,
   restored = true,
+  isRequired = false,
 ): CheckResult {
   const judged = evaluateCheck(check, answer, baseline !== null && hasFigures(baseline, check) ? baseline : null, {
     restored,
+    isRequired,
     purpose: 'recovery',
   });
   if (unsupported !== undefined && judged.outcome === 'proved') {

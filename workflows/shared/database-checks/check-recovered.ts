@@ -110,7 +110,9 @@ async function runChecks(
     const answer = await tryOrNull(() =>
       runCheck({ cluster, recoveryId, check, limitSeconds, depth, ...(retry && { retry }) }),
     );
-    const result = evaluateAgainstBaseline(check, answer, await found, data.dataFrom !== 'now');
+    const isPartlyDenied = answer?.findings.some(({ isDenied }) => isDenied);
+    const isRequired = isPartlyDenied && settings.requireDataChecks?.includes(check.namespace);
+    const result = evaluateAgainstBaseline(check, answer, await found, data.dataFrom !== 'now', isRequired);
     return { check, result, coverage: result.outcome === 'proved' ? answer?.coverage : undefined };
   };
   const complete = async ({ check, result, coverage }: CheckRun): Promise<Judgement & Remarks> => {

@@ -40,13 +40,15 @@ const mostNamed = 20;
 const compared = /^(rows|keys|persistent-keys|figure) (.*)$/;
 /** Earlier releases recorded the temporary tables of other sessions. */
 const temporaryTable = /^rows .*\.pg_temp_\d+\./;
+/** They also recorded MongoDB's own collections, if the server had no authentication. */
+const systemCollection = /^rows [^.]+\.system\.(?!js$)/;
 /** Earlier releases counted no rows above this size. */
 const formerCountLimitBytes = 256 * 1024 * 1024;
 
 /** Compares each count with the baseline, within the check's tolerance. */
 export function compare(
-  { namespace, name, tolerancePercent }: LocatedCheck,
-  { figures, uncounted = [], coverage }: CheckAnswer,
+  { namespace, name, kind, tolerancePercent }: LocatedCheck,
+  { figures, uncounted = [], expiring = [], partitioned = [], coverage }: CheckAnswer,
   measure: Measure,
 ): Comparison {
   if (measure === null) return nothing;
@@ -59,7 +61,9 @@ export function compare(
     const [, unit = '', target = ''] = compared.exec(figure) ?? [];
     // Keys with a TTL are expected to expire.
     const superseded = unit === 'keys' && `persistent-keys ${target}` in known.figures;
-    return unit === '' || superseded || temporaryTable.test(figure) ? [] : [{ figure, unit, target, before }];
+    const isObsolete =
+      temporaryTable.test(figure) || (kind === 'mongodb' && systemCollection.test(figure) && !(figure in figures));
+    return unit === '' || superseded || isObsolete ? [] : [{ figure, unit, target, before }];
   });
   const losses: { figure: string; text: string }[] = [];
   const moved: string[] = [];
@@ -68,15 +72,17 @@ export function compare(
   const sizeOnly = listUncountedDatabases(known.figures).map((database) => `${when} has no row counts for ${database}`);
   for (const { figure, unit, target, before } of counted) {
     const now = figures[figure] ?? (unit === 'persistent-keys' && before === 0 ? 0 : undefined);
+    const isLive = tolerancePercent === null && unit !== 'figure';
     if (now === undefined) {
       if (uncounted.some((prefix) => figure === prefix || (/[. ]$/.test(prefix) && figure.startsWith(prefix))))
         skipped.push(target);
+      else if (isLive && isDatedPartition(figure, partitioned)) moved.push(`partition ${target} was dropped`);
       else losses.push({ figure, text: `${target} is missing (${before} ${describeUnit(unit)} in the baseline)` });
     } else if (now < before - (Math.abs(before) * (tolerancePercent ?? 0)) / 100) {
       const text = `${target} has ${now} of ${before} ${describeUnit(unit)}`;
       const mayHaveExpired = unit === 'keys' && `persistent-keys ${target}` in figures;
-      const isLive = tolerancePercent === null && unit !== 'figure';
-      if (isLive && (isSmallFall(before, now) || isTransient(target, known.figures))) moved.push(text);
+      const mayEmpty = isTransient(target, known.figures) || expiring.includes(figure);
+      if (isLive && (isSmallFall(before, now) || mayEmpty)) moved.push(text);
       else if (mayHaveExpired) ambiguous.push(`${text}, but ${when} includes keys with a TTL`);
       else losses.push({ figure, text });
     }
@@ -96,6 +102,13 @@ export function compare(
     seen: losses.length + moved.length + skipped.length + ambiguous.length === 0 ? [summary] : [],
     before: known.figures,
   };
+}
+
+/** Retention drops partitions such as `events_p2026_01` or `events_y2026m01`. The count of their table shows how much went with them. */
+function isDatedPartition(figure: string, partitioned: readonly string[]): boolean {
+  return partitioned.some(
+    (table) => figure.startsWith(table) && /^_[py]?\d{4}[\d_mdwq]*$/.test(figure.slice(table.length)),
+  );
 }
 
 /** Less than a tenth, or up to five rows of a table that keeps at least half. */

@@ -1,6 +1,7 @@
 import type { CheckAnswer, CheckFinding, LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Judgement, Remarks } from '../../../contracts/recovery/result.ts';
 import { type Comparison, compare, type Measure } from './compare.ts';
+import { isInBaseline } from './conditions.ts';
 
 /** Marks the baseline of a database that an operator confirmed to be empty. */
 export const confirmedEmpty = 'confirmed-empty';
@@ -12,6 +13,8 @@ export interface EvaluationOptions {
   readonly restored?: boolean;
   /** Default `compare`, which requires a baseline that decides every count. A recovery needs none, and `record` replaces it. */
   readonly purpose?: 'compare' | 'recovery' | 'record';
+  /** The inventory requires data checks, so a recovery may leave nothing unread. */
+  readonly isRequired?: boolean;
 }
 
 /**
@@ -26,11 +29,12 @@ export function evaluateCheck(
 ): CheckResult {
   if (answer === null)
     return { outcome: 'unknown', detail: `${check.name}: the check could not run`, next: inspectAdvice };
-  const { findings, server } = answer;
+  const { server } = answer;
   // A server that did not answer has no counts to compare.
-  const [first] = findings;
-  const isSilent = findings.length === 1 && (first?.outcome === 'unknown' || first?.passing === true);
+  const [first] = answer.findings;
+  const isSilent = answer.findings.length === 1 && (first?.outcome === 'unknown' || first?.passing === true);
   const comparison = compare(check, answer, isSilent ? null : measure);
+  const findings = answer.findings.map((one) => reduceToNote(one, comparison, options));
   const title = check.name.includes(server) || check.kind === 'command' ? check.name : `${check.name}: ${server}`;
   const failed = findings.filter(({ outcome }) => outcome === 'disproved');
   if (failed.length > 0 || comparison.missing.length > 0) {
@@ -61,7 +65,8 @@ export function evaluateCheck(
   const seen = [...findings.map(describe), ...comparison.seen, ...comparison.sizeOnly, ...comparison.ambiguous];
   const isEmpty =
     findings.some(({ empty, mayBeCache }) => empty && mayBeCache) && !(confirmedEmpty in comparison.before);
-  const notes = [...comparison.moved, ...(isEmpty ? ['it is empty, as a cache or queue may be'] : [])].map(
+  const noted = findings.filter(({ isNote }) => isNote).map(({ detail }) => detail);
+  const notes = [...noted, ...comparison.moved, ...(isEmpty ? ['it is empty, as a cache or queue may be'] : [])].map(
     (note) => `${describeCheck(check)}: ${note}`,
   );
   return { outcome: 'proved', detail: `${title}: ${seen.join('; ')}`, ...(notes.length > 0 && { notes }) };
@@ -69,6 +74,19 @@ export function evaluateCheck(
 
 export function describeCheck({ name, namespace }: LocatedCheck): string {
   return `Check ${name} in namespace ${namespace}`;
+}
+
+/** A recovery is compared with the database before the loss, and answers for neither its earlier faults nor its permissions. */
+function reduceToNote(
+  finding: CheckFinding,
+  { before }: Comparison,
+  { purpose, isRequired }: EvaluationOptions,
+): CheckFinding {
+  if (purpose !== 'recovery') return finding;
+  const { question, detail, isDenied } = finding;
+  const note = { question, outcome: 'not-available', isNote: true } as const;
+  if (isInBaseline(finding, before)) return { ...note, detail: `as before the loss, ${detail}` };
+  return isDenied && !isRequired ? { ...note, detail } : finding;
 }
 
 function isUndecided(

@@ -72,6 +72,29 @@ describe('a PostgreSQL', () => {
     ['amcheck', 'shop | 0', 'shop | absent', 'not-available', 'not installed'],
     ['invalid-indexes', 'counted | shop', 'counted | shop\ninvalid-index | shop.orders_new', 'unknown', 'orders_new'],
     ['collations', 'counted | shop', 'counted | shop\ncollation | shop', 'disproved', 'collation version'],
+    ['collations', 'counted | shop', 'counted | shop\nsort-started | shop', 'disproved', 'could not be checked'],
+    [
+      'collations',
+      'counted | shop',
+      'counted | shop\nsort-started | shop\nsort-total | 2\nsorted',
+      'disproved',
+      'shop',
+    ],
+    [
+      'collations',
+      'counted | shop',
+      'counted | shop\ncollation | shop.a | unsupported | shop | btree',
+      'proved',
+      'version',
+    ],
+    [
+      'collations',
+      'counted | shop',
+      'counted | shop\ncollation | shop.a | unsupported | shop | gin',
+      'disproved',
+      'shop.a',
+    ],
+    ['collations', 'counted | shop', 'counted | shop\ncollations-unread | shop', 'unknown', 'shop'],
     ['figures', 'newest | 5000', 'newest | ', 'unknown', 'newest'],
   ])('%s: %s -> %s is %s', (question, line, instead, outcome, detail) => {
     const answer = evaluatePostgresql(told(postgresql.replace(line, instead)));
