@@ -16,28 +16,35 @@ import { listProcesses } from '../../sandbox/processes/process-identity.ts';
 import { processTree, signal } from '../../sandbox/processes/process-tree.ts';
 import { getReporterArguments, readResults, summarize } from '../tiers/results.ts';
 import { createLabCgroups, removeCgroups } from './lab/cgroups.ts';
-import { lab, labCache, labSource, partPath, report } from './lab/layout.ts';
+import { lab, labCache, labSource, partPath, partsFact, report } from './lab/layout.ts';
 import { buildProduct, productDirectory } from './lab/product.ts';
 
 /** The lab has no network, so all are fetched first. The lists are worked through side by side. */
 const commonParts: readonly (readonly PartName[])[] = [
   ['debian-base', 'debian-host', 'debian-tools', 'debian-postgresql'],
-  ['kubeadm', 'nodejs', 'helm', 'docker-compose', 'moto'],
-  ['etcd', 'etcdctl', 'etcdutl', 'crictl', 'ebs-csi-driver', 'temporal'],
+  ['kubeadm', 'nodejs', 'helm', 'moto'],
+  ['etcd', 'ebs-csi-driver', 'temporal'],
 ];
 
 /** By test file. They take long to compile, so they are built only if it is selected. */
 const ownParts: Readonly<Record<string, readonly PartName[]>> = {
   acceptance: ['velero', 'velero-plugin-for-aws'],
-  compose: ['temporal-server', 'temporal-server-files'],
+  'etcd-restore': ['etcdctl', 'etcdutl', 'crictl'],
+  compose: ['docker-compose', 'temporal-server', 'temporal-server-files'],
   'cloudnative-pg': ['cloudnative-pg', 'barman-plugin', 'barman', 'coredns', 'velero', 'velero-plugin-for-aws'],
 };
 
+/** The test files that run Rekindle's image. The others need only the npm package. */
+const imageUsers = ['volume-rebind', 'etcd-restore', 'compose'];
+
 /** Options may have values, so with any option all files count as selected. */
-function listParts(args: readonly string[]): (readonly PartName[])[] {
+function isSelected(file: string): boolean {
+  const args = process.argv.slice(2);
   const isFiltered = args.length > 0 && !args.some((arg) => arg.startsWith('-'));
-  const isSelected = (file: string): boolean =>
-    !isFiltered || args.some((arg) => `test/real/${file}.real.test.ts`.includes(arg));
+  return !isFiltered || args.some((arg) => `test/real/${file}.real.test.ts`.includes(arg));
+}
+
+function listParts(): (readonly PartName[])[] {
   return [...commonParts, ...Object.entries(ownParts).flatMap(([file, names]) => (isSelected(file) ? [names] : []))];
 }
 
@@ -66,13 +73,16 @@ async function cleanUp(): Promise<void> {
 
 async function runInLab(command: readonly string[]): Promise<number> {
   mkdirSync(lab.path('share'), { recursive: true });
+  const parts = listParts();
+  lab.state.setFact(partsFact, parts.flat().join(' '));
   await Promise.all(
-    listParts(process.argv.slice(2)).map(async (names) => {
+    parts.map(async (names) => {
       for (const name of names) await partPath(name);
     }),
   );
-  await buildProduct();
-  linkSync(join(productDirectory, 'image.tar'), lab.path('share', 'rekindle.tar'));
+  const needsImage = imageUsers.some(isSelected);
+  await buildProduct(needsImage);
+  if (needsImage) linkSync(join(productDirectory, 'image.tar'), lab.path('share', 'rekindle.tar'));
   createLabCgroups();
   const child = spawn(
     'setpriv',

@@ -24,7 +24,8 @@ export default defineConfig({
       round(3, ['etcd-restore', 'compose']),
       round(4, ['acceptance']),
       round(5, ['large-database']),
-      round(6, ['cloudnative-pg']),
+      round(6, ['denied-driver']),
+      round(7, ['cloudnative-pg']),
     ],
   },
 });

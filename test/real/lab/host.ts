@@ -5,7 +5,7 @@ import { ensureProcess, runningProcess } from '../../../sandbox/processes/detach
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { createHostCgroups, removeCgroups } from './cgroups.ts';
 import { linkFiles } from './image-archive.ts';
-import { cluster, gateway, lab, labSource, partPath, serviceSubnet } from './layout.ts';
+import { cluster, gateway, lab, labSource, partPath, partsFact, serviceSubnet } from './layout.ts';
 import { productDirectory } from './product.ts';
 import { type RunOptions, run } from './run.ts';
 
@@ -24,6 +24,15 @@ export const dockerUnits = ['docker.service', 'docker.socket'];
 
 const programsLayer = lab.path('programs');
 
+/** The programs that only some tests use, by their path on a host. */
+async function listTestTools(): Promise<Record<string, string>> {
+  const fetched = lab.state.fact(partsFact)?.split(' ') ?? [];
+  const tools: Record<string, string> = {};
+  for (const name of ['crictl', 'etcdctl', 'etcdutl', 'docker-compose'] as const)
+    if (fetched.includes(name)) tools[`/usr/local/bin/${name}`] = await partPath(name);
+  return tools;
+}
+
 /** Creates the bridge, and the layer of programs and configuration that all hosts share. */
 export async function prepareHosts(): Promise<void> {
   await ip([], 'link set lo up', 'link add br0 type bridge', `addr add ${gateway}/24 dev br0`, 'link set br0 up');
@@ -31,10 +40,7 @@ export async function prepareHosts(): Promise<void> {
     '/etc': labSource('host-files/etc'),
     '/usr/bin/kubelet': await partPath('kubeadm', 'bin/kubelet'),
     '/usr/bin/kubeadm': await partPath('kubeadm', 'bin/kubeadm'),
-    '/usr/local/bin/crictl': await partPath('crictl'),
-    '/usr/local/bin/etcdctl': await partPath('etcdctl'),
-    '/usr/local/bin/etcdutl': await partPath('etcdutl'),
-    '/usr/local/bin/docker-compose': await partPath('docker-compose'),
+    ...(await listTestTools()),
     '/opt/node': await partPath('nodejs'),
     '/opt/rekindle': join(productDirectory, 'installed'),
   });

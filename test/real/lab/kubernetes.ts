@@ -1,5 +1,5 @@
 /** The kubeadm cluster on the three hosts, with the EBS CSI driver. */
-import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DescribeInstancesCommand } from '@aws-sdk/client-ec2';
 import type { V1Container, V1DaemonSet, V1Deployment } from '@kubernetes/client-node';
@@ -97,7 +97,8 @@ const describeCluster = ({ name, endpoint }: LabCluster): readonly object[] => [
 ];
 
 async function prepareNode(host: Host): Promise<void> {
-  for (const archive of ['cluster-images.tar', 'rekindle.tar']) await importImages(host, archive);
+  await importImages(host, 'cluster-images.tar');
+  if (existsSync(lab.path('share', 'rekindle.tar'))) await importImages(host, 'rekindle.tar');
   const ipam = { type: 'host-local', subnet: host.podSubnet, routes: [{ dst: '10.0.0.0/8' }] };
   const plugins = [{ type: 'bridge', bridge: 'cni0', isGateway: true, ipam }];
   await host.writeFile('/etc/cni/net.d/pods.conflist', JSON.stringify({ cniVersion: '1.0.0', name: 'pods', plugins }));

@@ -35,6 +35,9 @@ export function report(line: string): void {
 /** The state of one run; deleted when the run ends. */
 export const lab: SandboxContext = openContext(join(labCache, 'run'), report);
 
+/** The fact that lists the parts which were fetched for the selected tests, separated by spaces. */
+export const partsFact = 'real-parts';
+
 /** A file of this folder. */
 export function labSource(name: string): string {
   return fileURLToPath(new URL(name, import.meta.url));

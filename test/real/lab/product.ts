@@ -60,7 +60,7 @@ async function installPackage(): Promise<void> {
   await runTool('npm', ['install', '--no-audit', '--no-fund', '--prefix', prefix, tarball], { task, report });
 }
 
-export async function buildProduct(): Promise<void> {
+export async function buildProduct(needsImage: boolean): Promise<void> {
   const sources = await listSources();
   const hash = createHash('sha256');
   for (const file of sources) {
@@ -69,10 +69,10 @@ export async function buildProduct(): Promise<void> {
       hash.update(`${file}\0`).update(readFileSync(join(repositoryRoot, file)));
   }
   const complete = join(productDirectory, hash.digest('hex'));
-  if (existsSync(complete)) return;
+  if (existsSync(complete) && (!needsImage || existsSync(join(productDirectory, 'image.tar')))) return;
   rmSync(productDirectory, { recursive: true, force: true });
   mkdirSync(productDirectory, { recursive: true });
-  const builds = await Promise.allSettled([buildImage(sources), installPackage()]);
+  const builds = await Promise.allSettled([needsImage && buildImage(sources), installPackage()]);
   for (const build of builds) if (build.status === 'rejected') throw build.reason;
   writeFileSync(complete, '');
 }
