@@ -8,8 +8,9 @@ import { getRecoveryId, recoveryAnnotations } from '../kubernetes/api/annotation
 import { type Kind, kinds } from '../kubernetes/api/kinds.ts';
 import type { PersistentVolume, VolumeAttachment } from '../kubernetes/api/objects.ts';
 import type { KubernetesObject, KubernetesPort } from '../kubernetes/api/port.ts';
+import type { VolumeSystems } from '../kubernetes/nodes/stuck-attachments.ts';
 import { deleteAttachment } from '../kubernetes/nodes/terminated-instances.ts';
-import { finishPvDeletion, type VolumeSystems } from '../kubernetes/volumes/deleted-volumes.ts';
+import { finishPvDeletion } from '../kubernetes/volumes/deleted-volumes.ts';
 import { getEbsVolumeId } from '../kubernetes/volumes/volume-state.ts';
 import { findUnusedIngressClass, ingressClassKind } from '../restore/cross-cluster/ingress-class.ts';
 import { isShared } from '../restore/cross-cluster/location.ts';

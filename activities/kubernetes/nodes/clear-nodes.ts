@@ -12,8 +12,6 @@ import { fencedByAnnotation } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
 import { isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { describeDetachError } from '../volumes/attachments.ts';
-import { releaseStuckAttachments } from '../volumes/deleted-volumes.ts';
 import type { ClearNodesInput } from './contract.ts';
 import {
   attachmentsOf,
@@ -24,6 +22,7 @@ import {
   staysIndefinitely,
   staysWithNode,
 } from './pods-of-nodes.ts';
+import { describeDetachError, releaseStuckAttachments } from './stuck-attachments.ts';
 import { deleteAttachment, findAttachedInstance, forceDeletePod, listLiveNodes } from './terminated-instances.ts';
 
 /** Concurrent deletions. */

@@ -22,9 +22,9 @@ import {
 import type { Pod, VolumeAttachment, Workload } from '../api/objects.ts';
 import { controllerOf } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { findStuckAttachments } from '../volumes/deleted-volumes.ts';
 import type { NodeClaimView, NodesView, NodeView } from './contract.ts';
 import { sortPending } from './scheduling.ts';
+import { findStuckAttachments } from './stuck-attachments.ts';
 import { findAttachedInstance, readLeaseAges } from './terminated-instances.ts';
 
 /** Length limits for conditions, which are untrusted input. */

@@ -1,7 +1,6 @@
 /** The VolumeAttachments of a PV that is being replaced. */
 
 import { fieldsOf } from '../../../lib/objects.ts';
-import { vendorMessage } from '../../../lib/vendor-message.ts';
 import { kinds } from '../api/kinds.ts';
 import { isReady } from '../api/node-objects.ts';
 import type { Node, PersistentVolume, VolumeAttachment } from '../api/objects.ts';
@@ -16,12 +15,6 @@ export async function listAttachments(
 ): Promise<VolumeAttachment[]> {
   const all = await port.list<VolumeAttachment>(kinds.attachment, {}, signal);
   return all.filter(({ spec }) => spec.source.persistentVolumeName === pvName);
-}
-
-/** The first error of the CSI driver, to append to a status line. Empty if there is none. */
-export function describeDetachError(attachments: readonly VolumeAttachment[]): string {
-  const [message] = attachments.flatMap(({ status }) => status?.detachError?.message ?? []);
-  return message === undefined ? '' : `; the CSI driver reports: ${vendorMessage(message)}`;
 }
 
 /** Whether the node's kubelet confirms that it does not use the volume. */

@@ -16,9 +16,9 @@ import { getRecoveryId, recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { Node, PersistentVolume } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { describeDetachError, isUnmounted, listAttachments } from './attachments.ts';
+import { describeDetachError, getAttachmentName, releaseStuckAttachments } from '../nodes/stuck-attachments.ts';
+import { isUnmounted, listAttachments } from './attachments.ts';
 import type { DetachStrayVolumesInput } from './contract.ts';
-import { getAttachmentName, releaseStuckAttachments } from './deleted-volumes.ts';
 import { getEbsVolumeId } from './volume-state.ts';
 
 const concurrency = 10;

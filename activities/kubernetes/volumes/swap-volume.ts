@@ -14,10 +14,10 @@ import { withAnnotations } from '../api/definitions.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, VolumeAttachment } from '../api/objects.ts';
 import type { KubernetesPort, MergePatch } from '../api/port.ts';
+import { describeDetachError, findStuckAttachments, type VolumeSystems } from '../nodes/stuck-attachments.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
-import { describeDetachError, listAttachments } from './attachments.ts';
+import { listAttachments } from './attachments.ts';
 import type { RestoreVolumeInput, SwappedVolume, SwapVolumeInput } from './contract.ts';
-import { findStuckAttachments, type VolumeSystems } from './deleted-volumes.ts';
 import { retainVolume } from './reclaim-policy.ts';
 
 /** A volume in a fenced zone cannot be detached. Its PV is retained only now, so a PVC that never moves is not changed. */

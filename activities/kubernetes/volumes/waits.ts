@@ -12,13 +12,14 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod, Workload } from '../
 import { hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { describeDetachError, releaseStuckAttachments } from '../nodes/stuck-attachments.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import { explainNotStopped, readOwnedPodFilter } from '../workloads/check-stopped.ts';
 import { holdMethodOf, holdRecordOf } from '../workloads/hold-methods.ts';
 import { isPodHeld } from '../workloads/hold-pod.ts';
 import { findMember, listMemberNames } from '../workloads/members.ts';
 import { podUsesClaim, templateUseOf } from '../workloads/workload-reference.ts';
-import { describeDetachError, listAttachments, releaseAttachments } from './attachments.ts';
+import { listAttachments, releaseAttachments } from './attachments.ts';
 import type {
   ClaimBinding,
   ClaimName,
@@ -28,7 +29,6 @@ import type {
   WaitReadyInput,
   WorkloadReadiness,
 } from './contract.ts';
-import { releaseStuckAttachments } from './deleted-volumes.ts';
 import { sourceOf } from './volume-state.ts';
 
 /**
