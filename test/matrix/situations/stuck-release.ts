@@ -1,9 +1,10 @@
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
+import { crashesAnnotation, startupSecondsAnnotation } from '../../../sandbox/cluster/kwok-stages.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { workflowId } from '../../../workflows/scenarios/namespace-restore/contract.ts';
 import { removeWithVolumes } from '../../worlds/restores/claim-volumes.ts';
 import { openPort, takeBackup } from '../../worlds/restores/restore-world.ts';
-import { isReady, waitForPods } from '../../worlds/untidy.ts';
+import { isCrashLooping, isReady, waitForPods } from '../../worlds/untidy.ts';
 import { approveWhenAsked } from '../approve.ts';
 import type { Situation } from '../scenario-matrix.ts';
 
@@ -14,7 +15,8 @@ const partitioned = (partition: number) => ({ updateStrategy: { rollingUpdate: {
 const isBad = ({ spec }) => spec.containers[0].image === 'busybox:2';
 
 function buildTemplate(app: string, version: number) {
-  const annotations = app === 'crashing' && version === 2 ? { 'sandbox.rekindle.io/crashes': 'true' } : {};
+  const annotations =
+    app === 'crashing' && version === 2 ? { [crashesAnnotation]: 'true', [startupSecondsAnnotation]: '0' } : {};
   const containers = [{ name: 'app', image: `busybox:${version}` }];
   return { metadata: { labels: { app }, annotations }, spec: { terminationGracePeriodSeconds: 1, containers } };
 }
@@ -55,6 +57,7 @@ export const stuckRelease = (engine = 'auto'): Situation => ({
       for (const { metadata } of pods.slice(0, 2)) await port.remove(kinds.pod, metadata);
     }
     for (const { name } of workloads) await waitForPods(port, namespace, name, isBad, name === 'crashing' ? 1 : 2);
+    await waitForPods(port, namespace, 'crashing', isCrashLooping);
     const readIntactUid = async () => (await port.read(kinds.pod, { namespace, name: 'crashing-0' }))?.metadata.uid;
     const intactUid = await readIntactUid();
     let isOver = false;
