@@ -23,6 +23,8 @@ export function isDataWorkload({ resource }: Pick<SavedObject, 'resource'>): boo
 }
 
 function getsOlderData({ data }: PlannedObject): boolean {
+  // A retained PV that replaces a bound one has been out of service.
+  if (data?.source === 'retained') return data.replacesUid !== undefined;
   return data !== undefined && ['snapshot', 'copy', 'empty'].includes(data.source);
 }
 

@@ -5,6 +5,7 @@ import { joinSets } from '../../../contracts/volume-sets.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
+import { formatList } from '../../../lib/text.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import { isUsableWorker, zoneOf } from '../../kubernetes/api/node-objects.ts';
 import {
@@ -45,6 +46,8 @@ export interface PlacementOptions {
   /** Called only if a zone must be chosen. */
   readOccupants(): Promise<Occupants>;
 }
+
+type ZoneMappings = Pick<PlacementOptions, 'zones' | 'defaultedZones'>;
 
 /** The PVCs that must share a zone. */
 interface PvcSet extends PodSet {
@@ -108,6 +111,24 @@ export async function placeVolumes(
         .map(({ name }) => [`${namespace}/${name}`, place]),
     ),
   );
+}
+
+/** The restore stops the pod of each PVC whose data it replaces, and that pod can start only in the zone of the new volume. */
+export function describeStrandedPvcs(
+  planned: readonly (PlannedPvc & { readonly zone?: string | undefined })[],
+  live: LiveStorage,
+  options: ZoneMappings,
+): string[] {
+  const usable = new Set(live.nodes.filter(isUsableWorker).map(zoneOf));
+  const stranded = planned.flatMap((one) => {
+    if (one.data.replacesUid === undefined) return [];
+    const zone = one.zone ?? listZonalPvcs([one], [], live, options)[0]?.zone;
+    return zone === undefined || usable.has(zone) ? [] : `${one.claim} (${zone})`;
+  });
+  if (stranded.length === 0 || usable.size === 0) return [];
+  return [
+    `PVC ${formatList(stranded)} gets a volume in a zone without a schedulable node, so its pod may stay Pending`,
+  ];
 }
 
 function listSets(
@@ -190,7 +211,7 @@ function listZonalPvcs(
   planned: readonly PlannedPvc[],
   bound: readonly PersistentVolume[],
   { volumes }: LiveStorage,
-  { zones, defaultedZones = [] }: PlacementOptions,
+  { zones, defaultedZones = [] }: ZoneMappings,
 ): ZonalPvc[] {
   const pvcs = new Map<string, ZonalPvc>();
   for (const pv of bound) {

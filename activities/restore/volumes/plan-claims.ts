@@ -28,7 +28,7 @@ import { chooseData, reserveSnapshot, type WantedClaim } from './choose-data.ts'
 import { compareSnapshots, describeSnapshots, type RecordedChoice, withHistory } from './compare-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, isBlankPvc, isRestoredPvc, originalNameAnnotation } from './lineage.ts';
-import { placeVolumes } from './place-volumes.ts';
+import { describeStrandedPvcs, placeVolumes } from './place-volumes.ts';
 import { findChangedPolicy } from './reclaim-policy.ts';
 import { findReservationObstacle, listMissingPermissions } from './reserve-volumes.ts';
 import type { LiveStorage } from './retained.ts';
@@ -113,7 +113,9 @@ export class ClaimPlan {
     );
     const completed = await planVolumeSettings(deps, input, sources, planned.flat(), live);
     const binned = await findBinnedSnapshots(completed, sources, live);
-    return new ClaimPlan(new Map(completed), live.volumes, input, sources, { ...pointInTime, ...binned });
+    const byPath = new Map(completed);
+    const doubts = [...(pointInTime.doubts ?? []), ...describeStrandedPvcs([...byPath.values()], live, input)];
+    return new ClaimPlan(byPath, live.volumes, input, sources, { ...pointInTime, ...binned, doubts });
   }
 
   /** Adds to each volume what its PVC requests, and leaves out those that have a reserved PV. */

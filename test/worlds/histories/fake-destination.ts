@@ -31,10 +31,9 @@ export class FakeDestination {
     return { policies: ['default'], failures: [] };
   }
 
-  async copy(backup: string, saved) {
+  async copy(backup: string, saved, takenAt: string) {
     await this.mark();
-    const takenAt = new Date().toISOString();
-    const volumes = saved.map(({ claim: { metadata }, volume, snapshotId }) => ({
+    const volumes = saved.map(({ claim: { metadata }, volume, snapshotId, startedAt }) => ({
       namespace: metadata.namespace,
       claim: metadata.name,
       volume: volume.metadata.name,
@@ -42,7 +41,7 @@ export class FakeDestination {
       sourceVolumeId: volume.spec.csi.volumeHandle,
       sourceSnapshotId: snapshotId,
       snapshotId,
-      takenAt,
+      takenAt: startedAt,
       sizeGiB: 1,
       zone: null,
       volumeType: null,
@@ -60,7 +59,7 @@ export class FakeDestination {
       backup,
       phase: 'Completed',
       takenAt,
-      copiedAt: takenAt,
+      copiedAt: new Date().toISOString(),
       lockedUntil: null,
       source: { accountId: '111122223333', region: 'us-east-1' },
       namespaces: ['shop'],

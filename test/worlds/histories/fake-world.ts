@@ -111,7 +111,7 @@ export class FakeWorld implements World {
   lagMs = 0;
   /** Velero takes its snapshots through the CSI driver, so no tag names their backup. */
   usesCsiPlugin = false;
-  /** Replace the world's own activities. */
+  /** Replace the world's own activities, which each gets as its second argument. */
   overrides = {};
   /** The stored reports of the recoveries, oldest first. */
   readonly reports = [];
@@ -184,11 +184,11 @@ export class FakeWorld implements World {
         untagged: {},
         velero: { ...live.tags, 'velero.io/backup': backup, 'velero.io/pv': volume.metadata.name },
       }[tool === 'velero' && this.usesCsiPlugin ? 'csi' : tool];
-      return { claim, volume, live, snapshotId: this.#snapshotVolume(live.volumeId, tags).snapshotId };
+      return { claim, volume, live, ...this.#snapshotVolume(live.volumeId, tags) };
     });
     if (tool === 'velero') await this.#addBackup(backup, source, saved, startedAt);
     if (tool === 'velero' && source === 'prod') {
-      await this.destination.copy(backup, saved);
+      await this.destination.copy(backup, saved, startedAt);
       vi.setSystemTime(Date.now() + 2_000);
       for (const [name, id] of this.#clones)
         this.#snapshotVolume(id, {
@@ -818,7 +818,7 @@ export class FakeWorld implements World {
       if (activity === undefined) throw new Error(`the fake world has no activity ${name}`);
       this.calls.push(name);
       const remote = name === 'surveyRestore' && input.cluster === 'remote' && (await this.#describeRemote(input));
-      return JSON.parse(JSON.stringify((await activity({ ...input, ...remote })) ?? null));
+      return JSON.parse(JSON.stringify((await activity({ ...input, ...remote }, this.#activities)) ?? null));
     };
     return withActivities({ answer }, async () => {
       const facts = await assess(admitted, context);

@@ -1,5 +1,6 @@
 import type { PersistentVolume, PersistentVolumeClaim } from '../../../activities/kubernetes/api/objects.ts';
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
+import { formatList } from '../../../lib/text.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { buildMinimalClaim, claimFromVolume } from '../../shared/volumes/claim-object.ts';
 import { quiesce } from '../../shared/volumes/quiesce.ts';
@@ -59,6 +60,14 @@ export function warnOfKeptVolume({ volume }: ClaimFacts): string | null {
     volume &&
     `the old PV ${volume.name} is kept, Released and with the reclaim policy Retain; delete it when you no longer need it`
   );
+}
+
+/** For a volume whose zone its driver chooses. A full zone may get new nodes, so this only needs approval. */
+export function listPlacementDoubts({ zones }: ClaimFacts): string[] {
+  const hasRoom = zones.some(({ fittingNodes, shortage }) => fittingNodes > 0 && shortage === undefined);
+  if (zones.length === 0 || hasRoom) return [];
+  const causes = new Set(zones.flatMap(({ reasons, shortage }) => shortage ?? reasons));
+  return [`no node can run the pods now (${formatList([...causes])}); they stay Pending until one can`];
 }
 
 interface FoundDefinition {

@@ -1,7 +1,13 @@
 import { gibibytes, quantityBytes } from '../../../../contracts/quantity.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
-import { getClaimLifecycle, preparePlan, warnOfDroppedOwners, warnOfKeptVolume } from '../claim-plan.ts';
+import {
+  getClaimLifecycle,
+  listPlacementDoubts,
+  preparePlan,
+  warnOfDroppedOwners,
+  warnOfKeptVolume,
+} from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import type { CsiPlanData, PointOf, RebindFacts, RebindPlanData, RebindRequest } from '../model.ts';
 import { claimTarget } from '../model.ts';
@@ -60,7 +66,7 @@ export function planCsi(
     deleted: { volume: null, claim },
     formerPolicy: null,
     // Naming the snapshot counts as confirming it.
-    doubts: doubt === null || isNamed ? [] : [doubt],
+    doubts: [...(doubt === null || isNamed ? [] : [doubt]), ...listPlacementDoubts(facts.cluster)],
     warnings: [
       ...unreadWarnings(facts),
       isNamed ? doubt : null,

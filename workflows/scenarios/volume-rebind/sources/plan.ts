@@ -9,7 +9,13 @@ import { refuse } from '../../../engine/scenario.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { checkStagingPermissions } from '../../../shared/volumes/stage-copy.ts';
 import type { PreparedPlan } from '../claim-plan.ts';
-import { getClaimLifecycle, preparePlan, warnOfDroppedOwners, warnOfKeptVolume } from '../claim-plan.ts';
+import {
+  getClaimLifecycle,
+  listPlacementDoubts,
+  preparePlan,
+  warnOfDroppedOwners,
+  warnOfKeptVolume,
+} from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
 import { classifyLoss } from '../ebs/source-choice.ts';
 import type { CopyPlanData, PointOf, RebindFacts, RebindPlanData, RebindRequest, Refusal } from '../model.ts';
@@ -96,7 +102,7 @@ export function planToolCopy(
     summary: `Restore ${claimTarget(work)} from ${label} to a new volume`,
     recoveryPoint: computeRecoveryPoint(label, takenAt, now),
     conditions: facts.missingRights ? [checkStagingPermissions(facts.missingRights)] : [],
-    doubts: isNamed ? [] : notes,
+    doubts: [...(isNamed ? [] : notes), ...listPlacementDoubts(facts.cluster)],
     warnings: [
       ...notes,
       `the PVC is ${claim === null ? '' : 'deleted and '}recreated from ${found.basis}; its uid changes, and its new PV has the reclaim policy Retain`,
