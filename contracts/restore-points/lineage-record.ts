@@ -21,7 +21,7 @@ export interface AbandonedData {
   readonly volume: string;
   readonly after: string;
   readonly until: string;
-  /** For data that is given up a second time: when its last write can have been. Default: `until`. */
+  /** Copies that name no volume count as this data up to this time. Default: `until`. */
   readonly writtenUntil?: string;
   /** When a later recovery returned to this data. The entry then applies only to an `asOf` before that. */
   readonly revivedAt?: string;

@@ -148,25 +148,41 @@ function toRecord(entries: readonly AbandonedData[], restoredFrom: RestorePoint 
   return { recordedAt, restoredFrom, abandoned, ...(revived.length > 0 && { revived }), pending: [] };
 }
 
-/** The record after the existing volume `used` is bound instead of `others`. Their snapshots up to `after` remain the PVC's past. */
+/**
+ * The record after the existing volume `used` is bound instead of `others`. Their snapshots up to `after` remain the PVC's past.
+ * `createdAt`: that of `used`.
+ */
 export function recordRebind(
   earlier: readonly AbandonedData[],
   used: string,
   others: readonly (string | null)[],
-  { after, until }: Pick<AbandonedData, 'after' | 'until'>,
+  {
+    after,
+    until,
+    createdAt,
+  }: Pick<AbandonedData, 'after' | 'until'> & { readonly createdAt?: string | null | undefined },
 ): Lineage {
   const leftAt = findEndOfService(earlier, used);
   const entries = (leftAt === undefined ? earlier : returnToBranch(earlier, used, leftAt, until)).map(
     (entry): AbandonedData =>
       entry.volume === used && isInEffect(entry) ? { ...entry, revivedAt: until, isRebound: true } : entry,
   );
-  const kept = entries.filter(isInEffect);
-  // The PVC may have had several volumes since.
-  const later = kept.flatMap(({ volume }) => (after === epoch || includesData(kept, { volume, after }) ? [] : volume));
-  const added = [...new Set([...(leftAt === undefined ? [] : later), ...others])].flatMap((volume) =>
+  const added = [...new Set(others)].flatMap((volume) =>
     volume === null || volume === used ? [] : { volume, after, until },
   );
-  return toRecord([...entries, ...added], null, until);
+  const between = leftAt === undefined ? [] : abandonSince(entries, createdAt ?? leftAt, until);
+  return toRecord([...entries, ...between, ...added], null, until);
+}
+
+/**
+ * No write to another volume reaches a volume after its creation at `after`. These entries cover no copy without a volume,
+ * because those of that time are mostly its own.
+ */
+function abandonSince(entries: readonly AbandonedData[], after: string, until: string): AbandonedData[] {
+  const kept = entries.filter(isInEffect);
+  return [...new Set(kept.map(({ volume }) => volume))]
+    .filter((volume) => !includesData(kept, { volume, after }))
+    .map((volume) => ({ volume, after, until, writtenUntil: after }));
 }
 
 /** Whether a volume, or that of a snapshot, was restored for the PVC in its tags. Velero leaves the tags of the original on a copy. */

@@ -11,6 +11,19 @@ export type Event =
   | { readonly kind: 'snapshot'; readonly tool: Tool }
   /** To the time after the `back`-th newest snapshot. `isUnrecorded`: as in release 0.2.0, which wrote no lineage. */
   | { readonly kind: 'rollback'; readonly by: Scenario; readonly back: number; readonly isUnrecorded?: boolean }
+  /** To the time that `rekindle backups` prints for the `back`-th newest snapshot, or for its backup. */
+  | {
+      readonly kind: 'printed-rollback';
+      readonly by: Scenario;
+      readonly back: number;
+      readonly of: 'snapshot' | 'backup';
+    }
+  /** To the time before the `back`-th last event, whichever data was in service then. */
+  | { readonly kind: 'timed-rollback'; readonly by: Scenario; readonly back: number }
+  /** `volumeId` names the `back`-th last volumes that left service and still exist. */
+  | { readonly kind: 'name-volume'; readonly back: number }
+  /** `undo`: of the recovery that bound the current volumes, if it offers one. */
+  | { readonly kind: 'undo' | 'cleanup' }
   /** `isBinned`: a retention rule keeps the deleted volume. */
   | { readonly kind: 'lose-volume' | 'lose-namespace'; readonly isBinned?: boolean }
   | { readonly kind: 'evacuate' | 'restore-standby' }
@@ -60,7 +73,7 @@ export interface World {
   read(cluster?: 'standby'): Promise<readonly number[]>;
   /** Returns the ID of the live volume's snapshot. */
   snapshot(tool: Tool): Promise<string>;
-  rollBack(by: Scenario, asOf: number, isUnrecorded?: boolean): Promise<Recovery>;
+  rollBack(by: Scenario, asOf: number | string, isUnrecorded?: boolean): Promise<Recovery>;
   /** Each causes the event, and recovers as the product advises. */
   survive(
     event: Exclude<
@@ -72,6 +85,9 @@ export interface World {
       | 'delete-clones'
       | 'rollback'
       | 'move'
+      | 'name-volume'
+      | 'undo'
+      | 'cleanup'
       | 'terminate'
       | `${string}-rollback`
     >,
@@ -88,6 +104,14 @@ export interface World {
   planFailover?(): Promise<Recovery>;
   noticeLate?(): Promise<Recovery>;
   isRetained?(): Promise<boolean>;
+  findPrintedTime?(snapshotId: string, of: 'snapshot' | 'backup'): Promise<string | null>;
+  /** One for each PVC. */
+  listVolumeIds?(): Promise<readonly string[]>;
+  hasVolume?(id: string): boolean;
+  bindVolumes?(ids: readonly string[]): Promise<Recovery>;
+  findUndoOffer?(): Promise<{ workflowId: string; run: string; volumeIds: readonly string[] } | undefined>;
+  undo?(workflowId: string, options: object): Promise<Recovery>;
+  cleanUp?(): Promise<Recovery>;
   getVolumeId(): Promise<string>;
   move(to?: 'standby'): Promise<Recovery>;
 }
@@ -97,6 +121,15 @@ interface Copy {
   readonly tool: Tool;
   readonly rows: readonly number[];
   readonly doneAt: number;
+}
+
+/** The application before an event. */
+interface Moment {
+  readonly at: number;
+  readonly rows: readonly number[];
+  readonly volumeIds: readonly string[];
+  /** The copies that a rollback had passed by then. */
+  readonly passed: ReadonlySet<Copy>;
 }
 
 const tools = fc.constantFrom<Tool>('dlm', 'csi', 'untagged', 'velero');
@@ -123,7 +156,16 @@ const onlyOnFakes = fc.constantFrom(
   'delete-clones',
 );
 const terminated = fc.constantFrom('volume-rebind', 'namespace-restore', 'evacuate', 'change-zone');
+const printed = fc.constantFrom('snapshot', 'backup');
 const anyEvent = fc.oneof(
+  {
+    weight: 2,
+    arbitrary: fc.record({ kind: fc.constant('printed-rollback'), by: scenarios, back: fc.nat(3), of: printed }),
+  },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('timed-rollback'), by: scenarios, back: fc.nat(6) }) },
+  { weight: 2, arbitrary: fc.record({ kind: fc.constant('name-volume'), back: fc.nat(2) }) },
+  { weight: 3, arbitrary: fc.constant({ kind: 'undo' }) },
+  { weight: 1, arbitrary: fc.constant({ kind: 'cleanup' }) },
   { weight: 1, arbitrary: terminated.map((during) => ({ kind: 'terminate' as const, during })) },
   { weight: 12, arbitrary: event },
   { weight: 1, arbitrary: scenarios.map((by) => ({ kind: 'cancel-swap' as const, by })) },
@@ -135,6 +177,7 @@ const anyEvent = fc.oneof(
 export const histories = (maxLength: number, { isFake = false } = {}) =>
   fc.array(isFake ? anyEvent : event, { minLength: 4, maxLength, size: 'max' });
 
+const pickFromEnd = <T>(list: readonly T[], back: number) => list.at(-1 - (back % list.length));
 const isPrefix = (rows: readonly number[], of: readonly number[]) => rows.every((row, index) => of[index] === row);
 
 /** Every history begins with one row and a backup. Returns the rows in the end. */
@@ -143,6 +186,9 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
   const copies: Copy[] = [];
   /** The snapshots that recoveries took to move an intact volume. */
   const fresh: Copy[] = [];
+  /** A volume stays bound while its application is on the standby, so its time is later than these writes. */
+  const writtenOnStandby = new Set<number>();
+  const moments: Moment[] = [];
   let rows: readonly number[] = [];
   let isRejected = false;
   let volumeId = '';
@@ -185,9 +231,53 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
     if (id !== undefined) copies.push({ id, tool, rows, doneAt: world.now() });
   }
 
+  /** The copies since then are of another branch. */
+  function returnTo(moment: Moment) {
+    for (const copy of copies) if (copy.doneAt > moment.at) passed.add(copy);
+  }
+
+  async function rollBackToMoment(by: Scenario, moment: Moment, tagged: readonly Copy[]) {
+    const sources = tagged.filter((copy) => copy.doneAt <= moment.at && !moment.passed.has(copy));
+    const found = await check(await world.rollBack(by, moment.at), moment.rows, sources);
+    returnTo(moment);
+    return found;
+  }
+
+  /** The last moment of each set of volumes that has left service and still exists, oldest first. */
+  function listFormer(): Moment[] {
+    const last = new Map(moments.map((moment) => [moment.volumeIds[0], moment]));
+    return [...last.values()]
+      .filter(({ volumeIds }) => volumeIds[0] !== volumeId && volumeIds.every(world.hasVolume))
+      .sort((one, other) => one.at - other.at);
+  }
+
+  async function checkReturn(recovery: Recovery, moment: Moment) {
+    expect(recovery.status).toBe('recovered');
+    expect(await world.read()).toEqual(moment.rows);
+    const firstLost = rows.find((row) => writtenAt[row] > moment.at && !writtenOnStandby.has(row));
+    if (firstLost !== undefined && recovery.dataAt !== null)
+      expect(recovery.dataAt, 'the reported data loss is too low').toBeLessThanOrEqual(writtenAt[firstLost]);
+    returnTo(moment);
+    return moment.rows;
+  }
+
+  async function undo() {
+    const offer = await world.findUndoOffer();
+    // The empty volume of a reinstall was never in service between two events.
+    const moment = moments.findLast(({ volumeIds }) => offer?.volumeIds.includes(volumeIds[0]));
+    // The undo of one PVC's own rebind asks about the pod's other PVC, and an operator would reject it.
+    if (moment === undefined || offer.volumeIds.length < moment.volumeIds.length) return rows;
+    const recovery = await world.undo(offer.workflowId, { run: offer.run });
+    const isWhole = moment.volumeIds.every(world.hasVolume);
+    if (isWhole || recovery.status === 'recovered') return checkReturn(recovery, moment);
+    expect(await world.read(), 'a refused undo has changed the data').toEqual(rows);
+    return rows;
+  }
+
   for (const one of [{ kind: 'write' }, { kind: 'snapshot', tool: 'velero' }, ...events] as const) {
     if (isRejected) break;
     volumeId = await world.getVolumeId();
+    moments.push({ at: world.now(), rows, volumeIds: (await world.listVolumeIds?.()) ?? [], passed: new Set(passed) });
     // Nothing links an untagged snapshot to a PVC once its volume and PV are gone.
     const tagged = copies.filter(({ tool }) => tool !== 'untagged');
     if (one.kind === 'write') {
@@ -207,10 +297,29 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       for (const copy of passed) optional.add(copy);
     } else if (one.kind === 'rollback') {
       const known = one.by === 'volume-rebind' ? tagged : copies.filter(({ tool }) => tool === 'velero');
-      const target = known.at(-1 - (one.back % known.length)) as Copy;
+      const target = pickFromEnd(known, one.back);
       optional.delete(target);
       for (const copy of copies) if (copy.doneAt > target.doneAt) passed.add(copy);
       rows = await check(await world.rollBack(one.by, target.doneAt, one.isUnrecorded), target.rows, [target]);
+    } else if (one.kind === 'printed-rollback') {
+      const target = pickFromEnd(tagged, one.back);
+      // No backup has ended by the time of the first snapshot.
+      const asOf = await world.findPrintedTime(target.id, target === copies[0] ? 'backup' : one.of);
+      if (asOf === null) continue;
+      optional.delete(target);
+      for (const copy of copies) if (copy.doneAt > target.doneAt) passed.add(copy);
+      rows = await check(await world.rollBack(one.by, asOf), target.rows, [target]);
+    } else if (one.kind === 'timed-rollback') {
+      const sinceBackup = moments.filter(({ at }) => at >= copies[0].doneAt);
+      rows = await rollBackToMoment(one.by, pickFromEnd(sinceBackup, one.back), tagged);
+    } else if (one.kind === 'name-volume') {
+      const former = pickFromEnd(listFormer(), one.back);
+      if (former !== undefined) rows = await checkReturn(await world.bindVolumes(former.volumeIds), former);
+    } else if (one.kind === 'undo') {
+      rows = await undo();
+    } else if (one.kind === 'cleanup') {
+      expect((await world.cleanUp()).status).toMatch(/^(recovered|nothing-to-do)$/);
+      expect((await world.listVolumeIds()).every(world.hasVolume), 'a volume in service was deleted').toBe(true);
     } else if (one.kind === 'cancel-rollback' || one.kind === 'terminate-rollback') {
       await world.interruptRollback(copies[0].doneAt, one.kind === 'terminate-rollback');
     } else if (one.kind === 'cancel-swap') {
@@ -232,6 +341,7 @@ export async function runHistory(world: World, events: readonly Event[]): Promis
       await move('standby', 'velero');
       expect(await world.read('standby')).toEqual(rows);
       rows = [...rows, writtenAt.length];
+      writtenOnStandby.add(writtenAt.length);
       await world.write(writtenAt.length, 'standby');
       writtenAt.push(world.now());
       // Its backup belongs to the standby, so only its snapshot is a restore point here.
@@ -308,6 +418,7 @@ export const cases: readonly [string, readonly Event[], readonly number[]][] = [
     [0, 1],
   ],
   ['it moved to the standby and back', [write, { kind: 'move' }], [0, 1, 2]],
+  ['a move was undone', [{ kind: 'move' }, { kind: 'undo' }], [0]],
   ['a move was rolled back', [{ kind: 'move' }, rollback('namespace-restore', 0)], [0]],
   ['a rollback returned to the end of a move', [{ kind: 'move' }, write, rollback('volume-rebind', 0)], [0, 1]],
   [

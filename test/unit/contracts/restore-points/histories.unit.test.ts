@@ -371,7 +371,9 @@ it(`each recovery in ${numRuns} histories gives the newest writes that were not 
   timeout: 0,
 }, async () => {
   const property = fc.asyncProperty(histories(24, { isFake: true }), fc.boolean(), async (events, hasWal) => {
-    await runHistory(await FakeWorld.create({ hasWal }), events);
+    const world = await FakeWorld.create({ hasWal });
+    world.lagMs = 2_000;
+    await runHistory(world, events);
   });
   await fc.assert(property, { numRuns, seed: Number(process.env.REKINDLE_SEED ?? 1), includeErrorInReport: true });
 });

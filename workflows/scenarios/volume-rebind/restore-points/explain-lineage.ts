@@ -201,10 +201,10 @@ function recordLineage(
   const current = findCurrentVolume(facts);
   if (source.kind === 'ebs-volume') {
     const { volumeId } = source;
-    const createdAt = findUsedVolume(facts, { source })?.createdAt ?? epoch;
+    const createdAt = findUsedVolume(facts, { source })?.createdAt;
     const returnedTo = former?.isUndated ? undefined : former?.time;
     const newer = points.filter(
-      (one) => timeOf(one) > Date.parse(returnedTo ?? createdAt) && !isAbandoned(one, abandoned),
+      (one) => timeOf(one) > Date.parse(returnedTo ?? createdAt ?? epoch) && !isAbandoned(one, abandoned),
     );
     const replaced = named === undefined ? [] : [current, ...(former ? newer : []).map(({ volume }) => volume)];
     // The volume may never have left service.
@@ -213,7 +213,7 @@ function recordLineage(
       earlier.filter((entry) => !doubtful.includes(entry)),
       volumeId,
       [...replaced, ...rivals.map(({ volume }) => volume)],
-      { after: returnedTo ?? (named === undefined ? createdAt : epoch), until },
+      { after: returnedTo ?? ((named === undefined && createdAt) || epoch), until, createdAt },
     );
     return { ...record, ...(returnedTo && { returnedTo }) };
   }
