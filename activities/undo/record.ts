@@ -1,9 +1,9 @@
 /** Finds in the stored reports which volumes a recovery and its child recoveries have replaced. */
 
-import pMap from 'p-map';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { isVolumeUndo } from '../../contracts/recovery/undo.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
+import { forEachLimited } from '../../lib/concurrency.ts';
 import { groupBy } from '../../lib/objects.ts';
 import { listRunReports, type ReportBucket, readReport } from '../storage/reports/stored-reports.ts';
 import type { RecordedVolume, RecordQuery, UndoRecord } from './contract.ts';
@@ -42,21 +42,22 @@ async function* readRuns(bucket: ReportBucket, workflowId: string, since = 0): A
 const clockSkewMs = 300_000;
 
 async function readWithChildren(bucket: ReportBucket, parent: Report): Promise<Report[]> {
-  const readChild = async (workflowId: string): Promise<Report[]> => {
-    const found: Report[] = [];
+  const found = [parent];
+  const ids = new Set(parent.children?.map(({ workflowId }) => workflowId));
+  await forEachLimited([...ids], childrenAtOnce, async (workflowId) => {
     for await (const child of readRuns(bucket, workflowId, Date.parse(parent.startedAt) - clockSkewMs)) {
       const isDuringParent = child.startedAt >= parent.startedAt && child.startedAt <= (parent.endedAt ?? '');
       if (isDuringParent && child.parentWorkflowId === parent.workflowId)
         found.push(...(await readWithChildren(bucket, child)));
     }
-    return found;
-  };
-  const ids = new Set(parent.children?.map(({ workflowId }) => workflowId));
-  return [parent, ...(await pMap(ids, readChild, { concurrency: childrenAtOnce })).flat()];
+  });
+  return found;
 }
 
 function toRecord({ recoveryId, startedAt, result }: Report, reports: readonly Report[]): UndoRecord {
-  const oldestFirst = reports.toSorted((one, other) => one.startedAt.localeCompare(other.startedAt));
+  const oldestFirst = reports.toSorted(
+    (one, other) => one.startedAt.localeCompare(other.startedAt) || one.workflowId.localeCompare(other.workflowId),
+  );
   const byPvc = groupBy(oldestFirst.flatMap(listVolumes), ({ namespace, pvc }) => `${namespace}/${pvc}`);
   return {
     recoveryId,
