@@ -94,7 +94,7 @@ it('keeps the volume of a PV that an admission policy protects', async () => {
   expect(listLeft()).toEqual(['vol-data', 'pv-data']);
 });
 
-it('keeps both and goes on if EC2 rejects a deletion after its dry run', async () => {
+it('keeps both and continues if EC2 rejects a deletion after its dry run', async () => {
   const { ec2, remove, listLeft } = await createWorld();
   const deleteVolume = ec2.deleteVolume.bind(ec2);
   ec2.deleteVolume = (id) => (id === 'vol-data' ? Promise.reject(denied) : deleteVolume(id));
