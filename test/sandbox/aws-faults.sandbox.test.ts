@@ -10,9 +10,12 @@ import {
   DescribeVolumesCommand,
   type Instance,
 } from '@aws-sdk/client-ec2';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { awsEc2Regions } from '../../activities/aws/ec2/client.ts';
 import { joinTag } from '../../sandbox/aws/admin-client.ts';
 import { awsSeedPart } from '../../sandbox/aws/parts.ts';
+import { Cloud } from '../../sandbox/controllers/cloud.ts';
+import { sandboxCredentials } from '../../sandbox/environment-file.ts';
 import { waitFor } from '../../sandbox/processes/wait-for.ts';
 import { openSandbox, type Sandbox } from '../../sandbox/sandbox.ts';
 import { clustersOf } from '../../sandbox/topology.ts';
@@ -112,6 +115,33 @@ it('aws-volume-error lets the next volume end in error', async () => {
     return ids.map((id) => Volumes?.find((volume) => volume.VolumeId === id)?.State).join(' ');
   };
   await waitFor('both to end', async () => (await states()) === 'error available', soon);
+});
+
+it('aws-deleted-volumes-denied denies the driver a deleted volume, which Rekindle takes as deleted', async ({
+  onTestFinished,
+}) => {
+  vi.stubEnv('AWS_ENDPOINT_URL', aws.endpoint);
+  vi.stubEnv('AWS_ACCESS_KEY_ID', sandboxCredentials.accessKeyId);
+  vi.stubEnv('AWS_SECRET_ACCESS_KEY', sandboxCredentials.secretAccessKey);
+  const regions = awsEc2Regions();
+  onTestFinished(() => {
+    regions.close();
+    vi.unstubAllEnvs();
+  });
+  const worker = regions.region('us-east-1');
+  const driver = new Cloud({ endpoint: aws.endpoint, region: 'us-east-1', credentials: sandboxCredentials });
+  const { VolumeId: id = '' } = await createVolume();
+  await sandbox.break('aws-deleted-volumes-denied');
+  await expect(worker.deleteVolume(id)).rejects.toMatchObject({ code: 'forbidden' });
+  await aws.admin.deleteVolume(id);
+
+  expect(await outcome(driver.deleteVolume(id))).toBe('UnauthorizedOperation');
+  expect(await outcome(worker.dryRunDeletion('volume', id))).toBe('done');
+  expect(await worker.deleteVolume(id)).toBe('already-gone');
+  expect((await aws.admin.journal({ action: 'DeleteVolume' })).at(-1)?.error).toBe('UnauthorizedOperation');
+
+  await sandbox.heal('aws-deleted-volumes-denied');
+  expect(await outcome(driver.deleteVolume(id))).toBe('done');
 });
 
 it('aws-capacity-out keeps a zone from launching until healed', async () => {
