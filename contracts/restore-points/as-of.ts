@@ -44,9 +44,10 @@ export function isAtOrBefore(dataAt: string | null, asOf: string): boolean {
   return dataAt !== null && Date.parse(dataAt) <= getAsOfLimit(asOf);
 }
 
-/** Whether `asOf` is this time as Rekindle prints it. */
+/** Whether `asOf` is this time as Rekindle prints it: exactly, or as its whole second. */
 export function isPrintedAs(time: string | null, asOf: string): boolean {
-  return isAtOrBefore(time, asOf) && Math.floor(Date.parse(time ?? '') / 1000) === Math.floor(parseAsOf(asOf) / 1000);
+  const exact = Date.parse(time ?? '');
+  return [exact, exact - (exact % 1000) + 999].includes(getAsOfLimit(asOf));
 }
 
 export function selectAsOf<Point extends TimedPoint>(points: readonly Point[], asOf: string): AsOfSelection<Point> {

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { offerNextPoint, parseAsOf } from '../../../../contracts/restore-points/as-of.ts';
+import { isPrintedAs, offerNextPoint, parseAsOf } from '../../../../contracts/restore-points/as-of.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import { FakeWorld } from '../../../worlds/histories/fake-world.ts';
 
@@ -71,4 +71,11 @@ it.each([
 ])('at 02T02:00:00 between %s and %s, a plan has %i offers', (before, after, count) => {
   const [chosen, next] = [before, after].map((time) => ({ label: time, dataAt: `2026-01-${time}Z` }));
   expect(offerNextPoint({ chosen, next }, '2026-01-02T02:00:00Z')).toHaveLength(count);
+});
+
+it('a precise time within the second in which a backup started does not name it', () => {
+  const named = ['05', '05.000', '05.300', '06'].filter((seconds) =>
+    isPrintedAs('2026-01-01T02:00:05Z', `2026-01-01T02:00:${seconds}Z`),
+  );
+  expect(named).toEqual(['05', '05.000']);
 });
