@@ -86,7 +86,7 @@ export function explainAsOf(
   const choice = `${dataFrom === 'unknown' ? 'outside the Recycle Bin, ' : ''}${describeAsOf(shown, asOf)}`;
   return {
     doubts: [...doubts, ...late],
-    warnings: [choice, ...late, ...(offer ?? []), ...warnOfFutureAsOf(asOf, now), ...undated, ...warnings],
+    warnings: [choice, ...(offer ?? []), ...warnOfFutureAsOf(asOf, now), ...undated, ...warnings],
     routine: [choice, ...warnings],
   };
 }
