@@ -62,7 +62,7 @@ async function readNamespace(from: string, sources: RestoreSources): Promise<Nam
   const { planned, saved, live } = sources;
   const namespace = planned[0]?.namespace ?? from;
   const restored = planned.flatMap((one) => describeData(one, sources) ?? []);
-  if (restored.length === 0) return null;
+  if (restored.length === 0 || (await live.find('namespaces', null, namespace)) === null) return null;
   // `existing` has decided these, or they are unchanged.
   const settled = new Set(
     planned.flatMap(({ resource, action, name }) => (resource === 'secrets' && action !== 'keep' ? name : [])),

@@ -166,6 +166,7 @@ it('a failover asks about the other password of a standby that is already instal
   const { world } = await createDatabase();
   const { remote, prod } = world.clusters;
   remote.add(kinds.statefulSet, await prod.read(kinds.statefulSet, { namespace, name: 'db' }));
+  remote.add(kinds.namespace, { metadata: { name: namespace } });
   remote.add(kinds.secret, { metadata: { namespace, name: 'db' }, data: mapValues(rotated, btoa) });
   expect((await world.planFailover()).approval).toContain('Secret shop/db (password)');
 });
