@@ -1,4 +1,4 @@
-/** Reads the object lists that a run has stored beside its report. */
+/** Reads the object lists that a run has stored in the folder of its report. */
 
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import { reportFolder } from '../../contracts/recovery/stored-report.ts';

@@ -20,7 +20,7 @@ describe.each(scenarios)('$slug', ({ slug, summary, workflowType, workflowId, sc
   });
 
   it('has workflow ids that begin with its name and its cluster', () => {
-    const input = { cluster: 'prod', namespace: 'shop', pvc: 'data', fromCluster: 'old' };
+    const input = { cluster: 'prod', namespace: 'shop', pvc: 'data', fromCluster: 'old', recovery: 'cleanup/old' };
     expect(`${workflowId(input)}/`).toMatch(new RegExp(`^${slug}/prod/`));
   });
 

@@ -13,6 +13,7 @@ const claim = { namespace: 'a', pvc: 'b' };
 /** What each scenario demands beside its cluster. */
 const demanded: Partial<Record<Slug, object>> = {
   'volume-rebind': claim,
+  undo: { recovery: 'volume-rebind/prod/a/b' },
   'namespace-restore': { backup: 'latest' },
   'cross-cluster-restore': { fromCluster: 'dr', toCluster: 'prod', backup: 'latest' },
   'recovery-drill': { drillCluster: 'dr', backup: 'latest' },

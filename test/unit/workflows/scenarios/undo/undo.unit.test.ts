@@ -66,7 +66,7 @@ describe.each(['volume-rebind', 'namespace-restore'])('the undo of a %s', (by) =
   });
 });
 
-it('does not stop a pod that cannot run beside its old volumes', async () => {
+it('does not stop a pod that cannot run in the zone of its old volumes', async () => {
   const { world, old, undo } = await rollBack();
   const { zone } = world.ec2.volumes.get(old[0]);
   await world.clusters.prod.remove(kinds.node, { name: zone });
