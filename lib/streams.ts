@@ -33,7 +33,9 @@ export function translateStreamErrors(source: Readable, translate: (error: unkno
       throw translate(error);
     }
   }
-  return Readable.from(parts(), { objectMode: false });
+  // Before the first read, the generator neither handles an error of the source nor closes it.
+  source.on('error', () => {});
+  return Readable.from(parts(), { objectMode: false }).once('close', () => source.destroy());
 }
 
 /** Reads a stream into memory. Returns null as soon as it exceeds `longest` bytes. */

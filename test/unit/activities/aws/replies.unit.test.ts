@@ -45,3 +45,24 @@ it.each([
   const image = { registryId: '111122223333', region, repository: 'docker-hub/library/nginx', version: '1' };
   expect(await connectReferencedResources({ region, role: null }).isPulledThrough(image)).toBe(isCovered);
 });
+
+it('a download that is destroyed unread closes its connection', async () => {
+  const closed = vi.fn();
+  await serve((response) =>
+    response.on('close', closed).writeHead(200, { 'x-amz-checksum-sha256': 'AAAA' }).write('a'),
+  );
+  const { body } = await awsS3Regions({ forcePathStyle: true }).region(region).download('acme', 'key');
+  body.destroy();
+  await vi.waitFor(() => expect(closed).toHaveBeenCalled(), 10_000);
+});
+
+it('a download that is aborted before its first read fails that read, and not the process', async () => {
+  const [closed, abort] = [vi.fn(), new AbortController()];
+  await serve((response) =>
+    response.on('close', closed).writeHead(200, { 'x-amz-checksum-sha256': 'AAAA' }).write('a'),
+  );
+  const { body } = await awsS3Regions({ forcePathStyle: true }).region(region).download('acme', 'key', abort.signal);
+  abort.abort();
+  await vi.waitFor(() => expect(closed).toHaveBeenCalled(), 10_000);
+  await expect(body.toArray()).rejects.toThrow();
+});
