@@ -1,7 +1,6 @@
 /** A pod with `data` and `wal`. However its recovery is interrupted, it runs on all old or all new data, and nothing stays paused. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import pLimit from 'p-limit';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { openCluster } from '../../../sandbox/seed/cluster-access.ts';
@@ -58,9 +57,6 @@ export async function deployTwoVolumes(access, port, namespace: string) {
   };
 }
 
-/** Velero may leave a backup Queued for a minute for each one ahead of it. */
-const oneBackupAtATime = pLimit(1);
-
 /** Rolls the pod back to a backup. A restore also reverts its image. */
 export function twoVolumes(
   slug: 'volume-rebind' | 'namespace-restore' | 'cross-cluster-restore',
@@ -79,7 +75,7 @@ export function twoVolumes(
         deployTwoVolumes(access, port, namespace),
         cluster === 'dr' && deployTwoVolumes(source, prod, namespace),
       ]);
-      await oneBackupAtATime(() => takeBackup(prod, namespace, [namespace]));
+      await takeBackup(prod, namespace, [namespace]);
       await sleep(1_000);
       const asOf = new Date().toISOString();
       const isRestore = slug !== 'volume-rebind';

@@ -7,6 +7,7 @@ import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
 import { createVeleroActivities } from '../../../activities/velero/api/activities.ts';
 import { httpSignedFiles } from '../../../activities/velero/api/client.ts';
 import type { BackupSummary } from '../../../activities/velero/api/contract.ts';
+import { limitConcurrency } from '../../../lib/concurrency.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';
 import { webObjects } from '../../../sandbox/seed/web-objects.ts';
@@ -19,6 +20,9 @@ export const restoreKind: Kind = { apiVersion: 'velero.io/v1', kind: 'Restore', 
 export function openPort(sandbox: Sandbox, cluster = 'prod'): KubernetesPort {
   return connectKubernetes({ [cluster]: { context: cluster, kubeconfig: sandbox.kubeconfigPath } }).cluster(cluster);
 }
+
+/** Velero may leave a backup Queued for a minute for each one ahead of it. */
+const oneBackupAtATime = limitConcurrency(1);
 
 /** Takes a backup of the namespaces, narrowed by `more`, and waits so many seconds for its end. Velero must be well. */
 export async function takeBackup(
@@ -50,8 +54,10 @@ export async function takeBackup(
     ttl: '168h0m0s',
     ...more,
   };
-  await velero.createBackup({ ...place, ...holder, name, spec });
-  return velero.waitBackup({ ...place, name, limitSeconds });
+  return oneBackupAtATime(port.cluster, async () => {
+    await velero.createBackup({ ...place, ...holder, name, spec });
+    return velero.waitBackup({ ...place, name, limitSeconds });
+  });
 }
 
 /** A namespace with a front end: a ConfigMap, a Service, a Deployment, and as many further ConfigMaps as asked for. */
