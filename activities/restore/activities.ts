@@ -18,6 +18,7 @@ import type { ChangeActivities } from './changes/contract.ts';
 import { listBackupChanges } from './changes/list-changes.ts';
 import { findInEarlierBackups } from './changes/search-earlier.ts';
 import type { RestoreActivities } from './core/contract.ts';
+import { restoreCompletedJobs } from './finish/completed-jobs.ts';
 import type { FinishActivities } from './finish/contract.ts';
 import { restoreFieldManagers } from './finish/field-managers.ts';
 import { recordHelmRollback } from './finish/helm-rollback.ts';
@@ -130,7 +131,7 @@ export function createRestoreActivities({
     takeBackCreated: (input) => takeBackCreated(deps, input),
 
     waitForBackends: (input) =>
-      poll(pace, input.limitSeconds, 'not-yet', async () => {
+      poll(pace, input.limitSeconds, 'webhook-backends', async () => {
         const problems = await Promise.all(
           input.services.map((one) => findBackendProblem(open(input), one, pace.signal())),
         );
@@ -139,6 +140,7 @@ export function createRestoreActivities({
       }),
     restoreFieldManagers: (input) => restoreFieldManagers(deps, input),
     recordHelmRollback: (input) => recordHelmRollback(deps, input),
+    restoreCompletedJobs: (input) => restoreCompletedJobs(deps, input),
     findHookPod: (input) => findHookPod(deps, input),
     runRestoreHook: (input) => runRestoreHook(deps, input),
     replaceOutdatedPods: (input) => replaceOutdatedPods(open(input), input.rollout, input.deleted, pace),

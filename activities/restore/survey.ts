@@ -18,6 +18,7 @@ import type { PlannedObject, Requirement, RestoreSurvey, SurveyInput } from './c
 import { LiveKinds } from './core/live-kinds.ts';
 import { indexSavedObjects, isCustomResource, nameOf, type SavedObject, summarize } from './core/saved-objects.ts';
 import { storeList } from './core/stored-list.ts';
+import { planCompletedJobs } from './finish/completed-jobs.ts';
 import { listPodsForVelero, listSavedHooks, planHooks } from './finish/hooks.ts';
 import { listCreateOnlyResources } from './plan/against-live.ts';
 import { listRelevantErrors } from './plan/backup-errors.ts';
@@ -253,7 +254,14 @@ export async function planSaved(
   const missingPods =
     changed.length === 0 ? await findMissingPods(deps, input.cluster, expectations, failingBefore) : undefined;
   const savedOf = indexSavedObjects(saved, input.namespaceMapping);
-  const sideEffects = await findSideEffects(objects, savedOf);
+  const includesJobs = finishedKinds.has('jobs.batch');
+  const jobs = await planCompletedJobs({ cluster, planned: objects, savedOf, includesJobs, signal });
+  const isCompleted = ({ resource, namespace, name }: PlannedObject): boolean =>
+    resource === 'jobs.batch' && !!jobs.completedJobs?.some((job) => job.namespace === namespace && job.name === name);
+  const sideEffects = await findSideEffects(
+    objects.filter((one) => !isCompleted(one)),
+    savedOf,
+  );
   const veleroExclusions = buildExclusionRules(objects, (object) => {
     const { resource, action } = object;
     if (excludedResources.includes(resource) || (action === 'keep' && input.existing === 'keep')) return false;
@@ -304,6 +312,7 @@ export async function planSaved(
     ...(placement && { placement }),
     ...application.plan,
     ...(secrets && { secrets }),
+    ...jobs,
     ...(pods.rollouts.length > 0 && { rollouts: pods.rollouts }),
     ...(input.findsGaps && {
       gaps: {

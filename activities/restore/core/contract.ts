@@ -391,6 +391,7 @@ export interface ApplicationPlan {
   readonly peerVolumes?: readonly PeerVolume[];
   readonly secrets?: SecretPlan;
   readonly rollouts?: readonly Rollout[];
+  readonly completedJobs?: readonly CompletedJob[];
   /** The replaced PVCs that a written object may start a pod on, as `namespace/name`. */
   readonly awaitedPvcs?: readonly string[];
 }
@@ -478,6 +479,8 @@ export interface RestoreSurvey extends ApplicationPlan {
   /** Only if the plan changes nothing: controllers that lack the pods which the backup shows. */
   readonly missingPods?: { readonly missing: readonly string[]; readonly next: string };
   readonly sideEffects?: SideEffects;
+  /** One sentence for each Job that is needed and is not restored. */
+  readonly awaitedJobs?: readonly string[];
   /** What an operator must do before known systems start; absent if there is nothing. */
   readonly manualSteps?: readonly string[];
   readonly neutralisedCopy?: NeutralisedCopy;
@@ -513,6 +516,15 @@ export interface FoundBackup {
   readonly earlier?: readonly DatedBackup[];
   /** With `asOf`: the first usable backup after that time, and the one before the chosen backup. */
   readonly neighbours?: readonly { readonly name: string; readonly dataAt: string }[];
+}
+
+/** A Job that had succeeded, and comes back as completed. `from` is its namespace in the backup. */
+export interface CompletedJob {
+  readonly from: string;
+  readonly namespace: string;
+  readonly name: string;
+  /** A workload whose init container waits for it. */
+  readonly awaitedBy?: string;
 }
 
 export interface RestoreProgress extends RestoreSummary {
@@ -822,6 +834,8 @@ export const restoreInputs = {
     /** The item count of the previous result, or null. */
     seen: count.nullable(),
     limitSeconds: seconds,
+    /** How long the Restore has made no progress before this call. */
+    stillSeconds: z.exactOptional(count),
   }),
   settleRestores: z.strictObject({
     ...veleroPlace,

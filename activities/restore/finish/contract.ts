@@ -44,6 +44,8 @@ export interface FinishActivities extends SecretActivities {
   restoreFieldManagers(input: DirectInput): Promise<number>;
   /** Safe to retry: recognises its own revision by the annotation. @throws RekindleError `drifted` */
   recordHelmRollback(input: RecordHelmRollbackInput): Promise<string>;
+  /** Safe to retry: recognises its own Jobs by the annotation, and completes them. */
+  restoreCompletedJobs(input: RestoreCompletedJobsInput): Promise<string>;
   /** Waits until the hook can run in a pod that has not had it, unless the workload wants only `desired` pods. Safe to retry: only reads. */
   findHookPod(
     input: FindHookPodInput,
@@ -89,6 +91,9 @@ export const finishInputs = {
       lastRevision: count,
     }),
   }),
+  restoreCompletedJobs: restoreInputs.linkOwners.extend({
+    jobs: z.array(z.strictObject({ from: name, name: objectName })),
+  }),
   findHookPod: z.strictObject({ ...hook, /** The uids of the pods that have had the hook. */ taken: texts }),
   runRestoreHook: z.strictObject({
     ...hook,
@@ -122,3 +127,4 @@ export type FindHookPodInput = Input<typeof finishInputs.findHookPod>;
 export type RunHookInput = Input<typeof finishInputs.runRestoreHook>;
 export type RestartPodInput = Input<typeof finishInputs.restartStalePod>;
 export type RecordHelmRollbackInput = Input<typeof finishInputs.recordHelmRollback>;
+export type RestoreCompletedJobsInput = Input<typeof finishInputs.restoreCompletedJobs>;

@@ -72,6 +72,11 @@ function resetObject({ resource, object }: SavedObject, context: ActionContext):
   return applyItemActions(resource, reset, context);
 }
 
+/** The object as Velero would create it without modifiers, still in its saved namespace. */
+export function resetSavedObject(saved: SavedObject): KubernetesObject {
+  return resetObject(saved, defaultActionContext);
+}
+
 /** Callers that only compare objects have no volume information. */
 type ModifyContext = Partial<ActionContext> & { readonly modifiers: Modifiers };
 

@@ -237,10 +237,11 @@ function planRestore(
 
 function pickApplicationPlan(survey: RestoreSurvey): ApplicationPlan {
   const { dependencies, dependents, pruned, helmRollbacks, restoresManagers, peerVolumes } = survey;
-  const { secrets, rollouts, awaitedPvcs } = survey;
+  const { secrets, rollouts, awaitedPvcs, completedJobs } = survey;
   return {
     ...(secrets && { secrets }),
     ...(rollouts && { rollouts }),
+    ...(completedJobs && { completedJobs }),
     ...(awaitedPvcs && { awaitedPvcs }),
     ...(dependencies && { dependencies }),
     ...(dependents && { dependents }),

@@ -16,6 +16,7 @@ import {
 } from '../../shared/volumes/snapshot-volume.ts';
 import type { PlannedVolume } from '../../shared/volumes/volume-request.ts';
 import { summarizeClaimData } from './claim-data/plan.ts';
+import { listJobWarnings } from './completed-jobs.ts';
 import { listFinishShortfalls } from './finish-steps.ts';
 import { listHeldBackWarnings, listWithRest } from './held-back.ts';
 import type { RestoreFacts, RestorePlanData } from './model.ts';
@@ -81,6 +82,7 @@ export function draftPlan(work: RestorePlanData, survey: RestoreSurvey, facts: R
       ...describeNeutralisedCopy(work),
       ...(survey.manualSteps ?? []),
       ...listHeldBackWarnings(work),
+      ...listJobWarnings(survey),
       ...listSideEffectWarnings(survey),
       ...(work.waves.length > 1
         ? [
@@ -221,14 +223,22 @@ function findApprovalReason(
 function listClaimPreconditions({ claims, claimsWithData }: RestoreSurvey): Precondition[] {
   const empty = claims.filter(({ code }) => code === 'no-data').length;
   const prefix = `${plural(claimsWithData + empty, 'new PVC')} checked,`;
-  const make = (name: string, code: string, blocking: boolean, fine: string, fix: string): Precondition => {
+  const make = (
+    name: string,
+    problem: string,
+    code: string,
+    blocking: boolean,
+    fine: string,
+    fix: string,
+  ): Precondition => {
     const unmet = claims.filter((one) => one.code === code).map(({ claim, detail }) => `${claim}: ${detail}`);
     const met = unmet.length === 0;
-    return { name, blocking, fix, met, detail: met ? `${prefix} ${fine}` : unmet.join('; ') };
+    return { name, problem, blocking, fix, met, detail: met ? `${prefix} ${fine}` : unmet.join('; ') };
   };
   return [
     make(
       'no Released PV blocks a new PVC',
+      'a Released PV blocks a new PVC',
       'volume-released',
       true,
       'none blocked',
@@ -236,6 +246,7 @@ function listClaimPreconditions({ claims, claimsWithData }: RestoreSurvey): Prec
     ),
     make(
       'the StorageClasses of new PVCs exist',
+      'the StorageClass of a new PVC does not exist',
       'no-storage-class',
       false,
       'no class missing',
@@ -243,6 +254,7 @@ function listClaimPreconditions({ claims, claimsWithData }: RestoreSurvey): Prec
     ),
     make(
       'nodes exist in the zones of restored volumes',
+      'the zone of a restored volume has no node',
       'zone-without-nodes',
       false,
       'none in a zone without nodes',
@@ -257,12 +269,19 @@ function dryRunPreconditions({ dryRuns }: RestoreSurvey): Precondition[] {
   const { accepted, refused, refusals, untried } = dryRuns;
   const advice = 'Change them with `modifiers`, or re-run without `validate` to restore the others.';
   const tried: Precondition = {
-    ...{ name: 'the API server accepts the new objects', blocking: true, fix: advice, met: refused === 0 },
+    ...{
+      name: 'the API server accepts the new objects',
+      problem: 'the API server rejects new objects',
+      blocking: true,
+      fix: advice,
+      met: refused === 0,
+    },
     detail: `${accepted} accepted in a dry run${refused === 0 ? '' : `, ${refused} rejected: ${refusals.join('; ')}. ${advice}`}`,
   };
   const notTried: Precondition = {
     ...{
       name: 'every new object can be validated in a dry run',
+      problem: 'some new objects cannot be validated in a dry run',
       blocking: false,
       fix: 'Create the namespaces and CRDs that these objects need first, or accept that they are validated only during the restore.',
       met: untried.length === 0,
@@ -277,7 +296,7 @@ type Describe = (objects: string, named: NamedObjects) => string;
 const warnings: Readonly<Record<keyof SideEffects, Describe>> = {
   finished: (objects, { count, resources }) =>
     `Skipping ${plural(count, 'finished Job or one-time object', 'finished Jobs or one-time objects')} that would run again: ${objects}. ` +
-    `To restore and rerun them, start with "includeFinished": ${JSON.stringify(resources)}. Jobs that succeeded are never restored.`,
+    `To restore them, start with "includeFinished": ${JSON.stringify(resources)}. A Job that had succeeded then comes back as completed, and the others run again.`,
   runAgain: (objects, { count }) =>
     `${plural(count, 'Job or one-time object', 'Jobs or one-time objects')} will run again from the start: ${objects}. To avoid that, exclude them with "resources" or "selector".`,
   mayRunAgain: (objects, { count }) =>
@@ -320,5 +339,13 @@ function volumePreconditions(
 ): readonly Precondition[] {
   if (volumeCount === 0) return [];
   const check = checkSnapshots({ volumes, count: volumeCount, snapshots }, ({ volume }) => volume.metadata.name);
-  return [{ name: 'EBS volumes can be created from their snapshots', blocking: true, fix: snapshotsFix, ...check }];
+  return [
+    {
+      name: 'EBS volumes can be created from their snapshots',
+      problem: 'EBS volumes cannot be created from their snapshots',
+      blocking: true,
+      fix: snapshotsFix,
+      ...check,
+    },
+  ];
 }

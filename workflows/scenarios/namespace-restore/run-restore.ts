@@ -12,11 +12,11 @@ import { listVeleroModifiers, restoreName, restoreSpec } from './restore-object.
 const expectedErrors =
   'Velero also reports this phase if it cannot store its results in a read-only bucket, as in a drill, or if Rekindle has excluded an object. The comparison of every object with the backup decides the result';
 
-/** Velero fails a running Restore when it restarts. This limits the automatic retries. */
+/** Velero abandons a running Restore when it restarts, or when it cannot write the result. This limits the automatic retries. */
 const maxAttempts = 3;
 
 /**
- * Creates the Restore of a wave, waits for it, and retries under a new name if Velero restarted. Idempotent: each
+ * Creates the Restore of a wave, waits for it, and retries under a new name if Velero has abandoned it. Idempotent: each
  * attempt is recorded before its Restore is created, and a running one is found by name.
  */
 export async function runRestore(
@@ -51,7 +51,7 @@ export async function runRestore(
         `Fix the cause that Velero reports (\`velero restore describe ${name} -n ${veleroNamespace}\`), then decide \`retry\` to create a new Restore.`,
       );
     }
-    context.report(`Velero restarted and failed ${name}; starting attempt ${attempt + 1}`);
+    context.report(`Velero has abandoned ${name}, after a restart or an outage; starting attempt ${attempt + 1}`);
   }
 }
 
@@ -77,6 +77,7 @@ async function waitForRestore(
       name,
       seen: lastCount,
       limitSeconds: lastCount === null ? 2 : getPollSeconds(limits.watch, beganAt),
+      stillSeconds: Math.round((Date.now() - progressAt) / 1000),
     });
     if (progress.standing === 'ended') return progress;
     const { itemsRestored } = progress;

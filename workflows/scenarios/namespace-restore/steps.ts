@@ -17,6 +17,7 @@ import { listMarkSteps } from '../../shared/volumes/mark-copies.ts';
 import { listPeerSnapshotSteps } from '../../shared/volumes/peer-snapshots.ts';
 import { listSnapshotUndeleteSteps } from './claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from './claim-data/steps.ts';
+import { listCompletedJobSteps } from './completed-jobs.ts';
 import { applyStep, buildListInput, ownersStep } from './direct-steps.ts';
 import { listFinishSteps } from './finish-steps.ts';
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
@@ -46,6 +47,7 @@ export function steps(
     ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
     ...listOutsideSteps('dependencies', work, memory, context),
     ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched, otherSets)),
+    ...listCompletedJobSteps(work, context),
     compareObjectsStep(work, memory, context),
     ...listRolloutSteps(work),
     ...listFinishSteps(work, memory, context),

@@ -91,7 +91,9 @@ export const restoreSelectionFields = {
     .max(1_000, 'at most 1000 kinds')
     .min(1, 'at least one kind')
     .optional()
-    .describe('Kinds whose failed Jobs and finished one-time objects are restored, and so run again. Default: none.'),
+    .describe(
+      'Kinds whose finished Jobs and one-time objects are restored. A Job that had succeeded comes back as completed, and the others run again. Default: none.',
+    ),
   engine: z
     .enum(['auto', 'direct', 'velero'])
     .optional()
