@@ -7,8 +7,13 @@ import type { Code } from './codes.ts';
 /** Advice is one or two sentences. The limit keeps a faulty sender from filling a report. */
 const maxAdviceLength = 1_000;
 
-export function failureDetails(details: unknown, advice: string | undefined): unknown[] {
-  return advice === undefined ? [details] : [details, { advice }];
+export function failureDetails(details: unknown, advice: string | undefined, isStuck = false): unknown[] {
+  return advice === undefined ? [details] : [details, { advice, ...(isStuck && { isStuck }) }];
+}
+
+/** Whether the `details` are those of a stuck wait. */
+export function hasStuckMark(details: readonly unknown[] | null | undefined): boolean {
+  return Object(details?.[1]).isStuck === true;
 }
 
 /** The advice in the `details` of a failure, or undefined when there is none. */

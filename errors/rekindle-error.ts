@@ -4,6 +4,7 @@ interface RekindleErrorOptions {
   readonly cause?: unknown;
   readonly details?: Record<string, unknown>;
   readonly advice?: string;
+  readonly isStuck?: true;
 }
 
 /**
@@ -17,12 +18,15 @@ export class RekindleError extends Error {
   readonly details: Readonly<Record<string, unknown>>;
   /** Advice for this cause, when the code's general advice is not specific enough. Like `message`, it holds no secret. */
   readonly advice: string | undefined;
+  /** A wait cannot succeed until something changes. Its step asks an operator at once, and keeps watching. */
+  readonly isStuck: boolean;
 
   constructor(code: Code, message: string, options: RekindleErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.details = options.details ?? {};
     this.advice = options.advice;
+    this.isStuck = options.isStuck ?? false;
   }
 
   /** What the operator should do next. */
@@ -31,7 +35,7 @@ export class RekindleError extends Error {
   }
 
   get retryable(): boolean {
-    return entryOf(this.code).retryable;
+    return !this.isStuck && entryOf(this.code).retryable;
   }
 }
 

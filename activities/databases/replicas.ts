@@ -71,7 +71,7 @@ export async function readReplica(
 
 export function flushReplica(port: KubernetesPort, input: ServerInput, pace: ActivityRuntime): Promise<string> {
   const server = `the replica on PVC ${input.namespace}/${input.claim}`;
-  return poll(pace, input.limitSeconds, 'not-yet', async () => {
+  return poll(pace, input.limitSeconds, 'database-role', async () => {
     const output = await runScript(port, input, 'flush', pace.signal());
     const [role] = output.first('role') ?? [];
     if (role === undefined) return { missing: `${server} does not answer` };
@@ -87,7 +87,7 @@ export function flushReplica(port: KubernetesPort, input: ServerInput, pace: Act
 
 export function promoteStandby(port: KubernetesPort, input: ServerInput, pace: ActivityRuntime): Promise<string> {
   const server = `the server on PVC ${input.namespace}/${input.claim}`;
-  return poll(pace, input.limitSeconds, 'not-yet', async () => {
+  return poll(pace, input.limitSeconds, 'database-role', async () => {
     const [role] = (await runScript(port, input, 'promote', pace.signal())).first('role') ?? [];
     if (role === 'primary') return { done: 'it accepts writes' };
     const state =

@@ -57,7 +57,7 @@ export async function breakCluster(
     if (getRecoveryId(there) !== recoveryId) throw foreignResourceError(`namespace ${name}`);
     await drill.remove(kinds.namespace, { name }, { uid: there.metadata.uid ?? '' });
   }
-  await poll(pace, deletionTimeoutSeconds, 'not-yet', async () => {
+  await poll(pace, deletionTimeoutSeconds, 'deletion', async () => {
     const left = await Promise.all(namespaces.map((name) => drill.read(kinds.namespace, { name }, pace.signal())));
     const names = left.flatMap((one) => one?.metadata.name ?? []);
     return names.length === 0 ? { done: true } : { missing: `waiting for the deletion of ${names.join(', ')}` };
@@ -158,7 +158,7 @@ function foreignResourceError(what: string): RekindleError {
 
 /** Detaches first: EC2 does not delete an attached volume. */
 async function forceDeleteVolume(ec2: Ec2Region, volumeId: string, pace: ActivityRuntime): Promise<void> {
-  await poll(pace, deletionTimeoutSeconds, 'not-yet', async () => {
+  await poll(pace, deletionTimeoutSeconds, 'ebs-volume', async () => {
     const seen = await ec2.volume(volumeId, pace.signal());
     if ('notFound' in seen || seen.state === 'deleted') return { done: true };
     const attached = seen.attachments.filter(({ state }) => state !== 'detached');

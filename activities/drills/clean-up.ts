@@ -54,7 +54,7 @@ export async function deleteDrillResources(
   const inVelero = (name: string) => ({ namespace: veleroNamespace, name });
   for (const name of remains.restores) await drill.remove(veleroKinds.restore, inVelero(name));
   await Promise.all(remains.namespaces.map(({ name, uid }) => deleteByUid(drill, kinds.namespace, name, uid)));
-  await poll(pace, input.limitSeconds, 'not-yet', () => checkDeleted({ port: drill, ec2, pace }, input), began);
+  await poll(pace, input.limitSeconds, 'deletion', () => checkDeleted({ port: drill, ec2, pace }, input), began);
   for (const { name, uid } of remains.definitions) await deleteByUid(drill, kinds.definition, name, uid);
   for (const { name, uid } of remains.ingressClasses ?? []) await deleteByUid(drill, ingressClassKind, name, uid);
   for (const name of remains.locations) await deleteStorageLocation(drill, input, name, pace);
@@ -91,7 +91,7 @@ async function deletePods(
     const pods = await drill.list(kinds.pod, { namespace }, pace.signal());
     const roots = pods.filter(({ metadata }) => metadata.ownerReferences === undefined || metadata.name === probePod);
     await Promise.all(roots.map(({ metadata }) => drill.remove(kinds.pod, { namespace, name: metadata.name })));
-    await poll(pace, podsSeconds, 'not-yet', async () => {
+    await poll(pace, podsSeconds, 'deletion', async () => {
       const left = await drill.list(kinds.pod, { namespace }, pace.signal());
       if (left.length > 0) return { missing: `waiting for ${plural(left.length, 'pod')} in ${namespace} to terminate` };
       const attached = await releaseAttachments(drill, remains.volumes, namespace, pace);

@@ -195,7 +195,7 @@ export async function watchAction(
   const cluster = clusters.cluster(input.cluster);
   let last: ActionState = { state: 'Unreachable', ended: false, percent: null, problems: [] };
   try {
-    return await poll(pace, input.limitSeconds, 'not-yet', async () => {
+    return await poll(pace, input.limitSeconds, 'k10-action', async () => {
       const action = await cluster.read(of, input, pace.signal());
       last = actionState(action);
       if (!last.ended) return { missing: `${input.name} is ${last.state}` };

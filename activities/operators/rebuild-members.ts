@@ -57,5 +57,5 @@ export function waitMembersJoined(
       ? { done: { detail: joined.done, pvcs: pods.flatMap((pod) => listPvcNames(pod)[0] ?? []) } }
       : joined;
   };
-  return poll(pace, limitSeconds, 'workload-not-ready', check, pace.began(), intervals);
+  return poll(pace, limitSeconds, 'database-members', check, pace.began(), intervals);
 }

@@ -2,9 +2,27 @@ import type { Code } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { duration } from '../../lib/text.ts';
 import { type ActivityRuntime, getWaitDeadline } from './activity-runtime.ts';
+import { stillSeconds, type Wait, type WaitName, waits } from './waits.ts';
 
-/** The result of one poll: the final value, or what is still missing. After `hasChanged`, the next poll follows at once. */
-export type PollResult<T> = { readonly done: T } | { readonly missing: string; readonly hasChanged?: boolean };
+/** Why a wait cannot succeed by itself, and the way on. */
+export interface Stuck {
+  readonly cause: string;
+  readonly next: string;
+  /** Default: that of the wait. */
+  readonly code?: Code;
+}
+
+/** The three answers of a poll: done, progressing, or stuck. */
+export type PollResult<T> = { readonly done: T } | Progressing | { readonly stuck: Stuck };
+
+interface Progressing {
+  /** The status line. One that the wait has not shown before is progress. */
+  readonly missing: string;
+  /** Other evidence shows progress, such as a grace period that has not ended. */
+  readonly isWorking?: boolean;
+  /** The next poll follows at once. */
+  readonly hasChanged?: boolean;
+}
 
 export interface PollIntervals {
   readonly firstMs: number;
@@ -24,26 +42,31 @@ const crowd = { size: 10, tickMs: 500 } as const;
 let sleepingPolls = 0;
 
 /**
- * Polls until done, at least once, and reports what is missing. Throws `code` after `limitSeconds` since `began`, or
- * just before Temporal's timeout. Outages and throttling count as not done.
+ * Polls until done, at least once, and reports what is missing. Throws as soon as the wait is stuck, and otherwise after `limitSeconds`
+ * since `began` or just before Temporal's timeout. Outages and throttling count as not done.
  */
 export async function poll<T>(
   pace: ActivityRuntime,
   limitSeconds: number,
-  code: Code,
+  name: WaitName,
   look: () => Promise<PollResult<T>>,
   began = pace.now(),
   { firstMs, longestMs, perLook }: PollIntervals = defaultIntervals,
 ): Promise<T> {
   const deadline = getWaitDeadline(pace, began, limitSeconds);
+  const wait: Wait = waits[name];
+  const progress = new ProgressWatch(wait, pace.now());
   let pause = firstMs;
   for (;;) {
     const asked = pace.now();
     const seen = await tolerateOutage(look);
     const rest = Math.min(maxLoadPauseMs, (pace.now() - asked) * perLook);
     if ('done' in seen) return seen.done;
+    if ('stuck' in seen) throw createStuckError(wait, seen.stuck);
+    const stuck = progress.findStuck(seen, pace.now());
+    if (stuck !== null) throw createStuckError(wait, stuck);
     if (pace.now() >= deadline)
-      throw new RekindleError(code, `${seen.missing} (waited ${duration((pace.now() - began) / 1000)})`);
+      throw new RekindleError(wait.code, `${seen.missing} (waited ${duration((pace.now() - began) / 1000)})`);
     pace.report(seen.missing);
     const ownMs = seen.hasChanged ? eagerIntervals.firstMs : Math.max(pause, rest);
     const isCrowded = perLook > 0 && sleepingPolls >= crowd.size;
@@ -58,12 +81,53 @@ export async function poll<T>(
   }
 }
 
-async function tolerateOutage<T>(look: () => Promise<PollResult<T>>): Promise<PollResult<T>> {
+function createStuckError(wait: Wait, { cause, next, code = wait.code }: Stuck): RekindleError {
+  return new RekindleError(code, cause, { advice: next, isStuck: true });
+}
+
+interface Outage extends Progressing {
+  readonly isOutage?: true;
+}
+
+/** Notices a status that no longer changes, and an API that stays unreachable. A status that returns, as in a crash loop, is no progress. */
+class ProgressWatch {
+  readonly #wait: Wait;
+  readonly #statuses = new Set<string>();
+  #progressAt: number;
+  #outageAt: number | null = null;
+
+  constructor(wait: Wait, now: number) {
+    this.#wait = wait;
+    this.#progressAt = now;
+  }
+
+  findStuck({ missing, isWorking, isOutage }: Outage, now: number): Stuck | null {
+    const { whenStill, reportsOutage } = this.#wait;
+    const hasLasted = (since: number): boolean => now - since >= stillSeconds * 1000;
+    this.#outageAt = isOutage ? (this.#outageAt ?? now) : null;
+    if (reportsOutage && this.#outageAt !== null && hasLasted(this.#outageAt)) return describeOutage(missing);
+    if (whenStill === undefined) return null;
+    if (isOutage || isWorking || !this.#statuses.has(missing)) this.#progressAt = now;
+    this.#statuses.add(missing);
+    if (!hasLasted(this.#progressAt)) return null;
+    return { cause: `${missing} (no progress for ${duration(stillSeconds)})`, next: whenStill };
+  }
+}
+
+export function describeOutage(message: string): Stuck {
+  return {
+    code: 'unavailable',
+    cause: `${message} (unreachable for ${duration(stillSeconds)})`,
+    next: 'Restore the API that the message names, or the network path to it.',
+  };
+}
+
+async function tolerateOutage<T>(look: () => Promise<PollResult<T>>): Promise<PollResult<T> | Outage> {
   try {
     return await look();
   } catch (error) {
     if (error instanceof RekindleError && (error.code === 'unavailable' || error.code === 'throttled')) {
-      return { missing: error.message };
+      return { missing: error.message, ...(error.code === 'unavailable' ? { isOutage: true } : { isWorking: true }) };
     }
     throw error;
   }

@@ -162,6 +162,8 @@ export interface SetFailure {
   readonly next: string;
   /** The set was only slower than the others. */
   readonly isUnfinished?: boolean;
+  /** See `RekindleError.isStuck`. */
+  readonly isStuck?: true;
 }
 
 /** In the order of the input. */

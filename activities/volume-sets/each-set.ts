@@ -57,7 +57,8 @@ export async function runEachSet(
     if (outcome.status === 'fulfilled') return outcome.value;
     const error: unknown = outcome.reason;
     if (!(error instanceof RekindleError) || (error.retryable ? !isOverdue : sets.length === 1)) throw error;
-    return { code: error.code, message: error.message, next: error.next, isUnfinished: error.retryable };
+    const { code, message, next, retryable, isStuck } = error;
+    return { code, message, next, isUnfinished: retryable, ...(isStuck && { isStuck }) };
   });
 }
 

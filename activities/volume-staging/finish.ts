@@ -75,7 +75,7 @@ export async function moveVolume(
 
 export async function removeStaging({ port, pace }: StagingContext, input: StagingTarget): Promise<readonly string[]> {
   const { namespace: name } = stagingRef(input);
-  await poll(pace, limitSeconds, 'not-yet', async () => {
+  await poll(pace, limitSeconds, 'deletion', async () => {
     const found = await port.read(kinds.namespace, { name }, pace.signal());
     if (found === null) return { done: true };
     if (getRecoveryId(found) !== input.recoveryId)

@@ -19,7 +19,7 @@ export async function watchStaging(
 ): Promise<StagingState> {
   let last: StagingState = { outcome: 'running', detail: 'the API server is unreachable', volumeName: null };
   try {
-    return await poll(site.pace, input.limitSeconds, 'not-yet', async () => {
+    return await poll(site.pace, input.limitSeconds, 'staging', async () => {
       last = await readStagingState(site, input);
       return last.outcome === 'running' ? { missing: last.detail } : { done: last };
     });

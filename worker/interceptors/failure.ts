@@ -48,7 +48,7 @@ function fromRekindleError(error: RekindleError): ApplicationFailure {
     type: error.code,
     message: withoutValues(error.message).slice(0, longestMessage),
     nonRetryable: !error.retryable,
-    details: failureDetails(withoutSecrets(error.details), error.advice),
+    details: failureDetails(withoutSecrets(error.details), error.advice, error.isStuck),
     ...cause(error, causeDepth),
   });
   return withStackOf(error, failure);

@@ -1,12 +1,13 @@
 import { CancellationScope, CancelledFailure, isCancellation, patched } from '@temporalio/workflow';
 import { groupConcurrent } from '../../contracts/recovery/plan.ts';
 import type { Decision } from '../../contracts/recovery/progress.ts';
-import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
+import { AbortRequested, EndedByStep, failureFacts, isStuck } from './failure.ts';
 import type { Journal } from './journal.ts';
 import { setActivitySummary } from './journal.ts';
 import type { Step } from './scenario.ts';
 import type { Gate } from './steering/gate.ts';
 import type { UndoStack } from './undo-stack.ts';
+import { type WatchEnd, watchStuckStep } from './watch-stuck-step.ts';
 
 /** Null if this run continues. Callers then await nothing, because an extra promise could reorder the commands of existing histories. */
 export type Continuation = Promise<void> | null;
@@ -104,13 +105,20 @@ export async function runUntilResolved<T>(
   run: () => Promise<T>,
   beforeRetry?: () => Continuation,
 ): Promise<T | null> {
-  for (;;) {
+  for (let failed: { readonly error: unknown } | null = null; ; ) {
     try {
+      if (failed !== null) throw failed.error;
       return await run();
     } catch (error) {
       if (isCancellation(error) || error instanceof EndedByStep || error instanceof AbortRequested) throw error;
-      journal.note(`${title} failed: ${failureFacts(error).message}`);
-      if ((await gate.park(id, title, error, allowed)) === 'skip') return null;
+      journal.note(`${title} ${isStuck(error) ? 'is stuck' : 'failed'}: ${failureFacts(error).message}`);
+      const end: WatchEnd<T> = isStuck(error)
+        ? await watchStuckStep(gate, { stepId: id, title, error, allowed }, run)
+        : await gate.park(id, title, error, allowed);
+      if (end === 'skip') return null;
+      if (end !== 'retry' && 'value' in end) return end.value;
+      failed = end === 'retry' ? null : end;
+      if (failed !== null) continue;
       await gate.pass();
       const continuation = beforeRetry?.();
       if (continuation) await continuation;

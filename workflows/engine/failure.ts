@@ -1,6 +1,6 @@
 import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/workflow';
 import type { Evidence } from '../../contracts/recovery/result.ts';
-import { failureDetails, findAdvice } from '../../errors/advice.ts';
+import { failureDetails, findAdvice, hasStuckMark } from '../../errors/advice.ts';
 import { type Code, entryOf, isCode } from '../../errors/codes.ts';
 
 export interface FailureFacts {
@@ -20,6 +20,12 @@ export function failureFacts(error: unknown): FailureFacts {
     inner instanceof TimeoutFailure ? describeTimeout(inner) : inner instanceof Error ? inner.message : String(inner);
   const advice = inner instanceof ApplicationFailure ? findAdvice(inner.details) : undefined;
   return { code, message, next: advice ?? entry.next, ends: entry.kind !== 'failure' };
+}
+
+/** Whether a wait has found that it cannot succeed until something changes. */
+export function isStuck(error: unknown): boolean {
+  const inner = innermost(error);
+  return inner instanceof ApplicationFailure && hasStuckMark(inner.details);
 }
 
 /** Temporal's message does not say which timeout expired, so name it and add the last heartbeat. */
@@ -100,4 +106,9 @@ export function failure(type: Code, message: string, advice?: string): Applicati
     nonRetryable: true,
     ...(advice !== undefined && { details: failureDetails({}, advice) }),
   });
+}
+
+/** The same for a stuck wait, whose step keeps watching. */
+export function stuckFailure(type: Code, message: string, advice: string): ApplicationFailure {
+  return ApplicationFailure.create({ type, message, nonRetryable: true, details: failureDetails({}, advice, true) });
 }

@@ -99,7 +99,7 @@ export async function tryRead<Answer>(ask: () => Promise<Answer>): Promise<ReadR
 
 /** The activities that the engine itself calls. */
 export const { admitRecovery } = proxyReads<InventoryActivities>(reading);
-export const { acquireScopes } = proxyActivities<CoordinationActivities>(changing);
+export const { acquireScopes, takeOverRun } = proxyActivities<CoordinationActivities>(changing);
 export const { releaseScopes } = proxyActivities<CoordinationActivities>(undoing);
 /** A failure makes approval mandatory, so the retries must outlast a throttling burst. */
 export const { findLostRun } = proxyReads<CheckpointActivities>(withBucketRetries(reading));

@@ -99,7 +99,7 @@ async function waitForVolumeState(
   return poll(
     pace,
     input.limitSeconds,
-    'not-yet',
+    'ebs-volume',
     async () => {
       const answer = await region.volume(input.volumeId, pace.signal());
       const now = pace.now();

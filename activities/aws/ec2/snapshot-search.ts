@@ -176,7 +176,7 @@ export async function startFetch(region: Ec2Region, input: FetchInput, pace: Act
     const isQueued = started instanceof RekindleError && isConcurrencyLimit(awsErrorName(started.cause));
     return isQueued ? { missing: `waiting for EC2's quota: ${started.message}` } : { done: started };
   };
-  const started = await poll(pace, Infinity, 'quota-exceeded', start, pace.began(), {
+  const started = await poll(pace, Infinity, 'snapshot-copy-slot', start, pace.began(), {
     firstMs: 2_000,
     longestMs: 30_000,
     perLook: 0,
@@ -202,7 +202,7 @@ export function waitFetched(
       throw new RekindleError('snapshot-fetch-failed', `EC2 reports ${snapshotId} as ${tiering ?? state}`);
     return { missing: `${snapshotId}: ${tiering ?? `${state}, ${progressPercent ?? 0} % copied`}` };
   };
-  return poll(pace, limitSeconds, 'not-yet', check, began, pauses);
+  return poll(pace, limitSeconds, 'ebs-snapshot', check, began, pauses);
 }
 
 /** Each poll asks only for the snapshots that are not completed yet. Throws if EC2 never answered. */
@@ -225,7 +225,7 @@ export async function waitSettled(
     return { missing: `${last.pending.length} of ${plural(snapshotIds.length, 'snapshot')} still pending in EC2` };
   };
   try {
-    return await poll(pace, limitSeconds, 'not-yet', check, pace.began(), pauses);
+    return await poll(pace, limitSeconds, 'ebs-snapshot', check, pace.began(), pauses);
   } catch (error) {
     // While EC2 is unreachable, an earlier answer says nothing about the snapshots.
     if (isCurrent && last !== undefined && error instanceof RekindleError && error.code === 'not-yet') return last;

@@ -39,7 +39,7 @@ export function createRecycleBinActivities({
   ): Promise<Restored> {
     const began = pace.now();
     let isRequested = false;
-    return poll<Restored>(pace, limitSeconds, 'not-yet', async () => {
+    return poll<Restored>(pace, limitSeconds, 'ebs-volume', async () => {
       const found = await resource.read();
       if (found !== null && typeof found !== 'string') return { done: found };
       if (!isRequested && (await resource.isBinned())) {

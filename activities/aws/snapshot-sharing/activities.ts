@@ -88,7 +88,7 @@ export async function shareSnapshots(
     await permissions.setTag(id, `${tagPrefix}${recoveryId}`, `${id}/${accountId}`);
     await permissions.setShared(id, accountId, true);
   });
-  await poll(pace, waitSeconds, 'not-yet', async () => {
+  await poll(pace, waitSeconds, 'ebs-snapshot', async () => {
     const visible = await findSnapshots(target.ec2, snapshotIds, pace.signal());
     const hidden = snapshotIds.find((id) => !visible.has(id));
     return hidden === undefined ? { done: null } : { missing: `${hidden} is not visible to account ${accountId} yet` };
@@ -133,7 +133,7 @@ async function waitForVolumes(
   pace: ActivityRuntime,
 ): Promise<void> {
   try {
-    await poll(pace, waitSeconds, 'not-yet', async () => {
+    await poll(pace, waitSeconds, 'ebs-volume', async () => {
       const creating = await target.ec2.volumesLike({ status: ['creating'] }, pace.signal());
       const volume = creating.find(({ sourceSnapshotId }) => snapshotIds.includes(sourceSnapshotId ?? ''));
       return volume === undefined ? { done: null } : { missing: `${volume.volumeId} is still being created` };

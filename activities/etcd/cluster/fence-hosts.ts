@@ -42,7 +42,7 @@ export async function fenceHosts(
   }
   const hardAt = pace.now() + forceStopAfterSeconds * 1000;
   let hard = false;
-  return poll(pace, limitSeconds, 'not-fenced', async () => {
+  return poll(pace, limitSeconds, 'host-stop', async () => {
     const alive = (await region.machines(ids, pace.signal())).filter((machine) => !isConfirmedDead(machine));
     if (alive.length === 0) return { done: describeStopped(machines) };
     if (!hard && pace.now() >= hardAt) {
@@ -76,7 +76,7 @@ export async function unfenceHosts(
   pace: ActivityRuntime,
 ): Promise<string> {
   const ids = machines.map(({ instanceId }) => instanceId);
-  await poll(pace, limitSeconds, 'not-fenced', async () => {
+  await poll(pace, limitSeconds, 'host-stop', async () => {
     const seen = await region.machines(ids, pace.signal());
     const stopping = seen.filter(({ state }) => state === 'stopping');
     return stopping.length === 0

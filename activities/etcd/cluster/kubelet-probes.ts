@@ -72,7 +72,7 @@ export async function probeKubelets(
       : { missing: `waiting for the kubelet on ${plural(silent.length, 'node')}` };
   };
   try {
-    return await poll(pace, input.limitSeconds, 'unavailable', look);
+    return await poll(pace, input.limitSeconds, 'kubelet-probe', look);
   } catch (error) {
     if (last !== null && error instanceof RekindleError && error.code === 'unavailable') return last;
     throw error;

@@ -169,11 +169,16 @@ export interface ContainerStatus {
   readonly restartCount?: number;
   readonly state?: {
     readonly running?: { readonly startedAt?: string };
-    readonly waiting?: { readonly reason?: string };
+    readonly waiting?: { readonly reason?: string; readonly message?: string };
     readonly terminated?: { readonly reason?: string };
   };
   readonly lastState?: {
-    readonly terminated?: { readonly exitCode?: number; readonly startedAt?: string; readonly finishedAt?: string };
+    readonly terminated?: {
+      readonly exitCode?: number;
+      readonly reason?: string;
+      readonly startedAt?: string;
+      readonly finishedAt?: string;
+    };
   };
 }
 

@@ -172,7 +172,7 @@ async function waitForSnapshot(
   return poll<SnapshotWaitResult>(
     pace,
     input.limitSeconds,
-    'not-yet',
+    'csi-snapshot',
     async () => {
       const snapshot = await cluster.read<VolumeSnapshot>(kinds.volumeSnapshot, ref, pace.signal());
       if (snapshot === null) return { done: { outcome: 'failed', message: `${label} was deleted` } };

@@ -234,14 +234,9 @@ export function diagnoseContainers(pod: Pod, now: number): PodDiagnosis | null {
     next: `Run \`${crashing ? `kubectl -n ${namespace} logs ${name} --all-containers --previous` : describeCommand('pod', pod)}\`.`,
     progress: isDown || misconfigured ? 'retrying' : isUnstable ? 'stabilizing' : 'starting',
     since: parseTime(ready?.lastTransitionTime ?? creationTimestamp),
-    ...(listContainerStatuses(pod).some(isImageUnavailable) && { lacksImage: true }),
     ...(!isDown && !misconfigured && describeStartup([pod], now)),
     ...((phase === 'Running' || crashing || misconfigured) && { failure: 'container' }),
   };
-}
-
-function isImageUnavailable({ state }: ContainerStatus): boolean {
-  return imageReasons.has(state?.waiting?.reason ?? '');
 }
 
 /** When a container that has crashed counts as stable. The time counts from its restart, which a back-off delays. */
@@ -265,8 +260,6 @@ export interface Diagnosis extends Advice, Startup {
   readonly progress: keyof typeof progressTimeouts;
   /** When the object became unhealthy, in milliseconds since the epoch; null if the API does not say. */
   readonly since: number | null;
-  /** An image of the pod cannot be pulled. */
-  readonly lacksImage?: true;
 }
 
 export function parseTime(time: string | null | undefined): number | null {

@@ -166,7 +166,7 @@ export async function waitNodeClaimsRemoved(
     return { missing: `${remaining.detail}. ${remaining.next}` };
   };
   try {
-    return await poll(pace, input.limitSeconds, 'not-yet', check, began, pauses);
+    return await poll(pace, input.limitSeconds, 'nodeclaim', check, began, pauses);
   } catch (error) {
     if (latest !== null && error instanceof RekindleError && error.code === 'not-yet') return latest;
     throw error;

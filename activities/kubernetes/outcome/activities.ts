@@ -1,13 +1,14 @@
 import { isInstanceEnding } from '../../../contracts/aws-states.ts';
 import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
-import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
 import type { AutoScalingRegion, AutoScalingRegions } from '../../aws/autoscaling/port.ts';
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, isReady, readyCondition } from '../api/node-objects.ts';
+import { listPvcNames, type PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters } from '../api/port.ts';
 import { maxFailingObjects, progressTimeouts } from '../health/contract.ts';
 import { findEarlierFailure, findStuckRollout } from '../health/failing-before.ts';
@@ -84,10 +85,10 @@ export function createOutcomeActivities({
         const others = awaited.length > 1 ? ` (and ${awaited.length - 1} more)` : '';
         return { missing: `Waiting for ${first.target}${others}: ${first.cause}` };
       };
-      return poll(pace, progressTimeouts.starting, 'unavailable', check, began, pauses);
+      return poll(pace, progressTimeouts.starting, 'outcome', check, began, pauses);
     },
 
-    async findFailingWorkloads({ cluster, namespaces, criticalNamespaces = [], age }) {
+    async findFailingWorkloads({ cluster, namespaces, criticalNamespaces = [], age, region }) {
       const scope = { namespaces, infrastructureOnly: true } as const;
       const state = await readLiveState(clusters.cluster(cluster), scope, [], pace.signal());
       if (state.forbidden.length > 0) return [];
@@ -100,11 +101,37 @@ export function createOutcomeActivities({
       const failing = groupWorkloads(state).flatMap((workload) => {
         const isCritical = criticalNamespaces.includes(workload.object.metadata.namespace ?? '');
         const earlier = findEarlierFailure(workload, isCritical ? 'old' : age, context);
-        return earlier ?? (age === 'old' ? null : findStuckRollout(workload, context.now)) ?? [];
+        const failure = earlier ?? (age === 'old' ? null : findStuckRollout(workload, context.now));
+        const { namespace } = workload.object.metadata;
+        return failure === null
+          ? []
+          : { failure, pvcs: workload.pods.flatMap(listPvcNames).map((name) => `${namespace}/${name}`) };
       });
-      return failing.slice(0, maxFailingObjects);
+      const pvcs = new Set(failing.flatMap((one) => one.pvcs));
+      const search =
+        region === undefined || pvcs.size === 0
+          ? null
+          : { port: clusters.cluster(cluster), ec2: regions.region(region), signal: pace.signal() };
+      const lost = search === null ? [] : await catchFailure(listLostPaths(state, pvcs, search));
+      const isLost = (path: string): boolean => Array.isArray(lost) && lost.includes(path);
+      return failing.flatMap(({ failure, pvcs: own }) => (own.some(isLost) ? [] : failure)).slice(0, maxFailingObjects);
     },
   };
+}
+
+/** Those of these PVCs, as `namespace/name`, whose volume no longer exists. */
+async function listLostPaths(
+  state: LiveState,
+  paths: ReadonlySet<string>,
+  { port, ec2, signal }: Pick<Ec2Search, 'port' | 'ec2' | 'signal'>,
+): Promise<string[]> {
+  const claims = state.pvcs.filter(({ metadata }) => paths.has(`${metadata.namespace}/${metadata.name}`));
+  const names = new Set(claims.map(({ spec }) => spec.volumeName));
+  const volumes = (await port.list<PersistentVolume>(kinds.volume, {}, signal)).filter(({ metadata }) =>
+    names.has(metadata.name),
+  );
+  const lost = lostClaims({ claims, volumes }, getStates(await readEbsVolumes({ volumes }, ec2, signal)));
+  return lost.map(({ namespace, name }) => `${namespace}/${name}`);
 }
 
 /** A Node stays Ready for most of a minute after its instance has died. An instance that EC2 does not report proves nothing. */

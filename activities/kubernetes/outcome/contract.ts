@@ -93,6 +93,8 @@ export const outcomeInputs = {
     ...ofCluster,
     /** Null: every namespace. */
     namespaces: z.array(name).nullable(),
+    /** With it, a workload whose EBS volume is lost is not listed, because that loss is its failure. */
+    region: z.exactOptional(region),
     /** In these, only an `old` failure is found. */
     criticalNamespaces: z.exactOptional(z.array(name)),
     age: z.enum(['any', 'never-worked', 'old']),

@@ -37,7 +37,7 @@ export async function detachStrayVolumes(
     const attacher = volume.spec.csi?.driver ?? ebsDriver;
     const name = getAttachmentName(volumeId, attacher, nodeName);
     let isCreated = false;
-    await poll(pace, limitSeconds, 'not-yet', async () => {
+    await poll(pace, limitSeconds, 'detach', async () => {
       const own = await listAttachments(port, pvName, pace.signal());
       const attachment = own.find(({ spec }) => spec.nodeName === nodeName);
       const node = await port.read<Node>(kinds.node, { name: nodeName }, pace.signal());

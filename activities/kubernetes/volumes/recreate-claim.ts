@@ -23,7 +23,7 @@ export async function recreateClaim(
   const { desired, replaceUid, recoveryId } = input;
   const marked = claimOf(input);
   const ref = { namespace: desired.metadata.namespace ?? '', name: desired.metadata.name };
-  return poll<RecreatedClaim>(pace, limitSeconds, 'not-yet', async () => {
+  return poll<RecreatedClaim>(pace, limitSeconds, 'deletion', async () => {
     const there = await port.read<PersistentVolumeClaim>(kinds.claim, ref, pace.signal());
     if (there === null) {
       const created = await createOnce(port, marked);
@@ -70,7 +70,7 @@ export async function restoreClaim(
   const { namespace, name, original, recoveryId } = input;
   const ref = { namespace, name };
   const target = `PVC ${namespace}/${name}`;
-  return poll<string>(pace, limitSeconds, 'not-yet', async () => {
+  return poll<string>(pace, limitSeconds, 'deletion', async () => {
     const there = await port.read<PersistentVolumeClaim>(kinds.claim, ref, pace.signal());
     if (there === null) {
       if (original === null) return { done: `${target} is deleted, as before the recovery` };

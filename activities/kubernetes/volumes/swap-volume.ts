@@ -79,7 +79,7 @@ export async function waitForEarlierAttachments(
   pace: ActivityRuntime,
   cleaner?: TerminatedInstanceCleaner,
 ): Promise<void> {
-  await poll(pace, attacherRetrySeconds, 'workload-not-quiet', async () => {
+  await poll(pace, attacherRetrySeconds, 'earlier-attachment', async () => {
     const all = await listAttachments(port, name, pace.signal());
     const volume = all.length === 0 ? null : await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
     // Timestamps have whole seconds, so one that is being deleted may be earlier too.
@@ -241,7 +241,7 @@ async function removeVolumeObject(port: KubernetesPort, seen: PersistentVolume, 
   await poll(
     pace,
     limitSeconds,
-    'not-yet',
+    'deletion',
     async () => {
       const volume = await port.read<PersistentVolume>(kinds.volume, { name }, pace.signal());
       if (volume === null || volume.metadata.uid !== uid) return { done: true };

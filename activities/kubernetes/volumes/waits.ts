@@ -9,9 +9,10 @@ import { poll } from '../../runtime/polling.ts';
 import { holdAnnotation } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import type { PersistentVolume, PersistentVolumeClaim, Pod, Workload } from '../api/objects.ts';
-import { hasPodFinished } from '../api/objects.ts';
+import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { StuckPods } from '../health/stuck-pods.ts';
 import { describeDetachError, releaseStuckAttachments } from '../nodes/stuck-attachments.ts';
 import type { TerminatedInstanceCleaner } from '../nodes/terminated-instances.ts';
 import { explainNotStopped, readOwnedPodFilter } from '../workloads/check-stopped.ts';
@@ -44,7 +45,7 @@ export async function waitWorkloadQuiet(
 ): Promise<string> {
   const { namespace, claim, volumeName, completedPodsCount, limitSeconds, workloads = [], heldPod } = input;
   const withNotes = (status: string) => `${status}${cleaner?.notes ?? ''}`;
-  return poll(pace, limitSeconds, 'workload-not-quiet', async () => {
+  return poll(pace, limitSeconds, 'workload-stop', async () => {
     const notes = cleaner?.notes;
     // Check controllers before pods: once they have observed the stop, they create no more.
     for (const workload of workloads) {
@@ -61,7 +62,10 @@ export async function waitWorkloadQuiet(
       const { nodeName } = member.spec;
       const mayRun = nodeName !== undefined && !(await cleaner?.releasePod(member));
       if (!hasPodFinished(member) && (mayRun || completedPodsCount))
-        return { missing: withNotes(`${target} has not terminated yet (node: ${nodeName ?? 'none'})`) };
+        return {
+          missing: withNotes(`${target} has not terminated yet (node: ${nodeName ?? 'none'})`),
+          isWorking: isInGracePeriod(member, pace.now()),
+        };
     }
     const isClient = input.owners && (await readOwnedPodFilter(port, namespace, input.owners, pace.signal()));
     const pods = all.filter(
@@ -74,6 +78,7 @@ export async function waitWorkloadQuiet(
           `${isClient ? 'waiting for the exit of' : 'the PVC is still used by'} ${plural(pods.length, 'pod')}: ${names(pods)}`,
         ),
         hasChanged: cleaner?.notes !== notes,
+        isWorking: pods.some((pod) => isInGracePeriod(pod, pace.now()) || isRunningJob(pod)),
       };
     }
     const attachments = volumeName === null ? [] : await listAttachments(port, volumeName, pace.signal());
@@ -88,13 +93,22 @@ export async function waitWorkloadQuiet(
   });
 }
 
+function isInGracePeriod({ metadata }: Pod, now: number): boolean {
+  return Date.parse(metadata.deletionTimestamp ?? '') > now;
+}
+
+/** It exits by itself. */
+function isRunningJob(pod: Pod): boolean {
+  return controllerOf(pod)?.kind === 'Job' && pod.status?.phase === 'Running' && !pod.metadata.deletionTimestamp;
+}
+
 export async function waitClaimBound(
   port: KubernetesPort,
   input: WaitBoundInput,
   pace: ActivityRuntime,
 ): Promise<ClaimBinding> {
   const { namespace, claim, volumeName, limitSeconds } = input;
-  return poll<ClaimBinding>(pace, limitSeconds, 'not-yet', async () => {
+  return poll<ClaimBinding>(pace, limitSeconds, 'pvc-bind', async () => {
     const binding = await readBinding(port, input, pace.signal());
     if (binding === null) return { missing: `PVC ${namespace}/${claim} does not exist` };
     const { phase, volumePhase } = binding;
@@ -105,7 +119,8 @@ export async function waitClaimBound(
       );
     }
     if (phase === 'Bound' && volumePhase === 'Bound') return { done: binding };
-    return { missing: `the PVC is ${phase}, and its PV is ${volumePhase}` };
+    // A provisioner that copies a snapshot shows no progress.
+    return { missing: `the PVC is ${phase}, and its PV is ${volumePhase}`, isWorking: volumeName === null };
   });
 }
 
@@ -150,38 +165,58 @@ export async function waitWorkloadReady(
   const heldUntil = heldLimitSeconds === null ? Number.POSITIVE_INFINITY : pace.now() + heldLimitSeconds * 1000;
   const states = new Set<string>();
   let lastProgress = pace.now();
-  return poll(pace, limitSeconds, 'workload-not-ready', async () => {
-    const { missing, ...readiness } = await readReadiness(port, input, pace);
+  const stuckPods = new StuckPods(port, pace);
+  return poll<WorkloadReadiness>(pace, limitSeconds, 'workload-ready', async () => {
+    const { missing, waitingPods = [], ...readiness } = await inspectReadiness(port, input, pace);
+    const stuck = await stuckPods.explain(waitingPods);
     const { unreadyReplicas, isReplicaHeld, starting } = readiness;
     if (starting !== undefined) {
       lastProgress = pace.now();
       const isOver = pace.now() >= getWaitDeadline(pace, began, limitSeconds);
-      return isOver ? { done: readiness } : { missing: `${missing ?? unreadyReplicas}; ${starting}` };
+      return isOver ? { done: readiness } : { missing: `${missing ?? unreadyReplicas}; ${starting}`, isWorking: true };
     }
     if (unreadyReplicas !== undefined) {
       // A state that was seen before, as in a crash loop, is no progress.
       if (!states.has(unreadyReplicas)) lastProgress = pace.now();
       states.add(unreadyReplicas);
       const patience = isReplicaHeld ? heldReplicaPatienceMs : replicaPatienceMs;
-      if (pace.now() - lastProgress < patience) return { missing: missing ?? unreadyReplicas };
+      if (pace.now() - lastProgress < patience) return { missing: missing ?? unreadyReplicas, isWorking: true };
       return { done: { ...readiness, detail: missing ?? readiness.detail } };
     }
     for (const { claim, volume } of missing !== null && readiness.heldBy.length === 0 ? lostSiblings : []) {
       if (!isStillLost(await readBinding(port, { ...input, claim }, pace.signal()), volume)) continue;
       const detail = `${missing}; PVC ${claim} of the pod is still lost`;
-      return pace.now() - began < siblingPatienceMs ? { missing: detail } : { done: { ...readiness, detail } };
+      return pace.now() - began < siblingPatienceMs
+        ? { missing: detail, isWorking: true }
+        : { done: { ...readiness, detail } };
     }
     const heldForLong = readiness.heldBy.length > 0 && pace.now() >= heldUntil;
-    return missing === null || heldForLong ? { done: readiness } : { missing };
+    if (missing === null || heldForLong) return { done: readiness };
+    if (stuck !== null) return { stuck };
+    return { missing, isWorking: waitingPods.length + readiness.heldBy.length > 0 };
   });
 }
 
-/** `missing` is null when all is ready. */
+interface Readiness extends WorkloadReadiness {
+  /** Null when all is ready. */
+  readonly missing: string | null;
+}
+
 export async function readReadiness(
+  port: KubernetesPort,
+  input: ReadinessInput,
+  pace: ActivityRuntime,
+): Promise<Readiness> {
+  const { waitingPods: _pods, ...readiness } = await inspectReadiness(port, input, pace);
+  return readiness;
+}
+
+/** `waitingPods` use the PVC and do not work, or are the other replicas that do not. */
+async function inspectReadiness(
   port: KubernetesPort,
   { namespace, claim, workloads }: ReadinessInput,
   pace: ActivityRuntime,
-): Promise<WorkloadReadiness & { readonly missing: string | null }> {
+): Promise<Readiness & { readonly waitingPods?: readonly Pod[] }> {
   const [signal, now] = [pace.signal(), pace.now()];
   const all = await port.list<Pod>(kinds.pod, { namespace }, signal);
   const users = all.filter((pod) => podUsesClaim(pod.spec, claim) && !hasPodFinished(pod));
@@ -236,7 +271,10 @@ export async function readReadiness(
   const states = open.map((pod) => `${pod.metadata.name} ${describeUnhealthyPod(pod)}`).join(', ');
   const missing = `${ready.length} of ${wanted} pods ready; ${states || ['no pod yet', ...unready].join('; ')}`;
   // With OrderedReady the pod is not created until the lower ordinals are ready, so this is a wait for other replicas too.
-  return { missing, pods, detail: '', heldBy: [], ...(isQueued ? others : describeStartup(open, now)) };
+  const waitingPods = all.filter(
+    (pod) => open.includes(pod) || (isMember(pod) && !hasPodFinished(pod) && !isPodHealthy(pod, now)),
+  );
+  return { missing, pods, waitingPods, detail: '', heldBy: [], ...(isQueued ? others : describeStartup(open, now)) };
 }
 
 /** One sentence, or none if every replica is ready. */

@@ -98,7 +98,7 @@ export async function stopWriters(
   const paused = await pauseReconcilers(port, input, pace);
   const limited = pLimit(writesAtOnce);
   await Promise.all(workloads.map((one) => limited(() => holdObject(port, one, { recoveryId, workflowId }, pace))));
-  await poll(pace, limitSeconds, 'workload-not-quiet', async () => {
+  await poll(pace, limitSeconds, 'writer-stop', async () => {
     const reverted = (await findResumed(port, reconcilers, pace.signal())).filter(({ isExpected }) => !isExpected);
     if (reverted.length > 0) throw new RekindleError('hold-reverted', describeResumed(reverted));
     const open = await Promise.all(workloads.map((one) => limited(() => explainNotStopped(port, one, pace.signal()))));

@@ -197,7 +197,7 @@ async function waitUntilObserved(
   pace: ActivityRuntime,
 ): Promise<void> {
   const method = holdMethodOf(ref);
-  await poll(pace, observationLimitSeconds, 'not-yet', async () => {
+  await poll(pace, observationLimitSeconds, 'spec-observed', async () => {
     const object = await port.read<Workload>(method.kind, ref, pace.signal());
     const seen = object === null || (object.status?.observedGeneration ?? 0) >= (written.metadata.generation ?? 0);
     return seen

@@ -58,7 +58,7 @@ export async function holdPod(
     if (isTerminating) return { done: record };
     return { missing: (await stopPod(port, pod, overridesBudget)) ?? `${target} is being stopped` };
   };
-  return poll(pace, limitSeconds, 'workload-not-quiet', check, pace.now(), eagerIntervals);
+  return poll(pace, limitSeconds, 'writer-stop', check, pace.now(), eagerIntervals);
 }
 
 /**

@@ -155,6 +155,8 @@ export interface PvcStatus {
 }
 
 export interface EvacuationStatus extends Startup {
+  /** Why the pods cannot start, and what to do. */
+  readonly stuck?: string;
   /** Only PVCs with a problem. */
   readonly pvcs: readonly PvcStatus[];
   /** The nodes of the zone with and without the taint. */

@@ -12,6 +12,7 @@ import type { Pod, VolumeAttachment } from '../api/objects.ts';
 import { controllerOf, hasPodFinished } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { describeStartup, describeUnhealthyPod, isPodHealthy } from '../health/pods.ts';
+import { StuckPods } from '../health/stuck-pods.ts';
 import { describePods } from '../nodes/pods-of-nodes.ts';
 import { forceDeletePod } from '../nodes/terminated-instances.ts';
 import { getEbsVolumeId } from '../volumes/volume-state.ts';
@@ -65,7 +66,7 @@ export async function stopZonePods(
     if (stopping.length === 0 || isOver) return { done: state };
     return { missing: `${plural(stopping.length, 'pod')} still stopping: ${describePods(stopping)}` };
   };
-  const state = await poll(pace, limitSeconds + pollMarginSeconds, 'not-yet', check, pace.now(), pauses);
+  const state = await poll(pace, limitSeconds + pollMarginSeconds, 'zone-pods-stop', check, pace.now(), pauses);
   // A pod that was force-deleted earlier may still be running. Its volume is then still attached to its node.
   const attachments = await port.list<VolumeAttachment>(kinds.attachment, {}, pace.signal());
   const isSilent = (name: string | undefined): boolean => {
@@ -101,24 +102,30 @@ export async function deleteZonePod(port: KubernetesPort, pod: Pod, isForced: bo
   }
 }
 
-/** Waits until the moved PVCs are in use outside the zone. At the limit it returns what is still missing. */
+/** Waits until the moved PVCs are in use outside the zone. At the limit, or once the pods are stuck, it returns what is still missing. */
 export function waitZoneEvacuated(
   port: KubernetesPort,
   input: WaitZoneEvacuatedInput,
   pace: ActivityRuntime,
 ): Promise<EvacuationStatus> {
   const deadline = getWaitDeadline(pace, pace.began(), input.limitSeconds);
+  const stuckPods = new StuckPods(port, pace);
   const check = async () => {
-    const status = checkEvacuation(await ZoneState.read(port, input.zone, pace.signal()), input, pace.now());
+    const state = await ZoneState.read(port, input.zone, pace.signal());
+    const status = checkEvacuation(state, input, pace.now());
     const open = [
       ...status.pvcs.map(({ pvc, unbound, unready }) => `PVC ${pvc}: ${unbound ?? unready}`),
       ...status.pendingPods.map((pod) => `pod ${pod} is Pending`),
     ];
     if (open.length === 0) return { done: { ...status, starting: undefined } };
+    const users = status.pvcs.flatMap(({ pvc }) => state.listUsers(pvc)).filter((pod) => !hasPodFinished(pod));
+    const pending = state.objects.pods.filter(({ metadata }) => status.pendingPods.includes(keyOf(metadata)));
+    const stuck = await stuckPods.explain([...new Set([...users, ...pending])]);
+    if (stuck !== null) return { done: { ...status, stuck: `${stuck.cause}. ${stuck.next}` } };
     if (pace.now() >= deadline) return { done: status };
     return { missing: `${open[0]}${open.length > 1 ? ` (and ${open.length - 1} more)` : ''}` };
   };
-  return poll(pace, input.limitSeconds + pollMarginSeconds, 'not-yet', check, pace.now(), pauses);
+  return poll(pace, input.limitSeconds + pollMarginSeconds, 'zone-pods-ready', check, pace.now(), pauses);
 }
 
 /** Pure. */

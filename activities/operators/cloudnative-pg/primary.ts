@@ -20,7 +20,7 @@ export function failOver(
   { database, members, limitSeconds }: In<'failOverDatabase'>,
   pace: ActivityRuntime,
 ): Promise<string> {
-  return poll<string>(pace, limitSeconds, 'not-yet', async () => {
+  return poll<string>(pace, limitSeconds, 'database-role', async () => {
     const cluster = await readResource<PostgresCluster>(port, database, pace.signal());
     const missing = await explainNoPrimary(port, cluster, (name) => !members.includes(name), pace.signal());
     if (missing === null) return { done: `${cluster.status?.currentPrimary} is the primary` };

@@ -20,7 +20,7 @@ export function replayWalArchive(
   { database, member, limitSeconds }: In<'replayWalArchive'>,
   pace: ActivityRuntime,
 ): Promise<string> {
-  return poll<string>(pace, limitSeconds, 'not-yet', async () => {
+  return poll<string>(pace, limitSeconds, 'wal-archive', async () => {
     const cluster = await readResource<PostgresCluster>(port, database, pace.signal());
     if (cluster.metadata.annotations?.[fenceAnnotation] !== JSON.stringify([member]))
       return { done: `${member} is not fenced` };
@@ -72,7 +72,7 @@ export function checkWalReplayed(
   pace: ActivityRuntime,
 ): Promise<ReplayEnd> {
   let failures = 0;
-  return poll<ReplayEnd>(pace, limitSeconds, 'workload-not-ready', async () => {
+  return poll<ReplayEnd>(pace, limitSeconds, 'database-members', async () => {
     const cluster = await readResource<PostgresCluster>(port, database, pace.signal());
     const primary = cluster.status?.currentPrimary ?? '';
     const output = await execInInstance(
@@ -109,7 +109,7 @@ export async function archiveCurrentWal(
   if (!/^[0-9A-F]{24}$/.test(segment)) return `the primary ${primary} does not answer, so the archive is used as it is`;
   const pending = `select count(*) from pg_ls_archive_statusdir() where name like '%.ready' and name <= '${segment}.ready'`;
   const isSeen = `select last_archived_wal >= '${segment}' from pg_stat_archiver`;
-  return poll<string>(pace, limitSeconds, 'not-yet', async () => {
+  return poll<string>(pace, limitSeconds, 'wal-archive', async () => {
     const rows = await query(port, cluster, primary, [pending, isSeen], pace.signal());
     return rows?.join() === '0,t'
       ? { done: `archived up to ${segment}` }

@@ -73,7 +73,7 @@ export function deletePvcs(
   { database: { namespace }, removed }: Pick<In<'removeMembers'>, 'database' | 'removed'>,
   pace: ActivityRuntime,
 ): Promise<string> {
-  return poll(pace, deletionSeconds, 'not-yet', async () => {
+  return poll(pace, deletionSeconds, 'deletion', async () => {
     const pods = await port.list<Pod>(kinds.pod, { namespace }, pace.signal());
     const left: string[] = [];
     for (const { name, uid } of removed) {

@@ -175,7 +175,7 @@ async function waitUntilDeleted(
         missing: `${nameOf({ kind: kind.kind, namespace, name })} still exists: a finalizer blocks its deletion`,
       };
     };
-    await poll(pace, goneSeconds, 'not-yet', look, began);
+    await poll(pace, goneSeconds, 'deletion', look, began);
   }
 }
 

@@ -236,7 +236,7 @@ async function findRemainingObjects(
   const kinds = [...groupBy(asked, ({ resource }) => resource).keys()].flatMap((resource) => served(resource) ?? []);
   const uids = new Set(asked.map(({ uid }) => uid));
   let still = asked.map((one) => toRemainingObject(one, 'its deletion was requested but could not be confirmed'));
-  await poll(pace, goneSeconds, 'not-yet', async () => {
+  await poll(pace, goneSeconds, 'deletion', async () => {
     /** Whether each object is terminating, by uid. */
     const there = new Map<string, boolean>();
     const take = async (page: readonly KubernetesObject[]) => {

@@ -47,7 +47,7 @@ export class ServedKinds {
   async established(definitions: readonly PlannedObject[]): Promise<void> {
     const names = new Set(definitions.map(({ name }) => name));
     let best = { waiting: names.size, at: this.#pace.now() };
-    await poll(this.#pace, Number.POSITIVE_INFINITY, 'not-yet', async () => {
+    await poll(this.#pace, Number.POSITIVE_INFINITY, 'crd', async () => {
       const waiting = await this.#waiting(names).catch((error: unknown) => {
         // An API server outage does not count as a stall.
         best.at = this.#pace.now();

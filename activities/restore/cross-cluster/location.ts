@@ -111,7 +111,7 @@ export function waitSynced(
   pace: ActivityRuntime,
 ): Promise<{ uid: string }> {
   const { veleroNamespace: namespace, name, backup } = input;
-  return poll(pace, input.limitSeconds, 'not-yet', async () => {
+  return poll(pace, input.limitSeconds, 'velero-sync', async () => {
     const seen = await cluster.read<BackupObject>(veleroKinds.backup, { namespace, name: backup }, pace.signal());
     if (seen?.spec.storageLocation === name) return { done: { uid: seen.metadata.uid ?? '' } };
     const location = await cluster.read<StorageLocationObject>(

@@ -171,7 +171,7 @@ export async function findHookPod(
     return await poll<Awaited<ReturnType<FinishActivities['findHookPod']>>>(
       pace,
       waitSeconds,
-      'not-yet',
+      'hook-pod',
       check,
       pace.began(),
     );

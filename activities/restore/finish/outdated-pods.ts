@@ -32,7 +32,7 @@ export async function replaceOutdatedPods(
     return await poll(
       pace,
       finishLimits.podStart,
-      'not-yet',
+      'rollout',
       () => advanceRollout(port, rollout, deleted, pace),
       pace.began(),
     );

@@ -77,7 +77,7 @@ export async function restartStalePod(
     return 'done' in restart ? { missing: `pod ${restart.done[0]?.metadata.name} is restarting` } : restart;
   };
   try {
-    await poll(pace, finishLimits.podStart, 'not-yet', check, pace.began());
+    await poll(pace, finishLimits.podStart, 'rollout', check, pace.began());
     return { remaining, problem: null };
   } catch (error) {
     if (error instanceof RekindleError && (error.code === 'not-yet' || error.code === 'forbidden'))

@@ -1,9 +1,10 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { duration, plural } from '../../../lib/text.ts';
+import { plural } from '../../../lib/text.ts';
 import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { type PollResult, poll } from '../../runtime/polling.ts';
+import { stillSeconds as outageSeconds } from '../../runtime/waits.ts';
 import type { RestoreObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
 import { classifyPhase, restoreSummary } from '../../velero/api/translate.ts';
@@ -12,56 +13,54 @@ import type { RestoreProgress, SettledRestores, SettleRestoreInput, WatchRestore
 import { LiveKinds, resourceOf } from '../core/live-kinds.ts';
 import { nameOf } from '../core/saved-objects.ts';
 import { storeList } from '../core/stored-list.ts';
+import { explainStall } from './stalled.ts';
 
-const pauseMs = 500;
+const intervals = { firstMs: 500, longestMs: 500, perLook: 0 } as const;
+/** After this long without progress, each poll that ends asks Velero whether it is still working. */
+const suspiciousSeconds = 25;
+/** After a gap this long between two reads, Velero gets another poll to catch up. */
+const outageMs = 10_000;
 /** Progress ends a poll only after this time and a sixth of its limit, to keep the workflow history small. */
 const minProgressSeconds = 5;
 
 /** Polls until the Restore ends, makes progress or the timeout passes, and returns its state. */
-export async function watchRestore(
+export function watchRestore(
   cluster: KubernetesPort,
-  { veleroNamespace: namespace, name, seen, limitSeconds }: WatchRestoreInput,
+  { veleroNamespace: namespace, name, seen, limitSeconds, stillSeconds = 0 }: WatchRestoreInput,
   pace: ActivityRuntime,
 ): Promise<RestoreProgress> {
   const began = pace.now();
   const until = getWaitDeadline(pace, began, limitSeconds);
   const minSeconds = Math.min(Math.max(minProgressSeconds, limitSeconds / 6), limitSeconds);
-  for (;;) {
-    const object = await tryReadRestore(cluster, { namespace, name }, pace);
+  let readAt = began;
+  const check = async (): Promise<PollResult<RestoreProgress>> => {
+    const object = await cluster.read<RestoreObject>(veleroKinds.restore, { namespace, name }, pace.signal());
+    if (object === null)
+      throw new RekindleError('not-found', `Restore ${name} was not found in cluster ${cluster.cluster}`);
     const waited = (pace.now() - began) / 1000;
-    if (object !== null) {
-      const progress = { ...restoreSummary(object), itemsRestored: object.status?.progress?.itemsRestored ?? 0 };
-      const further = seen !== progress.itemsRestored && waited >= minSeconds;
-      if (progress.standing === 'ended' || further || pace.now() >= until) return progress;
-      pace.report(`Restore ${name}: ${progress.phase || 'not started'}, ${plural(progress.itemsRestored, 'item')}`);
-    } else if (pace.now() >= until) {
-      throw new RekindleError(
-        'unavailable',
-        `the API server of ${cluster.cluster} was unreachable for ${duration(waited)}`,
-      );
-    } else {
-      pace.report(`Restore ${name}: the API server of ${cluster.cluster} is unreachable`);
-    }
-    await pace.sleep(pauseMs);
-  }
+    const followsOutage = pace.now() - readAt > outageMs;
+    readAt = pace.now();
+    const progress = { ...restoreSummary(object), itemsRestored: object.status?.progress?.itemsRestored ?? 0 };
+    const hasAdvanced = seen !== progress.itemsRestored;
+    if (progress.standing === 'ended' || (hasAdvanced && waited >= minSeconds)) return { done: progress };
+    if (pace.now() < until)
+      return {
+        missing: `Restore ${name}: ${progress.phase || 'not started'}, ${plural(progress.itemsRestored, 'item')}`,
+      };
+    if (hasAdvanced || followsOutage || stillSeconds + waited < suspiciousSeconds) return { done: progress };
+    const stall = await explainStall(cluster, object, pace);
+    if (stall.kind === 'stuck') return { stuck: stall.stuck };
+    return { done: stall.kind === 'busy' ? progress : { ...progress, ...abandoned } };
+  };
+  // Only an outage of the API server outlasts the timeout.
+  return poll(pace, limitSeconds + outageSeconds, 'velero-restore', check, began, intervals);
 }
 
-/** Null while the API is unreachable. */
-async function tryReadRestore(
-  cluster: KubernetesPort,
-  ref: { namespace: string; name: string },
-  pace: ActivityRuntime,
-) {
-  try {
-    const object = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
-    if (object === null)
-      throw new RekindleError('not-found', `Restore ${ref.name} was not found in cluster ${cluster.cluster}`);
-    return object;
-  } catch (error) {
-    if (error instanceof RekindleError && (error.code === 'unavailable' || error.code === 'throttled')) return null;
-    throw error;
-  }
-}
+const abandoned = {
+  standing: 'ended',
+  abandoned: true,
+  failureReason: 'Velero has stopped working on it without recording a result',
+} as const;
 
 const restoreLabel = 'velero.io/restore-name';
 const maxSamples = 10;
@@ -91,7 +90,7 @@ export async function settleRestores(deps: RestoreDependencies, input: SettleRes
         if (!(error instanceof RekindleError && error.code === 'conflict')) throw error;
       }
     }
-    const ended = await poll(pace, input.limitSeconds, 'not-yet', async () => {
+    const ended = await poll(pace, input.limitSeconds, 'velero-restore-end', async () => {
       const seen = await cluster.read<RestoreObject>(veleroKinds.restore, ref, pace.signal());
       if (seen === null || classifyPhase(seen.status?.phase ?? '') === 'ended') return { done: true };
       return { missing: `waiting for Restore ${name}, which Velero cannot cancel` };

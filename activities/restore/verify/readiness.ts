@@ -4,8 +4,10 @@ import { quoteAll } from '../../../lib/shell-quote.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
 import type { FailingObject, Startup } from '../../kubernetes/health/contract.ts';
 import { mergeStartups } from '../../kubernetes/health/pods.ts';
+import { StuckPods } from '../../kubernetes/health/stuck-pods.ts';
 import { workloadKinds } from '../../kubernetes/health/workloads.ts';
 import { poll } from '../../runtime/polling.ts';
+import { stillSeconds } from '../../runtime/waits.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type {
   Expectation,
@@ -21,13 +23,13 @@ import { readList } from '../core/stored-list.ts';
 import { getsData } from '../plan/owner-index.ts';
 import { checkClaimData } from '../volumes/check-data.ts';
 import { checkExpectations, type Gap, type LiveObjects } from './check-expectations.ts';
-import { readRestoredHealth } from './restored-health.ts';
+import { type RunStatus, readRestoredHealth } from './restored-health.ts';
 import { listWrittenConfig, mayWritePassword } from './written-config.ts';
 
 const maxNamed = 20;
 const maxCommands = 3;
 /** A running operator reacts to a new object within seconds, and at the latest in its next periodic reconciliation. */
-const stalledSeconds = 120;
+const operatorSeconds = 120;
 
 /** The objects that should exist after the restore. */
 function filterExpected(planned: readonly PlannedObject[]): readonly PlannedObject[] {
@@ -53,8 +55,8 @@ function filledClaims(planned: readonly PlannedObject[], withoutData: readonly s
 }
 
 /**
- * Waits until every PVC is bound, every workload has its ready replicas and the expectations are met. At the limit it names what is missing. Once
- * only stalled things are left, such as a controller without any pod or an image that cannot be pulled, it waits `stalledSeconds` at most.
+ * Waits until every PVC is bound, every workload has its ready replicas and the expectations are met. It names what is missing at the limit,
+ * or once only stuck pods and controllers without pods are left.
  */
 export async function waitRestoredReady(deps: RestoreDependencies, input: ReadinessInput): Promise<Readiness> {
   const { regions, pace } = deps;
@@ -70,22 +72,25 @@ export async function waitRestoredReady(deps: RestoreDependencies, input: Readin
       ? []
       : await readList<Expectation>(regions, input.lists.region, input.expectations, pace.signal());
   let last: ReadinessState | null = null;
+  const stuckPods = new StuckPods(deps.clusters.cluster(input.cluster), pace);
   let progressAt = pace.now();
   let lastStalled: ReadinessState['stalled'] = new Map();
   try {
-    last = await poll(pace, input.limitSeconds, 'not-yet', async () => {
-      last = await checkReadiness(deps, input, { planned, kept, expectations });
-      const { claims, workloads, others, stalled } = last;
-      const starting = claims.missing.length + workloads.missing.length - stalled.size;
-      // A throttled registry lets the pods start one by one.
+    last = await poll(pace, input.limitSeconds, 'restored-workloads', async () => {
+      last = await checkReadiness(deps, input, { planned, kept, expectations }, stuckPods);
+      const { claims, workloads, others, stalled, stuck } = last;
+      const starting = claims.missing.length + workloads.missing.length - stalled.size - stuck;
       if (!isDeepStrictEqual(stalled, lastStalled)) progressAt = pace.now();
       lastStalled = stalled;
-      if (starting > 0 || others.gaps.some(({ isStalled }) => !isStalled)) progressAt = pace.now();
+      const isStarting = starting > 0 || others.gaps.some(({ isStalled }) => !isStalled);
+      if (isStarting) progressAt = pace.now();
+      const patience = stalled.size > 0 && others.gaps.length === 0 ? stillSeconds : operatorSeconds;
       const cutOff = (workloads.untestable ?? []).map(
         ({ name, needs }) => `${name} is not Ready, and may need ${needs}`,
       );
       const missing = [...claims.missing, ...workloads.missing, ...cutOff, ...others.gaps.map(({ detail }) => detail)];
-      const isOver = missing.length === 0 || pace.now() - progressAt >= stalledSeconds * 1000;
+      // Stuck pods have had their time.
+      const isOver = missing.length === 0 || (!isStarting && (stuck > 0 || pace.now() - progressAt >= patience * 1000));
       return isOver ? { done: last } : { missing: [...missing.slice(0, 3), last.starting ?? []].flat().join('; ') };
     });
   } catch (error) {
@@ -141,8 +146,10 @@ interface ReadinessState extends Pick<Readiness, 'claims' | 'workloads' | 'start
   readonly others: { readonly met: number; readonly gaps: readonly Gap[] };
   /** PVCs that need not be bound and are not, as `namespace/name`. */
   readonly unbound: readonly string[];
-  /** The missing workloads that waiting will not fix, as with an image that cannot be pulled, each with the number of its pods that work. */
+  /** The missing workloads whose pods are not created, each with the number of its pods that work. */
   readonly stalled: ReadonlyMap<string, number>;
+  /** The number of missing workloads whose pods cannot start. */
+  readonly stuck: number;
   /** One for each workload that is missing. */
   readonly commands: readonly string[];
 }
@@ -178,6 +185,7 @@ async function checkReadiness(
   deps: RestoreDependencies,
   { cluster, failingBefore = [] }: ReadinessInput,
   { planned, kept, expectations }: ReadinessTargets,
+  stuckPods: StuckPods,
 ): Promise<ReadinessState> {
   const live = openLive(deps, cluster, failingBefore);
   const { isBound, checkPvc, checkWorkload } = await readRestoredHealth(deps, cluster, [...planned, ...kept], live);
@@ -188,14 +196,22 @@ async function checkReadiness(
   const stalled = new Map<string, number>();
   const startups: Startup[] = [];
   const [commands, unbound]: [string[], string[]] = [[], []];
-  for (const object of planned) {
+  const standings = new Map<PlannedObject, RunStatus | undefined>();
+  for (const object of planned) standings.set(object, await checkWorkload(object));
+  const listWaitingPods = (standing: RunStatus | undefined) =>
+    (standing?.kind === 'missing' && standing.waitingPods) || [];
+  const causes = await stuckPods.explainAll([...standings.values()].flatMap(listWaitingPods));
+  let stuck = 0;
+  for (const [object, found] of standings) {
+    const [cause] = listWaitingPods(found).flatMap((pod) => causes?.get(pod) ?? []);
+    const standing: RunStatus | undefined = cause ? { kind: 'missing', detail: cause.cause, next: cause.next } : found;
+    if (cause) stuck += 1;
     if (object.resource === 'persistentvolumeclaims') {
       const missing = checkPvc(object);
       if (missing === null) claims.bound += 1;
       else claims.missing.push(missing);
       if (missing === null && !isBound(object)) unbound.push(`${object.namespace}/${object.name}`);
     }
-    const standing = await checkWorkload(object);
     if (standing === undefined) continue;
     if (standing.kind === 'ready') ready.add(nameOf(object));
     else if (standing.kind === 'untestable')
@@ -229,6 +245,7 @@ async function checkReadiness(
     commands,
     unbound,
     stalled,
+    stuck,
     ...mergeStartups([...startups, ...gaps]),
   };
 }

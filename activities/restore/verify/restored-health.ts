@@ -4,11 +4,11 @@ import { drillLabel } from '../../../contracts/marks.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { describeRef, kinds } from '../../kubernetes/api/kinds.ts';
-import type { KubernetesObject, Workload } from '../../kubernetes/api/objects.ts';
+import type { KubernetesObject, Pod, Workload } from '../../kubernetes/api/objects.ts';
 import type { Startup } from '../../kubernetes/health/contract.ts';
 import { excuseFailure, isOptedOut } from '../../kubernetes/health/failing-before.ts';
 import { createPodContext, readLiveState } from '../../kubernetes/health/live-state.ts';
-import { isAwaitingConsumer, mergeStartups } from '../../kubernetes/health/pods.ts';
+import { isAwaitingConsumer, isPodHealthy, mergeStartups } from '../../kubernetes/health/pods.ts';
 import {
   countReplicas,
   diagnoseWorkload,
@@ -30,7 +30,7 @@ export type RunStatus =
   | { readonly kind: 'untestable'; readonly needs: string }
   | ({ readonly kind: 'missing' | 'idle'; readonly detail: string } & Startup &
       Partial<Pick<Gap, 'next' | 'isStalled'>> &
-      Pick<WorkloadDiagnosis, 'healthy'>);
+      Pick<WorkloadDiagnosis, 'healthy'> & { readonly waitingPods?: readonly Pod[] });
 
 export interface RestoredHealth {
   isBound(object: PlannedObject): boolean;
@@ -115,13 +115,15 @@ export async function readRestoredHealth(
         diagnosis.starting === undefined &&
         [kinds.deployment, kinds.statefulSet].some((one) => one === kind);
       const needs = mayBeCutOff ? await findOutsideNeed(workload.pods, { list }) : null;
-      return needs === null
-        ? {
-            ...missing(diagnosis.cause),
-            ...mergeStartups([diagnosis]),
-            ...(diagnosis.lacksImage && { isStalled: true, healthy: diagnosis.healthy ?? 0 }),
-          }
-        : { kind: 'untestable', needs };
+      if (needs !== null) return { kind: 'untestable', needs };
+      const waitingPods = workload.pods.filter((pod) => !isPodHealthy(pod, now, context.nodes));
+      // Its controller is down, or the API server rejects the pods.
+      const isStalled = waitingPods.length === 0 && diagnosis.progress === 'retrying';
+      return {
+        ...missing(diagnosis.cause),
+        ...mergeStartups([diagnosis]),
+        ...(isStalled ? { isStalled, healthy: diagnosis.healthy ?? 0 } : { waitingPods }),
+      };
     },
   };
 }

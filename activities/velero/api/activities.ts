@@ -84,7 +84,7 @@ export function createVeleroActivities({
         server = await poll(
           pace,
           input.limitSeconds,
-          'velero-silent',
+          'velero-request',
           async () => {
             const seen = await cluster.read<ServerStatusObject>(veleroKinds.serverStatusRequest, ref, pace.signal());
             if (seen?.status?.phase !== 'Processed')
@@ -119,7 +119,7 @@ export function createVeleroActivities({
      * @throws RekindleError `not-yet` on timeout, `not-found` if the Backup was deleted
      */
     waitBackup: (input) =>
-      poll(pace, input.limitSeconds, 'not-yet', async () => {
+      poll(pace, input.limitSeconds, 'velero-backup', async () => {
         const backup = await find<BackupObject>(veleroKinds.backup, input);
         const seen = backupSummary(backup);
         if (seen.standing === 'ended') return { done: seen };

@@ -75,7 +75,7 @@ export async function openFile(
     const url = await poll(
       pace,
       signingSeconds,
-      'velero-silent',
+      'velero-request',
       async () => {
         const seen = await cluster.read<DownloadRequestObject>(veleroKinds.downloadRequest, ref, pace.signal());
         const { phase, downloadURL } = seen?.status ?? {};

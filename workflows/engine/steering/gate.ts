@@ -15,6 +15,15 @@ import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 
+export interface StepQuestion {
+  readonly stepId: string;
+  readonly title: string;
+  readonly error: unknown;
+  readonly allowed: readonly Decision[];
+}
+
+const keepsWatching = 'Rekindle keeps watching, and continues by itself once the cause is gone.';
+
 /**
  * Blocks a recovery while it is paused, awaits approval, or needs a decision. Deterministic; validators are
  * synchronous.
@@ -88,11 +97,14 @@ export class Gate {
     );
   }
 
-  /** Waits for approval of a plan, by default the one in the journal. Returns null on timeout. */
+  /**
+   * Waits for approval of a plan, by default the one in the journal. Returns null on timeout, and as soon as `isObsolete` is true.
+   */
   async approval(
     timeoutSeconds: number,
     fourEyes: FourEyes | null,
     plan: Plan | null = this.#journal.state.plan,
+    isObsolete: () => boolean = () => false,
   ): Promise<Approval | null> {
     if (plan === null) throw new Error('there is no plan to approve');
     while (this.#isAsking) await this.#until(() => !this.#isAsking);
@@ -103,7 +115,7 @@ export class Gate {
     this.#journal.stand('awaiting-approval');
     let answered = false;
     try {
-      answered = await this.#until(() => this.#approval !== null, timeoutSeconds * 1000);
+      answered = await this.#until(() => this.#approval !== null || isObsolete(), timeoutSeconds * 1000);
     } finally {
       this.#awaited = null;
       this.#isAsking = false;
@@ -128,9 +140,18 @@ export class Gate {
   }
 
   /** Waits for an operator's decision. `abort` throws AbortRequested; the others are returned. */
-  async park(stepId: string, title: string, error: unknown, allowed: readonly Decision[]): Promise<'retry' | 'skip'> {
+  park(stepId: string, title: string, error: unknown, allowed: readonly Decision[]): Promise<'retry' | 'skip'> {
+    return this.parkUntil({ stepId, title, error, allowed }, null) as Promise<'retry' | 'skip'>;
+  }
+
+  /** The same for a step that keeps watching. Returns null if the question was withdrawn, because `isObsolete` became true. */
+  async parkUntil(
+    { stepId, title, error, allowed }: StepQuestion,
+    isObsolete: (() => boolean) | null,
+  ): Promise<'retry' | 'skip' | null> {
     const { code, message, next } = failureFacts(error);
-    while (this.#isAsking) await this.#until(() => !this.#isAsking);
+    while (this.#isAsking && !isObsolete?.()) await this.#until(() => !this.#isAsking || isObsolete?.() === true);
+    if (isObsolete?.()) return null;
     this.#beforeAsking();
     this.#isAsking = true;
     this.#decision = null;
@@ -140,21 +161,22 @@ export class Gate {
       title,
       code,
       message,
-      next,
+      next: isObsolete === null ? next : `${next} ${keepsWatching}`,
       since: Date.now(),
       allowed,
     };
     this.#journal.stand('needs-operator');
     try {
-      await this.#until(() => this.#decision !== null);
+      await this.#until(() => this.#decision !== null || isObsolete?.() === true);
     } finally {
       this.#isAsking = false;
     }
-    const { decision, actor } = this.#decision as unknown as OperatorDecision;
+    const answer = this.#decision as OperatorDecision | null;
     this.#journal.state.operatorRequest = null;
+    if (answer === null) this.#journal.noteWithdrawal(`${title} is no longer blocked by ${code}`);
     this.#journal.stand(null);
-    if (decision === 'abort') throw new AbortRequested(actor, `${title}: ${message}`);
-    return decision;
+    if (answer?.decision === 'abort') throw new AbortRequested(answer.actor, `${title}: ${message}`);
+    return answer?.decision ?? null;
   }
 }
 

@@ -11,6 +11,7 @@ import {
   noteSignal,
   pauseUpdate,
   progressQuery,
+  reassessSignal,
   reportMarkdownQuery,
   reportQuery,
   resumeUpdate,
@@ -33,6 +34,7 @@ export interface HandlerTarget {
   over(): boolean;
   cancel(acted: Acted): void;
   hear(line: unknown): void;
+  reassess(why: unknown): void;
   readonly announcements: { delivered(answer: Delivered): void };
 }
 
@@ -109,4 +111,5 @@ export function registerHandlers(recovery: HandlerTarget): void {
   });
   setHandler(deliveredSignal, (answer) => recovery.announcements.delivered(answer));
   setHandler(noteSignal, (line) => recovery.hear(line));
+  setHandler(reassessSignal, (why) => recovery.reassess(why));
 }

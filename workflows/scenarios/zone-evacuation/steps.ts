@@ -258,6 +258,7 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
       return [
         `${pvcs.length - status.pvcs.length} of ${plural(pvcs.length, 'moved PVC')} in use`,
         ...(status.pendingPods.length === 0 ? [] : [`${plural(status.pendingPods.length, 'pod')} still Pending`]),
+        ...(status.stuck === undefined ? [] : [status.stuck]),
         ...nodes,
       ].join('; ');
     },

@@ -93,7 +93,14 @@ export function checkVeleroVersion(version: string): Required<Precondition> {
   const [parsed, major, minor] = /^v?(\d{1,4})\.(\d{1,4})(?:\.\d{1,4})?(?![\d.])/.exec(version) ?? [];
   const range = `1.${oldest} to 1.${newest}`;
   const check = (met: boolean, detail: string, fix = `Install a Velero version from ${range}.`) => {
-    return { name: 'Velero version', blocking: false, met, detail, fix };
+    return {
+      name: 'Velero version',
+      problem: 'the Velero version may not be supported',
+      blocking: false,
+      met,
+      detail,
+      fix,
+    };
   };
   if (parsed === undefined) {
     const fix = `Check with \`velero version\` that the server's version is from ${range}.`;

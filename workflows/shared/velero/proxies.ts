@@ -9,6 +9,7 @@ import type { ChangeActivities } from '../../../activities/restore/changes/contr
 import type { RestoreActivities, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { FinishActivities } from '../../../activities/restore/finish/contract.ts';
+import { stillSeconds } from '../../../activities/runtime/waits.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
 import { proxyReads, sleepBetweenReads } from '../../engine/direct-calls.ts';
 import { changing, reading, surveying, undoing, waiting, writingInBulk } from '../../engine/retries.ts';
@@ -52,7 +53,7 @@ export const { holdWebhooks, saveReplaced, removeReplaced, putResourceModifiers 
 export const { releaseWebhooks, putBackReplaced, revertUpdated, removeResourceModifiers } =
   proxyActivities<RestoreActivities>(undoing);
 export const watchRestore: RestoreActivities['watchRestore'] = (input) =>
-  proxyActivities<RestoreActivities>(waiting(Math.max(limits.watch, input.limitSeconds) + margin)).watchRestore(input);
+  proxyActivities<RestoreActivities>(waiting(input.limitSeconds + stillSeconds + 2 * margin)).watchRestore(input);
 export const { settleRestores } = proxyActivities<RestoreActivities>(waiting(limits.settle + margin));
 export const { reserveVolumes, applyObjects, linkOwners } = proxyActivities<RestoreActivities>(
   writingInBulk(limits.applying),

@@ -25,7 +25,7 @@ import type { ReplacedVolume } from '../../../contracts/recovery/report.ts';
 import { creationAttempts, getPvcKey, maxSetsPerCall } from '../../../contracts/volume-sets.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { EndedByStep, failure, failureFacts } from '../../engine/failure.ts';
+import { EndedByStep, failure, failureFacts, isStuck, stuckFailure } from '../../engine/failure.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { planColdVolumes } from './initialization.ts';
 import {
@@ -239,7 +239,7 @@ export class VolumeMachine {
     const first = failed[0] && this.getState(failed[0]).failure;
     if (first === undefined) return;
     const names = this.listSets().length === 1 ? '' : `${describePvcs(failed)}: `;
-    throw failure(first.code, `${names}${first.message}`, first.next);
+    throw (first.isStuck ? stuckFailure : failure)(first.code, `${names}${first.message}`, first.next);
   }
 
   async #makeTransition(sets: readonly VolumeSet[], transition: Transition): Promise<string[]> {
@@ -316,7 +316,7 @@ export class VolumeMachine {
         const outcomes = await activity(input).catch((error: unknown): SetOutcomes => {
           if (isCancellation(error)) throw error;
           const { code, message, next } = failureFacts(error);
-          return chunk.map(() => ({ code, message, next }));
+          return chunk.map(() => ({ code, message, next, ...(isStuck(error) && { isStuck: true }) }));
         });
         for (const [index, set] of chunk.entries()) this.#record(set, outcomes[index], results);
       }

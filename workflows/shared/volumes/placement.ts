@@ -17,15 +17,22 @@ export function checkPlacement(
 ): Precondition[] {
   if (!placement) return [];
   const { placed, unplaced, doubts } = placement;
-  const name = 'every pod has a node';
+  const about = { name: 'every pod has a node', problem: 'pods have no node', blocking };
   const unmet: Precondition[] = [];
   if (unplaced.length > 0)
-    unmet.push({ name, blocking, met: false, detail: unplaced.map(describeUnplaced).join('; '), fix: addNodesAdvice });
+    unmet.push({ ...about, met: false, detail: unplaced.map(describeUnplaced).join('; '), fix: addNodesAdvice });
   if (doubts.length > 0) {
     const fix = 'Check that suitable nodes will be launched, or add them first.';
-    unmet.push({ name: 'the future nodes are known', blocking: false, met: false, detail: doubts.join('; '), fix });
+    unmet.push({
+      name: 'the future nodes are known',
+      problem: 'the future nodes are unknown',
+      blocking: false,
+      met: false,
+      detail: doubts.join('; '),
+      fix,
+    });
   }
   return unmet.length > 0 || placed === 0
     ? unmet
-    : [{ name, blocking, met: true, detail: `${plural(placed, 'pod')} placed` }];
+    : [{ ...about, met: true, detail: `${plural(placed, 'pod')} placed` }];
 }

@@ -111,6 +111,7 @@ export function checkFinalizers({ volume, claim }: DeletedObjects): Precondition
   );
   return {
     name: 'no unknown finalizer blocks a deletion',
+    problem: 'an unknown finalizer blocks a deletion',
     blocking: true,
     fix: 'Have the controller that owns the finalizer remove it, or remove it with `kubectl patch`, then re-run.',
     met: guards.length === 0,
@@ -141,6 +142,7 @@ export function checkDryRun(result: Ec2DryRunResult | undefined, isFetch = false
   return [
     {
       name: isFetch ? 'EC2 allows copying or unarchiving the snapshot' : 'EC2 allows creating the volume',
+      problem: isFetch ? 'EC2 may deny copying or unarchiving the snapshot' : 'EC2 may deny creating the volume',
       blocking: true,
       fix: 'Correct the IAM permission, quota or parameter that EC2 reports, then re-run.',
       met: result.outcome === 'accepted',

@@ -68,6 +68,7 @@ export function stagingUndo(place: StagingTarget): StepUndo {
 export function checkStagingPermissions(missing: readonly string[]): Precondition {
   return {
     name: 'the worker may restore into a scratch namespace',
+    problem: 'the worker may not restore into a scratch namespace',
     blocking: true,
     fix: 'Apply deploy/rbac/claim-staging.yaml to the cluster, then re-run.',
     met: missing.length === 0,

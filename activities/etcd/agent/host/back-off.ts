@@ -160,7 +160,7 @@ function readyz(host: Host): Promise<{ status: number; text: string }> {
 
 export async function waitApiServerReady(host: Host, limitSeconds: number, pace: ActivityRuntime): Promise<string> {
   const containerState = monitorStart(host, 'kube-apiserver', limitSeconds, pace);
-  return pollHost(pace, limitSeconds, 'static-pod-not-started', async () => {
+  return pollHost(pace, limitSeconds, 'static-pod-start', async () => {
     const { status, text } = await readyz(host);
     const bad = text.split('\n').filter((line) => line.startsWith('[-]'));
     if (status === 200) {

@@ -2,10 +2,10 @@ import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import type { AgentSettings } from '../../../../config/agent.ts';
 import type { KeyRing } from '../../../../config/keys/key-ring.ts';
-import type { Code } from '../../../../errors/codes.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import { type PollIntervals, type PollResult, poll } from '../../../runtime/polling.ts';
+import type { WaitName } from '../../../runtime/waits.ts';
 import { runTool, type ToolResult } from './run-tool.ts';
 
 /** The host on which the agent runs. */
@@ -62,11 +62,11 @@ const localPollIntervals: PollIntervals = { firstMs: 100, longestMs: 400, perLoo
 export function pollHost<T>(
   pace: ActivityRuntime,
   limitSeconds: number,
-  code: Code,
+  wait: WaitName,
   look: () => Promise<PollResult<T>>,
 ): Promise<T> {
   const began = pace.began();
-  return poll(pace, limitSeconds + (pace.now() - began) / 1000, code, look, began, localPollIntervals);
+  return poll(pace, limitSeconds + (pace.now() - began) / 1000, wait, look, began, localPollIntervals);
 }
 
 /**

@@ -106,7 +106,7 @@ export async function stopPods(
     if (graceSeconds !== undefined && pace.now() - began >= graceSeconds * 1000) await killContainers(host, names);
     return { missing: proofs };
   };
-  const proofs = await pollHost(pace, limitSeconds, 'static-pod-running', look);
+  const proofs = await pollHost(pace, limitSeconds, 'static-pod-stop', look);
   // Now, so that the kubelet's cached pod status has dropped them by the time the manifests return.
   await removeContainers(
     host,
@@ -148,9 +148,9 @@ export async function startPods(
   await Promise.all(
     names.map((name) => {
       const containerState = monitorStart(host, name, limitSeconds, pace);
-      return pollHost(pace, limitSeconds, 'static-pod-not-started', async () => {
+      return pollHost(pace, limitSeconds, 'static-pod-start', async () => {
         const seen = await checkStarted(host, name);
-        return 'done' in seen ? seen : { missing: `${seen.missing}${await containerState()}` };
+        return 'missing' in seen ? { missing: `${seen.missing}${await containerState()}` } : seen;
       });
     }),
   );

@@ -72,7 +72,7 @@ export async function waitEtcdHealthy(
     const complaint = findEtcdProblem(facts, members, minimumRevision);
     return complaint === null ? { done: { ...facts, clearedAlarms } } : { missing: complaint };
   };
-  return pollHost(pace, limit, 'etcd-not-healthy', look);
+  return pollHost(pace, limit, 'etcd-health', look);
 }
 
 /** etcdctl can only clear all alarms, so this requires that each is a CORRUPT alarm of one of the given members. */

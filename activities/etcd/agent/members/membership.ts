@@ -69,7 +69,7 @@ export async function promoteLearner(
   { endpoints, memberId, limitSeconds }: PromoteInput,
   pace: ActivityRuntime,
 ): Promise<string> {
-  return pollHost(pace, limitSeconds, 'learner-not-in-sync', async () => {
+  return pollHost(pace, limitSeconds, 'etcd-learner', async () => {
     const facts = await etcdClusterFacts(host, endpoints, pace.signal());
     const member = facts.members.find(({ id }) => id === memberId);
     if (member === undefined) return { missing: `member ${memberId} is not in the member list` };

@@ -9,7 +9,7 @@ import { TestPace } from '../../../adapters/test-pace.ts';
 it('a wait gives up at the end of its attempt, even though its own limit is later', async () => {
   const pace = Object.assign(new TestPace(0), { ends: () => 7_000 });
   const look = async () => ({ missing: `no leader at ${pace.now()}` });
-  await expect(poll(pace, 600, 'etcd-not-healthy', look)).rejects.toMatchObject({
+  await expect(poll(pace, 600, 'etcd-health', look)).rejects.toMatchObject({
     code: 'etcd-not-healthy',
     message: 'no leader at 7000 (waited 7 s)',
   });

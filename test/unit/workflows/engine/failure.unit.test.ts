@@ -36,7 +36,7 @@ describe('the reason of a wait that ends', () => {
 
   it('is said by the wait itself before Temporal ends it, however much of its own limit is left', async () => {
     const pace = Object.assign(new TestPace(), { ends: () => pace.began() + 30_000 });
-    const waited = poll(pace, 180, 'not-yet', async () => ({ missing: 'pod db-0 is Pending' }));
+    const waited = poll(pace, 180, 'rollout', async () => ({ missing: 'pod db-0 is Pending' }));
     await expect(waited).rejects.toMatchObject({ code: 'not-yet', message: 'pod db-0 is Pending (waited 30 s)' });
     expect(pace.now()).toBe(pace.began() + 30_000);
   });
