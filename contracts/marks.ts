@@ -11,6 +11,8 @@ export const marks = {
    * replaced, and the key of the node affinity that keeps every pod off a PV.
    */
   hold: 'rekindle.io/hold',
+  /** The finalizer that keeps the Node of a terminated instance until its volumes are detached. */
+  detachVolumes: 'rekindle.io/detach-volumes',
   /** On a restored PV or PVC: where its data comes from, and which data earlier rollbacks gave up. */
   lineage: 'rekindle.io/lineage',
   /** On a restored PV or PVC: the recovery that has made it the PVC's volume for good. */

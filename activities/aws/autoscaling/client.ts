@@ -233,12 +233,20 @@ class AwsRegion implements AutoScalingRegion {
   }
 
   terminateAndShrink(group: string, instanceIds: readonly string[]) {
+    return this.#terminate(group, instanceIds, true);
+  }
+
+  terminateMembers(group: string, instanceIds: readonly string[]) {
+    return this.#terminate(group, instanceIds, false);
+  }
+
+  #terminate(group: string, instanceIds: readonly string[], shrinks: boolean) {
     return this.#call('Auto Scaling TerminateInstanceInAutoScalingGroup', group, true, async () => {
       await this.#counting.send(
         new TerminateInstanceInAutoScalingGroupCommand({
           AutoScalingGroupName: group,
           InstanceIds: [...instanceIds],
-          ShouldDecrementDesiredCapacity: true,
+          ShouldDecrementDesiredCapacity: shrinks,
         }),
       );
     });

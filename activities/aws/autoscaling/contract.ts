@@ -20,4 +20,6 @@ export interface Machine {
   readonly checks: 'ok' | 'impaired' | 'initializing' | 'unknown';
   /** The recovery that stopped the instance because it was unreachable. */
   readonly fencedBy: string | null;
+  /** When it was last started, in epoch milliseconds. */
+  readonly launchedAt?: number;
 }

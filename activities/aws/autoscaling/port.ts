@@ -62,6 +62,8 @@ export interface AutoScalingRegion {
   resize(group: string, size: Partial<GroupSize>): Promise<void>;
   /** Terminates at most 100 members and decrements the desired capacity. */
   terminateAndShrink(group: string, instanceIds: readonly string[]): Promise<void>;
+  /** The same without a decrement, so that the group replaces them. */
+  terminateMembers(group: string, instanceIds: readonly string[]): Promise<void>;
   /** Lets a termination continue. Does nothing unless the instance waits for that hook. */
   completeHook(group: string, hook: string, instanceId: string): Promise<void>;
   tagMachines(instanceIds: readonly string[], tags: Readonly<Record<string, string>>): Promise<void>;

@@ -43,6 +43,7 @@ export function machineOf(instance: Instance, status: InstanceStatus | undefined
     group: instance.Tags?.find(({ Key }) => Key === 'aws:autoscaling:groupName')?.Value ?? null,
     checks: checksOf(status),
     fencedBy: instance.Tags?.find(({ Key }) => Key === fenceTag)?.Value || null,
+    ...(instance.LaunchTime && { launchedAt: instance.LaunchTime.getTime() }),
   };
 }
 

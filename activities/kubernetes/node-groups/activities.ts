@@ -1,4 +1,5 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import type { Machine } from '../../aws/autoscaling/contract.ts';
 import {
   type AutoScalingRegion,
   type AutoScalingRegions,
@@ -11,13 +12,18 @@ import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
 import { type ActivityRuntime, activityRuntime } from '../../runtime/activity-runtime.ts';
 import type { KubernetesClusters } from '../api/port.ts';
 import { hasRoomElsewhere } from '../scheduler/leaving-pods.ts';
-import type { AutoscalingActivities, GroupFacts } from './contract.ts';
+import {
+  type AutoscalingActivities,
+  type GroupFacts,
+  getJoinPatienceSeconds,
+  type ReadGroupsInput,
+} from './contract.ts';
 import { placeDrainedPods, previewDrain } from './drain-placement.ts';
 import { readGroupHold } from './group-hold.ts';
 import { findBusyNodeGroup, holdGroups, raiseCapacity, requireNoNodeGroupUpdate } from './hold-groups.ts';
 import { releaseGroups } from './release-groups.ts';
 import { retireMachines } from './retire.ts';
-import { waitReplacements } from './surge.ts';
+import { waitReplacements } from './wait-replacements.ts';
 
 export type { AutoscalingActivities } from './contract.ts';
 
@@ -42,7 +48,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
   };
   return {
     /** Safe to retry: reads only. */
-    hasRoomElsewhere: async ({ cluster, nodes }) => hasRoomElsewhere(clusters.cluster(cluster), nodes, pace.signal()),
+    hasRoomElsewhere: async (input) => hasRoomElsewhere(clusters.cluster(input.cluster), input, pace),
 
     /** Safe to retry: reads only. */
     previewDrain: async (input) => previewDrain(clusters.cluster(input.cluster), input, pace.signal()),
@@ -91,7 +97,8 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
         (machine) => !(isHealthyMachine(machine) && (machine.group === null || memberIds.has(machine.instanceId))),
       );
       return {
-        groups: all,
+        groups:
+          input.instanceIds.length === 0 ? all : all.map((group) => withUnjoined(group, machines, input, pace.now())),
         unknown: named.filter((name) => !known.has(name)),
         machines: unhealthy,
         well: machines.length - unhealthy.length,
@@ -103,7 +110,7 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
      * `node-group-updating`
      */
     async holdGroups(input) {
-      requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
+      if (!input.tagsOnly) requireNoNodeGroupUpdate(await listNodeGroups(input.cluster), input.groups);
       return holdGroups(regions.region(input.region), input, pace.signal());
     },
 
@@ -132,4 +139,21 @@ export function createAutoscalingActivities(dependencies: AutoscalingDependencie
     releaseGroups: async (input) =>
       releaseGroups(clusters.cluster(input.cluster), regions.region(input.region), input, pace),
   };
+}
+
+function withUnjoined(
+  group: GroupFacts,
+  machines: readonly Machine[],
+  input: ReadGroupsInput,
+  now: number,
+): GroupFacts {
+  const joined = new Set(input.instanceIds);
+  const unjoined = machines
+    .filter(
+      ({ instanceId, state }) => state === 'running' && !joined.has(instanceId) && group.memberIds.includes(instanceId),
+    )
+    .filter(({ instanceId }) => !group.leftAlone.some((one) => one.instanceId === instanceId))
+    .filter(({ launchedAt = now }) => now - launchedAt >= getJoinPatienceSeconds() * 1000)
+    .map(({ instanceId, zone }) => ({ instanceId, zone }));
+  return unjoined.length === 0 || group.launchHooks.length > 0 ? group : { ...group, unjoined };
 }

@@ -20,6 +20,21 @@ import {
 } from '../../runtime/input-fields.ts';
 import type { Placement } from '../scheduler/contract.ts';
 
+/** By the code of a launch that does not end with a Ready node: what an operator fixes. */
+export const launchFixes = {
+  'capacity-missing': 'Add another instance type or zone to the group, or create a capacity reservation.',
+  'quota-exceeded': 'Request a higher EC2 quota in Service Quotas, or stop other instances.',
+  'launch-failed': 'Fix the cause that Auto Scaling reports, or resume the Launch process if it is suspended.',
+  'lifecycle-hook-waiting': 'Complete the lifecycle hook, or fix its handler.',
+  'nodes-do-not-join':
+    'Fix the launch template (AMI, user data, IAM role, security groups). `aws ec2 get-console-output` shows why an instance does not join.',
+} as const;
+
+/** After this long in service without a node, an instance counts as unable to join. Linux nodes need one to two minutes. */
+export function getJoinPatienceSeconds(joinTimeoutSeconds = 0): number {
+  return Math.max(240, 0.4 * joinTimeoutSeconds);
+}
+
 export interface GroupFacts {
   readonly name: string;
   readonly min: number;
@@ -37,6 +52,8 @@ export interface GroupFacts {
   readonly warmPool: boolean;
   /** The message of the latest failed scaling activity within the last hour. */
   readonly lastFailure: string | null;
+  /** Running members that are not among the requested instances, and are old enough to have joined. Absent if there are none. */
+  readonly unjoined?: readonly { readonly instanceId: string; readonly zone: string }[];
   /** Recovery that holds the group, or null. */
   readonly heldBy: string | null;
   /** The EKS managed node group that owns it, while EKS is creating, updating or deleting that node group; otherwise absent. */
@@ -60,6 +77,8 @@ export interface DrainPreview {
   readonly placement: Placement;
   /** The zones in which pods with a volume need a new node. */
   readonly neededZones: readonly string[];
+  /** The PodDisruptionBudgets that allow no eviction now. Absent if there are none. */
+  readonly budgets?: readonly { readonly description: string; readonly fix: string }[];
 }
 
 /** A live node that must not be drained. */
@@ -109,13 +128,22 @@ const nodes = z.array(
     zone: text,
     /** An operator approved its termination although its instance passes the status checks. */
     isHung: z.exactOptional(z.literal(true)),
+    /** Its instance still runs, and fails the status checks. */
+    isImpaired: z.exactOptional(z.literal(true)),
+    /** The instance has no Node. */
+    isUnjoined: z.exactOptional(z.literal(true)),
   }),
 );
 const groups = <Fields extends z.core.$ZodLooseShape>(fields: Fields) =>
   z.array(z.object({ name: autoScalingGroup, ...fields }));
 
 export const autoscalingInputs = {
-  hasRoomElsewhere: z.strictObject({ ...ofCluster, nodes: z.array(objectName) }),
+  hasRoomElsewhere: z.strictObject({
+    ...ofCluster,
+    nodes: z.array(objectName),
+    /** Default: every pod of the nodes. `with-displaced`: also, no pod that has left them is unschedulable. */
+    pods: z.exactOptional(z.enum(['any', 'with-displaced'])),
+  }),
   previewDrain: z.strictObject({
     ...ofCluster,
     nodes: z.array(objectName),
@@ -142,6 +170,8 @@ export const autoscalingInputs = {
     ...held,
     /** Sizes at planning time. Any other size is drift. */
     groups: groups({ min: count, max: count, desired: count }),
+    /** Suspends nothing, and accepts any size. IAM allows a termination only in a group with the tags of a hold. */
+    tagsOnly: z.exactOptional(z.literal(true)),
   }),
   raiseCapacity: z.strictObject({
     ...held,
@@ -161,6 +191,8 @@ export const autoscalingInputs = {
     limitSeconds: seconds,
     /** How long launches may fail before the recovery waits for an operator. */
     patienceSeconds: seconds,
+    /** Launch failures count from then on, in epoch milliseconds. Default: the start of the wait. */
+    launchedSince: z.exactOptional(z.number()),
   }),
   retireMachines: z.strictObject({
     ...held,
@@ -168,6 +200,8 @@ export const autoscalingInputs = {
     /** `dead`: EC2 must confirm it. `drained`: each node must be cordoned and have no evictable pods. */
     as: z.enum(['dead', 'drained']),
     approvedPvs: z.exactOptional(approvedPvs),
+    /** The groups keep their desired capacity. */
+    keepsSize: z.exactOptional(z.literal(true)),
     limitSeconds: seconds,
   }),
   releaseGroups: z.strictObject({

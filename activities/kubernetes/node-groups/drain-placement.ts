@@ -5,6 +5,7 @@ import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-ru
 import { poll } from '../../runtime/polling.ts';
 import { instanceIdOf, isReady, type Node, zoneOf } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { adviseOnBudget, listBlockingBudgets } from '../nodes/blocking-budgets.ts';
 import type { NodeGroup } from '../scheduler/contract.ts';
 import { LeavingPods, listUnplaced } from '../scheduler/leaving-pods.ts';
 import { summarizePlaces } from '../scheduler/place-workloads.ts';
@@ -21,6 +22,7 @@ import { HeldGroup } from './surge.ts';
 
 /** Keeps the result small. */
 const maxListedPods = 5;
+const maxListedBudgets = 20;
 /** The check ends at its own deadline with a result. `poll` gives up only if an API stays unreachable. */
 const pollMarginSeconds = 20;
 
@@ -33,7 +35,17 @@ export async function previewDrain(
   const pods = await LeavingPods.read(port, signal);
   const places = await pods.place(nodes, { groups: groups.map(toNodeGroup) });
   const needed = [...places].flatMap(([{ zone }, place]) => (zone && 'newNode' in place ? zone : []));
-  return { placement: summarizePlaces(places, []), neededZones: [...new Set(needed)].sort() };
+  const evicted = pods.storage.objects.nodes.flatMap((node) =>
+    nodes.includes(node.metadata.name) ? pods.listPods(node) : [],
+  );
+  const budgets = (await listBlockingBudgets(port, evicted, signal))
+    .slice(0, maxListedBudgets)
+    .map(({ budget, description }) => ({ description, fix: adviseOnBudget(budget) }));
+  return {
+    placement: summarizePlaces(places, []),
+    neededZones: [...new Set(needed)].sort(),
+    ...(budgets.length > 0 && { budgets }),
+  };
 }
 
 /** A node is Ready before it has lost its startup taints and registered its CSI drivers, so this waits for one that should fit. */
@@ -58,7 +70,7 @@ export function placeDrainedPods(
     const lacking = kept.length === 0 ? [] : await countLackingNodes(drain, going);
     return { done: { kept, lacking, surplus: await findSurplus(drain, going) } };
   };
-  return poll(pace, input.limitSeconds + pollMarginSeconds, 'not-yet', check);
+  return poll(pace, input.limitSeconds + pollMarginSeconds, 'new-node', check);
 }
 
 interface Drain {

@@ -3,7 +3,15 @@ import type { AutoScalingRegion, Group } from '../../aws/autoscaling/port.ts';
 import type { ManagedNodeGroup } from '../../aws/eks/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { GroupFacts, HoldGroupsInput, RaiseCapacityInput } from './contract.ts';
-import { type FormerGroup, formatHoldTag, holdTags, ownHold, ownSuspensions, readGroupHold } from './group-hold.ts';
+import {
+  conflictingProcesses,
+  type FormerGroup,
+  formatHoldTag,
+  holdTags,
+  ownHold,
+  ownSuspensions,
+  readGroupHold,
+} from './group-hold.ts';
 import { HeldGroup } from './surge.ts';
 
 /**
@@ -17,11 +25,16 @@ export async function holdGroups(
 ): Promise<string> {
   const { recoveryId, workflowId } = input;
   const groups = await getGroupsByName(region, input.groups, signal);
+  const toFormer = (group: Group): FormerGroup => ({
+    ...group,
+    suspended: input.tagsOnly ? conflictingProcesses : listUntouchedProcesses(group),
+  });
   const fresh: Group[] = [];
   for (const [index, group] of groups.entries()) {
     if (ownHold(group, recoveryId) !== null) continue;
     const planned = input.groups[index];
-    if (planned?.min !== group.min || planned.max !== group.max || planned.desired !== group.desired) {
+    const hasPlannedSize = planned?.min === group.min && planned.max === group.max && planned.desired === group.desired;
+    if (!hasPlannedSize && !input.tagsOnly) {
       throw new RekindleError(
         'drifted',
         `Auto Scaling group ${group.name} is now ${formatSize(group)}, but the plan expects ${planned && formatSize(planned)}`,
@@ -48,10 +61,6 @@ export async function holdGroups(
     if (missing.length > 0) await region.suspend(group.name, missing);
   }
   return groups.map(({ name, min, max, desired }) => `${name} (${formatSize({ min, max, desired })})`).join(', ');
-}
-
-function toFormer(group: Group): FormerGroup {
-  return { ...group, suspended: listUntouchedProcesses(group) };
 }
 
 /** Raises the desired capacity, and the maximum size if necessary. A retry finds the raise in the hold's tag. */

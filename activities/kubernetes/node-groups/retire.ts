@@ -1,6 +1,7 @@
 import { memberState } from '../../../contracts/aws-states.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import { quote } from '../../../lib/shell-quote.ts';
 import { plural } from '../../../lib/text.ts';
 import type { Machine } from '../../aws/autoscaling/contract.ts';
 import {
@@ -10,13 +11,16 @@ import {
   isConfirmedDead,
   isExternallyManaged,
   isTerminating,
+  terminationBatch,
 } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
+import { stillSeconds } from '../../runtime/waits.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import { explainUndrained, keepCordoned, listOccupiedNodes } from '../nodes/drain.ts';
+import { keepNodes } from '../nodes/keep-nodes.ts';
 import { requireApprovedLoss } from '../nodes/local-volumes.ts';
 import { listLiveNodes } from '../nodes/terminated-instances.ts';
 import type { PlannedNode, RetireInput } from './contract.ts';
@@ -49,25 +53,57 @@ export async function retireMachines(
   await requireApprovedLoss(port, input.nodes, input.approvedPvs, pace.signal());
   if (input.as === 'dead') await requireDead(port, region, input.nodes, pace);
   else await requireDrained(port, input.nodes, pace);
+  await keepNodes(port, input.nodes, pace.signal());
   let ended = 0;
-  for (const named of groups) {
-    // Read again: the checks above take time, and other controllers may have resized the group.
-    const group = await getHeldGroup(region, named.name, pace);
+  for (const group of groups) {
     const planned = new Set((byGroup.get(group.name) ?? []).map(({ instanceId }) => instanceId));
-    const held = new HeldGroup(region, group, input.recoveryId, planned.size);
-    const due = group.members
-      .filter((member) => planned.has(member.instanceId) && !isTerminating(member) && !isExternallyManaged(member))
-      .map(({ instanceId }) => instanceId);
-    await held.terminate(due);
-    ended += due.length;
-    // The cluster autoscaler removes NotReady nodes and decrements the capacity. That is this step's own work, not a scale-down.
-    const removedByOthers = Math.min(planned.size - due.length, held.added, -held.changedByOthers);
-    if (removedByOthers > 0) await held.setAdded(held.added - removedByOthers);
+    ended += input.keepsSize
+      ? await terminateInPlace(region, group, planned)
+      : await terminateSurplus(region, { name: group.name, planned, recoveryId: input.recoveryId }, pace);
   }
   if (input.as === 'drained') await keepCordoned(port, input.nodes, pace.signal());
   const kept = await waitUntilTerminated(port, region, input, groups, pace);
   const rest = kept.length === 0 ? '' : `; not terminated: ${describeMembers(kept)}`;
   return `${plural(ended, 'instance')} terminated, ${ids.length - ended} already terminating or removed${rest}`;
+}
+
+function listDue({ members }: Group, planned: ReadonlySet<string>): string[] {
+  return members
+    .filter((member) => planned.has(member.instanceId) && !isTerminating(member) && !isExternallyManaged(member))
+    .map(({ instanceId }) => instanceId);
+}
+
+/** Returns the number of instances that it terminated. */
+async function terminateInPlace(
+  region: AutoScalingRegion,
+  group: Group,
+  planned: ReadonlySet<string>,
+): Promise<number> {
+  const due = listDue(group, planned);
+  for (let from = 0; from < due.length; from += terminationBatch)
+    await region.terminateMembers(group.name, due.slice(from, from + terminationBatch));
+  return due.length;
+}
+
+/** The same, with a decrement of the capacity that this recovery has added. */
+async function terminateSurplus(
+  region: AutoScalingRegion,
+  {
+    name,
+    planned,
+    recoveryId,
+  }: { readonly name: string; readonly planned: ReadonlySet<string>; readonly recoveryId: string },
+  pace: ActivityRuntime,
+): Promise<number> {
+  // Read again: the checks before take time, and other controllers may have resized the group.
+  const group = await getHeldGroup(region, name, pace);
+  const held = new HeldGroup(region, group, recoveryId, planned.size);
+  const due = listDue(group, planned);
+  await held.terminate(due);
+  // The cluster autoscaler removes NotReady nodes and decrements the capacity. That is this step's own work, not a scale-down.
+  const removedByOthers = Math.min(planned.size - due.length, held.added, -held.changedByOthers);
+  if (removedByOthers > 0) await held.setAdded(held.added - removedByOthers);
+  return due.length;
 }
 
 /** Returns the members that their groups retain. */
@@ -84,11 +120,15 @@ async function waitUntilTerminated(
   );
   const occupied = input.as === 'dead' ? managed : await listOccupiedNodes(port, managed, pace.signal());
   const undrainable = managed.filter((node) => occupied.includes(node));
-  return poll(pace, input.limitSeconds, 'not-terminated-yet', async () => {
-    const machines = await region.machines(ids, pace.signal());
+  const began = pace.now();
+  return poll<readonly GroupMember[]>(pace, input.limitSeconds, 'termination', async () => {
+    const [machines, current] = await Promise.all([
+      region.machines(ids, pace.signal()),
+      getGroupsByName(region, groups, pace.signal()),
+    ]);
     const left = machines.filter(({ state }) => state !== 'terminated' && state !== 'missing');
     // Do not wait for an instance that left its group by other means, or that the group retains.
-    const members = membersOf(await getGroupsByName(region, groups, pace.signal()));
+    const members = membersOf(current);
     const open = left.filter(({ instanceId, state }) => {
       const member = members.get(instanceId);
       return member === undefined ? state === 'shutting-down' : !isExternallyManaged(member);
@@ -97,7 +137,13 @@ async function waitUntilTerminated(
       const isHooked = ({ instanceId }: Pick<Machine, 'instanceId'>): boolean =>
         members.get(instanceId)?.lifecycle === 'Terminating:Wait';
       const hook = open.some(isHooked) ? `; ${await skipEksDrain(region, undrainable.filter(isHooked))}` : '';
-      return { missing: `not terminated yet: ${open.map(describeMachineState).join(', ')}${hook}` };
+      const missing = `not terminated yet: ${open.map(describeMachineState).join(', ')}${hook}`;
+      // A dead node's running instance keeps its volumes, so its application stays down.
+      const held = input.nodes.find(({ instanceId }) =>
+        open.some((one) => one.instanceId === instanceId && one.state === 'running' && isHooked(one)),
+      );
+      const isStuck = input.as === 'dead' && held !== undefined && pace.now() - began >= stillSeconds * 1000;
+      return isStuck ? { stuck: { cause: missing, next: adviseCompletingHook(held) } } : { missing };
     }
     // A node is fenced only once its Lease agrees with EC2.
     const ended = new Set(machines.filter(({ state }) => state === 'terminated').map(({ instanceId }) => instanceId));
@@ -111,6 +157,10 @@ async function waitUntilTerminated(
     if (live !== undefined) return { missing: `the Lease of node ${live.metadata.name} has not expired yet` };
     return { done: left.flatMap(({ instanceId }) => members.get(instanceId) ?? []) };
   });
+}
+
+function adviseCompletingHook({ group, instanceId }: PlannedNode): string {
+  return `Fix the handler of the termination hook, or run \`aws autoscaling complete-lifecycle-action --lifecycle-action-result CONTINUE --auto-scaling-group-name ${quote(group)} --instance-id ${instanceId} --lifecycle-hook-name HOOK\`.`;
 }
 
 /** EKS would wait 15 minutes for pods that these nodes cannot stop. Other hooks run as usual. Returns what is still awaited. */

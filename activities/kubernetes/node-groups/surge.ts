@@ -3,22 +3,11 @@
  * current size and is recorded in the hold's tag, so a retry does not repeat it and a rollback reverts only this recovery's share.
  */
 
-import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
-import { formatList, plural } from '../../../lib/text.ts';
-import {
-  type AutoScalingRegion,
-  type Group,
-  type GroupMember,
-  isCounted,
-  terminationBatch,
-} from '../../aws/autoscaling/port.ts';
-import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { type AutoScalingRegion, type Group, terminationBatch } from '../../aws/autoscaling/port.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, isReady, type Node } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import type { WaitReplacementsInput } from './contract.ts';
 import {
   type FormerGroup,
   formatHoldTag,
@@ -139,103 +128,4 @@ function resolveSurge({ desired, max }: Group, { former, surge, pending }: Group
 export async function readyInstances(port: KubernetesPort, signal: AbortSignal): Promise<ReadonlySet<string>> {
   const nodes = await port.list<Node>(kinds.node, {}, signal);
   return new Set(nodes.filter(isReady).flatMap((node) => instanceIdOf(node) ?? []));
-}
-
-interface Shortfall {
-  readonly code: Code;
-  readonly message: string;
-}
-
-/**
- * Waits until each group has the required number of Ready nodes, excluding dead ones. Fails early if launches keep
- * failing for longer than `patienceSeconds`.
- */
-export async function waitReplacements(
-  port: KubernetesPort,
-  region: AutoScalingRegion,
-  input: WaitReplacementsInput,
-  pace: ActivityRuntime,
-): Promise<string> {
-  const began = pace.began();
-  const dead = new Set(input.deadIds);
-  let lacks: readonly Shortfall[] = [];
-  try {
-    const check = async () => {
-      const [groups, ready] = await Promise.all([
-        region.groups(
-          input.groups.map(({ name }) => name),
-          pace.signal(),
-        ),
-        readyInstances(port, pace.signal()),
-      ]);
-      lacks = [];
-      const counts: string[] = [];
-      for (const { name, ready: planned } of input.groups) {
-        const group = groups.find((one) => one.name === name);
-        if (group === undefined) throw new RekindleError('group-unknown', `Auto Scaling group ${name} was deleted`);
-        const living = group.members.filter((member) => !dead.has(member.instanceId) && isCounted(member));
-        const joined = living.filter(({ instanceId, lifecycle }) => lifecycle === 'InService' && ready.has(instanceId));
-        // After a scale-down by another controller, the group never reaches the planned number.
-        const ignored = living.filter(
-          ({ instanceId }) => input.notReadyIds?.includes(instanceId) && !ready.has(instanceId),
-        );
-        const wanted = Math.min(planned, group.desired - deadMembers(group, dead) - ignored.length);
-        counts.push(`${name} ${joined.length}`);
-        if (joined.length >= wanted) continue;
-        const lack = describeShortfall(group, living, ready, wanted - joined.length);
-        if (living.length >= group.desired - deadMembers(group, dead)) {
-          lacks = [...lacks, lack];
-          continue;
-        }
-        const failure = (await region.failures(name, pace.signal())).find(({ at }) => at >= began);
-        if (failure === undefined) {
-          lacks = [...lacks, lack];
-          continue;
-        }
-        const code = failureCode(failure.message);
-        const failed = { code, message: `${lack.message}; Auto Scaling reports: ${failure.message}` };
-        if (pace.now() - began > input.patienceSeconds * 1000) throw new RekindleError(code, failed.message);
-        lacks = [...lacks, failed];
-      }
-      if (lacks.length === 0) return { done: `Ready: ${counts.join(', ')}` };
-      return { missing: lacks.map(({ message }) => message).join('; ') };
-    };
-    return await poll(pace, input.limitSeconds, 'nodes-do-not-join', check, began);
-  } catch (error) {
-    const [worst] = lacks;
-    if (!(error instanceof RekindleError) || error.code !== 'nodes-do-not-join' || worst === undefined) throw error;
-    throw new RekindleError(worst.code, error.message);
-  }
-}
-
-/** Classifies by message, because a group with a plain launch template reports no error code. */
-export function failureCode(message: string): Code {
-  if (/limit of \d+ allows|VcpuLimitExceeded|InstanceLimitExceeded|MaxSpotInstanceCountExceeded/i.test(message)) {
-    return 'quota-exceeded';
-  }
-  return /capacity/i.test(message) ? 'capacity-missing' : 'launch-failed';
-}
-
-function deadMembers(group: Group, dead: ReadonlySet<string>): number {
-  return group.members.filter((member) => dead.has(member.instanceId) && isCounted(member)).length;
-}
-
-function describeShortfall(
-  { name }: Group,
-  living: readonly GroupMember[],
-  ready: ReadonlySet<string>,
-  count: number,
-): Shortfall {
-  const waiting = living.filter(({ lifecycle }) => lifecycle === 'Pending:Wait' || lifecycle === 'Pending:Proceed');
-  const idle = living.filter(({ instanceId, lifecycle }) => lifecycle === 'InService' && !ready.has(instanceId));
-  const message = `group ${name} needs ${plural(count, 'more Ready node')}`;
-  if (waiting.length > 0) {
-    return { code: 'lifecycle-hook-waiting', message: `${message}: waiting for a lifecycle hook on ${idsOf(waiting)}` };
-  }
-  if (idle.length > 0) return { code: 'nodes-do-not-join', message: `${message}: no Ready node for ${idsOf(idle)}` };
-  return { code: 'launch-failed', message: `${message}: not launched yet` };
-}
-
-function idsOf(members: readonly GroupMember[]): string {
-  return formatList(members.map(({ instanceId }) => instanceId));
 }

@@ -13,6 +13,7 @@ import type { Pod } from '../api/objects.ts';
 import { isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { ClearNodesInput } from './contract.ts';
+import { releaseKeptNodes } from './keep-nodes.ts';
 import {
   attachmentsOf,
   describePods,
@@ -84,9 +85,11 @@ export async function clearNodes(
     const description = pods.length === 0 ? '' : ` (${describePods(pods)})`;
     return {
       missing: `${plural(pods.length, 'pod')}${description} and ${plural(attachments.length, 'VolumeAttachment')} remain on dead nodes${describeDetachError(attachments)}`,
+      // The deletions at that time may still help.
+      isWorking: pace.now() < patience && describeDetachError(attachments) === '',
     };
   };
-  return poll(pace, input.limitSeconds, 'node-not-empty', check, began);
+  return poll(pace, input.limitSeconds, 'dead-node', check, began);
 }
 
 function stays(pod: Pod, which: ClearNodesInput['which']): boolean {
@@ -152,8 +155,9 @@ async function forceDelete(
   // A terminated instance never returns, so delete its Node as the cloud controller would. That controller waits for NotReady.
   await forEachLimited(terminated, concurrency, async ({ node: name, nodeUid }) => {
     const node = nodes.get(name);
-    if (node === undefined || node.metadata.deletionTimestamp !== undefined) return;
-    const isDue = isOverdue || !contents.attachments.has(name);
-    if (isDue && (await port.remove(kinds.node, { name }, { uid: nodeUid }))) forced.nodes += 1;
+    if (node === undefined || !(isOverdue || !contents.attachments.has(name))) return;
+    await releaseKeptNodes(port, [node]);
+    if (node.metadata.deletionTimestamp === undefined && (await port.remove(kinds.node, { name }, { uid: nodeUid })))
+      forced.nodes += 1;
   });
 }

@@ -80,6 +80,8 @@ export interface NodesView {
   readonly controlPlane: { readonly members: number; readonly ready: number };
   /** Other controllers that replace nodes, by kind and name. */
   readonly repairers: readonly string[];
+  /** Those of `repairers` that act only on groups without an unhealthy or named node. */
+  readonly unaffectedRepairers?: readonly string[];
   readonly pending: readonly PendingPods[];
   /** Karpenter NodePools, sorted; absent when there are none. */
   readonly nodePools?: readonly string[];

@@ -1,27 +1,32 @@
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
-import { plural } from '../../../lib/text.ts';
+import { duration, plural } from '../../../lib/text.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { type PollResult, poll } from '../../runtime/polling.ts';
 import { recoveryAnnotations } from '../api/annotations.ts';
 import { kinds } from '../api/kinds.ts';
 import { cordonedByAnnotation, isInShiftedZone, isReady, type Node, patchNode } from '../api/node-objects.ts';
 import type { Pod } from '../api/objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod } from '../api/objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { StuckPods } from '../health/stuck-pods.ts';
+import { explainStuckBudgets, listBlockingBudgets } from './blocking-budgets.ts';
 import type { DrainInput, NodeRef } from './contract.ts';
+import { releaseAllKeptNodes } from './keep-nodes.ts';
 import { describePods, type NodeContents, readNodeContents } from './pods-of-nodes.ts';
 
 /** Concurrent evictions. */
 const concurrency = 10;
 /** Delay before retrying a blocked eviction, as in `kubectl drain`. */
 const refusedPauseMs = 5_000;
+/** An operator or an autoscaler may react to the cordon, by a switchover or a further replica. */
+const budgetPatienceMs = 45_000;
 /** For the kubelet to kill a pod's containers and report that. */
 const killMarginMs = 30_000;
 
 /**
- * Cordons the nodes and evicts their pods, subject to PodDisruptionBudgets. Retries blocked evictions until the
- * timeout, which counts from the first attempt. Skips DaemonSet pods, and fails if a pod has no controller. Pods that the node cannot stop
+ * Cordons the nodes and evicts their pods, subject to PodDisruptionBudgets. Retries blocked evictions until a
+ * budget is stuck, or until the timeout, which counts from the first attempt. An evicted pod gets its whole grace period. Skips DaemonSet pods, and fails if a pod has no controller. Pods that the node cannot stop
  * end with its instance.
  */
 export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: ActivityRuntime): Promise<string> {
@@ -37,7 +42,8 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
   }
   let evicted = 0;
   const refusals = new Map<string, { readonly until: number; readonly message: string }>();
-  const check = async () => {
+  const stuckPods = new StuckPods(port, pace);
+  const check = async (): Promise<PollResult<string>> => {
     const pods = await listEvictablePods(port, input.nodes, pace);
     if (pods.length === 0)
       return { done: `${plural(input.nodes.length, 'node')} drained, ${plural(evicted, 'pod')} evicted` };
@@ -47,21 +53,23 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
       const { outcome, message } = await port.evict({ name, namespace }, uid);
       if (outcome === 'several-budgets') throw new RekindleError('several-budgets', message);
       if (outcome === 'accepted') evicted += 1;
+      refusals.delete(uid);
       if (outcome === 'refused') refusals.set(uid, { until: pace.now() + refusedPauseMs, message });
     });
-    const why = waiting.flatMap(({ metadata }) => refusals.get(metadata.uid ?? '')?.message ?? [])[0];
-    const going = pods.length - waiting.length;
-    const description = `${plural(going, 'pod')} terminating, ${waiting.length} waiting for eviction`;
-    return {
-      missing: waiting.length === 0 ? description : `${description} (${describePods(waiting)})${why ? `; ${why}` : ''}`,
-    };
+    const terminating = `${plural(pods.length - waiting.length, 'pod')} terminating`;
+    const refused = waiting.filter(({ metadata }) => refusals.has(metadata.uid ?? ''));
+    const [firstRefused] = refused;
+    if (firstRefused === undefined) return { missing: `${terminating}, ${waiting.length} waiting for eviction` };
+    const [now, signal] = [pace.now(), pace.signal()];
+    const budgets = await listBlockingBudgets(port, refused, signal);
+    const why = budgets[0]?.description ?? refusals.get(firstRefused.metadata.uid ?? '')?.message;
+    const missing = `${terminating}, ${waiting.length} waiting for eviction (${describePods(waiting)}); ${why}`;
+    const stuck = await explainStuckBudgets(port, budgets, stuckPods, { now, signal });
+    if (stuck !== null && now - began >= budgetPatienceMs) return { stuck };
+    if (now - began < input.limitSeconds * 1000) return { missing };
+    throw new RekindleError('budget-blocks-eviction', `${missing} (waited ${duration((now - began) / 1000)})`);
   };
-  return poll(pace, input.limitSeconds, 'budget-blocks-eviction', check, began).catch((error: unknown) => {
-    if (!(error instanceof RekindleError) || error.code !== 'budget-blocks-eviction' || refusals.size > 0) throw error;
-    const advice =
-      'No PodDisruptionBudget blocks the drain: the pods are within their grace period. Decide `retry` to keep waiting.';
-    throw new RekindleError(error.code, error.message, { advice });
-  });
+  return poll(pace, Number.POSITIVE_INFINITY, 'drain', check, began);
 }
 
 /** Why the nodes are not drained; null if all are cordoned and have no evictable pods. */
@@ -83,13 +91,15 @@ export async function explainUndrained(
 
 /** Uncordons only nodes that this recovery cordoned. */
 export async function uncordonNodes(port: KubernetesPort, recoveryId: string, signal: AbortSignal): Promise<string> {
-  const ours = (await port.list<Node>(kinds.node, {}, signal)).filter((node) => isCordonedBy(node, recoveryId));
+  const nodes = await port.list<Node>(kinds.node, {}, signal);
+  const ours = nodes.filter((node) => isCordonedBy(node, recoveryId));
   await forEachLimited(ours, concurrency, async (node) => {
     // The cordon now belongs to the zonal shift, and EKS removes it when the shift ends.
     const spec = isInShiftedZone(node) ? {} : { spec: { unschedulable: null } };
     const body = { metadata: { annotations: { [cordonedByAnnotation]: null } }, ...spec };
     await patchNode(port, node, body);
   });
+  await releaseAllKeptNodes(port, nodes, signal);
   if (ours.length === 0) return 'no node is cordoned by this run';
   const kept = ours.filter(isInShiftedZone).length;
   return `${plural(ours.length - kept, 'node')} uncordoned${kept === 0 ? '' : `; ${kept} left cordoned for a zonal shift`}`;

@@ -8,6 +8,7 @@ import { kinds } from '../api/kinds.ts';
 import { fencedByAnnotation, type Node, outOfService, patchNode } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';
 import type { FenceInput } from './contract.ts';
+import { releaseAllKeptNodes } from './keep-nodes.ts';
 import { listLiveNodes } from './terminated-instances.ts';
 
 /** Small enough that the EC2 state is only seconds old when the last taint is set. */
@@ -62,7 +63,7 @@ export async function fenceNodes(
   return `${fenced} fenced${unproved === 0 ? '' : `, ${unproved} not yet confirmed dead`}`;
 }
 
-/** Removes only the taints that this recovery set. */
+/** Removes only the taints that this recovery set, and lets the Nodes of terminated instances go. */
 export async function unfenceNodes(port: KubernetesPort, recoveryId: string, signal: AbortSignal): Promise<string> {
   const nodes = await port.list<Node>(kinds.node, {}, signal);
   const ours = nodes.filter(({ metadata }) => metadata.annotations?.[fencedByAnnotation] === recoveryId);
@@ -70,6 +71,7 @@ export async function unfenceNodes(port: KubernetesPort, recoveryId: string, sig
     const taints = (node.spec.taints ?? []).filter(({ key }) => key !== outOfService.key);
     await patchNode(port, node, { metadata: { annotations: { [fencedByAnnotation]: null } }, spec: { taints } });
   });
+  await releaseAllKeptNodes(port, nodes, signal);
   return ours.length === 0
     ? 'no node has the out-of-service taint of this recovery'
     : `removed the out-of-service taint from ${plural(ours.length, 'node')}`;

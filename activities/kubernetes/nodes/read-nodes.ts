@@ -109,12 +109,15 @@ export async function readNodes(
     const instanceId = names.has(node) ? null : findAttachedInstance(ofNode);
     return instanceId === null ? [] : { node, instanceId };
   });
+  const affected = managedGroups(detailed);
+  const unaffected = managedGroups(nodes).filter((one) => !affected.includes(one));
   return {
     ...(deleted.length > 0 && { deleted }),
     nodes: detailed.map(view),
     ready: plain.map((node) => [instanceIdOf(node), zoneOf(node)]),
     unknown: named.filter((name) => !names.has(name)),
     repairers,
+    ...(unaffected.length > 0 && { unaffectedRepairers: unaffected }),
     controlPlane: quorumOf(nodes),
     pending: sortPending(pods),
     ...(others.nodePools.length > 0 && { nodePools: others.nodePools }),

@@ -3,7 +3,7 @@ import { groupBy } from '../../../lib/objects.ts';
 import { plural } from '../../../lib/text.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { poll, type Stuck } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
 import { isReady, type Node } from '../api/node-objects.ts';
 import type { Pod, Workload } from '../api/objects.ts';
@@ -12,6 +12,7 @@ import type { KubernetesPort } from '../api/port.ts';
 import type { FailingObject } from '../health/contract.ts';
 import { excuseFailure } from '../health/failing-before.ts';
 import { describeStartup, describeUnhealthyPod, imageReasons, isPodHealthy } from '../health/pods.ts';
+import { StuckPods } from '../health/stuck-pods.ts';
 import type {
   DisplacedWorkload,
   RescheduledNode,
@@ -33,7 +34,7 @@ interface ClusterState {
 }
 
 /**
- * Waits until the displaced workloads are available again and returns their last status. A timeout is not an error: the caller reports
+ * Waits until the displaced workloads are available again or stuck, and returns their last status. A timeout is not an error: the caller reports
  * the unavailable workloads. With a limit of 0 this checks once.
  */
 export async function waitPodsRescheduled(
@@ -48,10 +49,11 @@ export async function waitPodsRescheduled(
   );
   const since = Math.min(...nodes.map(({ notReadySince }) => (notReadySince === null ? 0 : Date.parse(notReadySince))));
   let latest: readonly RescheduledNode[] | null = null;
+  const stuckPods = new StuckPods(port, pace);
   const check = async () => {
     latest = null;
     const state = await readClusterState(port, pace);
-    const result = nodes.map(({ node, workloads }) => ({
+    const checked = nodes.map(({ node, workloads }) => ({
       node,
       ready: state.readyNodes.has(node),
       workloads: workloads.map((workload) => {
@@ -59,19 +61,37 @@ export async function waitPodsRescheduled(
         return checkWorkload({ ...workload, pods }, since, state, failingBefore);
       }),
     }));
+    const unready = checked.flatMap(({ workloads }) => workloads.flatMap(({ waitingPods = [] }) => waitingPods));
+    const causes = await stuckPods.explainAll(unready);
+    const result = checked.map((one) => ({
+      ...one,
+      workloads: one.workloads.map((status) => withCause(status, causes)),
+    }));
     latest = result;
     const waiting = result.flatMap(({ workloads }) => workloads).filter(({ state }) => state === 'unavailable');
-    if (waiting[0] === undefined) return { done: result };
+    if (waiting[0] === undefined || causes !== null) return { done: result };
     return {
       missing: `${waiting[0].detail}${waiting.length > 1 ? ` (and ${plural(waiting.length - 1, 'more workload')})` : ''}`,
     };
   };
   try {
-    return await poll(pace, limitSeconds, 'not-yet', check, pace.began());
+    return await poll(pace, limitSeconds, 'displaced-pods', check, pace.began());
   } catch (error) {
     if (latest !== null && error instanceof RekindleError && error.code === 'not-yet') return latest;
     throw error;
   }
+}
+
+interface CheckedWorkload extends WorkloadStatus {
+  readonly waitingPods?: readonly Pod[];
+}
+
+function withCause(
+  { waitingPods = [], ...status }: CheckedWorkload,
+  causes: ReadonlyMap<Pod, Stuck> | null,
+): WorkloadStatus {
+  const stuck = waitingPods[0] && causes?.get(waitingPods[0]);
+  return stuck ? { ...status, detail: `${status.detail}: ${stuck.cause}. ${stuck.next.replace(/\.$/, '')}` } : status;
 }
 
 async function readClusterState(port: KubernetesPort, pace: ActivityRuntime): Promise<ClusterState> {
@@ -107,7 +127,7 @@ function checkWorkload(
   since: number,
   state: ClusterState,
   failingBefore: readonly FailingObject[],
-): WorkloadStatus {
+): CheckedWorkload {
   const title = formatController(workload);
   const { wanted, pods } = findReplacements(workload, since, state);
   if (wanted === 0) return { state: 'available', detail: `${title}: deleted or scaled down, no replacement is needed` };
@@ -130,6 +150,7 @@ function checkWorkload(
   const cause = example === undefined ? 'no replacement pod exists' : describeUnreadyPod(example);
   return {
     state: 'unavailable',
+    waitingPods: unready,
     detail: `${count} (${cause})`,
     ...describeStartup(unready.filter(isOnReadyNode), state.now),
   };
@@ -198,7 +219,7 @@ export async function waitPodsStarted(
     return { missing: `${plural(starting, 'pod')} still starting; the next wave begins at ${input.atMost} or fewer` };
   };
   try {
-    return await poll(pace, input.limitSeconds, 'not-yet', check, pace.began());
+    return await poll(pace, input.limitSeconds, 'wave-pods', check, pace.began());
   } catch (error) {
     if (error instanceof RekindleError && error.code === 'not-yet') return error.message;
     throw error;

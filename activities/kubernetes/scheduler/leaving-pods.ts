@@ -3,9 +3,12 @@
 import { isEbsDriver } from '../../../contracts/ebs-driver.ts';
 import { createYielder } from '../../../lib/concurrency.ts';
 import { groupBy } from '../../../lib/objects.ts';
+import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
+import { readyCondition } from '../api/node-objects.ts';
 import { controllerOf, hasPodFinished, isNodeBoundPod, listPvcNames, type Node, type Pod } from '../api/objects.ts';
 import { OptionalLists } from '../api/permissions.ts';
 import type { KubernetesPort } from '../api/port.ts';
+import { parseTime } from '../health/pods.ts';
 import { isShared, listTerms, NodeStorage } from '../nodes/local-volumes.ts';
 import { zoneOf } from '../nodes/scheduling.ts';
 import { type NodeSupply, readNodeSupply } from './node-supply.ts';
@@ -113,12 +116,29 @@ export function listUnplaced(places: PodPlaces): (LeavingPod & NoPlace)[] {
   return [...places].flatMap(([pod, place]) => ('reasons' in place ? { ...pod, ...place } : []));
 }
 
-/** Whether the other nodes that exist can take every pod of these. */
+/** A pod that became unschedulable this recently may be from a Node that no longer exists. */
+const displacedWithinMs = 900_000;
+
+/** Whether the other nodes that exist can take the pods of these. */
 export async function hasRoomElsewhere(
   port: KubernetesPort,
-  names: readonly string[],
-  signal: AbortSignal,
+  { nodes: names, pods: which }: { readonly nodes: readonly string[]; readonly pods?: 'any' | 'with-displaced' },
+  pace: Pick<ActivityRuntime, 'now' | 'signal'>,
 ): Promise<boolean> {
-  const pods = await LeavingPods.read(port, signal);
-  return listUnplaced(await pods.place(names, { nodePools: [] })).length === 0;
+  const leaving = await LeavingPods.read(port, pace.signal());
+  const places = await leaving.place(names, { nodePools: [] });
+  const unplaced = listUnplaced(places).length;
+  if (which === 'any') return unplaced < places.size;
+  if (which === undefined || unplaced > 0) return unplaced === 0;
+  const { nodes, pods } = leaving.storage.objects;
+  const failedAt = nodes.flatMap((node) =>
+    names.includes(node.metadata.name) ? (parseTime(readyCondition(node)?.lastTransitionTime) ?? []) : [],
+  );
+  const since = Math.min(pace.now() - displacedWithinMs, ...failedAt);
+  return !pods.some(
+    (pod) =>
+      pod.spec.nodeName === undefined &&
+      !hasPodFinished(pod) &&
+      (parseTime(pod.metadata.creationTimestamp) ?? since) >= since,
+  );
 }

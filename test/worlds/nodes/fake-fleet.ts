@@ -273,6 +273,13 @@ class FakeRegion implements AutoScalingRegion {
     this.#scaleIn(name);
   }
 
+  async terminateMembers(name: string, ids: readonly string[]) {
+    const { desired } = this.table.get(name);
+    await this.terminateAndShrink(name, ids);
+    this.#change(name, (group) => ({ ...group, desired }));
+    this.#launch(name);
+  }
+
   /** Moves a member to another lifecycle state, as an operator or Auto Scaling does. */
   move(id: string, lifecycle: string, desired: number): void {
     for (const name of this.table.keys()) {

@@ -1,6 +1,6 @@
-import type { NodesView, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
+import type { DisplacedWorkload, NodesView, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
-import { sleepBetweenReads } from '../../engine/direct-calls.ts';
+import { findDirectRuntime, sleepBetweenReads } from '../../engine/direct-calls.ts';
 import { findFailingWorkloads } from '../../engine/outcome.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
@@ -20,6 +20,7 @@ import { readLocalData } from './local-backups.ts';
 import { listWaveNodes, type NodeFacts, type ReplacementPlanData } from './model.ts';
 import { previewDrain, readGroups, readNodes, readNodeWorkloads, readVcpuQuota } from './proxies.ts';
 import { describeMissingNodes } from './skipped-nodes.ts';
+import { findUnjoined } from './unresized.ts';
 
 /** Kubernetes marks a silent node NotReady after 50 s. Twice that lets Kubernetes and EC2 agree. */
 const maxPolls = 10;
@@ -28,6 +29,7 @@ const pauseMs = 10_000;
 const nodesPerRead = 100;
 /** Each pod is tried on every node. The steps place the pods of every wave. */
 const maxPreviewedNodes = 100;
+const maxAffected = 100;
 
 /** Reads the input of `decide` without changing anything: first what selects the nodes, then what depends on those nodes. */
 export async function assess(admitted: Admitted<NodeReplacementInput>, context: ScenarioContext): Promise<NodeFacts> {
@@ -41,8 +43,27 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
     ...terminated,
     ...fenced.filter(({ instanceState }) => instanceState === 'terminated'),
   ].map(({ node }) => node);
-  const local = ending.length === 0 ? null : await readLocalData(cluster, ending, context);
-  return local === null ? facts : addDrainPreview(verdict.work, { ...facts, local });
+  if (ending.length === 0) return facts;
+  const [local, affected] = await Promise.all([readLocalData(cluster, ending, context), listAffected(verdict.work)]);
+  return local === null
+    ? facts
+    : addDrainPreview(verdict.work, { ...facts, local, ...(affected.length > 0 && { affected }) });
+}
+
+/** StatefulSets come first, because no controller replaces their pods. A run that is being migrated has not read them. */
+async function listAffected(work: ReplacementPlanData): Promise<string[]> {
+  const nodes = listWaveNodes(work, 'dead').map(({ node }) => node);
+  const read =
+    nodes.length === 0 || findDirectRuntime() === undefined
+      ? []
+      : await readNodeWorkloads({ cluster: work.cluster, nodes: nodes.slice(0, nodesPerRead) });
+  const workloads = [...read.flatMap((node) => node.workloads), ...(work.karpenter?.workloads ?? [])];
+  const getRank = ({ kind, namespace }: DisplacedWorkload): number =>
+    kind === 'StatefulSet' ? 0 : namespace === 'kube-system' ? 2 : 1;
+  const names = workloads
+    .toSorted((one, other) => getRank(one) - getRank(other))
+    .map(({ namespace, name }) => `${namespace}/${name}`);
+  return [...new Set(names)].slice(0, maxAffected);
 }
 
 async function addDrainPreview(work: ReplacementPlanData, facts: NodeFacts): Promise<NodeFacts> {
@@ -70,6 +91,8 @@ async function assessNodes(admitted: Admitted<NodeReplacementInput>, context: Sc
         cluster: admitted.input.cluster,
         namespaces: null,
         age: 'any',
+        // Only the parent restores lost volumes.
+        ...((context.isPart || context.isPreview) && { region: admitted.settings.region }),
       });
       return {
         ...complete,
@@ -96,7 +119,9 @@ function findReasonToWait(
   );
   if (settling.length > 0) return `Kubernetes and EC2 do not agree yet: ${describeNodes(settling)}`;
   const missing =
-    kind === 'none' && !launches && findTerminated(facts, [], input).length === 0
+    kind === 'none' &&
+    !launches &&
+    findTerminated(facts, [], input).length + findUnjoined(facts, classified).length === 0
       ? describeMissingNodes(facts, classified)
       : [];
   return missing.length === 0 ? null : missing.join('; ');

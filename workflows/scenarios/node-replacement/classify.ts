@@ -29,6 +29,8 @@ export interface ClassifiedNode {
   readonly state: NodeState;
   /** Its instance still runs, so terminating it needs approval. */
   readonly isHung?: true;
+  /** The Terminate process of its group is suspended. */
+  readonly isProtected?: true;
 }
 
 /** The fields that classification needs. Healthy nodes have only these. */
@@ -86,6 +88,9 @@ function classifyEach({ cluster, cloud }: NodeFacts): readonly ClassifiedNode[] 
       group.leftAlone.map(({ instanceId, lifecycle }) => [instanceId, lifecycle] as const),
     ),
   );
+  const protectedGroups = new Set(
+    cloud.groups.flatMap(({ name, suspended }) => (suspended.includes('Terminate') ? name : [])),
+  );
   return [...cluster.nodes, ...plain].map((node) => {
     const { instanceId } = node;
     const machine = instanceId === null ? null : (machines.get(instanceId) ?? healthyInstance(instanceId));
@@ -98,6 +103,7 @@ function classifyEach({ cluster, cloud }: NodeFacts): readonly ClassifiedNode[] 
       machine,
       group,
       lifecycle,
+      ...(protectedGroups.has(group ?? '') && { isProtected: true as const }),
       state: state !== 'dead' && isChanging(node, machine) ? 'changing' : state,
     };
   });

@@ -21,13 +21,21 @@ import {
   listKubeletMessages,
   summarizeStates,
 } from './skipped-nodes.ts';
-import { type Candidate, getDefaultWaveSize, planWaves, smallestWave, type WaveLimits } from './waves.ts';
+import { explainBusy, findUnjoined } from './unresized.ts';
+import {
+  type Candidate,
+  getDefaultWaveSize,
+  planUnresizedWaves,
+  planWaves,
+  smallestWave,
+  type WaveLimits,
+} from './waves.ts';
 
 const defaults = {
   podsPerNode: 30,
   maxUnhealthyPercent: 20,
   joinTimeoutSeconds: 600,
-  launchPatienceSeconds: 120,
+  launchPatienceSeconds: 60,
   drainTimeoutSeconds: 600,
   stuckPodSeconds: 90,
 };
@@ -93,7 +101,10 @@ function planReplacement(
   const refused = findDrainRefusal(facts, classified, input.drainNodes ?? []);
   if (refused !== null) return refuse(refused.code, refused.message);
   const drained = findNodesToDrain(classified, input.drainNodes ?? []);
-  const dead = findDeadNodes(classified, cloud.groups, outsideGroups.length > 0);
+  const deadNodes = findDeadNodes(classified, outsideGroups.length > 0);
+  // They need an approval, which must not delay other work.
+  const hasWork = deadNodes.length + drained.length + outsideGroups.length > 0 || input.desiredCapacity !== undefined;
+  const dead = hasWork || findTerminated(facts, [], input).length > 0 ? deadNodes : findUnjoined(facts, classified);
   const replaced = [...dead, ...drained];
   const groups = planGroups(facts, classified, replaced, input.desiredCapacity ?? null);
   const names = groups.map(({ name }) => name).join(', ');
@@ -125,22 +136,25 @@ function planReplacement(
     );
     return verdict.kind === 'refuse' ? { ...verdict, ...adviseOnSkipped(input, classified) } : verdict;
   }
+  const busy = new Set(cloud.groups.flatMap((group) => (explainBusy(group) === null ? [] : group.name)));
+  const inPlace = dead.filter(({ group, isUnjoined }) => isUnjoined || busy.has(group));
+  const launched = dead.filter((node) => !inPlace.includes(node));
   const involved = groups.filter(
-    ({ name, grownTo }) => grownTo !== null || replaced.some(({ group }) => group === name),
+    ({ name, grownTo }) => grownTo !== null || [...launched, ...drained].some(({ group }) => group === name),
   );
-  const stopped = cloud.groups.filter(
-    (group) => involved.some(({ name }) => name === group.name) && isSuspended(group),
-  );
-  if (stopped.length > 0) {
-    const processes = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
-    return refuse('launch-suspended', `Auto Scaling processes needed for a replacement are suspended: ${processes}`);
-  }
+  const unresized = groups.filter(({ name }) => inPlace.some(({ group }) => group === name));
+  const suspension = refuseSuspended(facts, involved, replaced);
+  if (suspension !== null) return suspension;
   const unreplaceable = findUnreplaceable(classified, scope);
   const work: ReplacementPlanData = {
     cluster: input.cluster,
     region: settings.region,
     groups: involved,
-    waves: planWaves(dead, drained, involved, waveLimits, drainLimits),
+    ...(unresized.length > 0 && { unresized }),
+    waves: [
+      ...planUnresizedWaves(inPlace, unresized, waveLimits),
+      ...planWaves(launched, drained, involved, waveLimits, drainLimits),
+    ],
     ...(terminated.length > 0 && { terminated }),
     ...(fenced.length > 0 && { fenced }),
     ...(karpenter !== null && { karpenter }),
@@ -163,12 +177,32 @@ function planReplacement(
     approval: input.approval,
     now,
   });
+  const withoutDead = dead.length > 0 ? 'instances have not joined the cluster' : 'no node is dead';
   const fallback =
-    fenced.length + terminated.length > 0
-      ? 'dead nodes that are not replaced still hold pods or volumes'
-      : 'no node is dead';
+    fenced.length + terminated.length > 0 ? 'dead nodes that are not replaced still hold pods or volumes' : withoutDead;
   const reason = 'reason' in extent ? `${extent.kind}: ${extent.reason}` : fallback;
   return { kind: 'proceed', reason: [reason, summarizeStates(classified), ...missing].join('; '), work, draft };
+}
+
+/** A group that is resized needs Launch, and every replacement needs Terminate. */
+function refuseSuspended(
+  { cloud }: NodeFacts,
+  resized: readonly GroupPlan[],
+  replaced: readonly Candidate[],
+): Verdict<never> | null {
+  const stopped = cloud.groups.filter(({ name, suspended }) => {
+    if (resized.some((one) => one.name === name))
+      return suspended.includes('Launch') || suspended.includes('Terminate');
+    return suspended.includes('Terminate') && replaced.some(({ group }) => group === name);
+  });
+  if (stopped.length === 0) return null;
+  const processes = stopped.map(({ name, suspended }) => `${name} (${suspended.join(', ')})`).join('; ');
+  const nodes = replaced.filter(({ group }) => stopped.some(({ name }) => name === group));
+  const what = nodes.length === 0 ? 'a replacement' : `the replacement of ${formatList(nodes.map(({ node }) => node))}`;
+  const running = nodes.flatMap(({ instanceId, isHung, isImpaired }) => (isHung || isImpaired ? instanceId : []));
+  const next = `Resume the processes and re-run. To free the pods and volumes without that, run \`aws ec2 stop-instances --force --instance-ids ${running.join(' ')}\`, and re-run once the instances are stopped.`;
+  const message = `Auto Scaling processes needed for ${what} are suspended: ${processes}`;
+  return refuse('launch-suspended', message, running.length === 0 ? undefined : next);
 }
 
 /** The run that would replace nodes which this one skips. */
@@ -246,23 +280,12 @@ function planGroups(
 
 /**
  * Dead workers with their groups. Control-plane and etcd nodes are never replaced, because this scenario does not
- * check quorum. Nodes of a suspended, refreshing or updating group are skipped if the run has other work.
+ * check quorum. Nodes of a group that terminates nothing are skipped if the run has other work.
  */
-function findDeadNodes(
-  classified: readonly ClassifiedNode[],
-  groups: NodeFacts['cloud']['groups'],
-  hasOtherWork: boolean,
-): readonly Candidate[] {
-  const all = classified.flatMap((one) => (one.state === 'dead' ? (toCandidate(one) ?? []) : []));
-  const busy = new Set(
-    groups.filter((one) => isSuspended(one) || one.refresh !== null || one.busyNodeGroup).map(({ name }) => name),
-  );
-  const free = all.filter(({ group }) => !busy.has(group));
-  return free.length > 0 || hasOtherWork ? free : all;
-}
-
-function isSuspended({ suspended }: NodeFacts['cloud']['groups'][number]): boolean {
-  return suspended.includes('Launch') || suspended.includes('Terminate');
+function findDeadNodes(classified: readonly ClassifiedNode[], hasOtherWork: boolean): readonly Candidate[] {
+  const all = classified.filter((one) => one.state === 'dead' && toCandidate(one) !== null);
+  const free = all.filter(({ isProtected }) => !isProtected);
+  return (free.length > 0 || hasOtherWork ? free : all).flatMap((one) => toCandidate(one) ?? []);
 }
 
 /** Why the named nodes cannot be drained, or null. An unresponsive kubelet would never stop the evicted pods. Pure. */
@@ -312,6 +335,7 @@ function toCandidate({ node, machine, group, state, isHung }: ClassifiedNode): C
     pods,
     ready: state === 'alive',
     ...(isHung && { isHung }),
+    ...(state === 'dead' && !isHung && machine.state === 'running' && { isImpaired: true }),
   };
 }
 
@@ -329,6 +353,9 @@ export function identifyPlan(work: ReplacementPlanData, facts: NodeFacts, input:
   const { controlPlane, repairers, shiftedZones } = facts.cluster;
   return {
     ...work,
+    // Neither changes what is terminated. Leaving them out keeps an approval given before an upgrade from 0.4.0 valid.
+    launchPatienceSeconds: input.launchPatienceSeconds ?? 120,
+    waves: work.waves.map((wave) => ({ ...wave, nodes: wave.nodes.map(({ isImpaired: _state, ...node }) => node) })),
     failingBefore: undefined,
     lostVolumes: identifyLostVolumes(work.lostVolumes),
     statefulNodes: classified

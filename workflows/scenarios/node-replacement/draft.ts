@@ -9,6 +9,7 @@ import { listDrainWarnings } from './kept-nodes.ts';
 import { estimateDataLoss, listLocalApprovalReasons, listLocalWarnings } from './local-plan.ts';
 import type { NodeFacts, Wave } from './model.ts';
 import { listDeadInstances, listWaveNodes, type ReplacementPlanData } from './model.ts';
+import { listUnjoinedApprovalReasons, listUnjoinedIds, listUnresizedWarnings } from './unresized.ts';
 
 export interface DraftParts {
   readonly work: ReplacementPlanData;
@@ -24,6 +25,9 @@ export interface DraftParts {
 /** Limits the per-node warnings, so that the plan for a mass failure stays readable. */
 const maxListedNodes = 20;
 
+export const failedLaunchWarning =
+  'if no new node becomes Ready and other nodes have room for the pods, the dead instances are terminated anyway, and the result is partial';
+
 /** The plan text. Pure. */
 export function draftPlan(parts: DraftParts): PlanDraft {
   const { work, classified } = parts;
@@ -31,7 +35,8 @@ export function draftPlan(parts: DraftParts): PlanDraft {
   const dead = listWaveNodes(work, 'dead');
   const drained = listWaveNodes(work, 'drained');
   const replaced = new Set(listDeadInstances(work));
-  const { repairers, shiftedZones = [] } = parts.facts.cluster;
+  const { repairers, unaffectedRepairers = [], shiftedZones = [] } = parts.facts.cluster;
+  const touched = [...work.groups, ...(work.unresized ?? [])].map(({ name }) => name);
   const paused = work.karpenter?.nodePools.map((name) => `Karpenter NodePool ${name}`) ?? [];
   const ours = classified.filter(({ node }) => replaced.has(node.instanceId ?? ''));
   const reasons = listApprovalReasons(parts, ours);
@@ -49,6 +54,7 @@ export function draftPlan(parts: DraftParts): PlanDraft {
     ...(reasons.length > 0 && { approvalBecause: reasons.join('; ') }),
     warnings: [
       ...listLocalWarnings(work.lostVolumes, parts.facts.local),
+      ...listUnresizedWarnings(work, parts.facts),
       ...listDrainWarnings(work, parts.facts),
       ...(work.fenced ?? []).slice(0, maxListedNodes).flatMap(listFenceWarnings),
       ...(work.karpenter === undefined ? [] : listKarpenterWarnings(work.karpenter)),
@@ -70,15 +76,18 @@ export function draftPlan(parts: DraftParts): PlanDraft {
         ? [`only ${ready} of ${members} control-plane nodes are Ready: see etcd-restore first`]
         : []),
       ...repairers
-        .filter((name) => !paused.includes(name))
+        .filter((name) => !paused.includes(name) && !unaffectedRepairers.includes(name))
         .map((name) => `${name} also replaces nodes: pause it during this recovery`),
-      ...parts.facts.cloud.groups.flatMap(({ name, launchHooks, warmPool, lastFailure }) => [
-        ...(launchHooks.length === 0
-          ? []
-          : [`group ${name}: launches wait for lifecycle hook ${launchHooks.join(', ')}`]),
-        ...(lastFailure === null ? [] : [`group ${name}: a launch failed recently: ${lastFailure}`]),
-        ...(warmPool ? [`group ${name} has a warm pool: launches may come from it`] : []),
-      ]),
+      ...(dead.length === 0 ? [] : [failedLaunchWarning]),
+      ...parts.facts.cloud.groups
+        .filter(({ name }) => touched.includes(name))
+        .flatMap(({ name, launchHooks, warmPool, lastFailure }) => [
+          ...(launchHooks.length === 0
+            ? []
+            : [`group ${name}: launches wait for lifecycle hook ${launchHooks.join(', ')}`]),
+          ...(lastFailure === null ? [] : [`group ${name}: a launch failed recently: ${lastFailure}`]),
+          ...(warmPool ? [`group ${name} has a warm pool: launches may come from it`] : []),
+        ]),
     ],
   };
 }
@@ -87,7 +96,10 @@ export function describeStatefulNode({ name, statefulPods = 0, attachments = 0 }
   return `${name} has ${plural(statefulPods, 'StatefulSet pod')} and ${plural(attachments, 'attached volume')}; pods are force-deleted and volumes detached only after EC2 confirms that the instance is down`;
 }
 
-function summarizeWaves({ waves, groups }: ReplacementPlanData, dead: number, drained: number): readonly string[] {
+function summarizeWaves(work: ReplacementPlanData, dead: number, drained: number): readonly string[] {
+  const { waves, groups } = work;
+  const unjoined = listUnjoinedIds(work).length;
+  if (unjoined > 0) return [`Terminate and replace ${plural(unjoined, 'instance')} that never joined the cluster`];
   const grown = groups.filter(({ grownTo, desired }) => grownTo !== null && grownTo > desired);
   const growth = grown.map(({ name, desired, grownTo }) => `${name} from ${desired} to ${grownTo}`).join(', ');
   const which = [...(dead > 0 ? [`${dead} dead`] : []), ...(drained > 0 ? [`${drained} live`] : [])].join(' and ');
@@ -103,6 +115,7 @@ function listApprovalReasons(parts: DraftParts, replaced: readonly ClassifiedNod
   const isMassFailure = parts.approval !== 'required' && getShare(open, parts) > parts.maxUnhealthyPercent;
   return [
     ...listLocalApprovalReasons(parts.work.lostVolumes),
+    ...listUnjoinedApprovalReasons(parts.work),
     ...(hung.length === 0
       ? []
       : [
@@ -137,12 +150,14 @@ function listPreconditions(parts: DraftParts): Precondition[] {
   return [
     {
       name: 'a mass failure needs approval',
+      problem: 'too many nodes are dead',
       blocking: true,
       met: true,
       detail: describeShare(countUnreplaced(parts), parts),
     },
     {
       name: 'no instance refresh is in progress',
+      problem: 'a group that must be resized has an instance refresh',
       blocking: true,
       fix: 'Wait for the instance refresh, or cancel it with `aws autoscaling cancel-instance-refresh`, then re-run.',
       met: refreshed.length === 0,
@@ -150,12 +165,18 @@ function listPreconditions(parts: DraftParts): Precondition[] {
     },
     ...updated.map(({ name, status }) => ({
       name: `EKS is not changing managed node group ${name}`,
+      problem: `EKS is changing managed node group ${name}, which must be resized`,
       blocking: true,
       fix: `Wait until \`aws eks describe-nodegroup\` shows ACTIVE or DEGRADED for ${name}, then re-run.`,
       met: false,
       detail: `its status is ${status}`,
     })),
     ...checkPlacement(facts.drain?.placement),
+    ...(facts.drain?.budgets ?? []).map(({ description, fix }) => ({
+      name: 'PodDisruptionBudgets allow the drain',
+      problem: 'the drain will wait for a budget',
+      ...{ blocking: false, met: false, detail: description, fix },
+    })),
     // Karpenter chooses the instance types, so its launches cannot be estimated.
     ...(work.karpenter !== undefined && work.groups.length === 0 ? [] : [vcpuPrecondition(work, facts)]),
   ];
@@ -163,19 +184,22 @@ function listPreconditions(parts: DraftParts): Precondition[] {
 
 /** The Service Quotas code for running On-Demand vCPUs of the standard instance families. */
 const code = 'L-1216C47A';
-const name = `the vCPU quota ${code} covers the launches`;
+const about = {
+  name: `the vCPU quota ${code} covers the launches`,
+  problem: `the vCPU quota ${code} may not cover the launches`,
+} as const;
 
 type KnownQuota = Exclude<VcpuQuota, { readonly unread: string }>;
 
 /**
- * Checks that the launches fit within the vCPU quota. Blocks only if the first wave does not fit; a later wave stops
- * with `quota-exceeded` until the quota is raised. Pure.
+ * Checks that the launches fit within the vCPU quota. Blocks only if the run begins with a launch that nothing can do without:
+ * the pods of dead nodes may fit elsewhere, and a later wave waits until the quota is raised. Pure.
  */
 function vcpuPrecondition(work: ReplacementPlanData, { quota, cloud }: NodeFacts): Precondition {
-  if (quota === null) return { name, blocking: false, met: true, detail: 'nothing is launched' };
+  if (quota === null) return { ...about, blocking: false, met: true, detail: 'nothing is launched' };
   if ('unread' in quota)
     return {
-      name,
+      ...about,
       blocking: false,
       fix: 'Grant `servicequotas:GetServiceQuota` to the worker’s IAM role.',
       met: false,
@@ -191,29 +215,41 @@ function vcpuPrecondition(work: ReplacementPlanData, { quota, cloud }: NodeFacts
   for (const [index, wave] of work.waves.entries()) {
     const needed = used + countLaunchedVcpus(wave, work, quota);
     if (needed > quota.limit)
-      return quotaExceeded(quota, needed, `wave ${index + 1} of ${work.waves.length}`, index === 0, unknownNote);
+      return quotaExceeded(
+        quota,
+        needed,
+        `wave ${index + 1} of ${work.waves.length}`,
+        { isFirst: index === 0, isNeeded: wave.kind === 'drained' },
+        unknownNote,
+      );
     used = needed - countFreedVcpus(wave, quota, running);
   }
   const needed =
     used +
     work.groups.reduce((sum, group) => sum + countAddedNodes(group) * (getVcpusPerInstance(quota, group.name) ?? 0), 0);
   if (needed > quota.limit)
-    return quotaExceeded(quota, needed, 'the added nodes', work.waves.length === 0, unknownNote);
-  return { name, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs in use${unknownNote}` };
+    return quotaExceeded(
+      quota,
+      needed,
+      'the added nodes',
+      { isFirst: work.waves.length === 0, isNeeded: true },
+      unknownNote,
+    );
+  return { ...about, blocking: false, met: true, detail: `${quota.used} of ${quota.limit} vCPUs in use${unknownNote}` };
 }
 
 function quotaExceeded(
   { used, limit }: KnownQuota,
   needed: number,
   what: string,
-  blocking: boolean,
+  { isFirst, isNeeded }: { readonly isFirst: boolean; readonly isNeeded: boolean },
   unknownNote: string,
 ): Precondition {
-  const lower = blocking ? ', or lower maxParallel or desiredCapacity' : '';
+  const lower = isFirst ? ', or lower maxParallel or desiredCapacity' : '';
   const detail = `${used} of ${limit} vCPUs in use, and ${what} would need ${needed}${unknownNote}`;
   return {
-    name,
-    blocking,
+    ...about,
+    blocking: isFirst && isNeeded,
     fix: `Request an increase of EC2 quota ${code} to ${needed} in Service Quotas${lower}.`,
     met: false,
     detail,

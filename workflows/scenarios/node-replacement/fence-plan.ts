@@ -7,11 +7,11 @@ import type { NodeReplacementInput } from './contract.ts';
 import type { FencedNode, NodeFacts } from './model.ts';
 
 /**
- * Whether the node is in scope but never replaced: a control-plane node, or a node with neither a known Auto Scaling group nor a NodeClaim. A run that
- * names `autoScalingGroups` touches no node outside them.
+ * Whether the node is in scope but never replaced: a control-plane node, a node whose group terminates nothing, or one with neither a
+ * known Auto Scaling group nor a NodeClaim. A run that names `autoScalingGroups` touches no node outside them.
  */
 export function isFenceOnly(one: ClassifiedNode, { autoScalingGroups }: NodeReplacementInput): boolean {
-  if (one.group !== null) return one.node.controlPlane === true;
+  if (one.group !== null) return one.node.controlPlane === true || one.isProtected === true;
   return autoScalingGroups === undefined && !isKarpenterNode(one);
 }
 
@@ -31,7 +31,8 @@ export function findFenceCandidates(
       instanceId: machine.instanceId,
       instanceState: machine.state,
       controlPlane: node.controlPlane === true,
-      ...(!node.controlPlane && machine.group !== null && { unlistedGroup: machine.group }),
+      ...(!node.controlPlane && one.group === null && machine.group !== null && { unlistedGroup: machine.group }),
+      ...(!node.controlPlane && one.group !== null && { suspendedGroup: one.group }),
       notReadySince: node.since ?? null,
       workloads: [],
       pinnedPods: [],
@@ -85,7 +86,10 @@ export function summarizeFencing(nodes: readonly FencedNode[]): string {
 
 export function listFenceWarnings(node: FencedNode): readonly string[] {
   const { node: name, instanceId, instanceState, controlPlane, workloads, pinnedPods, unmanagedPods } = node;
-  const reason = controlPlane ? 'is a control-plane node' : 'is in no Auto Scaling group of the inventory';
+  const ofWorker = node.suspendedGroup
+    ? 'is in a group whose Terminate process is suspended'
+    : 'is in no Auto Scaling group of the inventory';
+  const reason = controlPlane ? 'is a control-plane node' : ofWorker;
   const moved = formatList(workloads.map((one) => `${one.kind} ${one.namespace}/${one.name}`));
   return [
     `${name} (${instanceId}, ${instanceState}) ${reason}, so it is not replaced and stays down. ${describeRepair(node)}`,
@@ -100,7 +104,15 @@ export function listFenceWarnings(node: FencedNode): readonly string[] {
 }
 
 /** What the operator does about the node itself. */
-export function describeRepair({ instanceId, instanceState, controlPlane, unlistedGroup }: FencedNode): string {
+export function describeRepair({
+  instanceId,
+  instanceState,
+  controlPlane,
+  unlistedGroup,
+  suspendedGroup,
+}: FencedNode): string {
+  if (suspendedGroup !== undefined)
+    return `To replace it, resume the Terminate process of group ${suspendedGroup}, then re-run.`;
   if (unlistedGroup !== undefined)
     return `To replace it, add its Auto Scaling group ${unlistedGroup} to the inventory, or re-run with \`autoScalingGroups: ["${unlistedGroup}"]\`.`;
   if (instanceState === 'terminated') {

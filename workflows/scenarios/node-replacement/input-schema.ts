@@ -64,7 +64,9 @@ export const inputSchema = z
       .describe('Maximum time from a launch until the node is Ready. Default: 600.'),
     launchPatienceSeconds: seconds(5)
       .optional()
-      .describe('How long launches may fail before the step waits for an operator. Default: 120.'),
+      .describe(
+        'How long launches may fail before the step continues without them, or waits for an operator. Default: 60.',
+      ),
   })
   .refine(
     ({ desiredCapacity, autoScalingGroups }) => desiredCapacity === undefined || autoScalingGroups !== undefined,

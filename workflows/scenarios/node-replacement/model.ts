@@ -47,6 +47,8 @@ export interface NodeFacts {
   readonly local?: LocalData;
   /** Absent when no node is drained. */
   readonly drain?: DrainPreview;
+  /** The workloads on the dead nodes that are replaced, as `namespace/name`. For display only. */
+  readonly affected?: readonly string[];
   /** Null where nothing would be launched. */
   readonly quota: VcpuQuota | null;
 }
@@ -72,6 +74,8 @@ export interface Wave {
   readonly nodes: readonly PlannedNode[];
   /** For each group, the temporary desired capacity and the number of Ready nodes required before any termination. */
   readonly groups: readonly { readonly name: string; readonly desired: number; readonly ready: number }[];
+  /** Nothing is launched first, and the groups replace the terminated instances by themselves. */
+  readonly keepsSize?: true;
 }
 
 /** A dead node that is fenced so that its pods can move. Its instance and its Node object are kept. */
@@ -80,6 +84,8 @@ export interface FencedNode extends NodeRef, NodeWorkloads {
   readonly controlPlane: boolean;
   /** Its Auto Scaling group, which the inventory lacks. */
   readonly unlistedGroup?: string;
+  /** Its Auto Scaling group, whose Terminate process is suspended. */
+  readonly suspendedGroup?: string;
   /** ISO 8601; null where Kubernetes does not report it. */
   readonly notReadySince: string | null;
 }
@@ -113,6 +119,8 @@ export interface ReplacementPlanData {
   readonly cluster: string;
   readonly region: string;
   readonly groups: readonly GroupPlan[];
+  /** The groups of the waves with `keepsSize`. Absent when there are none. */
+  readonly unresized?: readonly GroupPlan[];
   readonly waves: readonly Wave[];
   /** Absent when there are none. */
   readonly fenced?: readonly FencedNode[];
@@ -140,6 +148,10 @@ export interface ReplacementStepState {
   grown: boolean;
   /** By the number of a wave of live nodes. */
   drains?: Record<number, Pick<DrainPlacement, 'kept' | 'surplus'>>;
+  /** The groups whose new nodes have not been awaited yet. */
+  launching?: Wave['groups'];
+  /** By group: why its new nodes did not become Ready. */
+  shortfalls?: Record<string, { readonly cause: string; readonly fix: string }>;
 }
 
 /** Instances of the dead nodes that are replaced, by their groups or by Karpenter. */

@@ -91,8 +91,8 @@ function remarkOn(one: ClassifiedNode): Remark | null {
       if (group === null && node.computeType !== undefined) return unreplaceableRemarks[node.computeType];
       if (group === null) return remarkOnUnlisted(machine?.group ?? null);
       return {
-        what: 'dead, in a group that is being updated or refreshed or whose Launch or Terminate is suspended',
-        next: 're-run after the update or refresh has finished, or the process is resumed',
+        what: 'dead, in a group whose Terminate process is suspended',
+        next: 'resume the process or stop the instance, then re-run',
       };
     case 'partitioned':
       if (machine?.state === 'missing') {

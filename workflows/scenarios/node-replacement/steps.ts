@@ -1,15 +1,22 @@
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createFenceSteps, createRescheduleSteps } from './fence-steps.ts';
 import { createKarpenterSteps, createPauseSteps } from './karpenter-steps.ts';
+import { waitForReplacements } from './launches.ts';
 import { listDestroyed } from './local-plan.ts';
-import { listWaveNodes, type ReplacementPlanData, type ReplacementStepState, type Wave } from './model.ts';
+import {
+  type GroupPlan,
+  listWaveNodes,
+  type ReplacementPlanData,
+  type ReplacementStepState,
+  type Wave,
+} from './model.ts';
 import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
 import { createReleaseSteps } from './terminated.ts';
-import { identityOf, waitForReplacements, waveSteps } from './wave-steps.ts';
+import { identityOf, waveSteps } from './wave-steps.ts';
 
 /**
  * Suspends the groups' own replacement. Each wave then launches capacity, fences the old nodes meanwhile or drains them
- * afterwards, and only then terminates them. Waves are sequential, so instances that do not join stop the run.
+ * afterwards, and then terminates them. Waves are sequential, so instances that do not join stop the run if pods need them.
  * Fence-only nodes follow the dead waves, which provide capacity for their pods, and precede the drains, which a
  * PodDisruptionBudget would block while those pods are down. Karpenter's nodes are the last of the dead ones, because
  * its controller usually runs on the others.
@@ -23,6 +30,7 @@ export function steps(
     work.waves.flatMap((wave, index) => (wave.kind === kind ? waveSteps(work, index, memory, context) : []));
   return [
     ...(work.groups.length === 0 ? [] : [suspendGroupsStep(work, memory, context)]),
+    ...(work.unresized === undefined ? [] : [tagGroupsStep(work, work.unresized, context)]),
     ...createPauseSteps(work, context),
     // Concurrently with the first launch.
     ...listWaveSteps('dead').toSpliced(1, 0, ...createReleaseSteps(work, context)),
@@ -68,6 +76,27 @@ function suspendGroupsStep(work: ReplacementPlanData, memory: ReplacementStepSta
         ...identity,
         groups: work.groups.map(({ name, min, max, desired }) => ({ name, min, max, desired })),
       }),
+  };
+}
+
+function tagGroupsStep(work: ReplacementPlanData, groups: readonly GroupPlan[], context: ScenarioContext): Step {
+  const identity = identityOf(work, context);
+  const target = groups.map(({ name }) => name).join(', ');
+  const released = groups.map(({ name, members }) => ({ name, desired: null, formerMembers: members }));
+  const sizes = groups.map(({ name, min, max, desired }) => ({ name, min, max, desired }));
+  return {
+    id: 'tag-groups',
+    title: 'Tag the Auto Scaling groups that are not resized, so that IAM allows the termination',
+    target,
+    effect: 'change',
+    expectedSeconds: 1,
+    skippable: false,
+    undo: {
+      kind: 'put-back',
+      title: `Remove the tags of ${target}`,
+      run: () => releaseGroups({ ...identity, groups: released, dead: [] }),
+    },
+    run: () => holdGroups({ ...identity, groups: sizes, tagsOnly: true }),
   };
 }
 

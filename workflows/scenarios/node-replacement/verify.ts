@@ -28,10 +28,11 @@ export function checks(work: ReplacementPlanData, memory: ReplacementStepState):
     ...createKeptNodeChecks(work, memory),
     ...createLostVolumeChecks(work, memory),
     ...work.groups.flatMap((group) => [
-      createCapacityCheck(memory, group, readState),
+      createCapacityCheck(work, memory, group, readState),
       ...createOtherMembersChecks(work, group, readState),
     ]),
-    ...(work.groups.length === 0 ? [] : [createDeadNodesEmptyCheck(work, readState)]),
+    ...(work.unresized ?? []).map((group) => createCapacityCheck(work, memory, group, readState)),
+    ...(listGroupNames(work).length === 0 ? [] : [createDeadNodesEmptyCheck(work, readState)]),
     ...createReleaseChecks(work),
     ...createKarpenterChecks(work),
     ...createRescheduleChecks(work),
@@ -101,12 +102,16 @@ type ClusterState = Awaited<ReturnType<typeof readClusterState>>;
 
 async function readClusterState(work: ReplacementPlanData) {
   const { cluster, region } = work;
-  const names = work.groups.map(({ name }) => name);
-  const { groups } = await readGroups({ cluster, region, groups: names, instanceIds: [] });
+  const { groups } = await readGroups({ cluster, region, groups: listGroupNames(work), instanceIds: [] });
   return { groups, nodes: await readNodes({ cluster, named: [] }) };
 }
 
+function listGroupNames({ groups, unresized = [] }: ReplacementPlanData): string[] {
+  return [...new Set([...groups, ...unresized].map(({ name }) => name))];
+}
+
 function createCapacityCheck(
+  { cluster }: ReplacementPlanData,
   memory: ReplacementStepState,
   planned: GroupPlan,
   readState: () => Promise<ClusterState>,
@@ -119,7 +124,8 @@ function createCapacityCheck(
   } as const;
   return {
     ...about,
-    run: async (): Promise<Evidence> => {
+    isAboutCapacity: true,
+    run: async () => {
       const { groups, nodes } = await readState();
       const group = groups.find((one) => one.name === name);
       if (group === undefined) return { ...about, outcome: 'disproved', detail: 'the group no longer exists' };
@@ -129,7 +135,20 @@ function createCapacityCheck(
       // Other controllers may resize the group. A scale-down lowers the target; nodes of a scale-up are not waited for.
       const right = group.heldBy === null && joined >= Math.min(desired, group.desired) - planned.leftAlone.length;
       const detail = `min ${group.min}, max ${group.max}, desired ${group.desired}, ${plural(joined, 'Ready node')}, suspended: ${group.suspended.join(', ') || 'none'}`;
-      return { ...about, outcome: right ? 'proved' : 'disproved', detail };
+      const shortfall = memory.shortfalls?.[name];
+      if (right || shortfall === undefined) return { ...about, outcome: right ? 'proved' : 'disproved', detail };
+      const input = { cluster, autoScalingGroups: [name] };
+      const advice = adviseRecovery(
+        'node-replacement',
+        input,
+        (command) => `${shortfall.fix} Then refill the group with: ${command}`,
+      );
+      return {
+        ...about,
+        outcome: 'disproved',
+        detail: `${joined} of ${plural(desired, 'node')} Ready; ${shortfall.cause}`,
+        ...advice,
+      };
     },
   };
 }

@@ -4,18 +4,12 @@ import { formatList, plural } from '../../../lib/text.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeKeptNode } from './kept-nodes.ts';
-import {
-  getApprovedLoss,
-  listWaveNodes,
-  type ReplacementPlanData,
-  type ReplacementStepState,
-  type Wave,
-} from './model.ts';
+import { awaitPostponedLaunches, awaitRoom, type WaveRun, waitForReplacements } from './launches.ts';
+import { getApprovedLoss, type ReplacementPlanData, type ReplacementStepState, type Wave } from './model.ts';
 import {
   clearNodes,
   drainNodes,
   fenceNodes,
-  hasRoomElsewhere,
   limits,
   placeDrainedPods,
   raiseCapacity,
@@ -23,7 +17,6 @@ import {
   uncordonNodes,
   unfenceNodes,
   waitPodsStarted,
-  waitReplacements,
 } from './proxies.ts';
 
 /** One round reaches every zone of a balanced group, and a second the fullest zone of an unbalanced one. */
@@ -31,11 +24,7 @@ const extraLaunchRounds = 2;
 /** For each group and round: enough for a default wave whose nodes are all in one of three zones. */
 const maxExtraLaunches = 20;
 
-interface WaveContext {
-  readonly work: ReplacementPlanData;
-  readonly wave: Wave;
-  readonly memory: ReplacementStepState;
-  readonly context: ScenarioContext;
+interface WaveContext extends WaveRun {
   /** From 1. */
   readonly number: number;
   /** `Wave 3 of 12`. */
@@ -61,19 +50,21 @@ export function waveSteps(
     title: `Wave ${number} of ${work.waves.length}`,
     target: formatList(wave.nodes.map(({ node }) => node)),
   };
-  return wave.kind === 'dead'
-    ? [launchStep(about), fenceStep(about), terminateStep(about), emptyStep(about)]
-    : [launchStep(about), drainStep(about), terminateStep(about)];
+  if (wave.kind === 'drained') return [launchStep(about), drainStep(about), terminateStep(about)];
+  const ending = [fenceStep(about), terminateStep(about), emptyStep(about)];
+  return wave.keepsSize ? ending : [launchStep(about), ...ending];
 }
 
 export function identityOf({ cluster, region }: ReplacementPlanData, { recoveryId, workflowId }: ScenarioContext) {
   return { cluster, region, recoveryId, workflowId };
 }
 
-function launchStep({ work, wave, context, number, title }: WaveContext): Step {
+function launchStep(about: WaveContext): Step {
+  const { work, wave, context, number, title } = about;
+  const isRunning = wave.nodes.some(({ isHung, isImpaired }) => isHung || isImpaired);
   return {
     id: `launch-${number}`,
-    title: `${title}: launch replacements and wait until ${isHung(wave) ? 'the pods have room' : 'they are Ready'}`,
+    title: `${title}: launch replacements and wait until ${isRunning ? 'the pods have room' : 'they are Ready'}`,
     target: wave.groups.map(({ name, desired }) => `${name} to ${desired}`).join(', '),
     effect: 'create',
     expectedSeconds: 120,
@@ -82,12 +73,7 @@ function launchStep({ work, wave, context, number, title }: WaveContext): Step {
     undo: null,
     run: async () => {
       await raiseGroups(work, wave.groups, context);
-      if (
-        mayTerminateEarly(wave) &&
-        (await hasRoomElsewhere({ cluster: work.cluster, nodes: wave.nodes.map(({ node }) => node) }))
-      )
-        return 'other nodes have room for the pods while the replacements launch';
-      return waitForReplacements(work, wave.groups, context);
+      return awaitRoom(about);
     },
   };
 }
@@ -99,15 +85,6 @@ function raiseGroups(work: ReplacementPlanData, groups: Wave['groups'], context:
   });
 }
 
-function isHung({ nodes }: Wave): boolean {
-  return nodes.every((node) => node.isHung);
-}
-
-/** A hung node keeps its volumes until its instance has ended, so each second of the launch would be downtime. */
-function mayTerminateEarly(wave: Wave): boolean {
-  return isHung(wave) && patched('terminates-hung-nodes-early');
-}
-
 function fenceStep({ work, wave, context, number, title, target }: WaveContext): Step {
   return {
     id: `fence-${number}`,
@@ -116,7 +93,7 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
     effect: 'delete',
     expectedSeconds: 30,
     // With the launch: pods move to free capacity at once, and volumes are detached before the new nodes are Ready.
-    concurrent: true,
+    ...(!wave.keepsSize && { concurrent: true }),
     skippable: true,
     undo: {
       kind: 'put-back',
@@ -229,18 +206,20 @@ function terminateStep(about: WaveContext): Step {
         ...getApprovedLoss(work),
         nodes: wave.nodes,
         as: kind,
+        ...(wave.keepsSize && { keepsSize: true }),
         limitSeconds: limits.terminated,
       });
       if (kind === 'drained' && !patched('clears-drained-nodes')) return ended;
       // Instances that were still running are terminated by now, so their nodes can be fenced.
       await fenceNodes({ ...identity, nodes: toNodeRefs(wave) });
       // A dead wave does this in a step of its own, which an operator can skip.
-      return kind === 'dead' ? ended : `${ended}; ${await removeNodes(work, wave, context)}`;
+      return kind === 'dead' ? ended : `${ended}; ${await removeNodes({ ...about, wave })}`;
     },
   };
 }
 
-function emptyStep({ work, wave, context, number, title, target }: WaveContext): Step {
+function emptyStep(about: WaveContext): Step {
+  const { number, title, target } = about;
   return {
     id: `empty-${number}`,
     title: `${title}: force-delete any pods left on the dead nodes, and wait for their replacements to start`,
@@ -249,20 +228,21 @@ function emptyStep({ work, wave, context, number, title, target }: WaveContext):
     expectedSeconds: 40,
     skippable: true,
     undo: null,
-    run: () => removeNodes(work, wave, context),
+    run: () => removeNodes(about),
   };
 }
 
 /** The end of every terminated instance: its volumes are released, and its pods and its Node are deleted. */
-async function removeNodes(work: ReplacementPlanData, wave: Wave, context: ScenarioContext): Promise<string> {
+async function removeNodes(run: WaveRun): Promise<string> {
+  const { work, wave, context } = run;
   const cleared = await clear(work, wave, context, 'all');
-  if (mayTerminateEarly(wave)) await waitForReplacements(work, wave.groups, context);
+  const launched = await awaitPostponedLaunches(run);
   const started = await waitPodsStarted({
     cluster: work.cluster,
     atMost: work.startingPods,
     limitSeconds: limits.started,
   });
-  return `${cleared}; ${started}`;
+  return [cleared, launched ?? [], started].flat().join('; ');
 }
 
 function clear(
@@ -277,28 +257,6 @@ function clear(
     which,
     patienceSeconds: work.stuckPodSeconds,
     limitSeconds: work.stuckPodSeconds + limits.empty,
-  });
-}
-
-export function waitForReplacements(
-  work: ReplacementPlanData,
-  groups: Wave['groups'],
-  { recoveryId }: ScenarioContext,
-): Promise<string> {
-  const names = new Set(groups.map(({ name }) => name));
-  const dead = work.waves.flatMap((wave) => (wave.kind === 'dead' ? wave.nodes : []));
-  // A live node that an earlier wave has kept may be NotReady.
-  const live = work.lostVolumes === undefined ? [] : listWaveNodes(work, 'drained');
-  const leftAlone = work.groups.flatMap((group) => (names.has(group.name) ? group.leftAlone : []));
-  return waitReplacements({
-    cluster: work.cluster,
-    region: work.region,
-    recoveryId,
-    groups: groups.map(({ name, ready }) => ({ name, ready })),
-    deadIds: dead.filter(({ group }) => names.has(group)).map(({ instanceId }) => instanceId),
-    notReadyIds: [...leftAlone, ...live.map(({ instanceId }) => instanceId)],
-    limitSeconds: work.joinTimeoutSeconds,
-    patienceSeconds: work.launchPatienceSeconds,
   });
 }
 

@@ -99,3 +99,19 @@ export function planWaves(
 function toPlannedNode({ pods: _pods, ready: _ready, ...planned }: Candidate): PlannedNode {
   return planned;
 }
+
+/** Waves that launch nothing. Each group must return to the Ready nodes that it had before these died. Pure. */
+export function planUnresizedWaves(
+  dead: readonly Candidate[],
+  groups: readonly GroupPlan[],
+  limits: WaveLimits,
+): readonly Wave[] {
+  return planWaves(dead, [], groups, limits).map((wave) => ({
+    ...wave,
+    groups: wave.groups.map((one) => ({
+      ...one,
+      desired: groups.find(({ name }) => name === one.name)?.desired ?? one.desired,
+    })),
+    keepsSize: true,
+  }));
+}

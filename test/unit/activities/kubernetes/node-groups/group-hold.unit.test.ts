@@ -8,7 +8,7 @@ import {
   ownSuspensions,
   readGroupHold,
 } from '../../../../../activities/kubernetes/node-groups/group-hold.ts';
-import { failureCode } from '../../../../../activities/kubernetes/node-groups/surge.ts';
+import { failureCode } from '../../../../../activities/kubernetes/node-groups/wait-replacements.ts';
 
 const former = { min: 1, max: 10, desired: 4, suspended: ['AZRebalance', 'Launch'] };
 

@@ -129,7 +129,7 @@ describe('nodes that are added', () => {
 it('the limits are those of the input, else the documented ones', () => {
   expect(proceed(inB).work).toMatchObject({
     joinTimeoutSeconds: 600,
-    launchPatienceSeconds: 120,
+    launchPatienceSeconds: 60,
     drainTimeoutSeconds: 600,
     stuckPodSeconds: 90,
     startingPods: 30,
