@@ -17,6 +17,7 @@ import { connectZonalShift } from '../activities/aws/zonal-shift/client.ts';
 import { createBackupToolActivities } from '../activities/backup-tools/activities.ts';
 import { createCoordinationActivities } from '../activities/coordination/activities.ts';
 import { createLeaseClient, knowsRun } from '../activities/coordination/client.ts';
+import { createOpenRuns } from '../activities/coordination/open-runs.ts';
 import { createDatabaseActivities } from '../activities/databases/activities.ts';
 import { createDrillActivities, defaultMetadataEndpoint, defaultProbeImage } from '../activities/drills/activities.ts';
 import { createEtcdActivities } from '../activities/etcd/cluster/activities.ts';
@@ -170,6 +171,7 @@ export function createAllActivities(
     }),
     coordination: createCoordinationActivities({
       leases,
+      runs: createOpenRuns(client, tolerantClient, () => Context.current().cancellationSignal),
       heartbeatIntervalMs: resolveHeartbeat(inventory.temporal).intervalMs,
     }),
     claims: createClaimActivities({ clusters, operatorsOf, nodeCloudOf, ec2Of }),

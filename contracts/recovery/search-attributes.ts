@@ -29,4 +29,6 @@ export interface ListedMemo {
    * passed.
    */
   readonly restoredFrom?: readonly string[];
+  /** What its plan would change, for the plans of other runs. Not set in a child recovery. */
+  readonly planned?: { readonly scopes: readonly string[]; readonly summary: string };
 }

@@ -1,6 +1,7 @@
 import { mergeInitializations } from '../../contracts/ebs-timing.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import {
+  describePrecondition,
   joinFixes,
   type Plan,
   type PlanDraft,
@@ -28,8 +29,8 @@ export function buildPlan(slug: string, identity: unknown, draft: PlanDraft, ste
     ...((isBilled || draft.initialization === undefined) && created),
     ...(stop > 0 && { downtimeSeconds: sumSeconds(lines.slice(stop)) }),
     ...(assumptions.length > 0 && { assumptions }),
-    preconditions: draft.preconditions.map(({ fix, ...rest }) =>
-      rest.met || fix === undefined ? rest : { ...rest, fix },
+    preconditions: draft.preconditions.map(({ fix, problem, ...rest }) =>
+      rest.met ? rest : { ...rest, problem, ...(fix !== undefined && { fix }) },
     ),
     hash: hashJson({ slug, identity, steps: lines.map(identifyStep), ...(isBilled && { isBilled }) }),
     steps: lines,
@@ -80,7 +81,7 @@ export function buildScenarioPlan<Input extends RecoveryInput, Facts, Work, Memo
   const built = buildPlan(scenario.slug, identifyWork(scenario, work, assessment), asked, steps);
   const plan = { ...built, scenario: scenario.slug, problem: draft.problem ?? reason };
   const unmet = draft.preconditions.filter(({ met, blocking }) => blocking && !met);
-  const description = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
+  const description = unmet.map(describePrecondition).join('; ');
   return { plan, because, unmet: unmet.length === 0 ? null : { message: description, next: joinFixes(unmet) } };
 }
 

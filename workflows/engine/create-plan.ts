@@ -9,8 +9,10 @@ import type { Remarks } from '../../contracts/recovery/result.ts';
 import type { Code } from '../../errors/codes.ts';
 import { formatList } from '../../lib/text.ts';
 import { buildScenarioPlan, type Planned } from './build-plan.ts';
+import { findDirectRuntime } from './direct-calls.ts';
 import { failureFacts } from './failure.ts';
 import { findMigration } from './migration/migration.ts';
+import { findOpenRuns, warnOfOpenRuns } from './open-runs.ts';
 import { withOutline } from './outline.ts';
 import { callPlanner } from './planner.ts';
 import { tryRead } from './retries.ts';
@@ -23,6 +25,8 @@ export interface PlanRequest<Input extends RecoveryInput, Facts> {
   readonly lostRunUnknown: boolean;
   readonly approved?: Facts | undefined;
   readonly fromHosts?: Facts | undefined;
+  /** The plan may be shown to an operator, so it names the other runs on its targets. */
+  readonly namesOpenRuns?: boolean;
 }
 
 /** Everything that the workflow needs from one assessment. JSON only. */
@@ -54,9 +58,12 @@ export async function requestPlan<Input extends RecoveryInput, Facts, Work, Memo
 /** Assesses, decides, and hashes the plan. Changes nothing. */
 export async function createPlan<Input extends RecoveryInput, Facts, Work, Memory>(
   scenario: Scenario<Input, Facts, Work, Memory>,
-  { admitted, lostRunUnknown, approved, fromHosts }: PlanRequest<Input, Facts>,
+  { admitted, lostRunUnknown, approved, fromHosts, namesOpenRuns }: PlanRequest<Input, Facts>,
   context: ScenarioContext,
 ): Promise<PlanOutcome<Facts, Work>> {
+  const leased = scenario.actsOn?.(admitted.input) ?? admitted.input.cluster;
+  const openRuns =
+    namesOpenRuns && findDirectRuntime() ? findOpenRuns(leased, context.workflowId).catch(() => []) : null;
   let facts: Facts;
   try {
     facts = await scenario.assess(admitted, context, approved, fromHosts);
@@ -71,9 +78,12 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
   const outcomeScope = scenario.outcomeScope?.(admitted.input, facts, verdict.kind === 'proceed' ? verdict.work : null);
   if (verdict.kind === 'nothing-to-do') return { ...verdict, outcomeScope };
   const { kind, work, reason } = verdict;
+  const childIds = verdict.draft.children?.map(({ workflowId }) => workflowId) ?? [];
+  const own = { workflowId: context.workflowId, scopes: scenario.scopes(work), childIds };
+  const others = openRuns === null ? [] : warnOfOpenRuns(await openRuns, own);
   const warned = {
     ...verdict.draft,
-    warnings: [...verdict.draft.warnings, ...warnOfFailing(outcomeScope?.failingBefore)],
+    warnings: [...others, ...verdict.draft.warnings, ...warnOfFailing(outcomeScope?.failingBefore)],
   };
   const draft = lostRunUnknown ? requireApprovalForUnknownRun(warned) : warned;
   const planned = buildScenarioPlan(scenario, { work, draft, reason }, { ...admitted, facts }, context);
@@ -97,7 +107,16 @@ export async function withDryRun<Work>(
   const added =
     read.kind === 'answer'
       ? read.answer
-      : [{ name: 'the dry run could be made', blocking: false, met: false, detail: read.because, fix: read.next }];
+      : [
+          {
+            name: 'the dry run could be made',
+            problem: 'the dry run failed',
+            blocking: false,
+            met: false,
+            detail: read.because,
+            fix: read.next,
+          },
+        ];
   return { ...verdict, draft: { ...draft, preconditions: [...draft.preconditions, ...added] } };
 }
 

@@ -71,7 +71,10 @@ export async function assess(
   const inBackups = listParts(seen).flatMap(({ part, foreseen }) =>
     part.slug === 'namespace-restore' && foreseen.kind === 'planned' ? (foreseen.failingBefore ?? []) : [],
   );
-  const failingBefore = [...inBackups, ...(reachable ? await findFailingWorkloads(search) : [])].slice(0, maxFailing);
+  const failingBefore = [
+    ...inBackups,
+    ...(reachable ? await findFailingWorkloads({ ...search, region: context.settings.region }) : []),
+  ].slice(0, maxFailing);
   const replacesNodes = listParts(seen).some(
     ({ part, foreseen }) => part.slug === 'node-replacement' && foreseen.kind === 'planned',
   );

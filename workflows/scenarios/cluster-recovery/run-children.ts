@@ -1,6 +1,6 @@
 /** Starts the child recoveries of a layer, each as soon as its dependencies allow, and records their results. */
 
-import { condition, isCancellation } from '@temporalio/workflow';
+import { condition, isCancellation, patched } from '@temporalio/workflow';
 import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
@@ -11,6 +11,7 @@ import { type ChildRecovery, isAlreadyStarted, runChildRecovery } from '../../en
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
+import { takeOverRun } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { startOf, subjectOf } from './children.ts';
 import type { Layer } from './contract.ts';
@@ -110,12 +111,12 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run, state?: C
     // A workload may need several child recoveries before it works.
     const memo = layer === 'control-plane' && context.isStepOpen?.('nodes') ? parentRecoversNodes : parentChecksOutcome;
     const child = { workflowType, workflowId, input: inputOf(planned, run), memo, state };
-    const result = await runChildRecovery(child, context);
+    const result = await runOrTakeOver(child, context);
     ended = { ...subject, ...summarizeResult(result), ...getMeasurements(result.report) };
     remember(workflowId, result.report, memory);
   } catch (error) {
     if (isCancellation(error)) ended = { ...subject, status: 'cancelled', detail: 'cancelled before it started' };
-    else if (isAlreadyStarted(error)) ended = { ...subject, ...heldByAnother };
+    else if (isAlreadyStarted(error)) ended = { ...subject, ...describeOtherRun(workflowId) };
     else {
       const { code, message, next } = failureFacts(error);
       ended = { ...subject, status: 'failed', detail: `${code}: ${message}`, next };
@@ -127,11 +128,24 @@ async function runChild(layer: Layer, planned: PlannedChild, run: Run, state?: C
   memory.ended[workflowId] = ended;
 }
 
-const heldByAnother = {
-  status: 'refused',
-  detail: 'scope-held: the same recovery was started separately and is still running',
-  next: 'Wait for it to finish or cancel it, then decide `retry` here or re-run this recovery.',
-} as const;
+/** The same recovery may have been started separately, as by an alert. If it has changed nothing yet, this one replaces it. */
+async function runOrTakeOver(child: ChildRecovery, context: ScenarioContext): Promise<PartResult> {
+  try {
+    return await runChildRecovery(child, context);
+  } catch (error) {
+    if (!isAlreadyStarted(error) || !patched('takes-over-open-runs')) throw error;
+    if (!(await takeOverRun({ workflowId: child.workflowId, by: context.workflowId }))) throw error;
+    return runChildRecovery(child, context);
+  }
+}
+
+function describeOtherRun(workflowId: string): Pick<ChildOutcome, 'status' | 'detail' | 'next'> {
+  return {
+    status: 'refused',
+    detail: 'scope-held: the same recovery was started separately and is still running',
+    next: `Follow it with \`rekindle watch ${workflowId}\`. If it does not recover, re-run this recovery.`,
+  };
+}
 
 function getMeasurements(report: PartReport | undefined): Partial<Pick<ChildOutcome, 'seconds' | 'recoveryPoint'>> {
   if (report === undefined) return {};

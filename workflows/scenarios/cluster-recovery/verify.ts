@@ -2,6 +2,7 @@ import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.
 import type { Claim, Evidence, Finding } from '../../../contracts/recovery/result.ts';
 import { type Check, listNoteChecks, type ScenarioContext } from '../../engine/scenario.ts';
 import { runConfiguredChecks } from '../../shared/database-checks/check-recovered.ts';
+import { startOf } from './children.ts';
 import type { Layer } from './contract.ts';
 import type { ChildOutcome, ClusterPlanData, ClusterStepState } from './model.ts';
 import { layerNames } from './model.ts';
@@ -17,10 +18,19 @@ const claims: Readonly<Record<Layer, Claim>> = {
 /** One check for each child recovery, based on its result. Its own report has the details. */
 export function checks(work: ClusterPlanData, memory: ClusterStepState, context: ScenarioContext): readonly Check[] {
   const { layers, well } = work;
+  const planned = new Set(layers.flatMap(({ parts }) => parts ?? []).map(({ part }) => startOf(part).workflowId));
+  // The summary of the result is that of the plan, which lacks these.
+  const isLate = (workflowId: string, { layer, status }: ChildOutcome): boolean =>
+    status === 'recovered' &&
+    !planned.has(workflowId) &&
+    layers.some((one) => one.layer === layer && one.parts !== null);
   const ended = Object.entries(memory.ended).map(([workflowId, one]) =>
     check(claims[one.layer], workflowId, () => ({
       ...outcomeOf(one),
-      notes: one.notes ?? [],
+      notes: [
+        ...(isLate(workflowId, one) ? [`Also recovered, by ${workflowId}: ${one.detail}`] : []),
+        ...(one.notes ?? []),
+      ],
       ...mergeNextActions([one]),
     })),
   );
