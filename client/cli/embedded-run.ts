@@ -105,7 +105,7 @@ async function recover(
     followed.why === 'person' &&
     !signal.aborted &&
     followed.last !== null &&
-    (await promptOperator(followed.last, steering, actor, signal))
+    (await promptOperator(followed.last, { recoveries, steering }, actor, signal))
   );
   if (broken !== null) throw broken;
   if (followed.kind === 'left') {

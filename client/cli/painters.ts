@@ -1,7 +1,7 @@
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import { display } from './output.ts';
 import type { Style } from './render/format.ts';
-import { fitToScreen, printable, type ScreenSize } from './render/format.ts';
+import { countRows, fitToScreen, printable, type ScreenSize } from './render/format.ts';
 import { heartbeat, renderBriefProgress, renderChanges, renderProgress } from './render/progress.ts';
 import { wrapLines } from './render/wrap.ts';
 
@@ -66,7 +66,7 @@ class TerminalPainter implements Painter {
   #draw(lines: readonly string[]): void {
     const over = this.#drawn > 0 ? `\u001b[${this.#drawn}A\u001b[0J` : '';
     this.#screen.write(`${over}${lines.join('\n')}\n`);
-    this.#drawn = lines.length;
+    this.#drawn = countRows(lines, this.#screen.size()?.columns ?? Infinity);
   }
 }
 

@@ -1,10 +1,11 @@
 import { createInterface } from 'node:readline/promises';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import type { Decision, Progress } from '../../contracts/recovery/progress.ts';
 import { ownValue } from '../../lib/objects.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { ClientError } from '../recoveries/client-error.ts';
-import type { Steerer } from '../recoveries/recovery-source.ts';
+import type { RunReader, Steerer } from '../recoveries/recovery-source.ts';
 import { removeServiceCommands } from './outcome.ts';
 import { display, printStderr, printWrapped, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
@@ -14,10 +15,10 @@ import { renderBriefPlan, renderPlan } from './render/plan.ts';
 const promptLines = 3;
 const abbreviations: Readonly<Record<string, string>> = { y: 'yes', n: 'no', d: 'details' };
 
-/** Prompts for the approval, step decision or resume that a recovery waits for. Returns false if nothing was sent. */
+/** Prompts for the approval, step decision or resume that a recovery waits for. Returns false if it still waits. */
 export async function promptOperator(
   progress: Progress,
-  steering: Steerer,
+  { recoveries, steering }: { readonly recoveries: ProgressReader; readonly steering: Steerer },
   actor: string,
   signal?: AbortSignal,
 ): Promise<boolean> {
@@ -26,13 +27,16 @@ export async function promptOperator(
   if (question === null) return false;
   const { about, details, words, answers } = question;
   const choices = [...Object.keys(answers), ...(details === undefined ? [] : ['details']), 'later'];
-  const ask = async (lines: readonly string[]): Promise<string> => {
+  const ask = async (lines: readonly string[]): Promise<string | typeof obsolete> => {
     printWrapped(['', ...lines], process.stderr);
-    const typed = (await promptLine(`\n${words} [${choices.join('/')}] `, signal))?.toLowerCase() ?? '';
+    const reply = await promptWhileOpen(`\n${words} [${choices.join('/')}] `, recoveries, progress, signal);
+    if (reply === obsolete) return reply;
+    const typed = reply?.toLowerCase() ?? '';
     return ownValue(abbreviations, typed) ?? typed;
   };
   let given = await ask(about);
   while (given === 'details' && details !== undefined) given = await ask(details);
+  if (given === obsolete) return true;
   const send = ownValue(answers, given);
   if (send === undefined) return false;
   try {
@@ -98,6 +102,45 @@ export function fitPlan(plan: Plan, progress: Progress): string[] {
     columns || 80,
     (rows || 30) - promptLines,
   );
+}
+
+type ProgressReader = Pick<RunReader, 'progress'>;
+
+/** The question was answered or withdrawn elsewhere. */
+export const obsolete = Symbol('obsolete');
+const questionPollMs = 1_000;
+
+/** Like `promptLine`, but ends as soon as the recovery no longer asks what `asked` shows, and prints what has happened. */
+export async function promptWhileOpen(
+  words: string,
+  recoveries: ProgressReader,
+  asked: Progress,
+  signal?: AbortSignal,
+): Promise<string | null | typeof obsolete> {
+  const over = new AbortController();
+  let latest = asked;
+  const watch = async (): Promise<void> => {
+    while (identifyQuestion(latest) === identifyQuestion(asked)) {
+      await pause(questionPollMs, undefined, { signal: over.signal });
+      // The answer itself reports a Temporal that is unreachable.
+      latest = await recoveries.progress(asked.workflowId).catch(() => latest);
+    }
+    over.abort();
+  };
+  watch().catch(() => {});
+  const reply = await promptLine(words, signal === undefined ? over.signal : AbortSignal.any([signal, over.signal]));
+  over.abort();
+  if (reply !== null || identifyQuestion(latest) === identifyQuestion(asked)) return reply;
+  const since = latest.recoveryId === asked.recoveryId ? latest.timeline.slice(asked.timeline.length) : [];
+  const event =
+    since.find(({ actor }) => actor !== null) ?? since.find(({ what }) => !what.startsWith('Notifications:'));
+  const what = event === undefined ? 'the recovery no longer waits' : [event.actor ?? [], event.what].flat().join(': ');
+  printWrapped(['', printable(`No answer is needed any more. ${what}`)], process.stderr);
+  return obsolete;
+}
+
+function identifyQuestion({ recoveryId, standstill, plan, operatorRequest }: Progress): string {
+  return [recoveryId, standstill, plan?.hash, operatorRequest?.since].join(' ');
 }
 
 /** Reads one trimmed line. Null without a terminal, or after Ctrl-C, Ctrl-D or an abort. */

@@ -59,6 +59,9 @@ export const holdSignal = defineSignal<[Held]>('hold');
 /** Adds a line to the timeline, for example when an alert is resolved. It does not affect the recovery. */
 export const noteSignal = defineSignal<[string]>('note');
 
+/** Makes a recovery that awaits approval assess again, because its problem may be gone. The argument says why. */
+export const reassessSignal = defineSignal<[string]>('reassess');
+
 export const progressQuery = defineQuery<Progress>('progress');
 /** The report so far; final once the phase is `done`. */
 export const reportQuery = defineQuery<Report>('report');

@@ -29,6 +29,8 @@ export interface NodesOutline {
   /** The names of the dead nodes that are replaced. */
   readonly dead: readonly string[];
   readonly waves: number;
+  /** The workloads that have pods on them, as `namespace/name`. */
+  readonly affected?: readonly string[];
 }
 
 export interface ZoneOutline {

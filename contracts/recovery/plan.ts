@@ -43,7 +43,10 @@ export function sumSeconds(steps: readonly Pick<PlanStep, 'concurrent' | 'expect
 
 /** A condition that should hold before execution. An unmet one is shown with the plan; a `blocking` one refuses the execution. */
 export interface Precondition {
+  /** What should hold. */
   readonly name: string;
+  /** What is wrong if it does not. */
+  readonly problem: string;
   readonly blocking: boolean;
   readonly met: boolean;
   readonly detail: string;
@@ -51,19 +54,32 @@ export interface Precondition {
   readonly fix?: string;
 }
 
+/** A plan has `problem` only for an unmet precondition, and not if release 0.4.0 or an earlier one made the plan. */
+export type PlannedPrecondition = Omit<Precondition, 'problem'> & Partial<Pick<Precondition, 'problem'>>;
+
 /** The names of the preconditions that concern the age of the data to restore. */
 export const dataPreconditions = {
   withinRpo: 'data loss is within the RPO target',
   newest: 'no newer snapshot was skipped',
 } as const;
 
+/** What holds, or what is wrong, with the detail. Pure. */
+export function describePrecondition({ name, problem = `not met: ${name}`, met, detail }: PlannedPrecondition): string {
+  return `${met ? name : problem}: ${detail}`;
+}
+
+/** The same, followed by the fix if the precondition is not met. Pure. */
+export function explainPrecondition(precondition: PlannedPrecondition): string {
+  return describePrecondition({ ...precondition, detail: addFix(precondition) });
+}
+
 /** The detail, followed by the fix if the precondition is not met. Pure. */
-export function explainPrecondition({ met, detail, fix }: Precondition): string {
+export function addFix({ met, detail, fix }: PlannedPrecondition): string {
   return met || fix === undefined || detail.includes(fix) ? detail : `${detail.replace(/\.$/, '')}. ${fix}`;
 }
 
 /** The distinct fixes of these preconditions; undefined if they have none. Pure. */
-export function joinFixes(unmet: readonly Precondition[]): string | undefined {
+export function joinFixes(unmet: readonly PlannedPrecondition[]): string | undefined {
   return [...new Set(unmet.flatMap(({ fix }) => fix ?? []))].join(' ') || undefined;
 }
 
@@ -122,7 +138,8 @@ export interface PlanDraft {
   readonly approvedByStep?: true;
 }
 
-export interface Plan extends PlanDraft {
+export interface Plan extends Omit<PlanDraft, 'preconditions'> {
+  readonly preconditions: readonly PlannedPrecondition[];
   readonly outline?: Outline;
   /** With an outline: the kinds of step that delete something, including those of child recoveries. */
   readonly deletingSteps?: readonly string[];

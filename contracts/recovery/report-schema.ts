@@ -56,7 +56,7 @@ const childOutline = z.discriminatedUnion('kind', [
     ),
   }),
   z.object({ kind: z.literal('config'), objects: z.object({ create: z.int(), overwrite: z.int() }), dataAt: when }),
-  z.object({ kind: z.literal('nodes'), dead: texts, waves: z.int() }),
+  z.object({ kind: z.literal('nodes'), dead: texts, waves: z.int(), affected: z.exactOptional(texts) }),
   z.object({
     kind: z.literal('zone'),
     cluster: text,
@@ -112,7 +112,14 @@ const plan = z.object({
     ifLostNow: z.exactOptional(z.literal(true)),
   }),
   preconditions: z.array(
-    z.object({ name: text, blocking: z.boolean(), met: z.boolean(), detail: text, fix: z.exactOptional(text) }),
+    z.object({
+      name: text,
+      problem: z.exactOptional(text),
+      blocking: z.boolean(),
+      met: z.boolean(),
+      detail: text,
+      fix: z.exactOptional(text),
+    }),
   ),
   warnings: texts,
   routineWarnings: z

@@ -7,7 +7,7 @@ import type { ListedRecovery } from '../../client/recoveries/listed-recovery.ts'
 import type { Recoveries } from '../../client/recoveries/recoveries.ts';
 import { serviceIssuer } from '../../contracts/recovery/actor-proof.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
-import { noteSignal } from '../../contracts/recovery/messages.ts';
+import { reassessSignal } from '../../contracts/recovery/messages.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { StartOnce } from '../api/start-once.ts';
 import { digest } from '../auth/tokens.ts';
@@ -79,7 +79,7 @@ export class AlertStarts {
     return results;
   }
 
-  /** Adds a line to the timeline of each recovery that is still running. Throws `unavailable`. */
+  /** Adds a line to the timeline of each recovery that is still running. One that awaits approval assesses again. Throws `unavailable`. */
   note(notes: readonly Note[]): Promise<void> {
     let waitMs = noteCheckMs;
     return forEachConcurrently(notes, async ({ workflowId, line }) => {
@@ -89,7 +89,7 @@ export class AlertStarts {
       if (check.state === 'inconclusive') waitMs = 0;
       await nullIfUnknown(
         this.#recoveries.asking(`note the alert in ${workflowId}`, workflowId, () =>
-          this.#recoveries.handle(workflowId).signal(noteSignal, line),
+          this.#recoveries.handle(workflowId).signal(reassessSignal, line),
         ),
       );
     });

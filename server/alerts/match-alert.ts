@@ -42,7 +42,7 @@ const maxDescriptionLength = 1_500;
 
 /**
  * Matches an alert against the rules. Labels are untrusted: they only become input values, which the scenario's schema
- * validates. A resolved alert neither starts nor stops a recovery.
+ * validates. A resolved alert starts no recovery, and stops none that is executing.
  */
 export function matchAlert(
   signal: Signal,

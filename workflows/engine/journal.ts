@@ -142,6 +142,11 @@ export class Journal {
     this.#changed();
   }
 
+  /** Notes that a question needs no answer any more. */
+  noteWithdrawal(what: string): void {
+    this.#answers.add(this.#append(what, null, {}));
+  }
+
   /** The last answer among the timeline entries from index `from` on. */
   findAnswer(from: number): TimelineEntry | undefined {
     return this.state.timeline.slice(from).findLast((entry) => this.#answers.has(entry));

@@ -30,24 +30,24 @@ const source = 'GET workloads, pods, nodes, PVCs, PVs, Services, EndpointSlices'
 
 /**
  * Checks that the applications in the scenario's scope work, whatever the plan changed, and adds each one that does not to the run's evidence and
- * problems. It runs after a scenario's own checks, and before a run ends with nothing to do.
+ * problems. It runs after a scenario's own checks, and before a run ends with nothing to do. Returns whether the check ran and passed.
  */
 export async function verifyOutcome(
   run: RecoveryRun,
   state: 'after-change' | 'unchanged',
   restored: readonly string[] | undefined,
-): Promise<void> {
+): Promise<boolean> {
   const { cluster, journal, settings } = run;
   const { outcomeScope: scope, startedAt } = journal.state;
   const { parent, memo } = workflowInfo();
-  if (scope === undefined || settings === null) return;
+  if (scope === undefined || settings === null) return false;
   if (parent !== undefined && memo?.parentChecksOutcome === true) {
     journal.note(
       `The result covers this layer only. ${parent.workflowId} checks the applications after its last layer`,
     );
-    return;
+    return false;
   }
-  if (!patched('outcome-check')) return;
+  if (!patched('outcome-check')) return false;
   setActivitySummary('Check the applications');
   const failed = journal.state.evidence.filter(({ outcome }) => outcome === 'disproved');
   const wait = failed.some(({ claim }) => claim === 'ready' || claim === 'bound') ? 'none' : state;
@@ -75,6 +75,7 @@ export async function verifyOutcome(
   }
   journal.state.evidence.push(...evidence);
   journal.state.problems.push(...problemsOf(evidence));
+  return evidence.length === 0;
 }
 
 /** Whether a check of the scenario has already named the object, and knows more about it. */

@@ -6,6 +6,7 @@ import { type PlanOutcome, type PlanRequest, requestPlan } from './create-plan.t
 import { type Continuation, runUntilResolved } from './execute.ts';
 import { failureFacts } from './failure.ts';
 import { setActivitySummary } from './journal.ts';
+import { publishPlan } from './open-runs.ts';
 import { verifyOutcome } from './outcome.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import type { Scenario } from './scenario.ts';
@@ -33,10 +34,15 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
   const { settings } = admitted;
   let approved = approvedEarlier;
   let approvedFacts: Facts | undefined;
+  let mustAsk = wasAsked;
   for (;;) {
     run.journal.enter('assessing');
     await run.gate.pass();
-    const request = createPlanRequest(scenario, admitted, run, approvedFacts);
+    const namesOpenRuns = !isPart && approved === null;
+    const request = {
+      ...createPlanRequest(scenario, admitted, run, approvedFacts),
+      ...(namesOpenRuns && { namesOpenRuns }),
+    };
     const assess = () => requestPlan(scenario, request, run.context(settings));
     const assessed = await attempt(run, 'assess', 'Assessment', assess, () => beforeRepeating(approved));
     if ('ended' in assessed) return { result: assessed.ended };
@@ -54,13 +60,18 @@ export async function planAndApprove<Input extends RecoveryInput, Facts, Work, M
     }
     const result = proposePlan(outcome, admitted, run);
     if (result !== null) return { result };
+    if (!isPart) publishPlan(scenario.scopes(work), plan);
     const { planHash: seen } = admitted.input;
     if (isPart && seen === plan.hash && !request.lostRunUnknown) return { work };
     const drifted = noteUnexpectedPlan(plan, admitted, run);
-    if (!drifted && !wasAsked && !needsApproval(admitted, { ...plan, approvalBecause }, because, agreed))
+    if (!drifted && !mustAsk && !needsApproval(admitted, { ...plan, approvalBecause }, because, agreed))
       return { work };
     run.journal.enter('awaiting-approval');
     const refused = await run.askFor();
+    if (run.isPlanDoubted) {
+      [approved, approvedFacts, mustAsk] = [null, undefined, true];
+      continue;
+    }
     if (refused !== null) return { result: run.ending(refused.code, refused.message) };
     // The first approval is confirmed in this run, which has the approved facts.
     const continuation = approved === null ? null : beforeRepeating(plan.hash);

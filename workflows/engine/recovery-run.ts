@@ -1,4 +1,4 @@
-import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, condition, patched, workflowInfo } from '@temporalio/workflow';
 import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
 import { mergeNextActions, mergeUndo } from '../../contracts/recovery/advice.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
@@ -72,6 +72,8 @@ export class RecoveryRun {
   #input: RecoveryInput;
   #cancelledBy: Acted | null = null;
   #adoptedReport: Report | null = null;
+  /** The problem that the awaited plan solves may be gone. */
+  #isPlanDoubted = false;
 
   constructor(slug: string, input: RecoveryInput, carried: JournalState | null, { isListed = true } = {}) {
     this.#listing = isListed ? new Listing() : null;
@@ -148,10 +150,23 @@ export class RecoveryRun {
     };
   }
 
+  /** Whether the last wait for approval of the recovery's own plan ended without an answer, because the plan must be assessed again. */
+  get isPlanDoubted(): boolean {
+    return this.#isPlanDoubted;
+  }
+
+  reassess(why: unknown): void {
+    this.hear(why);
+    if (this.journal.state.phase === 'awaiting-approval' && patched('reassesses-while-waiting'))
+      this.#isPlanDoubted = true;
+  }
+
   /** Waits for approval of a plan, by default the recovery's own. Returns null if approved, else the refusal. */
   async askFor(plan?: Plan): Promise<{ readonly code: Code; readonly message: string } | null> {
     const { approvalTimeoutSeconds: seconds = 0 } = this.settings ?? {};
-    const approval = await this.gate.approval(seconds, this.#getFourEyes(), plan);
+    this.#isPlanDoubted = false;
+    const approval = await this.gate.approval(seconds, this.#getFourEyes(), plan, () => this.#isPlanDoubted);
+    if (approval !== null) this.#isPlanDoubted = false;
     if (approval === null)
       return { code: 'approval-timed-out', message: `the plan was not approved within ${duration(seconds)}` };
     if (approval.decision === 'approve') return null;

@@ -159,13 +159,15 @@ async function lifecycle<Input extends RecoveryInput, Facts, Work, Memory>(
   run.journal.enter('verifying');
   await run.gate.pass();
   setActivitySummary('Verify');
-  const { evidence, ...remarks } = await verifyAll(run.listChecks(), run.gate);
+  const { evidence, lacksOnlyCapacity, ...remarks } = await verifyAll(run.listChecks(), run.gate);
   run.remark(remarks);
   run.journal.state.evidence.push(...evidence);
   const { evidence: allEvidence, problems, plan } = run.journal.state;
   problems.push(...problemsOf(evidence));
   const before = allEvidence.length - evidence.length;
-  await verifyOutcome(run, 'after-change', scenario.listRestored?.(memory));
+  const isAvailable = await verifyOutcome(run, 'after-change', scenario.listRestored?.(memory));
+  if (isAvailable && lacksOnlyCapacity)
+    run.remark({ notes: ['The applications are back. Only spare capacity is missing'] });
   run.journal.state.verifiedAt = Date.now();
   const passed = evidence.filter(({ outcome }) => outcome === 'proved').length;
   run.journal.note(`Verification: ${passed} of ${plural(allEvidence.length - before, 'check')} passed`);

@@ -122,6 +122,8 @@ export interface Check {
   readonly target: string;
   /** Its remarks are about changes that a rollback leaves, so a cancelled or aborted run needs them too. */
   readonly runsAfterCancel?: true;
+  /** It can fail while every application works. */
+  readonly isAboutCapacity?: true;
   run(): Promise<Finding & Pick<Evidence, 'claim' | 'target' | 'source'>>;
 }
 

@@ -7,6 +7,8 @@ import type { Gate } from './steering/gate.ts';
 
 export interface Verification extends Remarks {
   readonly evidence: readonly Evidence[];
+  /** Checks have failed, but only those of capacity. */
+  readonly lacksOnlyCapacity?: true;
 }
 
 interface Outcome {
@@ -34,7 +36,9 @@ export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<
 
 function combineOutcomes(outcomes: readonly Outcome[]): Verification {
   const all = outcomes.map(({ found }) => found);
+  const failed = outcomes.filter(({ found: { outcome } }) => outcome !== undefined && outcome !== 'proved');
   return {
+    ...(failed.length > 0 && failed.every(({ check }) => check.isAboutCapacity) && { lacksOnlyCapacity: true }),
     evidence: all.flatMap(({ notes: _notes, nextActions: _actions, undo: _undo, ...one }) =>
       one.outcome === undefined ? [] : one,
     ),

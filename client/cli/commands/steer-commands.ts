@@ -13,7 +13,7 @@ import {
   styleOf,
   UsageError,
 } from '../output.ts';
-import { fitPlan, promptLine } from '../prompt.ts';
+import { fitPlan, obsolete, promptLine, promptWhileOpen } from '../prompt.ts';
 import { printable } from '../render/format.ts';
 import { renderPlan } from '../render/plan.ts';
 import { findAwaitingApproval, withFullId } from '../short-id.ts';
@@ -37,7 +37,9 @@ export function approveCommand(): Command {
         const decision = options.reject === true ? 'reject' : 'approve';
         const progress = await recoveries.progress(workflowId);
         const planHash =
-          options.plan === undefined ? await readPlan(progress, decision) : expandHash(options.plan, progress);
+          options.plan === undefined
+            ? await readPlan(recoveries, progress, decision)
+            : expandHash(options.plan, progress);
         await answer(workflowId, options, steering.approve(progress, { ...by, planHash, decision }));
       }),
     );
@@ -161,7 +163,11 @@ function getBlockedStep({ operatorRequest, workflowId, standstill, phase }: Prog
 }
 
 /** Shows the plan and prompts for confirmation. Without a terminal, `--plan` is required. */
-async function readPlan(progress: Progress, decision: string): Promise<string> {
+async function readPlan(
+  recoveries: RecoveryBackend['recoveries'],
+  progress: Progress,
+  decision: string,
+): Promise<string> {
   const { plan, standstill, phase, workflowId } = progress;
   if (plan === null || standstill !== 'awaiting-approval') {
     throw new UsageError(`${workflowId} is not awaiting approval; its state is ${standstill ?? phase}.`);
@@ -175,7 +181,8 @@ async function readPlan(progress: Progress, decision: string): Promise<string> {
   }
   for (let lines: readonly string[] = fitPlan(plan, progress); ; lines = details) {
     printWrapped(lines, process.stderr);
-    const reply = (await promptLine(`\n${decision} this plan? [y/N/details] `)) ?? '';
+    const reply = (await promptWhileOpen(`\n${decision} this plan? [y/N/details] `, recoveries, progress)) ?? '';
+    if (reply === obsolete) throw new UsageError(`nothing was sent. Follow the recovery: rekindle watch ${workflowId}`);
     if (/^y(es)?$/i.test(reply)) return plan.hash;
     if (!/^d(etails)?$/i.test(reply)) throw new UsageError('nothing was sent; the plan is still awaiting approval.');
   }

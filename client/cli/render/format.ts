@@ -2,6 +2,7 @@
  * Renders command output for a terminal. This file has the shared styles, tables and escaping; the other files each
  * render one view.
  */
+import { stripVTControlCharacters } from 'node:util';
 import { getBorderCharacters, table } from 'table';
 import { sanitizeLine, sanitizeText } from '../../../lib/sanitize.ts';
 
@@ -74,11 +75,24 @@ const unstyled = '\u001b[0m';
 
 /** Truncates lines so that they neither wrap nor scroll and can be redrawn. Keeps the first line and the last ones. */
 export function fitToScreen(lines: readonly string[], { columns, rows }: ScreenSize): string[] {
-  const shown = lines.flatMap((line) => line.split('\n')).map((line) => cut(line, columns));
-  const room = rows - 1;
+  const shown = lines
+    .flatMap((line) => line.split('\n'))
+    .map((line) => (nextCommand.test(line) ? line : cut(line, columns)));
+  const room = rows - 1 - (countRows(shown, columns) - shown.length);
   if (shown.length <= room || room < 4) return shown.slice(0, Math.max(room, 1));
   const last = room - 2;
   return [...shown.slice(0, 1), `  … ${shown.length - 1 - last} more lines`, ...shown.slice(-last)];
+}
+
+/** It is meant to be copied, so the terminal wraps it. */
+const nextCommand = /^next: rekindle /;
+
+/** The rows that the lines take on a terminal, which wraps the long ones. */
+export function countRows(lines: readonly string[], columns: number): number {
+  return lines.reduce(
+    (sum, line) => sum + Math.max(1, Math.ceil([...stripVTControlCharacters(line)].length / columns)),
+    0,
+  );
 }
 
 /** Truncates to `width` visible characters. Escape sequences do not count, and styling is reset at the cut. */

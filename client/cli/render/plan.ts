@@ -67,9 +67,7 @@ export function renderPlan(plan: Plan, style: Style, source: PlanSource = {}): s
     ...summary.flatMap((entry) => summaryLines(entry, style)),
     `  estimated duration: ${hasPlaceholders ? 'unknown' : duration(plan.recoveryTimeSeconds)}`,
     ...(plan.approvalBecause === undefined ? [] : [`  approval required: ${plan.approvalBecause}`]),
-    ...plan.preconditions.map(
-      (one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${one.name}: ${explainPrecondition(one)}`,
-    ),
+    ...plan.preconditions.map((one) => `  ${one.met ? 'met  ' : style.bad('UNMET')}  ${explainPrecondition(one)}`),
     ...unusual.map((warning) => `  ${style.warn('!')} ${warning}`),
     ...listDetails(plan).map((detail) => `  - ${detail}`),
     ...plan.steps.flatMap(({ title, effect, target, undo }) => [

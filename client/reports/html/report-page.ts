@@ -224,9 +224,8 @@ ${plan.approvalBecause === undefined ? '' : html`<p>Approval was required: ${wit
     ? ''
     : table(
         'Preconditions',
-        ['Condition', 'State', 'Details'],
+        ['State', 'Condition'],
         plan.preconditions.map((one) => [
-          one.name,
           badge(one.met ? { mark: '✓', word: 'met', tone: 'good' } : { mark: '✗', word: 'not met', tone: 'bad' }),
           withCode(explainPrecondition(one)),
         ]),

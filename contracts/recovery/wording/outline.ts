@@ -122,9 +122,9 @@ function wordConfig({ objects: { create, overwrite }, dataAt }: ConfigOutline, l
   };
 }
 
-function wordNodes({ dead, waves }: NodesOutline): OutlineWords {
+function wordNodes({ dead, waves, affected }: NodesOutline): OutlineWords {
   return {
-    problem: `${name('Node', dead)} ${dead.length === 1 ? 'is' : 'are'} dead`,
+    problem: `${name('Node', dead)} ${dead.length === 1 ? 'is' : 'are'} dead${affected ? `, with pods of ${formatList(affected, 2)}` : ''}`,
     action: `Replace ${plural(dead.length, 'node')}${waves > 1 ? ` in ${waves} waves` : ''}`,
     dataLoss: 'None on persistent volumes',
     irreversible: 'Data on the local disks of terminated instances is lost',

@@ -59,6 +59,8 @@ const stepLabels: Readonly<Record<string, string>> = {
   'restore-dependencies': 'Restore the dependencies',
   'restore-dependents': 'Restore the dependent objects',
   'restore-field-managers': 'Restore the field managers',
+  'restore-completed-jobs': 'Restore the completed Jobs',
+  'tag-groups': 'Tag the groups',
   retire: 'Terminate the instances',
   'return-pvcs': 'Revert unschedulable PVCs',
   'revert-secrets': 'Revert the Secrets',

@@ -1,11 +1,12 @@
 /** Separates what an approver must read from the details. Pure. */
 
+import { capitalize } from '../../../lib/text.ts';
 import { explainPrecondition, type Plan } from '../plan.ts';
 
 type Split = Readonly<Record<'unusual' | 'routine', string[]>>;
 
 export function listUnmet({ preconditions }: Plan): string[] {
-  return preconditions.filter(({ met }) => !met).map((one) => `Not met: ${one.name}: ${explainPrecondition(one)}`);
+  return preconditions.filter(({ met }) => !met).map((one) => capitalize(explainPrecondition(one)));
 }
 
 export function splitWarnings({ warnings, routineWarnings }: Omit<Plan, 'steps'>): Split {

@@ -13,7 +13,7 @@ import type { OperatorRequest, Standstill, TimelineEntry } from '../../../contra
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
 import { describeResult, listTasks } from '../../../contracts/recovery/wording/result.ts';
-import { splitLosses, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
+import { listUnmet, splitLosses, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { plural } from '../../../lib/text.ts';
 import { reportFindings } from '../../services/findings/report.ts';
@@ -50,6 +50,8 @@ export class Announcements {
   #standstill: Standstill = null;
   /** The length of the timeline when the last question was asked. */
   #askedAt = 0;
+  /** The hash of the plan whose page is open. */
+  #pagedPlan: string | null = null;
   #handedOver: Promise<void> = Promise.resolve();
   readonly #unanswered = new Set<string>();
 
@@ -67,6 +69,8 @@ export class Announcements {
     const { recovery, approvalTimeoutSeconds, asked: plan } = this.#about();
     if (standstill === 'awaiting-approval' && plan !== null) {
       this.#askedAt = timeline.length;
+      if (plan.hash === this.#pagedPlan) return;
+      this.#pagedPlan = plan.hash;
       const source = { slug: recovery.scenario, timeline };
       this.#notify(approvalNotice(recovery.workflowId, plan, approvalTimeoutSeconds, source));
     } else if (standstill === 'needs-operator' && operatorRequest !== null) {
@@ -74,6 +78,8 @@ export class Announcements {
       this.#notify(operatorNotice(recovery.workflowId, operatorRequest));
     } else if (before === 'awaiting-approval' || before === 'needs-operator') {
       const answer = this.#journal.findAnswer(this.#askedAt);
+      // Only the recovery's own plan is asked for again without an answer.
+      if (answer !== undefined || this.#journal.state.phase !== 'awaiting-approval') this.#pagedPlan = null;
       if (answer !== undefined) this.#notify(answeredNotice(answer));
     }
   }
@@ -125,7 +131,7 @@ export class Announcements {
   }
 
   #notify({ title, ...text }: NoticeText): void {
-    const { recovery, settings } = this.#about();
+    const { recovery, settings, asked } = this.#about();
     const { state } = this.#journal;
     const before = state.notices ?? 0;
     if (settings === undefined) return;
@@ -133,7 +139,7 @@ export class Announcements {
     if (before === 0 && !calls && !settings.channels.some((channel) => isSubscribed(channel, text))) return;
     state.notices = before + 1;
     const now = Date.now();
-    const about = `${recovery.scenario}: ${recovery.target || recovery.cluster} on ${recovery.cluster}`;
+    const about = describeSubject(recovery, text.urgent ? asked : null);
     const notice: Notice = {
       // The time keeps the id unique after a reset, which repeats the count.
       id: `${recovery.recoveryId}-${before + 1}-${now.toString(36)}`,
@@ -151,6 +157,18 @@ export class Announcements {
   }
 }
 
+/** PagerDuty reads out and previews only the title. */
+const longestProblem = 200;
+
+/** The start of a title: where, and what is broken if there is a plan that says so. Pure. */
+export function describeSubject({ scenario, target, cluster }: NoticedRecovery, plan: Plan | null): string {
+  const run = `${scenario}: ${target || cluster} on ${cluster}`;
+  const problem = plan && summarizePlan(plan, { slug: scenario }).find(({ topic }) => topic === 'problem');
+  if (problem?.state !== 'known') return run;
+  const text = sanitizeLine(problem.text);
+  return `${text.length > longestProblem ? `${text.slice(0, longestProblem - 1)}…` : text} | ${run}`;
+}
+
 /** The workflow's clock can differ on replay after a worker took over, so the time must not decide which notice is meant. */
 function withoutTime(noticeId: string): string {
   return noticeId.slice(0, noticeId.lastIndexOf('-'));
@@ -163,7 +181,7 @@ export type NoticeText = Pick<Notice, 'kind' | 'title' | 'lines' | 'urgent' | 'r
 const mostLines = 12;
 const longestLine = 400;
 
-/** The plan's summary comes first and is never dropped. Losses and warnings fill the remaining lines. */
+/** The plan's summary and what the approver must confirm come first, and are never dropped. Losses and warnings fill the remaining lines. */
 export function approvalNotice(
   workflowId: string,
   plan: Plan,
@@ -178,6 +196,8 @@ export function approvalNotice(
     lines: truncateLines(
       [
         ...summarizePlan(plan, source).map(formatSummaryLine),
+        ...(plan.approvalBecause === undefined ? [] : [`Confirm: ${plan.approvalBecause}`]),
+        ...listUnmet(plan).map((line) => `Warning: ${line}`),
         ...splitLosses(plan).unusual.map((line) => `Loses: ${line}`),
         ...splitWarnings(plan).unusual.map((line) => `Warning: ${line}`),
       ],
@@ -215,7 +235,7 @@ export function operatorNotice(
 function answeredNotice({ what, actor }: TimelineEntry): NoticeText {
   return {
     kind: 'answered',
-    title: `answered by ${sanitizeLine(actor ?? 'an operator')}`,
+    title: actor === null ? 'continues without a decision' : `answered by ${sanitizeLine(actor)}`,
     urgent: false,
     result: null,
     lines: truncateLines([what]),

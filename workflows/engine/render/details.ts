@@ -1,10 +1,9 @@
-import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
 import { describeRequest, summarizePlan } from '../../../contracts/recovery/plan-summary.ts';
 import type { Progress, StepProgress } from '../../../contracts/recovery/progress.ts';
 import { placeholderActor } from '../../../contracts/recovery/progress.ts';
 import { describeStepState, getReportTitle } from '../../../contracts/recovery/report-view.ts';
 import { outcomeLabels } from '../../../contracts/recovery/result.ts';
-import { splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
+import { listUnmet, splitWarnings } from '../../../contracts/recovery/wording/warnings.ts';
 import { markdown, markdownLine } from '../../../lib/sanitize.ts';
 import { formatTime } from '../../../lib/text.ts';
 import { resultLine, table } from './markdown.ts';
@@ -41,9 +40,7 @@ export function renderDetails(progress: Progress): string {
       if (topic === 'dataLoss') lines.push(...(plan.recoveryPoint.losses ?? []).map((loss) => markdown`- ${loss}`), '');
     }
     if (plan.approvalBecause !== undefined) lines.push(markdown`Approval required: ${plan.approvalBecause}`, '');
-    const unmet = plan.preconditions
-      .filter(({ met }) => !met)
-      .map((one) => `not met: ${one.name}: ${explainPrecondition(one)}`);
+    const unmet = listUnmet(plan);
     const { unusual, routine } = splitWarnings(plan);
     lines.push(...[...unusual, ...unmet].map((warning) => markdown`- ⚠ ${warning}`));
     lines.push(...routine.map((detail) => markdown`- ${detail}`), '');

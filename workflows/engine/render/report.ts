@@ -1,6 +1,6 @@
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
 import type { DrillReport } from '../../../contracts/recovery/drill.ts';
-import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
+import { addFix } from '../../../contracts/recovery/plan.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import {
@@ -48,7 +48,8 @@ export function renderReport(report: Report): string {
     ...list(
       'Preconditions',
       (report.plan?.preconditions ?? []).map(
-        (one) => `${one.met ? 'met' : '**not met**'}: ${markdown`${one.name} (${explainPrecondition(one)})`}`,
+        (one) =>
+          `${one.met ? 'met' : one.problem ? '**problem**' : '**not met**'}: ${markdown`${one.problem ?? one.name} (${addFix(one)})`}`,
       ),
     ),
     ...list('Decisions', report.decisions.map(entryLine)),

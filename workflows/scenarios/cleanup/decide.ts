@@ -125,6 +125,7 @@ function draftPlan(
     preconditions: [
       {
         name: 'the worker may delete leftovers',
+        problem: 'the worker may not delete leftovers',
         blocking: !mayProceed,
         met: mayDelete,
         detail: `the feature \`cleanup\` is ${mayDelete ? '' : 'not '}granted`,

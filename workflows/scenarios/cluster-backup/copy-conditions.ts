@@ -18,20 +18,22 @@ export function copyConditions({ standing, copies, saved, health }: BackupFacts)
   const facts = { ...copies, standing, saved, locations };
   const exposed = exposedClaims(facts, pointsOf(facts, []));
   const { length } = claimsWithData(standing.claims);
-  const condition = (name: string, lacking: readonly ExposedClaim[], fix: string): Precondition => {
+  const condition = (name: string, problem: string, lacking: readonly ExposedClaim[], fix: string): Precondition => {
     const named = lacking.slice(0, mostNamed).map(({ claim, because }) => `${claim} (${because})`);
     const description = named.length === 0 ? '' : `: ${named.join('; ')}`;
     const detail = `${length - lacking.length} of ${plural(length, 'PVC')}${description}`;
-    return { name, blocking: false, fix, met: lacking.length === 0, detail };
+    return { name, problem, blocking: false, fix, met: lacking.length === 0, detail };
   };
   return [
     condition(
       'PVCs with a usable copy from any tool',
+      'not all PVCs have a usable copy',
       exposed.filter(({ domain }) => domain === null),
       'Add the listed PVCs to a backup policy that takes snapshots or file system backups.',
     ),
     condition(
       "PVCs with a copy outside the cluster's region",
+      "not all PVCs have a copy outside the cluster's region",
       exposed,
       'Add `copies` to the backup policy, or move the data to a backup bucket in another region.',
     ),
@@ -57,6 +59,7 @@ export function toolConditions({ standing, copies }: BackupFacts): readonly Prec
   return [
     {
       name: 'namespaces protected by a backup tool',
+      problem: 'namespaces have no backup',
       blocking: false,
       fix: 'Add the namespaces listed under `none` to a Velero or Kasten K10 policy.',
       met: !groups.has('none'),

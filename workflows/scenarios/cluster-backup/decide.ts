@@ -140,6 +140,7 @@ function coverageCondition(coverage: NamespaceCoverage): Precondition {
   const { namespace, backup, overdueSince, unprotected } = coverage;
   return {
     name: `coverage of namespace ${namespace}`,
+    problem: `namespace ${namespace} is not fully covered`,
     blocking: false,
     fix: `Include namespace ${namespace} and its PVCs in a backup policy, and check that the policy's schedule runs.`,
     met: backup !== null && overdueSince === null && unprotected.length === 0,
@@ -150,6 +151,7 @@ function coverageCondition(coverage: NamespaceCoverage): Precondition {
 function repositoryCondition({ name, phase, message }: { name: string; phase: string; message: string }): Precondition {
   return {
     name: `repository ${name}`,
+    problem: `repository ${name} is not ready`,
     blocking: false,
     fix: `Check the credentials and bucket of BackupRepository ${name} with \`velero repo get\`.`,
     met: false,

@@ -37,6 +37,7 @@ export function planDestinations(targets: readonly OffsiteTarget[]): OffsitePlan
 export function offsiteConditions(targets: readonly OffsiteTarget[]): Precondition[] {
   return targets.map((target) => ({
     name: `off-site destination ${describeDestination(target)}`,
+    problem: `off-site destination ${describeDestination(target)} is unusable`,
     blocking: false,
     fix: 'Check the policy’s `copies`, and the permissions in docs/off-site-copies.md.',
     met: target.problem === null,

@@ -58,6 +58,7 @@ function draft(
     preconditions: [
       ...checks.map(({ name, because }) => ({
         name: `check ${name} has a pod to run in`,
+        problem: `check ${name} has no pod to run in`,
         blocking: false,
         fix: `Start the pod of check ${name}, or correct the check under \`consistencyChecks\` in the inventory.`,
         met: because === null,
@@ -68,6 +69,7 @@ function draft(
         : [
             {
               name: 'a baseline exists',
+              problem: 'a baseline is missing',
               blocking: false,
               fix: 'Run consistency-check with `baseline: record` while the data is known to be good.',
               met: measure !== null,

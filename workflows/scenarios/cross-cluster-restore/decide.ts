@@ -170,6 +170,7 @@ function checkVersions(source: string | null, target: string | null): Preconditi
   const detail = `source version ${source ?? 'unknown'}, target version ${target ?? 'unknown'}`;
   return {
     name: 'the target Kubernetes version is not older than the source',
+    problem: 'the target Kubernetes version may be older than the source',
     blocking: false,
     fix: 'Upgrade the target cluster, or check that it serves every API version in the backup.',
     met,
@@ -186,6 +187,7 @@ function checkVolumesNotShared(claims: readonly string[]): Precondition {
   const detail = `the backup has no data for ${claims.join(', ')}, so Velero would bind the volume that the source cluster uses`;
   return {
     name: 'no volume of the source cluster is bound twice',
+    problem: 'a volume of the source cluster would be bound twice',
     blocking: true,
     fix: 'Exclude these PVCs with `selector` or `resources`, or choose a backup that contains their data.',
     met: claims.length === 0,
@@ -197,6 +199,7 @@ function checkVolumesNotShared(claims: readonly string[]): Precondition {
 function describeRecordedZones(unplaced: readonly string[]): Precondition {
   return {
     name: 'nodes exist in the zones that workloads require',
+    problem: 'a zone that workloads require has no node',
     blocking: false,
     fix: 'Add nodes in these zones, or map them with `zoneMapping`.',
     met: unplaced.length === 0,

@@ -62,12 +62,14 @@ export function movePreconditions({ moved, count, snapshots, remapped }: MovedVo
   return [
     {
       name: 'EBS volumes can be created in the mapped zones',
+      problem: 'EBS volumes cannot be created in the mapped zones',
       blocking: true,
       fix: snapshotsFix,
       ...checkSnapshots({ volumes: moved, count, snapshots }, ofClaim),
     },
     {
       name: 'moved volumes keep their namespace',
+      problem: 'moved volumes would change their namespace',
       blocking: true,
       fix: 'Re-run without `namespaceMapping`, or without `zoneMapping`.',
       met: !remapped,

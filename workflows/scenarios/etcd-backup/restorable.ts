@@ -3,7 +3,7 @@
  * be queried once they are down.
  */
 import type { HostFacts } from '../../../activities/etcd/agent/host/contract.ts';
-import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import type { PlannedPrecondition, Precondition } from '../../../contracts/recovery/plan.ts';
 import { diskSpacePrecondition } from '../../shared/etcd/alarms.ts';
 import type { HostReading } from '../../shared/etcd/host-state.ts';
 import { checkRestoreTool, findHostProblems, runsWithoutDataDirectory } from '../../shared/etcd/refusals.ts';
@@ -20,6 +20,7 @@ export function restorePreconditions(hosts: readonly HostReading[], saved: HostF
     const met = against.length === 0;
     return {
       name: `${namePrefix}${seen.host}`,
+      problem: `a restore would fail on ${seen.host}`,
       blocking: false,
       fix: `Correct the listed findings on ${seen.host}, then check it with \`rekindle doctor\`.`,
       met,
@@ -51,6 +52,6 @@ function listRestoreProblems(facts: HostFacts, saved: HostFacts): readonly strin
 }
 
 /** Whether a precondition of a plan comes from this module. */
-export function isRestorePrecondition({ name }: Precondition): boolean {
+export function isRestorePrecondition({ name }: PlannedPrecondition): boolean {
   return name.startsWith(namePrefix);
 }

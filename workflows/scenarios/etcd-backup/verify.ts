@@ -1,5 +1,5 @@
 import type { SnapshotRecord } from '../../../activities/etcd/cluster/contract.ts';
-import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import type { PlannedPrecondition } from '../../../contracts/recovery/plan.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import { plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
@@ -29,7 +29,7 @@ function restoreReadinessCheck({ cluster }: BackupPlanData, plan: ScenarioContex
   };
 }
 
-export function evaluateRestorable(hosts: readonly Precondition[]): Judgement {
+export function evaluateRestorable(hosts: readonly PlannedPrecondition[]): Judgement {
   if (hosts.length === 0) return { outcome: 'unknown', detail: 'no host was checked' };
   const unmet = hosts.filter(({ met }) => !met);
   if (unmet.length === 0)

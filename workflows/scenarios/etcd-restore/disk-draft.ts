@@ -13,6 +13,7 @@ export function diskPreconditions(seen: readonly DiskReading[]): Precondition[] 
   return [
     {
       name: 'etcd disks are fast enough',
+      problem: 'etcd disks are too slow',
       blocking: false,
       fix: 'After the recovery, give the etcd volume more IOPS, or replace the volume or the host.',
       met: slow.length === 0,

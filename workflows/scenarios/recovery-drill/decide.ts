@@ -103,6 +103,7 @@ function draftOf(
         : [
             {
               name: "access to the source's backup bucket is read-only",
+              problem: "access to the source's backup bucket may allow writes",
               blocking: true,
               fix: `Create a Secret with read-only credentials for the bucket, and set it as \`velero.readCredential\` of ${source} in the inventory.`,
               met: credential !== null,

@@ -26,7 +26,7 @@ import { compareSources, explainPassedOver } from './restore-points/explain.ts';
 import { explainAsOf } from './restore-points/explain-as-of.ts';
 import { explainLineage } from './restore-points/explain-lineage.ts';
 import { toFormerPoint } from './restore-points/former-volumes.ts';
-import { excludeAbandoned } from './restore-points/list.ts';
+import { excludeAbandoned, findEarlierPoint } from './restore-points/list.ts';
 import { refuseWithoutPoint } from './restore-points/refuse.ts';
 import { withMirror } from './sources/mirror.ts';
 import { planToolCopy } from './sources/plan.ts';
@@ -74,6 +74,7 @@ export function decide(given: RebindRequest, facts: RebindFacts, now: number): V
     },
     explainAsOf(input, facts, choice, work, now),
     ...explainPeers(request, facts, { work, chosen, now }),
+    { work: findEarlierPoint(request, facts, chosen) },
     { warnings: facts.cluster.manualSteps ?? [] },
     // Otherwise anyone with write access to the bucket could choose a workload's volume.
     {

@@ -104,6 +104,7 @@ export function stopWarning({ workload, reconcilers, replicas, pod, deletesJob }
 export function checkRpo({ seconds }: RecoveryPoint, targetSeconds: number | null): Precondition {
   return {
     name: dataPreconditions.withinRpo,
+    problem: 'the data loss is not within the RPO target',
     blocking: false,
     fix: 'Choose a newer snapshot with `snapshotId` if there is one, and take snapshots more often.',
     // Data of unknown age may be too old.
@@ -129,6 +130,7 @@ function listPreconditions(parts: DraftParts): Precondition[] {
       : [
           {
             name: `CSI driver ${driver.name} is registered`,
+            problem: `CSI driver ${driver.name} is not registered`,
             blocking: false,
             fix: `Install the CSI driver ${driver.name} in the cluster.`,
             met: driver.installed,
@@ -142,6 +144,7 @@ function listPreconditions(parts: DraftParts): Precondition[] {
     ...dryRunConditions(dryRun),
     {
       name: 'no other recovery has stopped the workload',
+      problem: 'another recovery has stopped the workload',
       blocking: false,
       fix: 'Wait for the other recovery, or cancel it.',
       met: held.length === 0,
@@ -176,6 +179,7 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
   return [
     {
       name: 'the cluster accepts every change',
+      problem: 'the cluster rejects a change',
       blocking: true,
       fix: 'Adjust the admission policy, ResourceQuota or RBAC rule that rejects the change, then re-run.',
       met: refused.length === 0,
@@ -186,6 +190,7 @@ export function dryRunConditions(dryRun: DryRunOutcome | undefined): readonly Pr
       : [
           {
             name: 'every change could be tested in a dry run',
+            problem: 'a change could not be tested in a dry run',
             blocking: false,
             fix: 'Check the API server and its admission webhooks, then repeat the dry run.',
             met: false,
@@ -205,7 +210,14 @@ export interface Amendment {
   readonly warnings?: readonly string[];
   readonly work?: Pick<
     RebindPlanData,
-    'lineage' | 'dataRisks' | 'lostSiblings' | 'onlyMember' | 'peerVolumes' | 'replicaClaims' | 'promotes'
+    | 'lineage'
+    | 'dataRisks'
+    | 'lostSiblings'
+    | 'onlyMember'
+    | 'peerVolumes'
+    | 'replicaClaims'
+    | 'earlierPointAt'
+    | 'promotes'
   >;
 }
 

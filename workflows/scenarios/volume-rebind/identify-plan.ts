@@ -18,7 +18,14 @@ export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: Vo
     ({ deletedAt }) => Date.parse(deletedAt) > Date.parse(work.dataFrom),
   );
   // These change when the recovery of a sibling PVC finishes first, and with the time of planning.
-  const { lineage: _lineage, lostSiblings: _lostSiblings, attributes, companions, ...stable } = work;
+  const {
+    lineage: _lineage,
+    lostSiblings: _lostSiblings,
+    earlierPointAt: _earlier,
+    attributes,
+    companions,
+    ...stable
+  } = work;
   return {
     ...stable,
     ...(work.secrets && { secrets: identifySecrets(work.secrets) }),

@@ -236,6 +236,8 @@ interface CommonPlanData {
   readonly peerVolumes?: readonly PeerVolume[];
   /** The PVCs of the replicas, which must follow the recovered primary again. */
   readonly replicaClaims?: readonly string[];
+  /** The time of the restore point before the chosen one, for the advice if the data is damaged. Not hashed. */
+  readonly earlierPointAt?: string;
   /** The data is that of a PostgreSQL standby, so the server is promoted. */
   readonly promotes?: true;
   /** Identifies the reasons why the data may be inconsistent or unwanted, for the plan hash. */

@@ -15,6 +15,7 @@ import {
 } from './evaluate-evidence.ts';
 import type { RebindPlanData, RebindStepState } from './model.ts';
 import { claimTarget } from './model.ts';
+import { adviseRebind } from './options.ts';
 import { readyInput } from './wait-ready.ts';
 
 const objects = 'GET persistentvolumeclaims, persistentvolumes';
@@ -124,10 +125,14 @@ function createDataCheck(
   { recoveryId, settings }: ScenarioContext,
   readUse: ClaimUseReader,
 ): Check {
-  const { cluster, region, bucket, namespace, claim, dataFrom, replicaClaims = [] } = work;
+  const { cluster, region, bucket, namespace, claim, dataFrom, replicaClaims = [], earlierPointAt: asOf } = work;
   const claims = [claim, ...replicaClaims].map((name) => `${namespace}/${name}`);
   const about = { claim: 'consistent', target: `data on ${claimTarget(work)}`, source: 'exec in its pods' } as const;
-  const data = { cluster, recoveryId, dataFrom, claims, baselines: { region, bucket } };
+  const ifDamaged =
+    asOf === undefined
+      ? undefined
+      : adviseRebind('To restore the previous restore point, run', { cluster, namespace, pvc: claim, asOf });
+  const data = { cluster, recoveryId, dataFrom, claims, baselines: { region, bucket }, ifDamaged };
   return {
     ...about,
     run: async () => {

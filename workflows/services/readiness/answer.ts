@@ -1,6 +1,6 @@
 import type { CauseCode } from '../../../contracts/protection/causes.ts';
 import { deadlines } from '../../../contracts/protection/deadlines.ts';
-import { joinFixes } from '../../../contracts/recovery/plan.ts';
+import { describePrecondition, joinFixes } from '../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../lib/text.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
@@ -152,7 +152,7 @@ export function checkPlanAndPreconditions(plan: ReadResult<PlanPreview>, ignored
   if (plan.kind === 'silence' || plan.answer.kind !== 'planned') return checkPlan(plan);
   const unmet = plan.answer.plan.preconditions.filter(({ name, met }) => !met && !ignored.includes(name));
   if (unmet.length === 0) return yes;
-  const description = unmet.map(({ name, detail }) => `${name}: ${detail}`).join('; ');
+  const description = unmet.map(describePrecondition).join('; ');
   const next = joinFixes(unmet) ?? 'Start a dry run of its recovery for details.';
   return incomplete('preconditions', `its recovery plan has unmet conditions (${description})`, next);
 }

@@ -5,7 +5,7 @@
 
 import { isCancellation, sleep } from '@temporalio/workflow';
 import type { CheckAnswer, CheckDepth, LocatedCheck } from '../../../activities/databases/contract.ts';
-import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
+import { type Advice, mergeNextActions } from '../../../contracts/recovery/advice.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { Finding, Judgement, Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
@@ -25,6 +25,8 @@ export interface RecoveredData extends BaselineRequest, RestoredConfig {
   readonly namespaces?: readonly string[];
   /** Seconds for a detected database to start and respond. Configured checks have their own timeout. */
   readonly limitSeconds: number;
+  /** Added to the advice of a check that finds damaged data. */
+  readonly ifDamaged?: Advice | undefined;
   /** Counts an operator's retries. */
   readonly retry?: number;
   /** Receives the time that the recovery has waited for full scans. */
@@ -100,6 +102,14 @@ const alreadyChecked: Judgement = {
   detail: 'the child recoveries have already run every configured check',
 };
 
+const integrityQuestions: ReadonlySet<string> = new Set([
+  'tables',
+  'indexes',
+  'index-pages',
+  'checksums',
+  'collections',
+]);
+
 /** The bounded checks decide. A database that passes one without having been read completely gets a full scan, now or afterwards. */
 async function runChecks(
   checks: readonly LocatedCheck[],
@@ -117,6 +127,17 @@ async function runChecks(
     const isPartlyDenied = answer?.findings.some(({ isDenied }) => isDenied);
     const isRequired = isPartlyDenied && settings.requireDataChecks?.includes(check.namespace);
     const result = evaluateAgainstBaseline(check, answer, await found, data.dataFrom !== 'now', isRequired);
+    const isDamaged = answer?.findings.some(
+      ({ question, outcome }) => outcome === 'disproved' && integrityQuestions.has(question),
+    );
+    if (isDamaged && data.ifDamaged !== undefined) {
+      const { next, ...actions } = data.ifDamaged;
+      return {
+        check,
+        result: { ...result, ...actions, next: `${result.next ?? ''} ${next}`.trim() },
+        coverage: undefined,
+      };
+    }
     return { check, result, coverage: result.outcome === 'proved' ? answer?.coverage : undefined };
   };
   const complete = async ({ check, result, coverage }: CheckRun): Promise<Judgement & Remarks> => {

@@ -75,6 +75,7 @@ export function diskSpacePrecondition({ host, etcd }: HostFacts, bytes: number):
   const figures = `${free} MiB free on the etcd file system, ${needed} MiB needed`;
   return {
     name: `disk space on ${host}`,
+    problem: `${host} lacks disk space`,
     blocking: true,
     fix: `Free up or add disk space for the etcd data directory on ${host}, then start again.`,
     met: etcd.freeBytes >= bytes,

@@ -43,6 +43,7 @@ export function certificatePreconditions(hosts: readonly HostFacts[]): Precondit
   const seen = all(hosts).length;
   const named = {
     name: 'etcd certificates match their hosts',
+    problem: 'etcd certificates do not match their hosts',
     blocking: false,
     fix: 'Reissue the listed certificates with the name and address of their host (`kubeadm init phase certs`).',
     met: misnamed.length === 0,
@@ -62,6 +63,7 @@ function expiryPreconditions(hosts: readonly HostFacts[]): Precondition[] {
   return [
     {
       name: 'control-plane certificates are not about to expire',
+      problem: 'control-plane certificates are about to expire',
       blocking: false,
       fix: 'Run `kubeadm certs renew all` on the host, and restart the control-plane pods.',
       met,

@@ -43,6 +43,7 @@ export function decideKasten(
     if (found.overdueSince !== null)
       preconditions.push({
         name: `K10 policy ${policy} runs on schedule`,
+        problem: `K10 policy ${policy} does not run on schedule`,
         blocking: false,
         fix: `Check in Kasten K10 whether policy ${policy} is paused or its runs fail.`,
         met: false,

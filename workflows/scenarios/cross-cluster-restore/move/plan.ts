@@ -165,8 +165,8 @@ export function reverseMove({ cluster, fromCluster, namespaces, policy, restoreI
 function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFacts, move: MoveFacts): Precondition[] {
   const { fromCluster, toCluster, namespaces = [] } = input;
   const { policy, copyProblem, source, target } = move;
-  const check = (name: string, problems: readonly string[], fix: string): Precondition => ({
-    ...{ name, fix, blocking: true, met: problems.length === 0 },
+  const check = (name: string, problem: string, problems: readonly string[], fix: string): Precondition => ({
+    ...{ name, problem, fix, blocking: true, met: problems.length === 0 },
     detail: problems.slice(0, 10).join('; ') || 'no problem was found',
   });
   const uncovered = namespaces.filter((name) => policy.namespaces?.includes(name) === false);
@@ -174,6 +174,7 @@ function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFac
   return [
     check(
       `the backup policy saves the namespaces for ${toCluster}`,
+      `the backup policy does not save the namespaces for ${toCluster}`,
       [
         ...uncovered.map((name) => `policy ${policy.name} does not cover ${name}`),
         ...otherTool,
@@ -183,6 +184,7 @@ function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFac
     ),
     check(
       'every workload that uses a PVC can be stopped',
+      'a workload that uses a PVC cannot be stopped',
       [
         ...source.obstacles.map((one) => `${fromCluster}: ${one}`),
         ...target.obstacles.map((one) => `${toCluster}: ${one}`),
@@ -196,10 +198,12 @@ function listPreconditions(input: CrossClusterRestoreInput, { survey }: CrossFac
 
 function checkRequirements(toCluster: string, survey: CrossFacts['survey']): Precondition {
   const name = `${toCluster} has what the application needs`;
+  const problem = `${toCluster} may lack what the application needs`;
   if (survey === null) {
     const detail = 'images, roles and references are unknown, because there is no backup yet';
     return {
       name,
+      problem,
       blocking: false,
       met: false,
       detail,
@@ -215,6 +219,7 @@ function checkRequirements(toCluster: string, survey: CrossFacts['survey']): Pre
   const fixes = [...new Set(open.map(({ next }) => next))].join(' ');
   return {
     name,
+    problem,
     blocking: unmet.length > 0 || open.length === 0,
     met: open.length === 0,
     detail:

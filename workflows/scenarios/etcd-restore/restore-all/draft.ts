@@ -137,6 +137,7 @@ export function survivorDraft(
 function tokensStayValid({ serviceAccountKey: wanted }: SnapshotRecord, hosts: readonly HostFacts[]): Precondition {
   const about = {
     name: 'service account tokens stay valid',
+    problem: 'service account tokens may become invalid',
     blocking: false,
     fix: "Put the snapshot's `sa.key` and `sa.pub` on every host, or recreate all pods after the restore.",
   } as const;
@@ -161,6 +162,7 @@ function tokensStayValid({ serviceAccountKey: wanted }: SnapshotRecord, hosts: r
 function objectsCanBeRead({ kubernetesVersion: stored }: SnapshotRecord, hosts: readonly HostFacts[]): Precondition {
   const about = {
     name: "the API servers can read the snapshot's objects",
+    problem: "the API servers may be unable to read the snapshot's objects",
     blocking: false,
     fix: "Run API servers of the snapshot's Kubernetes version for the restore, and upgrade afterwards.",
   } as const;

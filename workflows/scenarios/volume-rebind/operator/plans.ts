@@ -50,6 +50,7 @@ export function planFromPeers(
       recoveryPoint: estimatePeerLoss(database, sorted, now),
       preconditions: survivors.map(({ name, problem }) => ({
         name: `peer ${name} works`,
+        problem: `peer ${name} does not work`,
         blocking: false,
         met: problem === null,
         detail:
@@ -147,6 +148,7 @@ export function planFromArchive(
           : [
               {
                 name: 'the new Cluster gets the IAM role of the archive',
+                problem: 'the new Cluster may not get the IAM role of the archive',
                 blocking: true,
                 met: identity.met,
                 detail: identity.detail,

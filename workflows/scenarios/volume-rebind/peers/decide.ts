@@ -128,7 +128,13 @@ function protectPeers(request: RebindRequest, facts: RebindFacts): Amendment {
 function advisePeers({ input, returnsWith }: RebindRequest, facts: RebindFacts): string[] {
   const { cluster, namespace, pvc, asOf, force } = input;
   const { peers = [] } = facts;
-  if (asOf !== undefined || returnsWith !== undefined) return [];
+  if (returnsWith !== undefined) return [];
+  const [fromReplica] = peers.find((one) => findObstacle(one) === null)?.claims ?? [];
+  if (asOf !== undefined) {
+    if (fromReplica === undefined || facts.cluster.replication?.role === 'replica') return [];
+    const command = formatCommand({ cluster, namespace, pvc, fromReplica, force: true });
+    return [`if only this volume is damaged, restore the replica's newer data instead: ${command}`];
+  }
   if (facts.cluster.replication?.role === 'replica') {
     const pod = facts.cluster.consumers.find(({ claimTemplate }) => claimTemplate !== null)?.pods[0]?.name;
     if (pod === undefined || !peers.some(({ role }) => role === 'primary')) return [];
@@ -136,7 +142,6 @@ function advisePeers({ input, returnsWith }: RebindRequest, facts: RebindFacts):
       `to rebuild the replica on an empty volume instead, run: kubectl -n ${namespace} delete pvc/${pvc} pod/${pod}`,
     ];
   }
-  const [fromReplica] = peers.find((one) => findObstacle(one) === null)?.claims ?? [];
   if (fromReplica !== undefined)
     return [
       `to restore the replica's data instead, run: ${formatCommand({ cluster, namespace, pvc, fromReplica, ...(force && { force }) })}`,

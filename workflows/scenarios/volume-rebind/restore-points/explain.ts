@@ -79,6 +79,7 @@ export function compareSources(
   const hint = others.length === 0 ? '' : '. Choose another with prefer, snapshotId or backup';
   return {
     name: 'no other source has newer data',
+    problem: 'another source has newer data',
     blocking: false,
     fix: 'To restore the newer data, repair that source or select it with `prefer`, `snapshotId` or `backup`.',
     met: newer.length === 0,
@@ -169,6 +170,7 @@ export function compareSnapshots(
   const more = passed.length - named.length;
   return {
     name: dataPreconditions.newest,
+    problem: 'a newer snapshot was skipped',
     blocking: false,
     fix: 'To use a newer snapshot, resolve the listed cause and pass its ID as `snapshotId`.',
     met: !passed.some(({ snapshot, isLocal }) => isLocal && (dataTime(snapshot) ?? '') > time),

@@ -2,15 +2,15 @@
 
 import { type History, readPvcHistory } from '../../../../contracts/restore-points/history/read-history.ts';
 import type { CurrentVolume } from '../../../../contracts/restore-points/history/sources.ts';
-import { isAbandoned } from '../../../../contracts/restore-points/lineage.ts';
+import { isAbandoned, timeOf } from '../../../../contracts/restore-points/lineage.ts';
 import type { AbandonedData, RestorePoint } from '../../../../contracts/restore-points/lineage-record.ts';
 import { readLineage, readMemberRemoval } from '../../../../contracts/restore-points/lineage-record.ts';
 import { classifyOwner } from '../../../../contracts/restore-points/ownership.ts';
-import { fromEbsSnapshot } from '../../../../contracts/restore-points/select.ts';
+import { fromEbsSnapshot, listEligible, sortNewestFirst } from '../../../../contracts/restore-points/select.ts';
 import { formatList } from '../../../../lib/text.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import { listClusterTagNames } from '../ebs/other-volumes.ts';
-import type { RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
+import type { RebindFacts, RebindPlanData, RebindPoint, RebindRequest } from '../model.ts';
 import { findCurrentVolume, getSavedRecord, knownVolumeId, readLiveLineage, storageRoute } from '../storage.ts';
 import { listCsiPoints } from './csi-snapshots.ts';
 import { listEbsPoints } from './ebs-snapshots.ts';
@@ -116,4 +116,17 @@ export function listIds(points: readonly Pick<RestorePoint, 'id'>[]): string {
     points.map(({ id }) => id),
     3,
   );
+}
+
+/** The newest usable restore point before `chosen`, as a field of the plan. */
+export function findEarlierPoint(
+  request: RebindRequest,
+  facts: RebindFacts,
+  chosen: RebindPoint | null,
+): Pick<RebindPlanData, 'earlierPointAt'> {
+  if (!chosen?.time) return {};
+  const lineage = findLineage(request, facts);
+  const eligible = listEligible({ ...lineage, candidates: lineage.points }, { asOf: chosen.time });
+  const [earlier] = sortNewestFirst(eligible.filter((one) => !one.obstacle && timeOf(one) < timeOf(chosen)));
+  return earlier?.time ? { earlierPointAt: earlier.time } : {};
 }

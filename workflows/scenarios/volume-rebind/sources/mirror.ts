@@ -23,6 +23,7 @@ export function withMirror(
   if (verdict.kind !== 'proceed') return { ...verdict, message: `${verdict.message}; ${doubt}` };
   const condition = {
     name: `RBD mirroring of ${mirror.pool} is healthy`,
+    problem: `RBD mirroring of ${mirror.pool} is not healthy`,
     blocking: false,
     fix: `Check \`rbd mirror pool status ${mirror.pool}\` and the rbd-mirror daemon.`,
     met: mirror.healthy,

@@ -25,7 +25,7 @@ it('who approves in the UI of Temporal sees the hash, the losses, the warnings, 
   expect(lines).toContain('- 1 Deployment is gone afterwards');
   expect(lines).toContain('Approval required: data is there');
   expect(lines).toContain('- ⚠ clients must be restarted');
-  expect(lines).toContain('- ⚠ not met: the disks are fast enough: slow on host-two');
+  expect(lines).toContain('- ⚠ Not met: the disks are fast enough: slow on host-two');
   expect(lines.join()).not.toContain('room on host-one');
   const message = lines.find((line) => line.startsWith('`{')) ?? '';
   const { recoveryId, workflowId } = progressOf({});
