@@ -109,6 +109,9 @@ type ProgressReader = Pick<RunReader, 'progress'>;
 /** The question was answered or withdrawn elsewhere. */
 export const obsolete = Symbol('obsolete');
 const questionPollMs = 1_000;
+const discardMs = 100;
+
+let wasWithdrawn = false;
 
 /** Like `promptLine`, but ends as soon as the recovery no longer asks what `asked` shows, and prints what has happened. */
 export async function promptWhileOpen(
@@ -117,6 +120,9 @@ export async function promptWhileOpen(
   asked: Progress,
   signal?: AbortSignal,
 ): Promise<string | null | typeof obsolete> {
+  // A late `yes` to a withdrawn question must not approve the next plan.
+  if (wasWithdrawn) await discardInput();
+  wasWithdrawn = false;
   const over = new AbortController();
   let latest = asked;
   const watch = async (): Promise<void> => {
@@ -134,9 +140,17 @@ export async function promptWhileOpen(
   const since = latest.recoveryId === asked.recoveryId ? latest.timeline.slice(asked.timeline.length) : [];
   const event =
     since.find(({ actor }) => actor !== null) ?? since.find(({ what }) => !what.startsWith('Notifications:'));
-  const what = event === undefined ? 'the recovery no longer waits' : [event.actor ?? [], event.what].flat().join(': ');
+  const what =
+    event === undefined ? 'The recovery no longer waits.' : [event.actor ?? [], event.what].flat().join(': ');
   printWrapped(['', printable(`No answer is needed any more. ${what}`)], process.stderr);
+  wasWithdrawn = true;
   return obsolete;
+}
+
+async function discardInput(): Promise<void> {
+  process.stdin.resume();
+  await pause(discardMs);
+  process.stdin.pause();
 }
 
 function identifyQuestion({ recoveryId, standstill, plan, operatorRequest }: Progress): string {

@@ -4,12 +4,15 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, inject, it, onTestFinished, vi } from 'vitest';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { startServerProcess } from '../../worlds/server-process.ts';
-import { fail } from '../engine/ladder-run.ts';
+import { barrier, fail } from '../engine/ladder-run.ts';
 import { CliWorld } from './cli-world.ts';
 
 const launcher = fileURLToPath(new URL('../../../bin/rekindle.js', import.meta.url));
 let world: CliWorld;
+/** What the terminal of the running test has shown. */
+let shown = '';
 
 vi.setConfig({ testTimeout: 150_000 });
 
@@ -21,8 +24,8 @@ afterEach(() => world?.close());
 
 const recover = (...args: string[]) => world.rekindle('recover', 'pvc', 'data-db-0', '-n', world.namespace, ...args);
 
-/** Runs `recover` in a pseudo-terminal from util-linux's `script`, and types one answer at each prompt. */
-async function recoverInTerminal(answers: string[], environment = {}) {
+/** Runs `recover` in a pseudo-terminal from util-linux's `script`, and at each prompt types an answer or calls a function. */
+async function recoverInTerminal(answers: (string | ((type: (text: string) => void) => unknown))[], environment = {}) {
   const command = `stty cols 100 rows 30; '${process.execPath}' '${launcher}' recover pvc ${world.namespace}/data-db-0 -c prod --incident INC-42`;
   const child = spawn('script', ['-qec', command, '/dev/null'], {
     env: { ...process.env, ...world.environment, REKINDLE_ACTOR: 'jo', ...environment },
@@ -32,7 +35,11 @@ async function recoverInTerminal(answers: string[], environment = {}) {
   let prompts = 0;
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     output += text;
-    if (output.split('/later] ').length - 1 > prompts) child.stdin.write(answers[prompts++] ?? '\n');
+    shown = output;
+    if (output.split('/later] ').length - 1 === prompts) return;
+    const answer = answers[prompts++] ?? '\n';
+    if (typeof answer === 'string') child.stdin.write(answer);
+    else answer((text) => child.stdin.write(text));
   });
   const [code] = await once(child, 'close');
   return { code, output, prompts };
@@ -65,6 +72,40 @@ it('does the same through a server', async () => {
   const remote = { REKINDLE_SERVER: server.url, REKINDLE_TOKEN_FILE: token, REKINDLE_CONFIG: 'missing.yaml' };
   expect(await recoverInTerminal(['y\n'], remote)).toMatchObject({ code: 0, prompts: 1 });
   expect(await world.rekindleWith(remote, 'show', world.namespace)).toMatchObject({ code: 0 });
+});
+
+it('withdraws its prompt when the recovery is cancelled elsewhere', async () => {
+  const { output, prompts } = await recoverInTerminal([() => world.rekindle('cancel', world.workflowId)]);
+  expect(prompts).toBe(1);
+  expect(output).toMatch(/No answer is needed any more.*cancelled/s);
+});
+
+it('takes no late answer to a withdrawn prompt as the answer to the next one', async () => {
+  const two = barrier();
+  let isStuck = true;
+  world.ladder.onClimb = async (rung) => {
+    if (rung === 'one' && isStuck) throw new RekindleError('not-yet', 'no rung', { advice: 'Add it.', isStuck });
+    if (rung !== 'two' || world.ladder.calls.filter((call) => call === 'climb two').length > 1) return;
+    await two.wait();
+    throw fail('forbidden', 'denied');
+  };
+  const answerLate = async (type) => {
+    isStuck = false;
+    await two.arrived;
+    await expect.poll(() => shown).toContain('No answer is needed');
+    type('abort\n');
+    two.open();
+  };
+  expect(await recoverInTerminal(['y\n', answerLate, 'retry\n'])).toMatchObject({ code: 0, prompts: 3 });
+});
+
+it('shows the plan of the same recovery that awaits approval, and takes it over', async () => {
+  await recover('-c', 'prod');
+  const refused = await recover('-c', 'prod');
+  expect(refused.stderr).toContain(`next: rekindle approve ${world.workflowId} --plan`);
+  const { code, output } = await recoverInTerminal(['y\n']);
+  expect(output).toContain('is already open');
+  expect(code).toBe(0);
 });
 
 it('asks again when a step is blocked', async () => {
