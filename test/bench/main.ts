@@ -16,8 +16,7 @@ import { benchFollowUp } from './follow-up/bench.ts';
 import { benchNamespaceRestore } from './namespace-restore/bench.ts';
 import { benchReadiness } from './readiness/bench.ts';
 import { benchRestorePoints } from './restore-points/bench.ts';
-import { benchRto } from './rto/bench.ts';
-import { rtoCases } from './rto/cases.ts';
+import { benchRto, rtoCaseNames } from './rto/bench.ts';
 import { benchScale } from './scale/bench.ts';
 import { keepOtherRows, replaceSection } from './sections.ts';
 import { benchServer } from './server/bench.ts';
@@ -29,7 +28,7 @@ import { benchZoneEvacuation } from './zone-evacuation/bench.ts';
 const usage = `npm run bench -- rto | sizes | charts | soak | volume-rebind | etcd-restore | namespace-restore | zone-evacuation | readiness | follow-up | restore-points | server | scale | files | cli | temporal-cloud [options]
 
 rto:
-  --cases C,...      ${Object.keys(rtoCases).join(', ')} (default all); each has its own sandbox
+  --cases C,...      ${rtoCaseNames.join(', ')} (default all); each has its own sandbox
   --tools T,...      rekindle, script, runbook (default all)
   --runs N           reports the median of N runs, except for the runbook (default 3)
 
@@ -90,7 +89,7 @@ const { values, positionals } = readOptions(
     allowPositionals: true,
     allowNegative: true,
     options: {
-      cases: { type: 'string', default: Object.keys(rtoCases).join() },
+      cases: { type: 'string', default: rtoCaseNames.join() },
       tools: { type: 'string', default: 'rekindle,script,runbook' },
       runs: { type: 'string', default: '3' },
       gib: { type: 'string', default: '5,50,500' },

@@ -24,6 +24,7 @@ import { isApplicationPod, type Outage, type RtoCase, rtoCases, type Stage } fro
 import { computeFloor, delayTemporal, waits } from './conditions.ts';
 import { planParallelScript } from './parallel-script.ts';
 import { followRunbook } from './runbook.ts';
+import { measureStuckWaits } from './stuck-waits.ts';
 
 /** Longer than Kubernetes' own timeouts, which the runbook may have to wait for. */
 const patienceMs = 1_200_000;
@@ -36,11 +37,12 @@ interface Measured {
   readonly planning: number;
 }
 
+export const rtoCaseNames = [...Object.keys(rtoCases), 'stuck'];
+
 export async function benchRto(names: readonly string[], tools: readonly string[], runs: number): Promise<string> {
-  const cases = names.map((name) => {
-    const found = rtoCases[name];
-    if (found === undefined) throw new Error(`--cases: got ${name}, expected ${Object.keys(rtoCases).join(', ')}`);
-    return found;
+  const cases = names.flatMap((name) => {
+    if (!rtoCaseNames.includes(name)) throw new Error(`--cases: got ${name}, expected ${rtoCaseNames.join(', ')}`);
+    return rtoCases[name] ?? [];
   });
   if (tools.some((tool) => !['rekindle', 'script', 'runbook'].includes(tool)))
     throw new Error('--tools: expected any of rekindle, script and runbook');
@@ -101,7 +103,11 @@ export async function benchRto(names: readonly string[], tools: readonly string[
     'Result after a further, s',
     'Runbook, s',
   ];
-  return [...heading, ...renderTable([header, ...rows])].join('\n');
+  const stuck = names.includes('stuck')
+    ? await inSandbox(rtoCases.volume, (_one, bench) => measureStuckWaits(bench))
+    : [];
+  const stuckTable = stuck.length === 0 ? [] : ['', ...renderTable([['Stuck wait', 'Reported after, s'], ...stuck])];
+  return [...heading, ...renderTable([header, ...rows]), ...stuckTable].join('\n');
 }
 
 type Bench = BenchGround & Stage;
@@ -117,7 +123,7 @@ async function inSandbox<T>(one: RtoCase, measure: (one: RtoCase, bench: Bench) 
     for (const host of one.losesEtcd ? sandbox.hosts('prod') : []) await startHostAgent(host, temporal.env);
     const input = { cluster: 'prod', approval: 'automatic' };
     const backUpEtcd = async () =>
-      requireRecovered(await start(etcdBackup.workflowType, etcdBackup.workflowId(input), input));
+      requireStatus(await start(etcdBackup.workflowType, etcdBackup.workflowId(input), input));
     return await measure(one, { ...ground, backUpEtcd });
   } finally {
     await ground?.close();
@@ -125,9 +131,9 @@ async function inSandbox<T>(one: RtoCase, measure: (one: RtoCase, bench: Bench) 
   }
 }
 
-async function requireRecovered(handle: StartedRecovery): Promise<void> {
+async function requireStatus(handle: StartedRecovery, status = 'recovered'): Promise<void> {
   const result = await resultOf(handle, patienceMs);
-  if (result.status !== 'recovered') throw new Error(`${handle.workflowId} ended ${JSON.stringify(result)}`);
+  if (result.status !== status) throw new Error(`${handle.workflowId} ended ${JSON.stringify(result)}`);
 }
 
 async function measureRekindle(one: RtoCase, bench: Bench): Promise<Measured> {
@@ -151,7 +157,7 @@ async function measureRekindle(one: RtoCase, bench: Bench): Promise<Measured> {
   const operator = answerEverything(handle, one.losesEtcd ? 400 : 10_000);
   const [[availableAt, used], endedAt] = await Promise.all([
     waitUntilAvailable(bench, outage).then((at) => [at, getUsed()] as const),
-    requireRecovered(handle).then(Date.now),
+    requireStatus(handle, one.lacksCapacity ? 'partial' : 'recovered').then(Date.now),
   ]).finally(() => void operator.stop());
   await requireData(bench, outage);
 

@@ -2,6 +2,7 @@
 
 import { SuspendProcessesCommand } from '@aws-sdk/client-auto-scaling';
 import type { V1Node, V1Pod } from '@kubernetes/client-node';
+import { isReady } from '../../../activities/kubernetes/api/node-objects.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { groupName } from '../../../sandbox/aws/seed.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
@@ -16,6 +17,7 @@ import * as nodeReplacement from '../../../workflows/scenarios/node-replacement/
 import * as volumeRebind from '../../../workflows/scenarios/volume-rebind/contract.ts';
 import { type ClaimWorld, lose, worldOfLight } from '../../worlds/claim-world.ts';
 import { hangRuntime } from '../../worlds/nodes/hung-runtime.ts';
+import { instanceOf } from '../../worlds/nodes/node-world.ts';
 import { terminateNodeOf } from '../../worlds/nodes/terminated-node.ts';
 import { deployInZone, listZoneNodes, waitForZoneNodes } from '../../worlds/nodes/zone-workloads.ts';
 import { applyAwsTiming, waits } from './conditions.ts';
@@ -50,6 +52,8 @@ export interface RtoCase {
   readonly losesEtcd?: true;
   /** Managed node groups, with their drain hook. The runbook has no steps for it. */
   readonly isEks?: true;
+  /** No instance can be launched, so the result is partial. */
+  readonly lacksCapacity?: true;
   /** The number of lost volumes or nodes, and the number that the runbook's time is extrapolated from. */
   readonly size: number;
   readonly sample: number;
@@ -120,11 +124,27 @@ async function loseNodes(stage: Stage, size: number): Promise<Outage> {
   return { ...recovery, pods, lostVolumes: [], deadNodes };
 }
 
-async function hangNode(stage: Stage): Promise<Outage> {
+type NodeFault = (stage: Stage, nodeName: string) => Promise<void>;
+
+const hang: NodeFault = ({ sandbox, access }, nodeName) => hangRuntime(sandbox, access, nodeName);
+
+const impair: NodeFault = async ({ access: { api, front } }, name) => {
+  const readNode = () => api.get<V1Node>(resources.nodes, { name });
+  await front.setTiming({ impairedBeforeUnhealthy: 600_000 });
+  await front.setStatusChecks(instanceOf(await readNode()), { system: 'impaired', instance: 'impaired' });
+  await waitFor('NotReady', async () => !isReady(await readNode()), { timeoutMs: 120_000, intervalMs: 500 });
+};
+
+const impairWithoutCapacity: NodeFault = async (stage, nodeName) => {
+  await stage.sandbox.break('aws-capacity-out', { zone: 'all' });
+  await impair(stage, nodeName);
+};
+
+async function breakNode(stage: Stage, fault: NodeFault): Promise<Outage> {
   await deployInZone(stage.access, zone, () => deploy(stage, 'hung', 1));
   const pods = (await listPods(stage)).filter(({ metadata }) => metadata.namespace === 'hung');
   const { nodeName } = pods[0].spec;
-  await hangRuntime(stage.sandbox, stage.access, nodeName);
+  await fault(stage, nodeName);
   await applyAwsTiming(stage.access.front);
   const recovery = {
     workflowType: nodeReplacement.workflowType,
@@ -157,7 +177,28 @@ export const rtoCases: Readonly<Record<string, RtoCase>> = {
     strike: (stage, size) => loseVolumes(stage, size, (world) => terminateNodeOf(stage.access, world)),
   },
   volumes: { title: '100 lost volumes', hasScript: true, size: 100, sample: 2, strike: loseVolumes },
-  'hung-node': { title: 'A hung managed node', isEks: true, size: 1, sample: 1, strike: hangNode },
+  'hung-node': {
+    title: 'A hung managed node',
+    isEks: true,
+    size: 1,
+    sample: 1,
+    strike: (stage) => breakNode(stage, hang),
+  },
+  'impaired-node': {
+    title: 'An impaired managed node',
+    isEks: true,
+    size: 1,
+    sample: 1,
+    strike: (stage) => breakNode(stage, impair),
+  },
+  'no-capacity': {
+    title: 'The same, when no instance can be launched',
+    isEks: true,
+    lacksCapacity: true,
+    size: 1,
+    sample: 1,
+    strike: (stage) => breakNode(stage, impairWithoutCapacity),
+  },
   nodes: { title: 'A third of 100 nodes', size: 34, sample: 2, strike: loseNodes },
   cluster: {
     title: 'Control plane, a zone and 2 volumes',
