@@ -63,6 +63,10 @@ export const labelDefinitions: Readonly<Record<string, readonly [usedOn: string,
     'The recovery that tainted the node or stopped the instance.',
   ],
   'rekindle.io/cordoned-by': ['Annotation of a node', 'The recovery that cordoned it.'],
+  'rekindle.io/detach-volumes': [
+    'Finalizer of a node',
+    'Keeps the Node of a terminated instance until its volumes are detached.',
+  ],
   'rekindle.io/zone-evacuated': [
     'Taint of a node',
     'Its zone is evacuated. The value `cordoned` means that the evacuation also cordoned the node.',

@@ -1,8 +1,8 @@
+import { stillSeconds, type Wait, type WaitName, waits } from '../../contracts/waits.ts';
 import type { Code } from '../../errors/codes.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { duration } from '../../lib/text.ts';
 import { type ActivityRuntime, getWaitDeadline } from './activity-runtime.ts';
-import { stillSeconds, type Wait, type WaitName, waits } from './waits.ts';
 
 /** Why a wait cannot succeed by itself, and the way on. */
 export interface Stuck {

@@ -5,11 +5,19 @@ import { removeNamespace } from '../../sandbox/seed/remove-namespace.ts';
 import { workflowId, workflowType } from '../../workflows/scenarios/cluster-recovery/contract.ts';
 import { maxSingleVolumes } from '../../workflows/scenarios/cluster-recovery/run-children.ts';
 import { recoveredProblems, undoneProblems } from '../worlds/claim-problems.ts';
-import { lightWorld, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world.ts';
+import { inputOf, lightWorld, lose, workflowIdOf, worldOfLight } from '../worlds/claim-world.ts';
 import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 
-/** A claim of a namespace has lost its volume; the whole finds it and has it recovered. */
-function situation({ cancelledIn, approveEach }: { cancelledIn?: string; approveEach?: true } = {}): Situation {
+/** A claim of a namespace has lost its volume; the whole finds it and has it recovered. `isOpen`: an alert has started that recovery already. */
+function situation({
+  cancelledIn,
+  approveEach,
+  isOpen,
+}: {
+  cancelledIn?: string;
+  approveEach?: true;
+  isOpen?: true;
+} = {}): Situation {
   // One of its own for each case: they run side by side.
   const getId = (name: string) => `${workflowId({ cluster: 'prod' })}/${name}`;
   return {
@@ -18,6 +26,13 @@ function situation({ cancelledIn, approveEach }: { cancelledIn?: string; approve
     async prepare({ sandbox, access, temporal }, namespace) {
       const world = await lightWorld(access, namespace);
       await lose(sandbox, world);
+      if (isOpen) {
+        await temporal.client.workflow.start('volumeRebind', {
+          workflowId: workflowIdOf(world),
+          taskQueue: temporal.settings.inventory.temporal.taskQueue,
+          args: [{ ...inputOf(world), approval: 'required' }],
+        });
+      }
       let isOver = false;
       const handle = temporal.client.workflow.getHandle(getId(namespace));
       const approveLayer = async () => {
@@ -78,6 +93,7 @@ const situations = {
   batch: batchSituation(false),
   'batch-child': batchSituation(true),
   'volume-deleted': situation(),
+  'open-run': situation({ isOpen: true }),
   'each-layer': situation({ approveEach: true }),
   cancelled: situation({ cancelledIn: 'stopVolumeSets' }),
 };
@@ -94,6 +110,8 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     stopVolumeSets: inBatch,
     bindVolumeSets: inBatch,
     waitWorkloadReady: inBatch,
+    listOpenRuns: [{ situation: 'open-run', points: ['effect'] }],
+    takeOverRun: [{ situation: 'open-run' }],
     previewLayer: [{ situation: 'each-layer' }],
     findFailingWorkloads: [{ situation: 'volume-deleted' }],
     findLosses: [{ situation: 'volume-deleted' }],

@@ -19,7 +19,7 @@ import type { ScenarioMatrix, Situation } from './scenario-matrix.ts';
 import { badRelease } from './situations/bad-release.ts';
 import { restoredDirectly } from './situations/direct-restore.ts';
 import { fileSituations } from './situations/file-restore.ts';
-import { revertedSecret, withHooks } from './situations/finished-restores.ts';
+import { awaitedJob, revertedSecret, withHooks } from './situations/finished-restores.ts';
 import { underGitOps } from './situations/gitops-restore.ts';
 import { uninstalledRelease, upgradedRelease } from './situations/helm-releases.ts';
 import { kastenEntries, kastenSituations } from './situations/kasten-restore.ts';
@@ -200,6 +200,7 @@ const situations = {
   'rotated-password': rotatedPassword('namespace-restore'),
   'stuck-release': stuckRelease(),
   hooks: withHooks,
+  'awaited-job': awaitedJob,
   'reverted-secret': revertedSecret,
   'binned-volume': inRecycleBin('EBS_VOLUME'),
   'binned-snapshot': inRecycleBin('EBS_SNAPSHOT'),
@@ -257,6 +258,7 @@ export const matrix: ScenarioMatrix<keyof typeof situations> = {
     restorePartition: [{ situation: 'stuck-release', points: ['effect'] }],
     findHookPod: [{ situation: 'hooks', points: ['effect'] }],
     runRestoreHook: [{ situation: 'hooks' }],
+    restoreCompletedJobs: [{ situation: 'awaited-job', writes: ['POST .*/jobs', 'PATCH .*/jobs/.*/status'] }],
     findStalePods: [{ situation: 'reverted-secret', points: ['effect'] }],
     restartStalePod: [{ situation: 'reverted-secret', writes: ['POST .*/eviction'] }],
     applyObjects: [

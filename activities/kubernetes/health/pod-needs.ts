@@ -2,11 +2,11 @@
 
 import { type Advice, adviseRecovery } from '../../../contracts/recovery/advice.ts';
 import { fieldsOf, objectsOf } from '../../../lib/objects.ts';
+import { type ConfigSource, listConfigSources } from '../api/config-sources.ts';
 import { findObject } from '../api/find-object.ts';
 import { type Kind, kinds } from '../api/kinds.ts';
 import { type KubernetesObject, listPvcNames, type Pod } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesPort } from '../api/port.ts';
-import { type ConfigSource, listConfigSources } from '../workloads/pod-sources.ts';
 
 export interface UnmetNeed extends Pick<Advice, 'next'> {
   /** Completes "pod web-0 ...". */

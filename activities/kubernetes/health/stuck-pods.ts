@@ -1,10 +1,10 @@
 /** Tells a pod that is slow from one that cannot start, and follows its references and events to the cause. */
 
+import { stillSeconds } from '../../../contracts/waits.ts';
 import { plural } from '../../../lib/text.ts';
 import { vendorMessage } from '../../../lib/vendor-message.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import type { Stuck } from '../../runtime/polling.ts';
-import { stillSeconds } from '../../runtime/waits.ts';
 import { findObject } from '../api/find-object.ts';
 import { kinds } from '../api/kinds.ts';
 import { isReady } from '../api/node-objects.ts';

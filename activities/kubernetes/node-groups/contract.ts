@@ -20,16 +20,6 @@ import {
 } from '../../runtime/input-fields.ts';
 import type { Placement } from '../scheduler/contract.ts';
 
-/** By the code of a launch that does not end with a Ready node: what an operator fixes. */
-export const launchFixes = {
-  'capacity-missing': 'Add another instance type or zone to the group, or create a capacity reservation.',
-  'quota-exceeded': 'Request a higher EC2 quota in Service Quotas, or stop other instances.',
-  'launch-failed': 'Fix the cause that Auto Scaling reports, or resume the Launch process if it is suspended.',
-  'lifecycle-hook-waiting': 'Complete the lifecycle hook, or fix its handler.',
-  'nodes-do-not-join':
-    'Fix the launch template (AMI, user data, IAM role, security groups). `aws ec2 get-console-output` shows why an instance does not join.',
-} as const;
-
 /** After this long in service without a node, an instance counts as unable to join. Linux nodes need one to two minutes. */
 export function getJoinPatienceSeconds(joinTimeoutSeconds = 0): number {
   return Math.max(240, 0.4 * joinTimeoutSeconds);

@@ -1,4 +1,5 @@
 import { memberState } from '../../../contracts/aws-states.ts';
+import { stillSeconds } from '../../../contracts/waits.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { quote } from '../../../lib/shell-quote.ts';
@@ -15,7 +16,6 @@ import {
 } from '../../aws/autoscaling/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
-import { stillSeconds } from '../../runtime/waits.ts';
 import { kinds } from '../api/kinds.ts';
 import { instanceIdOf, type Node } from '../api/node-objects.ts';
 import type { KubernetesPort } from '../api/port.ts';

@@ -1,5 +1,6 @@
 /** Waits for the nodes that Auto Scaling launches, and finds out why they do not come. */
 
+import { launchFixes } from '../../../contracts/waits.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { formatList, plural } from '../../../lib/text.ts';
@@ -7,7 +8,7 @@ import { type AutoScalingRegion, type Group, type GroupMember, isCounted } from 
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { type PollResult, poll } from '../../runtime/polling.ts';
 import type { KubernetesPort } from '../api/port.ts';
-import { getJoinPatienceSeconds, launchFixes, type WaitReplacementsInput } from './contract.ts';
+import { getJoinPatienceSeconds, type WaitReplacementsInput } from './contract.ts';
 import { readyInstances } from './surge.ts';
 
 interface Shortfall {

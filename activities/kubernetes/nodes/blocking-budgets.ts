@@ -5,9 +5,9 @@ import type { Stuck } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
 import { hasPodFinished, type Pod } from '../api/objects.ts';
 import { ignoreForbidden, type KubernetesPort } from '../api/port.ts';
+import { coversPod, type DisruptionBudget, isNeverEvictable } from '../health/budgets.ts';
 import { isPodHealthy, isPodReady } from '../health/pods.ts';
 import type { StuckPods } from '../health/stuck-pods.ts';
-import { coversPod, type DisruptionBudget, isNeverEvictable } from '../workloads/members.ts';
 
 export interface BlockingBudget {
   readonly budget: DisruptionBudget;

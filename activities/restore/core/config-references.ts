@@ -1,5 +1,5 @@
 /** Which Secrets and ConfigMaps a pod reads, and which of them a restore reverts. */
-import { listConfigSources } from '../../kubernetes/workloads/pod-sources.ts';
+import { listConfigSources } from '../../kubernetes/api/config-sources.ts';
 import type { PlannedObject } from './contract.ts';
 
 /** The Secrets and ConfigMaps in its environment and volumes, as `Secret name`. Pure. */

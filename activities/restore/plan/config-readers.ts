@@ -3,8 +3,8 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Pod } from '../../kubernetes/api/objects.ts';
 import { hasPodFinished } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { type DisruptionBudget, isNeverEvictable } from '../../kubernetes/health/budgets.ts';
 import { createControllerFinder, formatController } from '../../kubernetes/nodes/node-workloads.ts';
-import { type DisruptionBudget, isNeverEvictable } from '../../kubernetes/workloads/members.ts';
 import { isRevertedConfig, listConfigReferences } from '../core/config-references.ts';
 import type { ConfigReader, PlannedObject } from '../core/contract.ts';
 

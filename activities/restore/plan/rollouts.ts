@@ -5,13 +5,13 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import { selects } from '../../kubernetes/api/label-selector.ts';
 import { controllerOf, type Pod, type Workload } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { type DisruptionBudget, isNeverEvictable } from '../../kubernetes/health/budgets.ts';
 import {
   countOutdatedReplicas,
   getRevision,
   getUpdateStrategy,
   listOutdatedPods,
 } from '../../kubernetes/health/revisions.ts';
-import { type DisruptionBudget, isNeverEvictable } from '../../kubernetes/workloads/members.ts';
 import type { PlannedObject, Rollout, SurveyInput } from '../core/contract.ts';
 import type { LiveKinds } from '../core/live-kinds.ts';
 import { indexSavedObjects, type SavedObject } from '../core/saved-objects.ts';

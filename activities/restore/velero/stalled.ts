@@ -53,7 +53,7 @@ export async function explainStall(
     phase === 'New' ? await cluster.list<RestoreObject>(veleroKinds.restore, { namespace }, pace.signal()) : [];
   const ahead = all.find(({ status }) => status?.phase === 'InProgress');
   // Restores of other recoveries end by themselves, and each of those recoveries watches its own.
-  if (ahead === undefined || getRecoveryId(ahead) !== undefined) return { kind: 'busy' };
+  if (ahead === undefined || getRecoveryId(ahead) !== null) return { kind: 'busy' };
   const cause = `Restore ${name} is queued behind Restore ${ahead.metadata.name}, and Velero runs one at a time`;
   const next = `Wait for it, or end it with \`kubectl -n ${namespace} rollout restart deploy/velero\`.`;
   return { kind: 'stuck', stuck: { cause, next } };

@@ -1,10 +1,10 @@
+import { stillSeconds as outageSeconds } from '../../../contracts/waits.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { plural } from '../../../lib/text.ts';
 import { getRecoveryId } from '../../kubernetes/api/annotations.ts';
-import type { KubernetesPort } from '../../kubernetes/api/port.ts';
+import { ignoreForbidden, type KubernetesPort } from '../../kubernetes/api/port.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { type PollResult, poll } from '../../runtime/polling.ts';
-import { stillSeconds as outageSeconds } from '../../runtime/waits.ts';
 import type { RestoreObject } from '../../velero/api/objects.ts';
 import { veleroKinds } from '../../velero/api/objects.ts';
 import { classifyPhase, restoreSummary } from '../../velero/api/translate.ts';
@@ -48,9 +48,9 @@ export function watchRestore(
         missing: `Restore ${name}: ${progress.phase || 'not started'}, ${plural(progress.itemsRestored, 'item')}`,
       };
     if (hasAdvanced || followsOutage || stillSeconds + waited < suspiciousSeconds) return { done: progress };
-    const stall = await explainStall(cluster, object, pace);
-    if (stall.kind === 'stuck') return { stuck: stall.stuck };
-    return { done: stall.kind === 'busy' ? progress : { ...progress, ...abandoned } };
+    const [stall] = await explainStall(cluster, object, pace).then((one) => [one], ignoreForbidden);
+    if (stall?.kind === 'stuck') return { stuck: stall.stuck };
+    return { done: stall?.kind === 'abandoned' ? { ...progress, ...abandoned } : progress };
   };
   // Only an outage of the API server outlasts the timeout.
   return poll(pace, limitSeconds + outageSeconds, 'velero-restore', check, began, intervals);

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
+import { stillSeconds } from '../../../contracts/waits.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { quoteAll } from '../../../lib/shell-quote.ts';
 import type { Kind } from '../../kubernetes/api/kinds.ts';
@@ -7,7 +8,6 @@ import { mergeStartups } from '../../kubernetes/health/pods.ts';
 import { StuckPods } from '../../kubernetes/health/stuck-pods.ts';
 import { workloadKinds } from '../../kubernetes/health/workloads.ts';
 import { poll } from '../../runtime/polling.ts';
-import { stillSeconds } from '../../runtime/waits.ts';
 import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type {
   Expectation,

@@ -1,5 +1,5 @@
 import { actorWithProof } from '../../../contracts/recovery/actor-proof.ts';
-import { explainPrecondition } from '../../../contracts/recovery/plan.ts';
+import { addFix } from '../../../contracts/recovery/plan.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import {
   compareWithTargets,
@@ -224,10 +224,11 @@ ${plan.approvalBecause === undefined ? '' : html`<p>Approval was required: ${wit
     ? ''
     : table(
         'Preconditions',
-        ['State', 'Condition'],
+        ['Condition', 'State', 'Details'],
         plan.preconditions.map((one) => [
+          one.met ? one.name : (one.problem ?? one.name),
           badge(one.met ? { mark: '✓', word: 'met', tone: 'good' } : { mark: '✗', word: 'not met', tone: 'bad' }),
-          withCode(explainPrecondition(one)),
+          withCode(addFix(one)),
         ]),
       )
 }${named('Warnings', splitWarnings(plan).unusual)}${named(

@@ -1,6 +1,7 @@
 /** Restores that must do more than write objects. The sandbox tests use the same situations. */
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
+import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import { podDatabase } from '../../../sandbox/seed/pod-database.ts';
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { workflowId } from '../../../workflows/scenarios/namespace-restore/contract.ts';
@@ -73,6 +74,39 @@ export const revertedSecret: Situation = {
           ...((await listUids('web', 2)).some((uid) => readers.includes(uid)) ? ['a pod has the bad password'] : []),
           ...(created.length > 4 ? [`the readers have had ${created.length} pods`] : []),
           ...(String(await listUids('other', 1)) === String(others) ? [] : ['a pod was restarted needlessly']),
+        ];
+      },
+      remove: () => removeWithVolumes(port, namespace),
+    };
+  },
+};
+
+/** An init container waits for a Job that has succeeded. */
+export const awaitedJob: Situation = {
+  workflowId: idOf,
+  async prepare({ sandbox }, namespace) {
+    const port = openPort(sandbox);
+    const metadata = { namespace, name: 'migrate' };
+    const containers = [{ name: 'main', image: 'registry.example/app:1' }];
+    const initContainers = [{ ...containers[0], name: 'wait', command: ['kubectl', 'wait', 'job/migrate'] }];
+    const isComplete = async () =>
+      (await port.read(kinds.job, metadata))?.status.conditions?.some(({ type }) => type === 'Complete') ?? false;
+    await port.create(kinds.namespace, { metadata: { name: namespace } });
+    await port.create(kinds.job, { metadata, spec: { template: { spec: { restartPolicy: 'Never', containers } } } });
+    await port.create(kinds.deployment, buildDeployment(namespace, 'web', { spec: { initContainers } }));
+    await waitFor('the end of the Job', isComplete, { timeoutMs: 120_000 });
+    await waitForPods(port, namespace, 'web');
+    await takeBackup(port, namespace, [namespace]);
+    await loseNamespace(port, namespace);
+    return {
+      input: { cluster, backup: namespace, namespaces: [namespace], approval: 'automatic' },
+      async problems(result) {
+        if (result.status !== 'recovered') return [`the run ended ${JSON.stringify(result)}`];
+        const pods = await port.list(kinds.pod, { namespace, labelSelector: 'job-name=migrate' });
+        return [
+          ...((await isComplete()) ? [] : ['the Job is not complete']),
+          ...((await port.read(kinds.job, metadata))?.spec.suspend ? ['the Job is still suspended'] : []),
+          ...(pods.length > 0 ? ['the Job ran again'] : []),
         ];
       },
       remove: () => removeWithVolumes(port, namespace),

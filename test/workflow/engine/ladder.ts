@@ -64,7 +64,16 @@ const ladder: Scenario<LadderInput, LadderFacts, LadderWork, { climbed: string[]
             summary: 'climb',
             recoveryPoint: { seconds: 60, basis: 'a minute' },
             preconditions: facts.blocked
-              ? [{ name: 'firm ground', blocking: true, met: false, detail: 'it is mud', fix: 'Lay a board.' }]
+              ? [
+                  {
+                    name: 'firm ground',
+                    problem: 'the ground is soft',
+                    blocking: true,
+                    met: false,
+                    detail: 'it is mud',
+                    fix: 'Lay a board.',
+                  },
+                ]
               : [],
             warnings: [],
           },

@@ -4,9 +4,11 @@ import {
   cancelUpdate,
   decideUpdate,
   pauseUpdate,
+  reassessSignal,
   reportQuery,
   resumeUpdate,
 } from '../../../contracts/recovery/messages.ts';
+import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { barrier, fail, type LadderHandle, LadderWorld, progressUntil, withLadder } from './ladder-run.ts';
 
 const address = inject('temporalAddress');
@@ -273,6 +275,92 @@ describe('after a cancel, the recovery waits for no operator', () => {
       const timeline = await cancelAndWatch(world, handle, step.open);
       expect(timeline).toContain('Climb one failed: no');
       expect(timeline).not.toContain('needs an operator');
+    });
+  });
+});
+
+describe('a stuck step', () => {
+  const isAsking = ({ standstill }) => standstill === 'needs-operator';
+  function getStuck(world: LadderWorld, stuckRung: string): void {
+    world.onClimb = (rung) => {
+      if (rung === stuckRung)
+        throw new RekindleError('not-yet', 'a rung is missing', { advice: 'Add it.', isStuck: true });
+    };
+  }
+
+  it('asks at once, and withdraws the question when the cause is gone', async () => {
+    const world = new LadderWorld();
+    getStuck(world, 'two');
+    await withLadder(address, world, async (start) => {
+      const handle = await start();
+      const { operatorRequest } = await progressUntil(handle, isAsking);
+      expect(operatorRequest).toMatchObject({
+        stepId: 'two',
+        next: expect.stringMatching(/^Add it\..*keeps watching/),
+      });
+      world.onClimb = () => {};
+      expect((await handle.result()).status).toBe('recovered');
+    });
+  });
+
+  it('asks anew if the cause changes', async () => {
+    const world = new LadderWorld();
+    getStuck(world, 'two');
+    await withLadder(address, world, async (start) => {
+      const handle = await start();
+      await progressUntil(handle, isAsking);
+      world.onClimb = () => {
+        throw fail('forbidden', 'locked');
+      };
+      await progressUntil(handle, ({ operatorRequest }) => operatorRequest?.code === 'forbidden');
+      world.onClimb = () => {};
+      await handle.executeUpdate(decideUpdate, { args: [{ actor: 'jo', stepId: 'two', decision: 'retry' }] });
+      expect((await handle.result()).status).toBe('recovered');
+    });
+  });
+
+  it.each([
+    ['skip', 'climb three'],
+    ['abort', 'descend one'],
+  ] as const)('is not repeated after %s', async (decision, last) => {
+    const world = new LadderWorld();
+    getStuck(world, 'optional');
+    await withLadder(address, world, async (start) => {
+      const handle = await start({ rungs: ['one', 'optional', 'three'] });
+      await progressUntil(handle, isAsking);
+      await handle.executeUpdate(decideUpdate, { args: [{ actor: 'jo', stepId: 'optional', decision }] });
+      await handle.result();
+    });
+    expect(world.calls.at(-1)).toBe(last);
+  });
+});
+
+describe('a plan that awaits approval and is assessed again', () => {
+  const isWaiting = ({ standstill }) => standstill === 'awaiting-approval';
+
+  it('ends if the problem is gone', async () => {
+    const world = new LadderWorld();
+    await withLadder(address, world, async (start) => {
+      const handle = await start({ approval: 'required' });
+      await progressUntil(handle, isWaiting);
+      world.facts = () => ({ broken: false, version: 1 });
+      await handle.signal(reassessSignal, 'the alert has resolved');
+      expect((await handle.result()).status).toBe('nothing-to-do');
+    });
+    expect(world.calls).toEqual([]);
+  });
+
+  it('still needs approval if the problem remains', async () => {
+    const world = new LadderWorld();
+    await withLadder(address, world, async (start) => {
+      const handle = await start({ approval: 'required' });
+      const first = await progressUntil(handle, isWaiting);
+      world.facts = () => ({ broken: true, version: 2 });
+      await handle.signal(reassessSignal, 'the alert has resolved');
+      const { plan } = await progressUntil(handle, (now) => isWaiting(now) && now.plan.hash !== first.plan.hash);
+      expect(world.calls).toEqual([]);
+      await handle.executeUpdate(approveUpdate, { args: [{ actor: 'jo', planHash: plan.hash, decision: 'approve' }] });
+      expect((await handle.result()).status).toBe('recovered');
     });
   });
 });

@@ -2,6 +2,7 @@
 import { condition, defineSignal, defineUpdate, proxyActivities, setHandler, workflowInfo } from '@temporalio/workflow';
 import type { CoordinationActivities } from '../../../activities/coordination/contract.ts';
 import type { AcquireAnswer } from '../../../contracts/lease/contract.ts';
+import { cancelUpdate } from '../../../contracts/recovery/messages.ts';
 import { changing } from '../../../workflows/engine/retries.ts';
 
 export { clusterLease } from '../../../workflows/services/lease/workflow.ts';
@@ -25,6 +26,10 @@ export async function holdScopes(): Promise<void> {
   setHandler(releaseFor, (cluster) => releaseScopes({ cluster, scopes: [], holder }));
   setHandler(endHolder, () => {
     ended = true;
+  });
+  setHandler(cancelUpdate, () => {
+    ended = true;
+    return 'cancelling';
   });
   await condition(() => ended);
 }

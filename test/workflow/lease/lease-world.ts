@@ -4,6 +4,7 @@ import { Client, Connection } from '@temporalio/client';
 import { bundleWorkflowCode, NativeConnection, Worker } from '@temporalio/worker';
 import { createCoordinationActivities } from '../../../activities/coordination/activities.ts';
 import { createLeaseClient } from '../../../activities/coordination/client.ts';
+import { createOpenRuns } from '../../../activities/coordination/open-runs.ts';
 import { localHeartbeat, resolveHeartbeat } from '../../../contracts/heartbeat.ts';
 import type { AcquireAnswer } from '../../../contracts/lease/contract.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
@@ -14,7 +15,7 @@ import { acquireFor, endHolder, type holdScopes, releaseFor } from './holder-wor
 /** A worker with the real lease and its real activities, and holders that are real workflows. */
 export interface LeaseWorld {
   readonly client: Client;
-  holder(name: string): Promise<TestHolder>;
+  holder(name: string, scenario?: string): Promise<TestHolder>;
   /** Asks the lease in the name of a holder that need not exist. */
   acquireAs(holder: RecoveryIdentity, cluster: string, scopes: readonly string[]): Promise<AcquireAnswer>;
   close(): Promise<void>;
@@ -41,15 +42,18 @@ export async function startLeaseWorld(address: string): Promise<LeaseWorld> {
     workflowBundle: await bundleWorkflowCode({
       workflowsPath: new URL('./holder-workflow.ts', import.meta.url).pathname,
     }),
-    activities: createCoordinationActivities({ leases }),
+    activities: createCoordinationActivities({
+      leases,
+      runs: createOpenRuns(client, client, () => Context.current().cancellationSignal),
+    }),
     interceptors: { activity: [heartbeatInterceptor(resolveHeartbeat(localHeartbeat)), failureInterceptor] },
   });
   const running = worker.run();
   return {
     client,
     acquireAs: (holder, cluster, scopes) => direct.acquire(cluster, { holder, scopes }, randomUUID()),
-    async holder(name) {
-      const workflowId = `holder/${name}/${randomUUID()}`;
+    async holder(name, scenario = 'holder') {
+      const workflowId = `${scenario}/${name}/${randomUUID()}`;
       const handle = await client.workflow.start<typeof holdScopes>('holdScopes', { workflowId, taskQueue });
       return {
         identity: { workflowId, recoveryId: handle.firstExecutionRunId },

@@ -100,3 +100,31 @@ describe('the lease of a cluster', () => {
     expect((await lease.fetchHistory()).events?.length).toBe(before);
   });
 });
+
+describe('a run that holds the scope of a recovery', () => {
+  it.each([
+    ['cluster-backup', 'RUNNING'],
+    ['consistency-check', 'RUNNING'],
+    ['recovery-drill', 'COMPLETED'],
+    ['cleanup', 'COMPLETED'],
+  ])('gives way if it is a %s, and is then %s', async (scenario, status) => {
+    const cluster = newCluster();
+    const [routine, recovery] = [await world.holder('prod', scenario), await world.holder('prod', 'node-replacement')];
+    await routine.acquire(cluster, ['']);
+    expect(await recovery.acquire(cluster, ['nodes'])).toEqual({ granted: true });
+    expect((await world.client.workflow.getHandle(routine.identity.workflowId).describe()).status.name).toBe(status);
+  });
+
+  it('gives way neither to another routine run nor if it is a recovery', async () => {
+    const cluster = newCluster();
+    const [backup, cleanup] = [await world.holder('prod', 'cluster-backup'), await world.holder('prod', 'cleanup')];
+    const [first, second] = [await world.holder('a', 'volume-rebind'), await world.holder('b', 'namespace-restore')];
+    await backup.acquire(cluster, ['']);
+    expect(await cleanup.acquire(cluster, [''])).toEqual({ granted: false, heldBy: backup.identity.workflowId });
+    expect(await first.acquire(cluster, ['namespaces/a'])).toEqual({ granted: true });
+    expect(await second.acquire(cluster, ['namespaces/a'])).toEqual({
+      granted: false,
+      heldBy: first.identity.workflowId,
+    });
+  });
+});

@@ -2,6 +2,7 @@ import { Context } from '@temporalio/activity';
 import { expect, it } from 'vitest';
 import { createCoordinationActivities } from '../../../activities/coordination/activities.ts';
 import { createLeaseClient } from '../../../activities/coordination/client.ts';
+import { createOpenRuns } from '../../../activities/coordination/open-runs.ts';
 import { activityRuntime } from '../../../activities/runtime/activity-runtime.ts';
 import { leaseWorkflowId } from '../../../contracts/lease/contract.ts';
 import { notificationsWorkflowId } from '../../../contracts/notifications/contract.ts';
@@ -29,10 +30,11 @@ function connectLease({ client, taskQueue }: CliWorld, signal: () => AbortSignal
 /** Starts the worker with the real lease, and parks every recovery at its second step until `repair` is called. */
 async function startWorkerWithLease(world: CliWorld): Promise<{ repair(): void }> {
   const leases = connectLease(world, () => Context.current().cancellationSignal);
+  const runs = createOpenRuns(world.client, world.client, () => Context.current().cancellationSignal);
   // The wait for the last effects of a terminated holder has its own test.
   const pace = { ...activityRuntime, sleep: async () => {} };
   await world.startWorker(world.taskQueue, {
-    activities: createCoordinationActivities({ leases, pace }),
+    activities: createCoordinationActivities({ leases, runs, pace }),
     interceptors: [failureInterceptor],
   });
   world.ladder.onClimb = (rung) => {

@@ -1,7 +1,7 @@
 /** Service comes before capacity: the pods of dead nodes wait for a launch only if they need it. */
 
 import { isCancellation, patched } from '@temporalio/workflow';
-import { launchFixes } from '../../../activities/kubernetes/node-groups/contract.ts';
+import { launchFixes } from '../../../contracts/waits.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';

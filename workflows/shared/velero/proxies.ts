@@ -9,8 +9,8 @@ import type { ChangeActivities } from '../../../activities/restore/changes/contr
 import type { RestoreActivities, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import type { BackupStoreActivities } from '../../../activities/restore/cross-cluster/contract.ts';
 import type { FinishActivities } from '../../../activities/restore/finish/contract.ts';
-import { stillSeconds } from '../../../activities/runtime/waits.ts';
 import type { VeleroActivities } from '../../../activities/velero/api/contract.ts';
+import { stillSeconds } from '../../../contracts/waits.ts';
 import { proxyReads, sleepBetweenReads } from '../../engine/direct-calls.ts';
 import { changing, reading, surveying, undoing, waiting, writingInBulk } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';

@@ -17,10 +17,16 @@ export function checkPlacement(
 ): Precondition[] {
   if (!placement) return [];
   const { placed, unplaced, doubts } = placement;
-  const about = { name: 'every pod has a node', problem: 'pods have no node', blocking };
+  const about = { name: 'every pod has a node', problem: 'pods have no node' };
   const unmet: Precondition[] = [];
   if (unplaced.length > 0)
-    unmet.push({ ...about, met: false, detail: unplaced.map(describeUnplaced).join('; '), fix: addNodesAdvice });
+    unmet.push({
+      ...about,
+      blocking,
+      met: false,
+      detail: unplaced.map(describeUnplaced).join('; '),
+      fix: addNodesAdvice,
+    });
   if (doubts.length > 0) {
     const fix = 'Check that suitable nodes will be launched, or add them first.';
     unmet.push({
@@ -34,5 +40,5 @@ export function checkPlacement(
   }
   return unmet.length > 0 || placed === 0
     ? unmet
-    : [{ ...about, met: true, detail: `${plural(placed, 'pod')} placed` }];
+    : [{ ...about, blocking, met: true, detail: `${plural(placed, 'pod')} placed` }];
 }

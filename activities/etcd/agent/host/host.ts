@@ -2,10 +2,10 @@ import { lstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import type { AgentSettings } from '../../../../config/agent.ts';
 import type { KeyRing } from '../../../../config/keys/key-ring.ts';
+import type { WaitName } from '../../../../contracts/waits.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import type { ActivityRuntime } from '../../../runtime/activity-runtime.ts';
 import { type PollIntervals, type PollResult, poll } from '../../../runtime/polling.ts';
-import type { WaitName } from '../../../runtime/waits.ts';
 import { runTool, type ToolResult } from './run-tool.ts';
 
 /** The host on which the agent runs. */

@@ -11,7 +11,7 @@ function run(ids, { earlierMs = 0, hasWaitingSets = false } = {}) {
   };
   const pace = { now: () => time, began: () => 0, sleep, report() {} };
   return runEachSet({ sets: ids.map((id) => ({ id })), hasWaitingSets }, pace, async ({ id }, own) => {
-    if (id === 'stuck') await poll(own, 600, 'workload-not-quiet', async () => ({ missing: 'its pod still runs' }));
+    if (id === 'stuck') await poll(own, 600, 'writer-stop', async () => ({ missing: 'its pod still runs' }));
     if (id !== 'done') throw new RekindleError(id, id);
     return { detail: id };
   });

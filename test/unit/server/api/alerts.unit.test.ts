@@ -90,7 +90,7 @@ it('only a webhook takes the token as a password, which a browser would send for
   expect((await post('/v1/recoveries/w/pause', 'operator', {})).statusCode).toBe(401);
 });
 
-it('a resolved alert stops nothing: the recovery of its target notes it', async () => {
+it('a resolved alert stops nothing: the recovery of its target is assessed again', async () => {
   const { call, done } = served({ alerts: `{${rules}}` });
   const resolved = { status: 'resolved' };
   const body = notification(
@@ -102,7 +102,7 @@ it('a resolved alert stops nothing: the recovery of its target notes it', async 
   expect(answered.json()).toMatchObject({ alerts: Array(3).fill({ outcome: 'resolved' }) });
   expect(done).toEqual([
     [
-      'note',
+      'reassess',
       'volume-rebind/prod/shop/data-db-0',
       expect.stringMatching(/^Resolved: Alert of 2026-11-05T03:04:00.123Z, /),
     ],

@@ -52,7 +52,14 @@ it.each([
   expect(describeNextStep(standstill, { fourEyes: false, requireProof: false, ...policy })).toMatch(expected);
 });
 
-const plan = { hash: 'abc', summary: 'Rebind', steps: [], warnings: [], recoveryPoint: { basis: 'none' } };
+const plan = {
+  hash: 'abc',
+  summary: 'Rebind',
+  steps: [],
+  preconditions: [],
+  warnings: [],
+  recoveryPoint: { basis: 'none' },
+};
 const request = { stepId: 'a', title: 'A', code: 'forbidden', message: 'denied', next: 'Grant it.', since: 0 };
 
 it.each([
@@ -74,6 +81,7 @@ it('results, refusals and error codes name no command that needs a Temporal serv
     /^workflows\/services\/readiness(-alerts)?\//, // `run` does not start these
     /cluster-backup\/follow-up\//, // only a Temporal Schedule starts it
     /^workflows\/engine\/render\/details\.ts$/, // the Temporal UI
+    /\/(open-runs|run-children)\.ts$/, // `run` has no other open runs
     /^workflows\/engine\/(notifications|steering)\//, // tested above
   ];
   const files = repositoryPaths().filter(

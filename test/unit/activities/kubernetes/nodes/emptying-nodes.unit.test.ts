@@ -166,8 +166,8 @@ describe('a living node that is drained', () => {
     };
     await pace.sleep(59_000);
     await expect(drain()).rejects.toMatchObject({ code: 'budget-blocks-eviction' });
-    expect((pace.now() - pace.began()) / 1000).toBeCloseTo(60, 0);
-    await pace.sleep(60_000);
+    expect(Math.floor((pace.now() - pace.began()) / 1000)).toBe(60);
+    await pace.sleep(pace.began() + 120_000 - pace.now());
     await expect(drain()).rejects.toMatchObject({ code: 'budget-blocks-eviction' });
     expect([pace.now() - pace.began(), asked]).toEqual([120_000, 2]);
   });

@@ -9,6 +9,7 @@ import { ZoneState } from '../../../../../activities/kubernetes/zones/zone-state
 import { chooseZones } from '../../../../../activities/restore/cross-cluster/relocate.ts';
 import { chooseZone } from '../../../../../contracts/choose-zone.ts';
 import { checkPlacement } from '../../../../../workflows/shared/volumes/placement.ts';
+import { TestPace } from '../../../../adapters/test-pace.ts';
 import { createObjects, zone, zoneLabel } from '../../../workflows/scenarios/zone-evacuation/zone-facts.ts';
 
 const toZones = (letters, region = 'us-east-1') => [...letters].map((letter) => region + letter);
@@ -167,7 +168,7 @@ it.each([
   };
   const port = { list: async ({ plural }) => lists[plural] ?? [] };
 
-  expect(await hasRoomElsewhere(port, ['a'], new AbortController().signal)).toBe(hasRoom);
+  expect(await hasRoomElsewhere(port, { nodes: ['a'] }, new TestPace())).toBe(hasRoom);
 });
 
 it('names every namespace that loses pods, however many there are', async () => {

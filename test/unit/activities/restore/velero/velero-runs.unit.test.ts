@@ -40,14 +40,58 @@ describe('a restore is followed', () => {
     expect(world.pace.reports[0]).toBe('Restore run: InProgress, 3 items');
   });
 
-  it('until the limit where it stands still', async () => {
+  /** Velero's controllers set the phase of each new object of these kinds. */
+  function answer(...answered: Kind[]): void {
+    const { create } = world.cluster;
+    world.cluster.create = (kind, object) =>
+      create.call(world.cluster, kind, { ...object, ...(answered.includes(kind) && { status: { phase: 'Done' } }) });
+  }
+  const listChecks = async () =>
+    [
+      ...(await world.cluster.list(veleroKinds.restore, {})),
+      ...(await world.cluster.list(veleroKinds.serverStatusRequest, {})),
+    ].filter(({ metadata }) => metadata.name.startsWith('rekindle-check-'));
+
+  it('and is stuck after a minute if Velero does not respond', async () => {
     restore('run', {});
-    expect(await watch(0)).toMatchObject({ phase: '', itemsRestored: 0 });
-    expect(elapsed()).toBe(30);
+    await expect(watch(0)).rejects.toMatchObject({ isStuck: true, message: expect.stringContaining('not respond') });
+    expect(elapsed()).toBe(60);
     expect(world.pace.reports[0]).toMatch(/run: not started.*0 items/);
+    expect(await listChecks()).toEqual([]);
   });
 
-  it.each(['unavailable', 'throttled'] as const)('while the API is %s, for as long as the limit', async (code) => {
+  it('and is abandoned if Velero is idle without having recorded a result', async () => {
+    restore('run', progress(3));
+    answer(veleroKinds.serverStatusRequest, veleroKinds.restore);
+    expect(await watch(3)).toMatchObject({ standing: 'ended', abandoned: true });
+    expect(await listChecks()).toEqual([]);
+  });
+
+  it('for as long as Velero works on a slow item', async () => {
+    restore('run', progress(3));
+    answer(veleroKinds.serverStatusRequest);
+    expect(await watch(3)).toMatchObject({ standing: 'running' });
+  });
+
+  it('as before if the worker may not ask Velero', async () => {
+    restore('run', progress(3));
+    world.cluster.create = async () => {
+      throw new RekindleError('forbidden', 'no permission');
+    };
+    expect(await watch(3)).toMatchObject({ standing: 'running' });
+  });
+
+  it('and names the Restore of someone else that it is queued behind', async () => {
+    restore('run', { phase: 'New' });
+    world.cluster.add(veleroKinds.restore, { metadata: refOf('manual'), spec: {}, status: progress(1) } as never);
+    answer(veleroKinds.serverStatusRequest);
+    await expect(watch(0)).rejects.toMatchObject({ isStuck: true, message: expect.stringContaining('Restore manual') });
+  });
+
+  it.each([
+    ['unavailable', { code: 'unavailable', isStuck: true }],
+    ['throttled', { code: 'restore-stalled' }],
+  ] as const)('while the API is %s, for a limited time', async (code, error) => {
     restore('run', { phase: 'Completed' });
     const { read } = world.cluster;
     world.cluster.read = async (...asked) => {
@@ -58,7 +102,7 @@ describe('a restore is followed', () => {
     world.cluster.read = async () => {
       throw new RekindleError(code, 'no answer');
     };
-    await expect(watch()).rejects.toMatchObject({ code: 'unavailable', message: expect.stringContaining('30 s') });
+    await expect(watch()).rejects.toMatchObject(error);
   });
 
   it('not where it is gone, or the API refuses to tell', async () => {

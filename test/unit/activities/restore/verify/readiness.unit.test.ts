@@ -187,8 +187,8 @@ describe('the wait for what was restored', () => {
 });
 
 it.each([
-  ['ImagePullBackOff', 120],
-  ['CrashLoopBackOff', 600],
+  ['ImagePullBackOff', 80],
+  ['CrashLoopBackOff', 60],
 ])('a pod in %s is given %i s', async (reason, seconds) => {
   const world = new SavedBackup();
   addWorkload(world, kinds.deployment, {
@@ -199,5 +199,5 @@ it.each([
   const startedAt = world.pace.now();
   const { workloads } = await waitRestoredReady(world.deps, { cluster: 'prod', lists, list, limitSeconds: 600 });
   expect(workloads.missing).toEqual([expect.stringContaining(reason)]);
-  expect((world.pace.now() - startedAt) / 60_000).toBeCloseTo(seconds / 60, 0);
+  expect((world.pace.now() - startedAt) / 1000).toBeCloseTo(seconds, -1);
 });

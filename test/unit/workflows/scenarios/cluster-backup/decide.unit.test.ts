@@ -143,7 +143,7 @@ describe('the coverage in the plan', () => {
     const brokenRepositories = [{ name: 'shop', phase: 'NotReady', message: 'no key' }];
     const { draft } = proceeding({ installation: { ...installation, brokenRepositories } });
     expect(draft.preconditions.at(-1)).toEqual({
-      ...{ name: 'repository shop', blocking: false, met: false },
+      ...{ name: 'repository shop', problem: 'repository shop is not ready', blocking: false, met: false },
       detail: 'NotReady: no key',
       fix: expect.stringContaining('BackupRepository shop'),
     });

@@ -99,15 +99,34 @@ describe('the verdict on the cluster', () => {
   });
 
   it.each([
-    ['launch-suspended', { suspended: ['Launch'] }],
     ['launch-suspended', { suspended: ['Terminate'] }],
     ['scope-held', { heldBy: 'another-run' }],
   ] as const)('refuses with %s for %o', (code, group) => {
     expect(decide(admitted(), factsOf([deadNode('i-1'), ...livingNodes(5)], group))).toMatchObject({ code });
   });
 
-  it('waits with everything while an instance refresh is under way', () => {
-    const { draft } = proceed(factsOf([deadNode('i-1'), ...livingNodes(5)], { refresh: 'refresh-1' }));
+  it.each([
+    [{ suspended: ['Launch'] }, 'Launch process is suspended'],
+    [{ refresh: 'refresh-1' }, 'refresh-1'],
+    [{ busyNodeGroup: { name: 'workers', status: 'UPDATING' } }, 'UPDATING'],
+  ] as const)('terminates a dead node without resizing a group with %j', (group, reason) => {
+    const { work, draft } = proceed(factsOf([deadNode('i-1'), ...livingNodes(5)], group));
+    expect(work).toMatchObject({ groups: [], waves: [{ keepsSize: true, nodes: [{ instanceId: 'i-1' }] }] });
+    expect(draft.warnings).toContainEqual(expect.stringContaining(reason));
+    expect(draft.preconditions.filter(({ met }) => !met)).toEqual([]);
+  });
+
+  it('replaces an instance that never joined only with approval, and never beside a dead node', () => {
+    const group = { unjoined: [{ instanceId: 'i-9', zone: 'us-east-1b' }] };
+    const { work, draft } = proceed(factsOf(livingNodes(5), group));
+    expect(work.waves).toMatchObject([{ keepsSize: true, nodes: [{ instanceId: 'i-9' }] }]);
+    expect(draft.approvalBecause).toContain('i-9 has no Node');
+    const beside = proceed(factsOf([deadNode('i-1'), ...livingNodes(5)], group));
+    expect(beside.work.waves).toMatchObject([{ nodes: [{ instanceId: 'i-1' }] }]);
+  });
+
+  it('drains no live node while an instance refresh is in progress', () => {
+    const { draft } = proceed(factsOf(livingNodes(5), { refresh: 'refresh-1' }), { drainNodes: ['node-i-b0'] });
     expect(draft.preconditions.find(({ met }) => !met)).toMatchObject({
       blocking: true,
       detail: expect.stringContaining('refresh-1'),

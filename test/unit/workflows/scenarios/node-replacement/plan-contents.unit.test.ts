@@ -1,6 +1,7 @@
 /** What the plan of a node replacement says before somebody approves it. */
 import { describe, expect, it } from 'vitest';
 import { decide } from '../../../../../workflows/scenarios/node-replacement/decide.ts';
+import { failedLaunchWarning } from '../../../../../workflows/scenarios/node-replacement/draft.ts';
 import type { NodeFacts } from '../../../../../workflows/scenarios/node-replacement/model.ts';
 import { admittedOf, deadNode, factsOf, livingNodes, silentNode } from './facts-of.ts';
 
@@ -30,6 +31,7 @@ describe('the plan warns', () => {
     expect(warnings).toEqual([
       expect.stringMatching(/^node-i-1 has 1 StatefulSet pod and 0 attached/),
       expect.stringMatching(/^node-i-2 has 0 StatefulSet pods and 2 attached/),
+      failedLaunchWarning,
     ]);
   });
 
@@ -50,11 +52,12 @@ describe('the plan warns', () => {
     });
     expect(draftOf(facts).warnings).toEqual([
       expect.stringMatching(/^Karpenter also replaces nodes/),
+      failedLaunchWarning,
       expect.stringMatching(/workers-a: launches wait for lifecycle hook bootstrap/),
       expect.stringMatching(/workers-a: a launch failed recently: no capacity/),
       expect.stringMatching(/workers-a has a warm pool/),
     ]);
-    expect(draftOf(one).warnings).toEqual([]);
+    expect(draftOf(one).warnings).toEqual([failedLaunchWarning]);
   });
 });
 

@@ -37,14 +37,14 @@ describe('the vCPU quota in the plan', () => {
       known(4, 5),
       {},
       false,
-      { met: false, blocking: true, detail: /wave 1 of 3 would need 6/ },
+      { met: false, blocking: false, detail: /wave 1 of 3 would need 6/ },
     ],
     [
       'is asked for a wave at once',
       known(4, 9),
       { maxParallel: 3 },
       false,
-      { met: false, blocking: true, detail: /10/ },
+      { met: false, blocking: false, detail: /10/ },
     ],
     [
       'counts impaired instances until their end',

@@ -91,13 +91,16 @@ describe('a dead node of a group that is', () => {
   it.each([
     ['stopped', { suspended: ['Launch'] }],
     ['being refreshed', { refresh: 'r-1' }],
-  ] as const)('%s keeps those of other groups from nothing, and is named', (_what, change) => {
+  ] as const)('%s is terminated first, and only the other groups are resized', (_what, change) => {
     const facts = factsOf([deadNode('i-1'), deadNode('i-2', 'us-east-1b'), ...livingNodes(9)]);
     const groups = facts.cloud.groups.map((one) => (one.name === 'workers-a' ? { ...one, ...change } : one));
     const verdict = decide(admittedOf(), { ...facts, cloud: { ...facts.cloud, groups } });
     expect(verdict).toMatchObject({
-      work: { waves: [{ nodes: [{ instanceId: 'i-2' }] }] },
-      draft: { warnings: [expect.stringMatching(/refreshed or whose Launch.*node-i-1/)] },
+      work: {
+        groups: [{ name: 'workers-b' }],
+        waves: [{ keepsSize: true, nodes: [{ instanceId: 'i-1' }] }, { nodes: [{ instanceId: 'i-2' }] }],
+      },
+      draft: { warnings: expect.arrayContaining([expect.stringMatching(/workers-a is not resized/)]) },
     });
     if (verdict.kind === 'proceed') expect(verdict.draft.preconditions.every(({ met }) => met)).toBe(true);
   });

@@ -1,6 +1,6 @@
 /** Every wait for another controller. `docs/waits.md` has a row for each. */
 
-import type { Code } from '../../errors/codes.ts';
+import type { Code } from '../errors/codes.ts';
 
 export interface Wait {
   /** Of the error at the time limit, and by default of the error of a stuck wait. */
@@ -98,3 +98,13 @@ export const waits = {
 } as const satisfies Record<string, Wait>;
 
 export type WaitName = keyof typeof waits;
+
+/** By the code of a launch that does not end with a Ready node: what an operator fixes. */
+export const launchFixes = {
+  'capacity-missing': 'Add another instance type or zone to the group, or create a capacity reservation.',
+  'quota-exceeded': 'Request a higher EC2 quota in Service Quotas, or stop other instances.',
+  'launch-failed': 'Fix the cause that Auto Scaling reports, or resume the Launch process if it is suspended.',
+  'lifecycle-hook-waiting': 'Complete the lifecycle hook, or fix its handler.',
+  'nodes-do-not-join':
+    'Fix the launch template (AMI, user data, IAM role, security groups). `aws ec2 get-console-output` shows why an instance does not join.',
+} as const;
