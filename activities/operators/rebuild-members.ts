@@ -4,6 +4,7 @@ import { describeObject } from '../../lib/text.ts';
 import { listPvcNames } from '../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import { describeUnhealthyPod, isPodHealthy } from '../kubernetes/health/pods.ts';
+import { StuckPods } from '../kubernetes/health/stuck-pods.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
 import { type PollResult, poll } from '../runtime/polling.ts';
 import type { PostgresCluster } from './cloudnative-pg/cluster.ts';
@@ -37,6 +38,7 @@ export function waitMembersJoined(
 ): Promise<HealthyMembers> {
   const checkCaughtUp = createCatchUpCheck(port, pace);
   const { healthyCondition } = database.operator;
+  const stuckPods = new StuckPods(port, pace);
   const check = async (): Promise<PollResult<HealthyMembers>> => {
     const object = await readResource<PostgresCluster>(port, database, pace.signal());
     const { phase = '', phaseReason = '' } = object.status ?? {};
@@ -46,6 +48,8 @@ export function waitMembersJoined(
     const unready = pods.filter((pod) => !isPodHealthy(pod, pace.now()));
     const states = unready.map((pod) => `; ${pod.metadata.name} ${describeUnhealthyPod(pod)}`).join('');
     const count = `${pods.length - unready.length} of ${instances} members are Ready`;
+    const stuck = await stuckPods.explain(unready);
+    if (stuck !== null) return { stuck };
     if (unready.length > 0 || pods.length < instances) return { missing: `${count}${states}${phase && ` (${phase})`}` };
     if (healthyCondition !== undefined && findCondition(object, healthyCondition).status !== 'True')
       return { missing: `${count}, but condition ${healthyCondition} is not True` };

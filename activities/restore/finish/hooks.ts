@@ -12,6 +12,7 @@ import type { ContainerStatus, Pod } from '../../kubernetes/api/objects.ts';
 import { listPvcNames } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { describeUnhealthyPod } from '../../kubernetes/health/pods.ts';
+import { StuckPods } from '../../kubernetes/health/stuck-pods.ts';
 import type { ControllerRef } from '../../kubernetes/nodes/contract.ts';
 import { formatController, listPodsOfController, readDesiredPods } from '../../kubernetes/nodes/node-workloads.ts';
 import { poll } from '../../runtime/polling.ts';
@@ -143,6 +144,7 @@ export async function findHookPod(
   const { pace } = deps;
   const port = deps.clusters.cluster(input.cluster);
   const { workload, pod: name, container, waitsForReady, waitSeconds } = await readHook(deps, input);
+  const stuckPods = new StuckPods(port, pace);
   const check = async () => {
     const pods = (await listPodsOfController(port, workload, pace.signal())).filter(
       ({ metadata }) => metadata.deletionTimestamp === undefined && !input.taken.includes(metadata.uid ?? ''),
@@ -160,6 +162,8 @@ export async function findHookPod(
     const [first] = candidates;
     if (first !== undefined && !first.spec.containers?.some((one) => one.name === container))
       return { done: { problem: `it did not run, because pod ${first.metadata.name} has no container ${container}` } };
+    const stuck = await stuckPods.explain(candidates);
+    if (stuck !== null) return { stuck };
     return {
       missing:
         first === undefined

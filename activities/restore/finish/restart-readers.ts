@@ -9,6 +9,7 @@ import { kinds } from '../../kubernetes/api/kinds.ts';
 import type { Pod } from '../../kubernetes/api/objects.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import { isPodHealthy, parseTime } from '../../kubernetes/health/pods.ts';
+import { StuckPods } from '../../kubernetes/health/stuck-pods.ts';
 import { listPodsOfController, readDesiredPods } from '../../kubernetes/nodes/node-workloads.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
 import { type PollResult, poll } from '../../runtime/polling.ts';
@@ -60,6 +61,7 @@ export async function restartStalePod(
   pace: ActivityRuntime,
 ): ReturnType<FinishActivities['restartStalePod']> {
   let remaining = uids;
+  const stuckPods = new StuckPods(port, pace);
   const check = async () => {
     const pods = await listPodsOfController(port, reader, pace.signal());
     const isHealthy = (pod: Pod): boolean => isPodHealthy(pod, pace.now());
@@ -70,6 +72,8 @@ export async function restartStalePod(
     const needed = Math.min(minHealthy, (await readDesiredPods(port, reader, pace.signal())) ?? minHealthy);
     const healthy = pods.filter(isHealthy).length;
     const leaving = stale.find((pod) => !isHealthy(pod));
+    const stuck = await stuckPods.explain(healthy < needed ? pods.filter((pod) => !isHealthy(pod)) : []);
+    if (stuck !== null) return { stuck };
     if (leaving !== undefined) return { missing: `pod ${leaving.metadata.name} is restarting` };
     if (healthy < needed) return { missing: `${healthy} of ${needed} pods work after the restart` };
     if (stale.length < uids.length || stale.length === 0) return { done: null };
