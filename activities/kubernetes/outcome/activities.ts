@@ -1,4 +1,5 @@
 import { isInstanceEnding } from '../../../contracts/aws-states.ts';
+import { marks } from '../../../contracts/marks.ts';
 import type { OperatorRow } from '../../../contracts/operators/table.ts';
 import { mergeNextActions } from '../../../contracts/recovery/advice.ts';
 import { catchFailure, RekindleError } from '../../../errors/rekindle-error.ts';
@@ -6,14 +7,15 @@ import type { AutoScalingRegion, AutoScalingRegions } from '../../aws/autoscalin
 import type { Ec2Regions } from '../../aws/ec2/port.ts';
 import { type ActivityRuntime, activityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
 import { poll } from '../../runtime/polling.ts';
-import { kinds } from '../api/kinds.ts';
+import { describeRef, kinds } from '../api/kinds.ts';
 import { instanceIdOf, isReady, readyCondition } from '../api/node-objects.ts';
 import { listPvcNames, type PersistentVolume } from '../api/objects.ts';
 import type { KubernetesClusters } from '../api/port.ts';
 import { maxFailingObjects, progressTimeouts } from '../health/contract.ts';
 import { findEarlierFailure, findStuckRollout } from '../health/failing-before.ts';
 import { type LiveState, listScalableKinds, readLiveState } from '../health/live-state.ts';
-import { mergeStartups, parseTime } from '../health/pods.ts';
+import { isPodHealthy, mergeStartups, parseTime } from '../health/pods.ts';
+import { StuckPods } from '../health/stuck-pods.ts';
 import { groupWorkloads } from '../health/workloads.ts';
 import type { LostClaim } from '../lost-volumes/contract.ts';
 import {
@@ -55,6 +57,7 @@ export function createOutcomeActivities({
       const scalableKinds = await listScalableKinds(port, scope, signal);
       const deadline = getWaitDeadline(pace, began, progressTimeouts.starting);
       let firstTargets: ReadonlySet<string> | undefined;
+      const stuckPods = new StuckPods(port, pace);
       const check = async () => {
         const state = await readLiveState(port, scope, scalableKinds, signal);
         const losses = await findLostPvcs(state, input, {
@@ -70,9 +73,10 @@ export function createOutcomeActivities({
         const inspection = inspectState(state, { losses, groups, ...instances }, input, pace.now());
         firstTargets ??= new Set(inspection.symptoms.map(({ target }) => target));
         // A busy cluster always has a pod that is starting. An object that was healthy at the first check counts only if it fails.
-        const symptoms = inspection.symptoms.filter(
+        const counted = inspection.symptoms.filter(
           ({ target, progress }) => progress !== 'starting' || firstTargets?.has(target),
         );
+        const symptoms = await explainStuck(counted, state, stuckPods, pace.now());
         const awaited = symptoms.filter((symptom) => pace.now() < Math.min(deadline, expiresAt(symptom, wait, began)));
         const [first] = awaited;
         if (first === undefined)
@@ -179,6 +183,29 @@ async function findLostPvcs(
   const recreated = await findRecreatedClaims({ ...objects, claims: others }, ebsVolumes, search);
   const impaired = await findImpairedClaims(objects, search.ec2, search.signal);
   return [...recreated, ...impaired, ...lostClaims(objects, getStates(ebsVolumes))];
+}
+
+/** A workload is not starting if its pods cannot start. One that another recovery holds may still be repaired. */
+async function explainStuck(
+  symptoms: readonly Symptom[],
+  state: LiveState,
+  stuckPods: StuckPods,
+  now: number,
+): Promise<readonly Symptom[]> {
+  const starting = new Set(symptoms.flatMap(({ target, progress }) => (progress === 'starting' ? target : [])));
+  if (starting.size === 0) return symptoms;
+  const podsOf = new Map(
+    groupWorkloads(state)
+      .filter(({ object }) => object.metadata.annotations?.[marks.hold] === undefined)
+      .map(({ kind, object, pods }) => [describeRef(kind, object.metadata), pods] as const)
+      .filter(([target]) => starting.has(target))
+      .map(([target, pods]) => [target, pods.filter((pod) => !isPodHealthy(pod, now))]),
+  );
+  const causes = await stuckPods.explainAll([...podsOf.values()].flat());
+  return symptoms.map((symptom) => {
+    const [stuck] = (podsOf.get(symptom.target) ?? []).flatMap((pod) => causes?.get(pod) ?? []);
+    return stuck === undefined ? symptom : { ...symptom, cause: stuck.cause, next: stuck.next, progress: 'blocked' };
+  });
 }
 
 function expiresAt({ progress, since, type }: Symptom, wait: OutcomeCheckInput['wait'], began: number): number {

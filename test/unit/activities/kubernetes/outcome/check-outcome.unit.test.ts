@@ -466,3 +466,11 @@ it.each([
   const input = { cluster: 'prod', region: 'r', scope: { namespaces: ['shop'] }, startedAt: start, wait: 'none' };
   expect(await createOutcomeActivities({ ...dependencies, machines }).checkOutcome(input)).toMatchObject(expected);
 });
+
+it('the outcome check does not wait out a pod that lacks its Secret', async () => {
+  const volumes = [{ name: 'tls', secret: { secretName: 'tls' } }];
+  const creating = pod({ phase: 'Pending', ...waitingFor('ContainerCreating', 0) }, { volumes });
+  const { lines, waited } = await check([...base, deployment(), creating], {}, 'after-change');
+  expect(lines).toEqual([expect.stringContaining('needs Secret tls, which does not exist')]);
+  expect(waited).toBeLessThan(60);
+});
