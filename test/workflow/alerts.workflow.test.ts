@@ -97,10 +97,9 @@ it('an alert has its plan prepared once, which waits for a person whatever is po
   expect(await notify('firing', 'a1')).toMatchObject(outcome('under-way'));
   expect(await notify('firing', 'a2')).toMatchObject(outcome('under-way'));
   expect(await notify('resolved', 'a1')).toMatchObject(outcome('resolved'));
-  const noted = await world.until(({ timeline }) =>
-    timeline.some(({ what }) => what.startsWith('Resolved: Alert of ')),
-  );
-  expect(noted).toMatchObject({ standstill: 'awaiting-approval', plan: { hash: plan?.hash } });
+  await world.until(({ timeline }) => timeline.some(({ what }) => what.startsWith('Resolved: Alert of ')));
+  // The damage is still there, so the second assessment asks again.
+  expect(await world.untilAsked()).toMatchObject({ plan: { hash: plan?.hash } });
 
   const approve = `/v1/recoveries/${encodeURIComponent(world.workflowId)}/approve`;
   await post(approve, { planHash: plan?.hash }, 'approver');

@@ -71,8 +71,10 @@ it('replaces a dead managed node and an impaired Karpenter node, and waits while
   await expect.poll(async () => isReady((await findMemberNode()) ?? {})).toBe(false);
 
   await front.setEksNodeGroup(awsName, 'workers-b', { status: 'UPDATING' });
-  const duringUpdate = await resultOf(await start({ autoScalingGroups: [AutoScalingGroupName] }));
-  expect(duringUpdate).toMatchObject({ status: 'refused', message: expect.stringContaining('UPDATING') });
+  const duringUpdate = await start({ autoScalingGroups: [AutoScalingGroupName], dryRun: true });
+  const { plan: unresized } = await progressAtRest(duringUpdate, 'the plan', ({ result }) => result !== null);
+  expect(unresized.warnings).toContainEqual(expect.stringMatching(/is not resized, because .* is UPDATING/));
+  await resultOf(duringUpdate);
   await front.setEksNodeGroup(awsName, 'workers-b', { status: 'ACTIVE' });
 
   const karpenter = karpenterPart('prod');

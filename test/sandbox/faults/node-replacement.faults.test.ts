@@ -19,8 +19,11 @@ import {
   workflowType,
 } from '../../../workflows/scenarios/node-replacement/contract.ts';
 import { auditSince, isOurs, isReading } from '../../worlds/audit-log.ts';
+import { lightWorld } from '../../worlds/claim-world.ts';
+import { followAdvice } from '../../worlds/follow-advice.ts';
 import { wronglyEnded } from '../../worlds/nodes/ended-machines.ts';
 import { instanceOf, settingsProblems } from '../../worlds/nodes/node-world.ts';
+import { deployInZone } from '../../worlds/nodes/zone-workloads.ts';
 import {
   openRecoveryGround,
   progressAtRest,
@@ -80,6 +83,11 @@ function members({ Instances = [] }: AutoScalingGroup): string[] {
   return staying.map(({ InstanceId = '' }) => InstanceId).sort();
 }
 
+async function drainFirst(name: string) {
+  const [first] = members(await group(name));
+  return { drainNodes: (await nodes()).flatMap((node) => (instanceOf(node) === first ? node.metadata.name : [])) };
+}
+
 function notReady(ids: readonly string[]): Promise<unknown> {
   const fallen = async () => !(await nodes()).some((node) => ids.includes(instanceOf(node)) && isReady(node));
   return waitFor(`nodes of ${ids.join(', ')} NotReady`, fallen, grace);
@@ -99,7 +107,8 @@ it('does not call the cluster healthy while a node that names no instance is not
   await access.api.delete(resources.nodes, metadata);
 });
 
-it('waits for capacity when a zone is down and nothing can be had there, and goes on once it is there', async () => {
+it('asks if a database needs a node in a zone without capacity, and continues by itself once there is some', async () => {
+  await deployInZone(access, 'us-east-1a', () => lightWorld(access, 'zonal'));
   const before = await group(groupA);
   const dead = members(before);
   const mark = await access.front.journalMark();
@@ -119,7 +128,6 @@ it('waits for capacity when a zone is down and nothing can be had there, and goe
   expect(members(await group(groupA))).toEqual(dead);
 
   await access.front.setStandingFaults({ zonesWithoutCapacity: {} });
-  await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId: 'launch-1', decision: 'retry' }] });
   expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
   const after = await group(groupA);
   expect(settingsProblems(before, after, await nodes())).toEqual([]);
@@ -127,39 +135,56 @@ it('waits for capacity when a zone is down and nothing can be had there, and goe
   expect(await wronglyEnded(access, groupA, mark, dead)).toEqual([]);
 });
 
-it('is refused before anything is changed where the vCPU quota has no room for the first wave', async () => {
-  const before = await group(groupB);
+it('refuses a drain whose first wave exceeds the vCPU quota', async () => {
+  const before = await group(groupA);
   const { standing } = await access.front.faults();
   await access.front.setStandingFaults({ vcpuQuota: 8 });
-  const handle = await start(groupB);
+  const handle = await start(groupA, await drainFirst(groupA));
   expect(await resultOf(handle)).toMatchObject({
     status: 'refused',
     reason: 'precondition-unmet',
     message: expect.stringMatching(/L-1216C47A.*of 8 vCPUs in use.*wave 1 of 1 would need \d+/),
     next: expect.stringContaining('Request an increase of EC2 quota L-1216C47A'),
   });
-  expect(settingsProblems(before, await group(groupB), await nodes())).toEqual([]);
+  expect(settingsProblems(before, await group(groupA), await nodes())).toEqual([]);
   await access.front.setStandingFaults({ vcpuQuota: standing.vcpuQuota });
 });
 
-it('stops at the first wave when what the launch template makes never joins, with the old instances still there', async () => {
-  const before = await group(groupB);
+it('drains nothing if the new instances never join', async () => {
+  const before = await group(groupA);
   const mark = await access.front.journalMark();
   await sandbox.break('launch-template-broken');
-  const handle = await start(groupB, { joinTimeoutSeconds: 20 });
+  const handle = await start(groupA, { ...(await drainFirst(groupA)), joinTimeoutSeconds: 20 });
   const parked = await progressAtRest(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
   expect(parked.operatorRequest).toMatchObject({ stepId: 'launch-1', code: 'nodes-do-not-join' });
-  const launched = members(await group(groupB)).filter((id) => !members(before).includes(id));
+  const launched = members(await group(groupA)).filter((id) => !members(before).includes(id));
   expect(launched).toHaveLength(1);
 
   await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId: 'launch-1', decision: 'abort' }] });
   expect(await resultOf(handle)).toMatchObject({ status: 'cancelled' });
-  const after = await group(groupB);
+  const after = await group(groupA);
   expect(settingsProblems(before, after, await nodes())).toEqual([]);
   expect(members(after)).toEqual(expect.arrayContaining(members(before)));
   // What never became a node is not forgotten: it is ended with the abort.
-  expect(await wronglyEnded(access, groupB, mark, launched)).toEqual([]);
+  expect(await wronglyEnded(access, groupA, mark, launched)).toEqual([]);
   await sandbox.heal('launch-template-broken');
+});
+
+it('terminates a dead node that needs no replacement although nothing can be launched, and advises the rest', async () => {
+  const before = await group(groupB);
+  await sandbox.break('aws-capacity-out', { zone: 'all' });
+  const result = await resultOf(await start(groupB));
+  expect(result).toMatchObject({
+    status: 'partial',
+    problems: [{ message: expect.stringContaining('1 of 2 nodes Ready') }],
+    notes: expect.arrayContaining([expect.stringContaining('Only spare capacity is missing')]),
+  });
+  expect(members(await group(groupB))).toHaveLength(1);
+
+  await sandbox.heal('aws-capacity-out');
+  await followAdvice(ground, result);
+  expect(settingsProblems(before, await group(groupB), await nodes())).toEqual([]);
+  expect(members(await group(groupB))).toHaveLength(2);
 });
 
 it('suspects the observer when no node is Ready, and changes nothing', async () => {

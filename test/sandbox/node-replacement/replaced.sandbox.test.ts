@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { DeleteLifecycleHookCommand, EnterStandbyCommand, ResumeProcessesCommand } from '@aws-sdk/client-auto-scaling';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
+import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
 import {
@@ -110,7 +110,7 @@ describe('dead nodes', () => {
     });
   });
 
-  it('wait for an operator when a lifecycle hook holds their replacements, and are replaced after it; one in Standby stays', async () => {
+  it('are terminated although a lifecycle hook holds their replacements, which join after it; one in Standby stays', async () => {
     const [dead = '', standby = ''] = hooked.instances;
     await withAutoScaling(sandbox, (client) =>
       client.send(
@@ -125,10 +125,10 @@ describe('dead nodes', () => {
     const mark = await access.front.journalMark();
     await hookStuck.break(sandbox, { group: hooked.group, seconds: '3600' });
     const handle = await start(hooked, { joinTimeoutSeconds: 20 });
-    const parked = await progressAtRest(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
-    expect(parked.operatorRequest).toMatchObject({ stepId: 'launch-1', code: 'lifecycle-hook-waiting' });
-    const members = (await hooked.read()).Instances?.map(({ InstanceId }) => InstanceId);
-    expect(members).toEqual(expect.arrayContaining([...hooked.instances]));
+    expect(await resultOf(handle)).toMatchObject({
+      status: 'partial',
+      problems: [{ message: expect.stringContaining('lifecycle hook'), next: expect.stringContaining('Complete the') }],
+    });
 
     await withAutoScaling(sandbox, (client) =>
       client.send(
@@ -138,9 +138,7 @@ describe('dead nodes', () => {
         }),
       ),
     );
-    await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId: 'launch-1', decision: 'retry' }] });
-    expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
-    expect(await replacedProblems(hooked, before, [dead, standby])).toEqual([]);
+    await expect.poll(() => replacedProblems(hooked, before, [dead, standby])).toEqual([]);
     expect(await wronglyEnded(access, hooked.group, mark, [dead])).toEqual([]);
     const { Instances = [] } = await hooked.read();
     expect(Instances.find(({ InstanceId }) => InstanceId === standby)?.LifecycleState).toBe('Standby');
@@ -198,11 +196,15 @@ describe('dead nodes', () => {
     expect((await hanging.nodes()).filter(isReady)).toHaveLength(2);
   });
 
-  it('are not touched where somebody suspended the launch of replacements', async () => {
+  it('are terminated without a resize if the Launch process is suspended, which stays so', async () => {
     await launchSuspended.break(sandbox, { group: suspended.group, processes: 'Launch' });
     const before = await suspended.read();
-    expect(await resultOf(await start(suspended))).toMatchObject({ status: 'refused', reason: 'launch-suspended' });
+    expect(await resultOf(await start(suspended))).toMatchObject({
+      status: 'partial',
+      problems: [{ message: expect.stringContaining('Launch process is suspended') }],
+    });
     expect(settingsProblems(before, await suspended.read(), await suspended.nodes())).toEqual([]);
+    expect(await suspended.nodes()).toHaveLength(1);
   });
 });
 

@@ -39,6 +39,8 @@ beforeAll(async () => {
     admitRecovery: async ({ input }: { input: object }) =>
       admitRecovery({ input: { rungs: ['any'], ...input } as never }),
     saveReport,
+    // The other run is already executing.
+    takeOverRun: async () => false,
     inspect: async (claim) => versions.get(claim) ?? 1,
     mend: async (claim) => {
       await onMend(claim);

@@ -51,7 +51,7 @@ describe('lifecycle', () => {
       expect(result).toMatchObject({
         status: 'refused',
         reason: 'precondition-unmet',
-        message: 'firm ground: it is mud',
+        message: 'the ground is soft: it is mud',
         next: 'Lay a board.',
       });
     }

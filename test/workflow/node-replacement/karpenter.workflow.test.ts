@@ -135,10 +135,6 @@ it.concurrent('finds a cluster without groups healthy until a Fargate node is do
 
 it.concurrent('replaces a node of a managed node group that only EKS lists, and is partial while a Fargate node is down', async () => {
   const fleet = new FakeFleet({ nodes: 3, dead: 1, groups: ['eks-workers-a'] });
-  fleet.nodeGroups = [{ name: 'workers', status: 'UPDATING', autoScalingGroups: ['eks-workers-a'] }];
-  expect(await recover(fleet)).toMatchObject({ status: 'refused', message: expect.stringContaining('UPDATING') });
-  expect(fleet.region.calls.effects).toEqual([]);
-
   fleet.nodeGroups = [{ name: 'workers', status: 'DEGRADED', autoScalingGroups: ['eks-workers-a'] }];
   addFargateNode(fleet, 'Unknown');
   expect(await recover(fleet)).toMatchObject({
