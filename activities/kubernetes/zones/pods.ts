@@ -1,11 +1,12 @@
 /** Stops the zone's pods, and waits until they run in other zones. */
 
 import { marks } from '../../../contracts/marks.ts';
+import { stillSeconds } from '../../../contracts/waits.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../../lib/concurrency.ts';
 import { plural } from '../../../lib/text.ts';
 import { type ActivityRuntime, getWaitDeadline } from '../../runtime/activity-runtime.ts';
-import { poll } from '../../runtime/polling.ts';
+import { poll, type Stuck } from '../../runtime/polling.ts';
 import { kinds } from '../api/kinds.ts';
 import { isEvacuated, isReady } from '../api/node-objects.ts';
 import type { Pod, VolumeAttachment } from '../api/objects.ts';
@@ -102,6 +103,11 @@ export async function deleteZonePod(port: KubernetesPort, pod: Pod, isForced: bo
   }
 }
 
+const noPod: Stuck = {
+  cause: 'no pod has been created',
+  next: 'Check whether the workload was deleted or scaled to 0, or a quota or an admission webhook rejects its pods.',
+};
+
 /** Waits until the moved PVCs are in use outside the zone. At the limit, or once the pods are stuck, it returns what is still missing. */
 export function waitZoneEvacuated(
   port: KubernetesPort,
@@ -110,6 +116,8 @@ export function waitZoneEvacuated(
 ): Promise<EvacuationStatus> {
   const deadline = getWaitDeadline(pace, pace.began(), input.limitSeconds);
   const stuckPods = new StuckPods(port, pace);
+  const owners = new Set(input.owners);
+  let podSeenAt = pace.now();
   const check = async () => {
     const state = await ZoneState.read(port, input.zone, pace.signal());
     const status = checkEvacuation(state, input, pace.now());
@@ -120,7 +128,13 @@ export function waitZoneEvacuated(
     if (open.length === 0) return { done: { ...status, starting: undefined } };
     const users = status.pvcs.flatMap(({ pvc }) => state.listUsers(pvc)).filter((pod) => !hasPodFinished(pod));
     const pending = state.objects.pods.filter(({ metadata }) => status.pendingPods.includes(keyOf(metadata)));
-    const stuck = await stuckPods.explain([...new Set([...users, ...pending])]);
+    // A StatefulSet creates no pod while an earlier one is not Ready.
+    const isAwaited = (pod: Pod): boolean => owners.has(controllerOf(pod)?.uid ?? '') && !isPodHealthy(pod, pace.now());
+    if (users.length > 0 || state.objects.pods.some(isAwaited)) podSeenAt = pace.now();
+    const stuck =
+      pace.now() - podSeenAt >= stillSeconds * 1000
+        ? noPod
+        : await stuckPods.explain([...new Set([...users, ...pending])]);
     if (stuck !== null) return { done: { ...status, stuck: `${stuck.cause}. ${stuck.next}` } };
     if (pace.now() >= deadline) return { done: status };
     return { missing: `${open[0]}${open.length > 1 ? ` (and ${open.length - 1} more)` : ''}` };
