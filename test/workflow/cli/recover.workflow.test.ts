@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, inject, it, onTestFinished, vi } from 'vitest';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
+import { toApplicationFailure } from '../../../worker/interceptors/failure.ts';
 import { startServerProcess } from '../../worlds/server-process.ts';
 import { barrier, fail } from '../engine/ladder-run.ts';
 import { CliWorld } from './cli-world.ts';
@@ -84,7 +85,8 @@ it('takes no late answer to a withdrawn prompt as the answer to the next one', a
   const two = barrier();
   let isStuck = true;
   world.ladder.onClimb = async (rung) => {
-    if (rung === 'one' && isStuck) throw new RekindleError('not-yet', 'no rung', { advice: 'Add it.', isStuck });
+    const stuck = new RekindleError('not-yet', 'no rung', { advice: 'Add it.', isStuck });
+    if (rung === 'one' && isStuck) throw toApplicationFailure(stuck, 'climb', false);
     if (rung !== 'two' || world.ladder.calls.filter((call) => call === 'climb two').length > 1) return;
     await two.wait();
     throw fail('forbidden', 'denied');
