@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { DeleteLifecycleHookCommand, EnterStandbyCommand, ResumeProcessesCommand } from '@aws-sdk/client-auto-scaling';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { progressQuery } from '../../../contracts/recovery/messages.ts';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { decideUpdate, progressQuery } from '../../../contracts/recovery/messages.ts';
 import { resources } from '../../../sandbox/controllers/kubernetes/resource.ts';
 import { isReady } from '../../../sandbox/controllers/nodes/decide-node.ts';
 import {
@@ -110,7 +110,7 @@ describe('dead nodes', () => {
     });
   });
 
-  it('are terminated although a lifecycle hook holds their replacements, which join after it; one in Standby stays', async () => {
+  it('wait for an operator when a lifecycle hook holds their replacements, and are replaced after it; one in Standby stays', async () => {
     const [dead = '', standby = ''] = hooked.instances;
     await withAutoScaling(sandbox, (client) =>
       client.send(
@@ -121,14 +121,19 @@ describe('dead nodes', () => {
         }),
       ),
     );
+    // A pod that waits for a node may need the replacement.
+    const waiting = { namespace: 'default', name: `waiting-${hooked.group}` };
+    const spec = { nodeSelector: { pool: 'absent' }, containers: [{ name: 'app', image: 'registry.example/app:1' }] };
+    await access.api.create(resources.pods, { metadata: waiting, spec });
+    onTestFinished(() => access.api.delete(resources.pods, waiting));
     const before = await hooked.read();
     const mark = await access.front.journalMark();
     await hookStuck.break(sandbox, { group: hooked.group, seconds: '3600' });
     const handle = await start(hooked, { joinTimeoutSeconds: 20 });
-    expect(await resultOf(handle)).toMatchObject({
-      status: 'partial',
-      problems: [{ message: expect.stringContaining('lifecycle hook'), next: expect.stringContaining('Complete the') }],
-    });
+    const parked = await progressAtRest(handle, 'the operator', ({ operatorRequest }) => operatorRequest !== null);
+    expect(parked.operatorRequest).toMatchObject({ stepId: 'launch-1', code: 'lifecycle-hook-waiting' });
+    const members = (await hooked.read()).Instances?.map(({ InstanceId }) => InstanceId);
+    expect(members).toEqual(expect.arrayContaining([...hooked.instances]));
 
     await withAutoScaling(sandbox, (client) =>
       client.send(
@@ -138,7 +143,9 @@ describe('dead nodes', () => {
         }),
       ),
     );
-    await expect.poll(() => replacedProblems(hooked, before, [dead, standby])).toEqual([]);
+    await handle.executeUpdate(decideUpdate, { args: [{ actor: 'test', stepId: 'launch-1', decision: 'retry' }] });
+    expect(await resultOf(handle)).toMatchObject({ status: 'recovered' });
+    expect(await replacedProblems(hooked, before, [dead, standby])).toEqual([]);
     expect(await wronglyEnded(access, hooked.group, mark, [dead])).toEqual([]);
     const { Instances = [] } = await hooked.read();
     expect(Instances.find(({ InstanceId }) => InstanceId === standby)?.LifecycleState).toBe('Standby');

@@ -21,6 +21,7 @@ import {
   awaitsApproval,
   openRecoveryGround,
   progressAtRest,
+  progressUntil,
   type RecoveryGround,
   resultOf,
 } from '../../worlds/recovery-in-namespace.ts';
@@ -39,7 +40,9 @@ let port: KubernetesPort;
 beforeAll(async () => {
   await sandbox.up({ extras: ['velero'] });
   [access, port] = [await openCluster(sandbox.context), openPort(sandbox)];
-  ground = await openRecoveryGround(sandbox, `interruptions-${Date.now()}`);
+  // Leaves time to pause a run before its applications are back.
+  await access.front.setTiming({ volumeCreating: 4_000 });
+  ground = await openRecoveryGround(sandbox, 'interruptions');
 });
 
 afterAll(async () => {
@@ -49,7 +52,7 @@ afterAll(async () => {
 
 async function deploy(seed: number) {
   const generated = generateCase(seed);
-  const namespace = `interrupted-${seed}-${Date.now() % 10_000}`;
+  const namespace = `interrupted-${seed}`;
   const marks = await deployApplication(access, namespace, generated);
   const kubectl = [(await ensurePart('kubectl')).path, '--kubeconfig', sandbox.kubeconfigPath, '--context', 'prod'];
   const application = { kubectl, namespace, volumeRoot: volumeRoots(sandbox.context).ebs, marks };
@@ -99,13 +102,10 @@ it.each([
     ...target,
   });
   const { plan } = await progressAtRest(handle, 'the plan', awaitsApproval);
-  await handle.executeUpdate(pauseUpdate, { args: [{ actor }] });
   await handle.executeUpdate(approveUpdate, { args: [{ actor, planHash: plan.hash, decision: 'approve' }] });
-  await progressAtRest(
-    handle,
-    'the pause',
-    ({ phase, standstill }) => phase === 'executing' && standstill === 'paused',
-  );
+  await progressUntil(handle, 'the first step', ({ phase }) => phase === 'executing');
+  await handle.executeUpdate(pauseUpdate, { args: [{ actor }] });
+  await progressAtRest(handle, 'the pause', ({ standstill }) => standstill === 'paused', 60_000);
   const { start, cause } = interruptions[interruption];
   const undo = await start();
   await new Promise((resolve) => setTimeout(resolve, 5_000));

@@ -44,7 +44,8 @@ async function temporal(command: string, ...words: string[]): Promise<string> {
     ...(command === 'list' ? [] : ['--workflow-id', id]),
   ];
   const { path } = await ensurePart('temporal');
-  return (await promisify(execFile)(path, ['workflow', command, ...words, ...options], { env: {} })).stdout;
+  return (await promisify(execFile)(path, ['workflow', command, ...words, ...options], { env: { HOME: sandbox.dir } }))
+    .stdout;
 }
 
 async function start() {
