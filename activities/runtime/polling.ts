@@ -4,7 +4,7 @@ import { RekindleError } from '../../errors/rekindle-error.ts';
 import { duration } from '../../lib/text.ts';
 import { type ActivityRuntime, getWaitDeadline } from './activity-runtime.ts';
 
-/** Why a wait cannot succeed by itself, and the way on. */
+/** Why a wait cannot succeed, and what to do. */
 export interface Stuck {
   readonly cause: string;
   readonly next: string;

@@ -1,4 +1,4 @@
-/** Repeats a stuck step while its question is open, so that the run continues by itself once the cause is gone. */
+/** Repeats a stuck step while its question is open, so that the run continues once the cause is gone. */
 
 import { CancellationScope, condition, isCancellation } from '@temporalio/workflow';
 import { failureFacts, isStuck } from './failure.ts';

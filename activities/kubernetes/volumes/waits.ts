@@ -97,7 +97,7 @@ function isInGracePeriod({ metadata }: Pod, now: number): boolean {
   return Date.parse(metadata.deletionTimestamp ?? '') > now;
 }
 
-/** It exits by itself. */
+/** It exits without being stopped. */
 function isRunningJob(pod: Pod): boolean {
   return controllerOf(pod)?.kind === 'Job' && pod.status?.phase === 'Running' && !pod.metadata.deletionTimestamp;
 }

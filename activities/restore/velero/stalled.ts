@@ -52,7 +52,7 @@ export async function explainStall(
   const all =
     phase === 'New' ? await cluster.list<RestoreObject>(veleroKinds.restore, { namespace }, pace.signal()) : [];
   const ahead = all.find(({ status }) => status?.phase === 'InProgress');
-  // Restores of other recoveries end by themselves, and each of those recoveries watches its own.
+  // Another recovery watches its own Restore.
   if (ahead === undefined || getRecoveryId(ahead) !== null) return { kind: 'busy' };
   const cause = `Restore ${name} is queued behind Restore ${ahead.metadata.name}, and Velero runs one at a time`;
   const next = `Wait for it, or end it with \`kubectl -n ${namespace} rollout restart deploy/velero\`.`;

@@ -103,11 +103,8 @@ export async function benchRto(names: readonly string[], tools: readonly string[
     'Result after a further, s',
     'Runbook, s',
   ];
-  const stuck = names.includes('stuck')
-    ? await inSandbox(rtoCases.volume, (_one, bench) => measureStuckWaits(bench))
-    : [];
-  const stuckTable = stuck.length === 0 ? [] : ['', ...renderTable([['Stuck wait', 'Reported after, s'], ...stuck])];
-  return [...heading, ...renderTable([header, ...rows]), ...stuckTable].join('\n');
+  if (names.includes('stuck')) await inSandbox(rtoCases.volume, (_one, bench) => measureStuckWaits(bench));
+  return [...heading, ...renderTable([header, ...rows])].join('\n');
 }
 
 type Bench = BenchGround & Stage;

@@ -15,8 +15,8 @@ const causes = {
   'No scheduler takes the pod': { schedulerName: 'absent' },
 };
 
-/** Returns the rows of a table. The time counts from the creation of the pod. */
-export function measureStuckWaits({ access, sandbox, start }: BenchGround): Promise<string[][]> {
+/** Prints the seconds from the creation of the pod to the question. */
+export async function measureStuckWaits({ access, sandbox, start }: BenchGround): Promise<void> {
   const measure = async ([title, added]: [string, object], index: number) => {
     const world = await lightWorld(access, `stuck-${index}`);
     const { namespace, name } = world;
@@ -38,7 +38,6 @@ export function measureStuckWaits({ access, sandbox, start }: BenchGround): Prom
     const seconds = (operatorRequest.since - new Date(pod.metadata.creationTimestamp).getTime()) / 1000;
     console.log(`${title}: reported after ${seconds.toFixed(0)} s: ${operatorRequest.message}`);
     await handle.executeUpdate(cancelUpdate, { args: [{ actor: 'operator' }] });
-    return [title, seconds.toFixed(0)];
   };
-  return Promise.all(Object.entries(causes).map(measure));
+  await Promise.all(Object.entries(causes).map(measure));
 }

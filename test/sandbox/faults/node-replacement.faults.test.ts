@@ -107,7 +107,7 @@ it('does not call the cluster healthy while a node that names no instance is not
   await access.api.delete(resources.nodes, metadata);
 });
 
-it('asks if a database needs a node in a zone without capacity, and continues by itself once there is some', async () => {
+it('asks if a database needs a node in a zone without capacity, and continues automatically once there is some', async () => {
   await deployInZone(access, 'us-east-1a', () => lightWorld(access, 'zonal'));
   const before = await group(groupA);
   const dead = members(before);

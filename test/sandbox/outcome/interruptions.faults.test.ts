@@ -72,20 +72,20 @@ const stopStaticPod = (manifest: string) => async () => {
   return async () => returnManifest(host, manifest);
 };
 const interruptions = {
-  'the API server is away': { start: sandboxFault('api-server-down'), cause: /API|unreachable|ECONNREFUSED/ },
-  'Velero is away': { start: sandboxFault('velero-down'), cause: /Velero/ },
-  'the controller manager is away': {
+  'the API server is down': { start: sandboxFault('api-server-down'), cause: /API|unreachable|ECONNREFUSED/ },
+  'Velero is down': { start: sandboxFault('velero-down'), cause: /Velero/ },
+  'the controller manager is down': {
     start: stopStaticPod('kube-controller-manager.yaml'),
     cause: /kube-controller-manager/,
   },
-  'the scheduler is away': { start: stopStaticPod('kube-scheduler.yaml'), cause: /scheduler/ },
+  'the scheduler is down': { start: stopStaticPod('kube-scheduler.yaml'), cause: /scheduler/ },
 };
 
 it.each([
-  [1, 'volume-rebind', 'the API server is away'],
-  [2, 'volume-rebind', 'the controller manager is away'],
-  [3, 'namespace-restore', 'Velero is away'],
-  [4, 'namespace-restore', 'the scheduler is away'],
+  [1, 'volume-rebind', 'the API server is down'],
+  [2, 'volume-rebind', 'the controller manager is down'],
+  [3, 'namespace-restore', 'Velero is down'],
+  [4, 'namespace-restore', 'the scheduler is down'],
 ])('application %i returns when, during its %s, %s', { timeout: 900_000 }, async (seed, scenario, interruption) => {
   const { generated, namespace, findDefects } = await deploy(seed);
   const workload = generated.workloads.find((one) => listPvcs(one).length > 0);

@@ -303,7 +303,7 @@ describe('a stuck step', () => {
     });
   });
 
-  it('asks anew if the cause changes', async () => {
+  it('asks again if the cause changes', async () => {
     const world = new LadderWorld();
     getStuck(world, 'two');
     await withLadder(address, world, async (start) => {

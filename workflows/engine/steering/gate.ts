@@ -22,7 +22,7 @@ export interface StepQuestion {
   readonly allowed: readonly Decision[];
 }
 
-const keepsWatching = 'Rekindle keeps watching, and continues by itself once the cause is gone.';
+const keepsWatching = 'Rekindle keeps watching, and continues automatically once the cause is gone.';
 
 /**
  * Blocks a recovery while it is paused, awaits approval, or needs a decision. Deterministic; validators are

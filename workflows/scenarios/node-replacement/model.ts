@@ -74,7 +74,7 @@ export interface Wave {
   readonly nodes: readonly PlannedNode[];
   /** For each group, the temporary desired capacity and the number of Ready nodes required before any termination. */
   readonly groups: readonly { readonly name: string; readonly desired: number; readonly ready: number }[];
-  /** Nothing is launched first, and the groups replace the terminated instances by themselves. */
+  /** Nothing is launched first, and the groups replace the terminated instances. */
   readonly keepsSize?: true;
 }
 

@@ -1,4 +1,4 @@
-/** Groups whose instances are terminated without a resize. Auto Scaling then replaces them by itself. Pure. */
+/** Groups whose instances are terminated without a resize. Auto Scaling then replaces them. Pure. */
 
 import type { GroupFacts } from '../../../activities/kubernetes/node-groups/contract.ts';
 import { formatList } from '../../../lib/text.ts';

@@ -116,7 +116,7 @@ describe('the verdict on the cluster', () => {
     expect(draft.preconditions.filter(({ met }) => !met)).toEqual([]);
   });
 
-  it('replaces an instance that never joined only with approval, and never beside a dead node', () => {
+  it('replaces an instance that never joined only with approval, and never together with a dead node', () => {
     const group = { unjoined: [{ instanceId: 'i-9', zone: 'us-east-1b' }] };
     const { work, draft } = proceed(factsOf(livingNodes(5), group));
     expect(work.waves).toMatchObject([{ keepsSize: true, nodes: [{ instanceId: 'i-9' }] }]);
