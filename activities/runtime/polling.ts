@@ -114,7 +114,17 @@ class ProgressWatch {
   }
 }
 
-export function describeOutage(message: string): Stuck {
+/** Retries are at most 10 s apart, so fewer failures than these may be a short outage late in a long wait. */
+const attemptsOfOutage = 10;
+
+/** For an error outside a poll, which Temporal would retry without telling anyone. Other errors are returned as they are. */
+export function markLastingOutage(error: unknown, pace: ActivityRuntime): unknown {
+  const hasLasted = (pace.attempt?.() ?? 1) >= attemptsOfOutage && pace.now() - pace.began() >= stillSeconds * 1000;
+  if (!hasLasted || !(error instanceof RekindleError) || error.code !== 'unavailable' || error.isStuck) return error;
+  return createStuckError({ code: error.code }, describeOutage(error.message));
+}
+
+function describeOutage(message: string): Stuck {
   return {
     code: 'unavailable',
     cause: `${message} (unreachable for ${duration(stillSeconds)})`,

@@ -9,6 +9,7 @@ import type { Ec2Region } from '../aws/ec2/port.ts';
 import type { KubernetesPort } from '../kubernetes/api/port.ts';
 import type { TerminatedInstanceCleaner } from '../kubernetes/nodes/terminated-instances.ts';
 import type { ActivityRuntime } from '../runtime/activity-runtime.ts';
+import { markLastingOutage } from '../runtime/polling.ts';
 import type { PvcFacts, SetOutcomes, SetPvc, SetResult, SetsInput, VolumeSet } from './contract.ts';
 
 /** Where a transition acts, and for which recovery. */
@@ -55,7 +56,7 @@ export async function runEachSet(
   const isOverdue = waitingSince < Infinity && pace.now() - pace.began() >= patienceMs;
   return settled.map((outcome) => {
     if (outcome.status === 'fulfilled') return outcome.value;
-    const error: unknown = outcome.reason;
+    const error = markLastingOutage(outcome.reason, pace);
     if (!(error instanceof RekindleError) || (error.retryable ? !isOverdue : sets.length === 1)) throw error;
     const { code, message, next, retryable, isStuck } = error;
     return { code, message, next, isUnfinished: retryable, ...(isStuck && { isStuck }) };
