@@ -95,7 +95,7 @@ it.each([
   const type = isRebind ? 'volume-deleted' : 'namespace-deleted';
   await injectFault(access, namespace, generated, { type, workload: workload.name, pvc });
 
-  const target = isRebind ? { namespace, pvc } : { namespaces: [namespace], backup: namespace };
+  const target = isRebind ? { namespace, pvc } : { namespaces: [namespace], backup: namespace, engine: 'velero' };
   const id = [scenario, 'prod', namespace, ...(isRebind ? [pvc] : [])].join('/');
   const handle = await ground.start(isRebind ? 'volumeRebind' : 'namespaceRestore', id, {
     ...{ cluster: 'prod', approval: 'required' },
