@@ -192,7 +192,7 @@ export const rtoCases: Readonly<Record<string, RtoCase>> = {
     strike: (stage) => breakNode(stage, impair),
   },
   'no-capacity': {
-    title: 'The same, when no instance can be launched',
+    title: 'An impaired managed node, when no instance can be launched',
     isEks: true,
     lacksCapacity: true,
     size: 1,
