@@ -17,15 +17,6 @@ const withoutEvents = (report) => ({
   timeline: report.timeline.map(toReleasedEntry),
   decisions: report.decisions.map(toReleasedEntry),
 });
-/** An open run's plan also gets the explanations that later releases have added. */
-const withoutAdditions = ({ plan, ...report }) => ({
-  ...report,
-  plan: {
-    ...plan,
-    preconditions: plan.preconditions.map(({ problem: _problem, ...rest }) => rest),
-    warnings: plan.warnings.filter((one) => !one.includes('if no new node becomes Ready')),
-  },
-});
 const anotherSnapshot = (json) => json.replaceAll('snap-0', 'snap-1');
 const rebind = getReleaseRun(second, 'volume-rebind-approved');
 const cutBefore = (run, name) => listUpgradePoints(run).find(({ sent }) => sent.includes(name));
@@ -57,7 +48,7 @@ describe.each([
       const json = JSON.stringify({ ...report, plan }, (key, value) => (estimates.includes(key) ? undefined : value));
       return JSON.parse(json.replaceAll(/(Plan |"hash":")[0-9a-f]{12,}/g, '$1'));
     };
-    expect(results.map(({ report }) => comparable(withoutAdditions(withoutEvents(report))))).toEqual(
+    expect(results.map(({ report }) => comparable(withoutEvents(report)))).toEqual(
       runs.map(getRecordedReport).map(comparable),
     );
   }, 300_000);

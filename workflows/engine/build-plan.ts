@@ -11,6 +11,7 @@ import {
 } from '../../contracts/recovery/plan.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
 import { duration } from '../../lib/text.ts';
+import { findMigration } from './migration/migration.ts';
 import type { Scenario, ScenarioContext, Step } from './scenario.ts';
 
 /**
@@ -23,6 +24,8 @@ export function buildPlan(slug: string, identity: unknown, draft: PlanDraft, ste
   const isBilled = Boolean(created.initialization?.billedGiB);
   const stop = steps.findLastIndex(({ precedesDowntime }) => precedesDowntime) + 1;
   const assumptions = steps.flatMap(({ assumption }) => assumption ?? []);
+  // The plan of an earlier release stays as it was approved.
+  const isCurrent = findMigration() === null;
   return {
     ...draft,
     // Only the steps know the rates. A draft also knows of Fast Snapshot Restore, and of the volumes that others create.
@@ -30,7 +33,7 @@ export function buildPlan(slug: string, identity: unknown, draft: PlanDraft, ste
     ...(stop > 0 && { downtimeSeconds: sumSeconds(lines.slice(stop)) }),
     ...(assumptions.length > 0 && { assumptions }),
     preconditions: draft.preconditions.map(({ fix, problem, ...rest }) =>
-      rest.met ? rest : { ...rest, problem, ...(fix !== undefined && { fix }) },
+      rest.met ? rest : { ...rest, ...(isCurrent && { problem }), ...(fix !== undefined && { fix }) },
     ),
     hash: hashJson({ slug, identity, steps: lines.map(identifyStep), ...(isBilled && { isBilled }) }),
     steps: lines,
