@@ -6,7 +6,9 @@ import { repositorySources } from './source-file.ts';
 const used = new Set(
   repositorySources()
     .filter(({ path }) =>
-      /^((activities|client|config|lib|server|temporal|worker|workflows)\/|errors\/formats\.ts)/.test(path),
+      /^((activities|client|config|lib|server|temporal|worker|workflows)\/|errors\/formats\.ts|contracts\/waits\.ts)/.test(
+        path,
+      ),
     )
     .flatMap(({ strings }) => [...strings]),
 );
