@@ -181,5 +181,9 @@ it('doctor checks each cluster in its own account', async () => {
   const { stdout } = await runRekindle({ ...sandbox.env, ...assumeOnly }, 'doctor');
   expect(stdout).toMatch(new RegExp(`cluster prod: AWS account.*${accountId}`));
   expect(stdout).toMatch(new RegExp(`cluster dr: AWS account.*${secondAccountId}`));
-  expect(stdout).not.toMatch(/AccessDenied|UnauthorizedOperation|PermanentRedirect|Cannot choose/);
+  // A restored volume has the KMS key of the other account, which the role of dr may not describe.
+  const foreignKey = new RegExp(`^warn +cluster dr: KMS keys of volumes +key arn:aws:kms:[^:]+:${accountId}:.*$`, 'gm');
+  expect(stdout.replace(foreignKey, '')).not.toMatch(
+    /AccessDenied|UnauthorizedOperation|PermanentRedirect|Cannot choose/,
+  );
 });
