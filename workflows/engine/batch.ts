@@ -2,14 +2,13 @@
  * Confirms the plans of many child recoveries in one activity, whose reads they share. A child then starts at its first step. A child that
  * needs an operator, or whose plan has changed, plans again.
  */
-import { isCancellation, patched, workflowInfo } from '@temporalio/workflow';
+import { isCancellation, workflowInfo } from '@temporalio/workflow';
 import type { Slug } from '../../contracts/catalogue.ts';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import { formats } from '../../errors/formats.ts';
 import type { ContinueAsNewState } from './carry.ts';
 import { createPlan } from './create-plan.ts';
 import { Journal, newJournal } from './journal.ts';
-import { isMigrated } from './migration/migration.ts';
 import { needsApproval } from './plan-and-approve.ts';
 import { callDirectActivity } from './planner.ts';
 import { admitRecovery, findLostRun } from './retries.ts';
@@ -22,11 +21,6 @@ export interface BatchRequest {
 
 /** Each state is stored in the parent's history, of which Temporal allows 50 MiB in all and 4 MiB for the children that start together. */
 const limits = { historyBytes: 25 * 1024 ** 2, stateLength: 32_000 } as const;
-
-/** A run that began without batches plans each child separately. Histories have the patch under this name. */
-export function mayBatch(): boolean {
-  return !isMigrated() && patched('direct-steps');
-}
 
 /** The state with which each member starts; null if it must plan again. */
 export async function requestBatch(

@@ -2,13 +2,14 @@
  * Lets a recovery finish while the artefact bucket is unreachable (docs/temporal-loss.md). An operator must agree once
  * for each run.
  */
+
 import { type ActivityOptions, ApplicationFailure, isCancellation, workflowInfo } from '@temporalio/workflow';
 import type { RecoveryResult } from '../../contracts/recovery/result.ts';
 import { failureDetails, isBucketFailure } from '../../errors/advice.ts';
 import { type Code, entryOf } from '../../errors/codes.ts';
 import { type FailureFacts, failureFacts } from './failure.ts';
+import { flags } from './flags.ts';
 import type { Journal, JournalState } from './journal.ts';
-import { findMigration } from './migration/migration.ts';
 import type { Gate } from './steering/gate.ts';
 
 export interface BucketOutage {
@@ -65,8 +66,7 @@ export async function saveToBucket<T>(
     } catch (error) {
       const failure = failureFacts(error);
       if (isCancellation(error) || !isBucketFailure(failure.code)) throw error;
-      // That release always waited for an operator here, and its history has the answer.
-      if (findMigration()?.isRelease010) throw error;
+      if (!flags.continuesWithoutBucket.isOn()) throw error;
       if (await outage.accept(failure, alternative)) return null;
     }
   }

@@ -11,7 +11,7 @@ import {
 } from '../../contracts/recovery/plan.ts';
 import { hashJson } from '../../lib/canonical-json.ts';
 import { duration } from '../../lib/text.ts';
-import { findMigration } from './migration/migration.ts';
+import { flags } from './flags.ts';
 import type { Scenario, ScenarioContext, Step } from './scenario.ts';
 
 /**
@@ -24,8 +24,7 @@ export function buildPlan(slug: string, identity: unknown, draft: PlanDraft, ste
   const isBilled = Boolean(created.initialization?.billedGiB);
   const stop = steps.findLastIndex(({ precedesDowntime }) => precedesDowntime) + 1;
   const assumptions = steps.flatMap(({ assumption }) => assumption ?? []);
-  // The plan of an earlier release stays as it was approved.
-  const isCurrent = findMigration() === null;
+  const isCurrent = flags.planHasCurrentFields.isOn();
   return {
     ...draft,
     // Only the steps know the rates. A draft also knows of Fast Snapshot Restore, and of the volumes that others create.

@@ -11,7 +11,7 @@ import { formatList } from '../../lib/text.ts';
 import { buildScenarioPlan, type Planned } from './build-plan.ts';
 import { findDirectRuntime } from './direct-calls.ts';
 import { failureFacts } from './failure.ts';
-import { findMigration } from './migration/migration.ts';
+import { flags } from './flags.ts';
 import { findOpenRuns, warnOfOpenRuns } from './open-runs.ts';
 import { withOutline } from './outline.ts';
 import { callPlanner } from './planner.ts';
@@ -95,13 +95,13 @@ export async function createPlan<Input extends RecoveryInput, Facts, Work, Memor
   };
 }
 
-/** A dry run that gets no answer is no reason to refuse. A run that is being migrated has made its changes. */
+/** A dry run that gets no answer is no reason to refuse. */
 export async function withDryRun<Work>(
   { dryRun }: Pick<Scenario<never, never, Work, never>, 'dryRun'>,
   verdict: Verdict<Work>,
   context: ScenarioContext,
 ): Promise<Verdict<Work>> {
-  if (dryRun === undefined || verdict.kind !== 'proceed' || findMigration() !== null) return verdict;
+  if (dryRun === undefined || verdict.kind !== 'proceed' || !flags.planIsDryRun.isOn()) return verdict;
   const { work, draft } = verdict;
   const read = await tryRead(() => dryRun(work, context));
   const added =

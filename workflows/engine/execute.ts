@@ -1,7 +1,8 @@
-import { CancellationScope, CancelledFailure, isCancellation, patched } from '@temporalio/workflow';
+import { CancellationScope, CancelledFailure, isCancellation } from '@temporalio/workflow';
 import { groupConcurrent } from '../../contracts/recovery/plan.ts';
 import type { Decision } from '../../contracts/recovery/progress.ts';
 import { AbortRequested, EndedByStep, failureFacts, isStuck } from './failure.ts';
+import { flags } from './flags.ts';
 import type { Journal } from './journal.ts';
 import { setActivitySummary } from './journal.ts';
 import type { Step } from './scenario.ts';
@@ -31,7 +32,7 @@ export async function executeSteps(steps: readonly Step[], execution: Execution)
       await execution.atBoundary();
       if (checkpoints !== null) await checkpoints.before(step);
       stopWhenCancelled();
-      if (steps[index + 1]?.concurrent && patched('concurrent-steps')) {
+      if (steps[index + 1]?.concurrent && flags.runsStepsConcurrently.isOn()) {
         const [group = []] = groupConcurrent(steps.slice(index));
         await runConcurrently(
           group.filter(({ id }) => !journal.isOver(id)),

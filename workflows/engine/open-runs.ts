@@ -1,6 +1,6 @@
 /** Other runs on the same targets, which a plan names before it is approved. */
 
-import { patched, upsertMemo } from '@temporalio/workflow';
+import { upsertMemo } from '@temporalio/workflow';
 import type { CoordinationActivities, OpenRun } from '../../activities/coordination/contract.ts';
 import { overlaps } from '../../contracts/lease/contract.ts';
 import { findGivingWay } from '../../contracts/lease/priorities.ts';
@@ -8,6 +8,7 @@ import type { Plan } from '../../contracts/recovery/plan.ts';
 import type { ListedMemo } from '../../contracts/recovery/search-attributes.ts';
 import { plural } from '../../lib/text.ts';
 import { proxyReads } from './direct-calls.ts';
+import { flags } from './flags.ts';
 import { reading, tryRead } from './retries.ts';
 
 /** A plan does not wait for a slow visibility store. */
@@ -19,7 +20,7 @@ const maxNamed = 5;
 
 /** Lets the plans of other runs name this one. */
 export function publishPlan(scopes: readonly string[], { summary }: Plan): void {
-  if (scopes.length === 0 || !patched('publishes-scopes')) return;
+  if (scopes.length === 0 || !flags.planPublishesScopes.isOn()) return;
   const planned = { scopes: scopes.length > limits.scopes ? [''] : scopes, summary: summary.slice(0, limits.summary) };
   upsertMemo({ planned } satisfies ListedMemo);
 }

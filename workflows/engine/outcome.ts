@@ -1,9 +1,10 @@
-import { isCancellation, patched, proxyActivities, workflowInfo } from '@temporalio/workflow';
+import { isCancellation, proxyActivities, workflowInfo } from '@temporalio/workflow';
 import type { Outcome, OutcomeActivities } from '../../activities/kubernetes/outcome/contract.ts';
 import { mergeNextActions } from '../../contracts/recovery/advice.ts';
 import type { Evidence } from '../../contracts/recovery/result.ts';
 import { proxyReads } from './direct-calls.ts';
 import { failureFacts } from './failure.ts';
+import { flags } from './flags.ts';
 import { setActivitySummary } from './journal.ts';
 import type { RecoveryRun } from './recovery-run.ts';
 import { reading, waiting } from './retries.ts';
@@ -47,7 +48,7 @@ export async function verifyOutcome(
     );
     return false;
   }
-  if (!patched('outcome-check')) return false;
+  if (!flags.checksOutcome.isOn()) return false;
   setActivitySummary('Check the applications');
   const failed = journal.state.evidence.filter(({ outcome }) => outcome === 'disproved');
   const wait = failed.some(({ claim }) => claim === 'ready' || claim === 'bound') ? 'none' : state;

@@ -3,7 +3,7 @@
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import { getStepKind } from '../../contracts/recovery/wording/steps.ts';
-import { findMigration } from './migration/migration.ts';
+import { flags } from './flags.ts';
 import type { Scenario } from './scenario.ts';
 
 export function withOutline<Input extends RecoveryInput, Facts, Work, Memory>(
@@ -13,8 +13,7 @@ export function withOutline<Input extends RecoveryInput, Facts, Work, Memory>(
   facts: Facts,
   admitted: Admitted<Input>,
 ): Plan {
-  // A migration must arrive at the plan of the earlier release.
-  if (scenario.outline === undefined || findMigration() !== null) return plan;
+  if (scenario.outline === undefined || !flags.planHasCurrentFields.isOn()) return plan;
   const { outline, routine, deletingSteps = [] } = scenario.outline(work, facts, admitted);
   const routineLines = new Set(routine);
   const findRoutine = (lines: readonly string[] = []): number[] =>

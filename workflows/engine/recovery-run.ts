@@ -1,4 +1,4 @@
-import { CancellationScope, condition, patched, workflowInfo } from '@temporalio/workflow';
+import { CancellationScope, condition, workflowInfo } from '@temporalio/workflow';
 import { type ActorProof, unverifiedAccount } from '../../contracts/recovery/actor-proof.ts';
 import { mergeNextActions, mergeUndo } from '../../contracts/recovery/advice.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
@@ -20,6 +20,7 @@ import { findWaitingParent, getParentIdentity } from './child-recovery.ts';
 import { etaSeconds, lateSeconds } from './eta.ts';
 import { stopWhenCancelled } from './execute.ts';
 import type { EndedByStep } from './failure.ts';
+import { flags } from './flags.ts';
 import { noteAbandonedAttempts } from './interceptors/abandoned-attempts.ts';
 import { showInTemporalUi } from './interceptors/live-page.ts';
 import {
@@ -32,7 +33,6 @@ import {
   setCurrentCluster,
 } from './journal.ts';
 import { Listing } from './listing.ts';
-import { findMigration } from './migration/migration.ts';
 import { type AnnouncementContext, Announcements } from './notifications/announcements.ts';
 import { renderDetails } from './render/details.ts';
 import type { Check, ReportAddition, ScenarioContext } from './scenario.ts';
@@ -157,7 +157,7 @@ export class RecoveryRun {
 
   reassess(why: unknown): void {
     this.hear(why);
-    if (this.journal.state.phase === 'awaiting-approval' && patched('reassesses-while-waiting'))
+    if (this.journal.state.phase === 'awaiting-approval' && flags.reassessesWhileWaiting.isOn())
       this.#isPlanDoubted = true;
   }
 
@@ -180,9 +180,9 @@ export class RecoveryRun {
     return { status, reason: code, message, next };
   }
 
-  /** Adds notes and advised recoveries to the result. A run that an earlier release finished keeps the result that it had. */
+  /** Adds notes and advised recoveries to the result. */
   remark(added: Remarks): void {
-    if (findMigration()?.isBefore030) return;
+    if (!flags.resultHasRemarks.isOn()) return;
     const { state } = this.journal;
     const { remarks = {} } = state;
     const notes = [...new Set([...(remarks.notes ?? []), ...(added.notes ?? [])])].slice(0, maxNotes);

@@ -10,7 +10,6 @@ import {
   ContinueAsNew,
   condition,
   isCancellation,
-  patched,
   workflowInfo,
 } from '@temporalio/workflow';
 import type { Admitted, RecoveryInput } from '../../contracts/recovery/input.ts';
@@ -25,6 +24,7 @@ import { Checkpoints, supersededFailure } from './checkpoints/checkpoints.ts';
 import { openingOf, resume, takeOver } from './checkpoints/take-over.ts';
 import { executeSteps } from './execute.ts';
 import { AbortRequested, EndedByStep, failureFacts } from './failure.ts';
+import { flags } from './flags.ts';
 import { setActivitySummary } from './journal.ts';
 import { listRestoredFrom } from './listing.ts';
 import { convertRun, convertSteps, readProgress } from './migration/convert-state.ts';
@@ -250,11 +250,10 @@ async function closeAfter(run: RecoveryRun, cause: unknown): Promise<RecoveryRes
   });
 }
 
-/** Runs that release 0.4.0 cancelled made no such check. */
 function listChecksAfterCancel(run: RecoveryRun): Check[] {
   if (run.journal.state.left.length === 0) return [];
   const checks = run.listChecks().filter(({ runsAfterCancel }) => runsAfterCancel);
-  return checks.length > 0 && patched('checks-after-cancel') ? checks : [];
+  return checks.length > 0 && flags.checksAfterCancel.isOn() ? checks : [];
 }
 
 /** Releases the scopes, saves the report, and lets every handler finish. A report that cannot be saved stays readable in the history. */

@@ -1,7 +1,8 @@
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import { mergeNextActions, mergeUndo } from '../../contracts/recovery/advice.ts';
 import type { Evidence, Problem, Remarks } from '../../contracts/recovery/result.ts';
 import { failureFacts } from './failure.ts';
+import { flags } from './flags.ts';
 import type { Check } from './scenario.ts';
 import type { Gate } from './steering/gate.ts';
 
@@ -26,7 +27,7 @@ export async function verifyAll(checks: readonly Check[], gate?: Gate): Promise<
   let outcomes = await Promise.all(checks.map(verifyOne));
   while (gate !== undefined) {
     const failure = outcomes.find(({ loginFailure }) => loginFailure !== undefined)?.loginFailure;
-    if (failure === undefined || !patched('verify-waits-for-login')) break;
+    if (failure === undefined || !flags.verificationWaitsForLogin.isOn()) break;
     if ((await gate.park('verify', 'Verification', failure, ['retry', 'skip'])) === 'skip') break;
     await gate.pass();
     outcomes = await Promise.all(outcomes.map((one) => (one.loginFailure === undefined ? one : verifyOne(one.check))));

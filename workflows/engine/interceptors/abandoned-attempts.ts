@@ -3,15 +3,16 @@
  * in flight. After an activity has timed out, the run starts nothing else until that request has expired. After an activity that a later
  * attempt finished, only a rollback waits.
  */
+
 import {
   ActivityFailure,
   CancelledFailure,
-  patched,
   sleep,
   TimeoutFailure,
   type WorkflowInterceptors,
 } from '@temporalio/workflow';
 import { followsTimeoutField, minHeartbeatTimeoutMs } from '../../../contracts/heartbeat.ts';
+import { flags } from '../flags.ts';
 import type { CallOptions } from '../retries.ts';
 
 interface AbandonedAttempt {
@@ -93,7 +94,7 @@ function afterExpiry<T>(call: () => Promise<T>): Promise<T> {
   const [last] = listUnexpired()
     .filter(({ delaysNextCall }) => delaysNextCall)
     .sort((one, other) => other.expiresAt - one.expiresAt);
-  if (last === undefined || !patched('waits-for-abandoned-attempts')) return call();
+  if (last === undefined || !flags.waitsForAbandonedAttempts.isOn()) return call();
   const waitMs = last.expiresAt - Date.now();
   const summary = `Waiting ${Math.ceil(waitMs / 1000)} s: a request from an abandoned attempt of ${last.activityType} may still be in flight`;
   getRunState().rekindleNoteWait?.(summary);

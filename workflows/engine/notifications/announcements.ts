@@ -1,4 +1,4 @@
-import { CancellationScope, condition, patched } from '@temporalio/workflow';
+import { CancellationScope, condition } from '@temporalio/workflow';
 import type { Delivered } from '../../../contracts/notifications/contract.ts';
 import {
   isSubscribed,
@@ -19,6 +19,7 @@ import { plural } from '../../../lib/text.ts';
 import { reportFindings } from '../../services/findings/report.ts';
 import { findWaitingParent } from '../child-recovery.ts';
 import { failureFacts } from '../failure.ts';
+import { flags } from '../flags.ts';
 import type { Journal } from '../journal.ts';
 import { handNotice } from './hand-notice.ts';
 import { createRunReport, findOwnSchedule } from './scheduled-runs.ts';
@@ -100,7 +101,7 @@ export class Announcements {
     const { recovery, settings, isAdmitted } = this.#about();
     const schedule = settings === undefined && isAdmitted ? null : findOwnSchedule();
     const report = schedule === null ? null : createRunReport(schedule, recovery, result, text);
-    if (schedule === null || report === null || !patched('scheduled-runs-report-findings')) return {};
+    if (schedule === null || report === null || !flags.scheduledRunsReportFindings.isOn()) return {};
     const submit = () => CancellationScope.nonCancellable(() => reportFindings(report));
     this.#handedOver = this.#handedOver.then(submit).catch((error: unknown) => {
       this.#journal.note(`Notifications: the result was not reported for ${schedule}: ${failureFacts(error).message}`);

@@ -1,12 +1,13 @@
 /** Optional policy requirements: keeping the last good copy, a copy in another region, and Object Lock. */
 
-import { patched, sleep } from '@temporalio/workflow';
+import { sleep } from '@temporalio/workflow';
 import type { BackupPolicyFacts } from '../../../activities/admission/contract.ts';
 import type { SettledSnapshots } from '../../../activities/aws/ec2/contract.ts';
 import type { SavedVolume } from '../../../activities/velero/backup/contract.ts';
 import { ebsSnapshots } from '../../../contracts/ebs-driver.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
+import { flags } from '../../engine/flags.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
 import type { ClusterBackups } from '../../shared/restore-points/contract.ts';
 import { pathOf } from '../../shared/restore-points/found-point.ts';
@@ -151,8 +152,7 @@ export async function waitForSnapshots(region: string, volumes: readonly SavedVo
   const snapshotIds = snapshotsOf(volumes);
   if (snapshotIds.length === 0) return { completed: [], pending: [] };
   const deadline = Date.now() + limits.snapshots * 1000;
-  // Earlier releases polled from the workflow. `patched` keeps its first answer, so each poll has its own ID.
-  for (let poll = 0; !patched(`snapshot-wait-in-activity-${poll}`); poll += 1) {
+  for (let poll = 0; !flags.waitsForSnapshotsInActivity.isOn(poll); poll += 1) {
     const { candidates } = await findSnapshots({ region, snapshotHandles: snapshotIds });
     const listIds = (wanted: string) => candidates.filter(({ state }) => state === wanted).map((one) => one.snapshotId);
     const found = { completed: listIds('completed'), pending: listIds('pending') };

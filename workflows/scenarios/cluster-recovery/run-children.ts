@@ -1,15 +1,16 @@
 /** Starts the child recoveries of a layer, each as soon as its dependencies allow, and records their results. */
 
-import { condition, isCancellation, patched } from '@temporalio/workflow';
+import { condition, isCancellation } from '@temporalio/workflow';
 import { mergeNextActions, mergeUndo } from '../../../contracts/recovery/advice.ts';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { PartReport, PartResult } from '../../../contracts/recovery/report.ts';
 import { detailOf, type Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
-import { type BatchRequest, mayBatch, requestBatch } from '../../engine/batch.ts';
+import { type BatchRequest, requestBatch } from '../../engine/batch.ts';
 import { type ChildRecovery, isAlreadyStarted, runChildRecovery } from '../../engine/child-recovery.ts';
 import { runLimited } from '../../engine/concurrency.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { flags } from '../../engine/flags.ts';
 import { parentChecksOutcome, parentRecoversNodes } from '../../engine/outcome.ts';
 import { takeOverRun } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -59,7 +60,7 @@ export async function runChildren(layer: Layer, parts: readonly PlannedChild[], 
   const ordered = parts.toSorted((one, other) => one.part.rank - other.part.rank);
   if (parts.length > 1 && parts.every(({ part }) => part.slug === 'volume-rebind')) {
     report(ordered);
-    if (parts.length > maxSingleVolumes && mayBatch()) return runBatch(layer, ordered, run);
+    if (parts.length > maxSingleVolumes && flags.plansChildrenInBatches.isOn()) return runBatch(layer, ordered, run);
     return runLimited(ordered, maxConcurrentVolumes, (planned) => runChild(layer, planned, run));
   }
   for (const rank of new Set(ordered.map(({ part }) => part.rank))) {
@@ -133,7 +134,7 @@ async function runOrTakeOver(child: ChildRecovery, context: ScenarioContext): Pr
   try {
     return await runChildRecovery(child, context);
   } catch (error) {
-    if (!isAlreadyStarted(error) || !patched('takes-over-open-runs')) throw error;
+    if (!isAlreadyStarted(error) || !flags.takesOverOpenChildren.isOn()) throw error;
     if (!(await takeOverRun({ workflowId: child.workflowId, by: context.workflowId }))) throw error;
     return runChildRecovery(child, context);
   }

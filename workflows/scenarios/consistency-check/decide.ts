@@ -2,7 +2,7 @@ import type { LocatedCheck } from '../../../activities/databases/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
-import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
+import { flags } from '../../engine/flags.ts';
 import type { ConsistencyCheckInput } from './contract.ts';
 import type { CheckFacts, CheckPlanData } from './model.ts';
 
@@ -100,7 +100,7 @@ export function identifyPlan(work: CheckPlanData): unknown {
     ...work,
     checks: work.checks.map(({ because: _because, pod, ...check }) => ({
       ...check,
-      ...(keepsEarlierHash() ? { pod } : { hasPod: pod !== null }),
+      ...(!flags.hashOmitsRoutineChanges.isOn() ? { pod } : { hasPod: pod !== null }),
     })),
     unchecked: work.unchecked.map(({ claim }) => claim),
   };

@@ -1,4 +1,3 @@
-import { patched } from '@temporalio/workflow';
 import type {
   Baseline,
   CheckAnswer,
@@ -8,6 +7,7 @@ import type {
 } from '../../../activities/databases/contract.ts';
 import type { Judgement } from '../../../contracts/recovery/result.ts';
 import { plural } from '../../../lib/text.ts';
+import { flags } from '../../engine/flags.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { tryOrNull } from '../../shared/database-checks/check-recovered.ts';
 import { compare } from '../../shared/database-checks/compare.ts';
@@ -110,7 +110,7 @@ function record(work: CheckPlanData, memory: CheckStepState, recoveryId: string)
     undo: null,
     run: async () => {
       const wanted = checks.map(({ namespace, name }) => ({ namespace, name }));
-      const previous = patched('consistency-check-record-compares')
+      const previous = flags.comparesBeforeRecordingBaseline.isOn()
         ? (await findBaseline({ cluster, region, bucket, before: null, checks: wanted })).baseline
         : null;
       const reviews = checks.map((check, index) =>

@@ -10,7 +10,7 @@ import { isAtOrBefore, normalizeAsOf } from '../../../contracts/restore-points/a
 import { rankRestorePoints } from '../../../contracts/restore-points/select.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { formatTime } from '../../../lib/text.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
+import { flags } from '../../engine/flags.ts';
 import { refuse } from '../../engine/scenario.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import type { CrossFacts, OffsiteFacts } from './model.ts';
@@ -89,7 +89,12 @@ export async function readCopiedSnapshots(
     source,
     volumes,
     histories = [],
-  } = await readOffsiteCopy({ cluster, destination, backup, ...(findMigration() === null && { withHistories: true }) });
+  } = await readOffsiteCopy({
+    cluster,
+    destination,
+    backup,
+    ...(flags.readsOffsiteHistories.isOn() && { withHistories: true }),
+  });
   const snapshots = volumes
     .filter(({ namespace }) => namespaces?.includes(namespace) ?? true)
     .map(({ volume, snapshotId, zone, volumeType, iops }) => ({ volume, snapshotId, zone, volumeType, iops }));

@@ -3,7 +3,7 @@ import { createRerun } from '../../../contracts/recovery/advice.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { formatTime } from '../../../lib/text.ts';
-import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
+import { flags } from '../../engine/flags.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import { badCertificates, misnamedCertificates } from '../../shared/etcd/certificates.ts';
 import { type EtcdVerdict, evaluateEtcd } from '../../shared/etcd/members.ts';
@@ -179,11 +179,10 @@ function findEmptiedEtcd({ etcd, snapshots, hosts }: RestoreFacts): string | nul
   const statuses = etcd?.statuses ?? [];
   if (newest === undefined || newest.serviceAccountKey === null) return null;
   if (!statuses.some(({ leaderId }) => leaderId !== '0')) return null;
-  // `storedRevision` marks a current agent, so that a run of an earlier release replays with the decision that it made.
   const isSameCluster = hosts.every(
     ({ facts }) =>
       facts === null ||
-      (facts.etcd.storedRevision !== undefined && facts.serviceAccountKey === newest.serviceAccountKey),
+      (flags.detectsEmptiedEtcd.isOn(facts.etcd) && facts.serviceAccountKey === newest.serviceAccountKey),
   );
   const beganEmpty = statuses.every(({ revision, raftIndex }) => revision < newest.revision && revision <= raftIndex);
   if (!isSameCluster || !beganEmpty) return null;
@@ -202,7 +201,7 @@ export function identifyPlan(work: RestorePlanData, { hosts, snapshot, backups }
         uid: backup?.uid,
         startedAt: backup?.startedAt,
         isIncomplete: Boolean(lacks),
-        ...(keepsEarlierHash() && { skippedBackups: backup === null ? 0 : others.length }),
+        ...(!flags.hashOmitsRoutineChanges.isOn() && { skippedBackups: backup === null ? 0 : others.length }),
       })),
     };
   }

@@ -1,8 +1,9 @@
-import { CancellationScope, isCancellation, patched } from '@temporalio/workflow';
+import { CancellationScope, isCancellation } from '@temporalio/workflow';
 import type { ApiFinding } from '../../../activities/etcd/cluster/contract.ts';
 import { apiFindingIds } from '../../../contracts/api-finding-ids.ts';
 import type { Evidence, Judgement } from '../../../contracts/recovery/result.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { flags } from '../../engine/flags.ts';
 import { doesParentRecoverNodes } from '../../engine/outcome.ts';
 import { reading } from '../../engine/retries.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
@@ -175,7 +176,7 @@ function kubeletChecks(
   { cluster }: HostsPlanData,
   { recoveryId, workflowId, settings }: ScenarioContext,
 ): readonly Check[] {
-  if (!patched('etcd-restore-kubelet-probes')) return [];
+  if (!flags.probesKubelets.isOn()) return [];
   const skip = doesParentRecoverNodes() && { skipDownInstances: { region: settings.region } };
   const about = { claim: 'ready', target: `the kubelets of ${cluster}`, source: 'POST, LIST pods' } as const;
   const probe = async (): Promise<Judgement> => {

@@ -2,7 +2,7 @@ import type { ApplicationPlan, RestoreSurvey } from '../../../activities/restore
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import { plural } from '../../../lib/text.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
+import { flags } from '../../engine/flags.ts';
 import { refuse } from '../../engine/scenario.ts';
 import { listSecretApprovals, listSecretWarnings } from '../../shared/secrets/describe.ts';
 import { checkStagingPermissions } from '../../shared/volumes/stage-copy.ts';
@@ -154,7 +154,7 @@ function planRestore(
   const isEachPvcHeld = facts.replacedClaims?.every(({ consumers }) => consumers.length > 0);
   const canRevertObjects = claimPlan.work?.startsLast && settings.checkpoints && isDirectUpdate && isEachPvcHeld;
   const savesForUndo =
-    survey.claimData?.revertsObjects && counts.update > 0 && settings.checkpoints && findMigration() === null;
+    survey.claimData?.revertsObjects && counts.update > 0 && settings.checkpoints && flags.savesObjectsForUndo.isOn();
   const work: RestorePlanData = {
     cluster: input.cluster,
     region: settings.region,

@@ -1,6 +1,6 @@
 import type { FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { kastenKey, veleroKey } from '../../../contracts/restore-point-key.ts';
-import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
+import { flags } from '../../engine/flags.ts';
 import { identifySecrets } from '../../shared/secrets/describe.ts';
 import type { CommonRestorePlanData, KastenPlanData, RestorePlanData, RestoreStepState, ToolFacts } from './model.ts';
 
@@ -84,7 +84,7 @@ export function identifyVeleroRestore(
     backupPhase: survey?.backup.phase,
     isBackupIncomplete: Boolean(found?.lacks),
     changedNodePorts: survey?.nodePorts.taken.length,
-    ...(keepsEarlierHash() && {
+    ...(!flags.hashOmitsRoutineChanges.isOn() && {
       expected: identifyExpected(expected),
       excludedResources,
       skippedBackups: found?.others.length,

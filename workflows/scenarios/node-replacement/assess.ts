@@ -1,6 +1,7 @@
 import type { DisplacedWorkload, NodesView, NodeWorkloads } from '../../../activities/kubernetes/nodes/contract.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
-import { findDirectRuntime, sleepBetweenReads } from '../../engine/direct-calls.ts';
+import { sleepBetweenReads } from '../../engine/direct-calls.ts';
+import { flags } from '../../engine/flags.ts';
 import { findFailingWorkloads } from '../../engine/outcome.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import {
@@ -50,11 +51,11 @@ export async function assess(admitted: Admitted<NodeReplacementInput>, context: 
     : addDrainPreview(verdict.work, { ...facts, local, ...(affected.length > 0 && { affected }) });
 }
 
-/** StatefulSets come first, because no controller replaces their pods. A run that is being migrated has not read them. */
+/** StatefulSets come first, because no controller replaces their pods. */
 async function listAffected(work: ReplacementPlanData): Promise<string[]> {
   const nodes = listWaveNodes(work, 'dead').map(({ node }) => node);
   const read =
-    nodes.length === 0 || findDirectRuntime() === undefined
+    nodes.length === 0 || !flags.namesAffectedWorkloads.isOn()
       ? []
       : await readNodeWorkloads({ cluster: work.cluster, nodes: nodes.slice(0, nodesPerRead) });
   const workloads = [...read.flatMap((node) => node.workloads), ...(work.karpenter?.workloads ?? [])];

@@ -3,7 +3,7 @@ import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { RefusalCode } from '../../../errors/codes.ts';
 import { formatList } from '../../../lib/text.ts';
-import { keepsEarlierHash } from '../../engine/migration/earlier-hash.ts';
+import { flags } from '../../engine/flags.ts';
 import { refuse, warnOfIneffectiveOptions } from '../../engine/scenario.ts';
 import { type ClassifiedNode, classifyExtent, classifyNodes, describeNodes, type FailureExtent } from './classify.ts';
 import type { NodeReplacementInput } from './contract.ts';
@@ -364,7 +364,7 @@ export function identifyPlan(work: ReplacementPlanData, facts: NodeFacts, input:
         ({ instanceId, statefulPods, attachments }) => dead.has(instanceId ?? '') && statefulPods + attachments > 0,
       )
       // The numbers fall as Kubernetes evicts the pods of a dead node.
-      .map((node) => (keepsEarlierHash() ? node : node.instanceId)),
+      .map((node) => (!flags.hashOmitsRoutineChanges.isOn() ? node : node.instanceId)),
     leftAlone: describeSkippedNodes.map(({ node, state }) => ({ node: node.name, instanceId: node.instanceId, state })),
     hasLostQuorum: controlPlane.members > 0 && controlPlane.ready * 2 <= controlPlane.members,
     repairers,

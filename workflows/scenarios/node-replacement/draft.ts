@@ -1,7 +1,7 @@
 import type { VcpuQuota } from '../../../activities/aws/quotas/contract.ts';
 import type { PlanDraft, Precondition } from '../../../contracts/recovery/plan.ts';
 import { plural } from '../../../lib/text.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
+import { flags } from '../../engine/flags.ts';
 import { checkPlacement } from '../../shared/volumes/placement.ts';
 import { type ClassifiedNode, describeNodes } from './classify.ts';
 import { listFenceWarnings, summarizeFencing } from './fence-plan.ts';
@@ -79,7 +79,7 @@ export function draftPlan(parts: DraftParts): PlanDraft {
       ...repairers
         .filter((name) => !paused.includes(name) && !unaffectedRepairers.includes(name))
         .map((name) => `${name} also replaces nodes: pause it during this recovery`),
-      ...(dead.length === 0 || findMigration() !== null ? [] : [failedLaunchWarning]),
+      ...(dead.length === 0 || !flags.planHasCurrentFields.isOn() ? [] : [failedLaunchWarning]),
       ...parts.facts.cloud.groups
         .filter(({ name }) => touched.includes(name))
         .flatMap(({ name, launchHooks, warmPool, lastFailure }) => [

@@ -1,9 +1,10 @@
 /** Service comes before capacity: the pods of dead nodes wait for a launch only if they need it. */
 
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import { launchFixes } from '../../../contracts/waits.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { failureFacts } from '../../engine/failure.ts';
+import { flags } from '../../engine/flags.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { listWaveNodes, type ReplacementPlanData, type ReplacementStepState, type Wave } from './model.ts';
 import { hasRoomElsewhere, waitReplacements } from './proxies.ts';
@@ -45,7 +46,7 @@ async function mayTerminateAtOnce({ work: { cluster }, wave }: WaveRun): Promise
 }
 
 function isHung({ nodes }: Wave): boolean {
-  return nodes.every((node) => node.isHung) && patched('terminates-hung-nodes-early');
+  return nodes.every((node) => node.isHung) && flags.terminatesHungNodesEarly.isOn();
 }
 
 function needsNoNode({ work: { cluster }, wave }: WaveRun): Promise<boolean> {
@@ -54,7 +55,7 @@ function needsNoNode({ work: { cluster }, wave }: WaveRun): Promise<boolean> {
 
 function isLaunchFailure(error: unknown): boolean {
   if (isCancellation(error)) return false;
-  return Object.hasOwn(launchFixes, failureFacts(error).code) && patched('service-before-capacity');
+  return Object.hasOwn(launchFixes, failureFacts(error).code) && flags.continuesAfterFailedLaunch.isOn();
 }
 
 function postponeWait({ wave, memory }: WaveRun): void {

@@ -1,6 +1,6 @@
-import { patched } from '@temporalio/workflow';
 import type { DrainPlacement } from '../../../activities/kubernetes/node-groups/contract.ts';
 import { formatList, plural } from '../../../lib/text.ts';
+import { flags } from '../../engine/flags.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { describeKeptNode } from './kept-nodes.ts';
@@ -209,7 +209,7 @@ function terminateStep(about: WaveContext): Step {
         ...(wave.keepsSize && { keepsSize: true }),
         limitSeconds: limits.terminated,
       });
-      if (kind === 'drained' && !patched('clears-drained-nodes')) return ended;
+      if (kind === 'drained' && !flags.clearsDrainedNodes.isOn()) return ended;
       // Instances that were still running are terminated by now, so their nodes can be fenced.
       await fenceNodes({ ...identity, nodes: toNodeRefs(wave) });
       // A dead wave does this in a step of its own, which an operator can skip.

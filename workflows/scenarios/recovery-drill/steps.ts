@@ -1,4 +1,4 @@
-import { CancellationScope, CancelledFailure, isCancellation, patched } from '@temporalio/workflow';
+import { CancellationScope, CancelledFailure, isCancellation } from '@temporalio/workflow';
 import type { CheckedData } from '../../../activities/drills/contract.ts';
 import { formatStartCommand } from '../../../contracts/recovery/advice.ts';
 import type { DrillFinding, DrillMeasures } from '../../../contracts/recovery/drill.ts';
@@ -6,6 +6,7 @@ import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { duration, formatTime, plural } from '../../../lib/text.ts';
 import { withMeasuredDuration } from '../../engine/eta.ts';
 import { EndedByStep, failureFacts } from '../../engine/failure.ts';
+import { flags } from '../../engine/flags.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { verifyAll } from '../../engine/verify.ts';
 import { evaluateAgainstBaseline, noBaseline, searchBaseline } from '../../shared/database-checks/baselines.ts';
@@ -56,7 +57,7 @@ async function endDrillOnFailure(step: Step, memory: DrillStepState, run: () => 
   } catch (error) {
     if (isCancellation(error) || error instanceof EndedByStep) throw error;
     // Temporal does not retry a cancelled activity, so one whose worker is gone fails with a timeout.
-    if (CancellationScope.current().consideredCancelled && patched('drill-cancel-before-failure'))
+    if (CancellationScope.current().consideredCancelled && flags.drillPrefersCancelToFailure.isOn())
       throw new CancelledFailure('cancelled during a step');
     const { code, message, next } = failureFacts(error);
     throw new EndedByStep({

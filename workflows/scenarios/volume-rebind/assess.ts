@@ -1,7 +1,7 @@
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Consumer } from '../../../activities/kubernetes/workloads/contract.ts';
 import { prefetch } from '../../engine/concurrency.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
+import { flags } from '../../engine/flags.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { dryRunChanges, readClaimFacts } from '../../shared/volumes/proxies.ts';
 import { findClaimDefinition } from './claim-plan.ts';
@@ -19,8 +19,7 @@ import { withBackedUpPvc } from './sources/backed-up-pvc.ts';
 /** If a PVC of the batch cannot join it, the plan restores only the requested one, and says so. */
 export async function assess(admitted: RebindRequest, context: ScenarioContext): Promise<RebindFacts> {
   const alone = await assessPvc(admitted, context);
-  // A half-done run of an earlier release has changed only its own PVC.
-  const batch = findMigration() === null ? listBatch(admitted, alone) : [];
+  const batch = flags.rebindsPvcsOfPodTogether.isOn() ? listBatch(admitted, alone) : [];
   const [own, ...companions] = await Promise.all(
     batch.map(async (claim) => ({ claim, facts: await assessPvc(toBatchRequest(admitted, claim), context, batch) })),
   );
@@ -83,7 +82,7 @@ async function readPvc(
   };
   const facts = await withBackedUpPvc(admitted, await read(), context);
   const { backedUp, cluster } = facts;
-  if ((cluster.claim ?? cluster.volume ?? findMigration()) !== null) return facts;
+  if ((cluster.claim ?? cluster.volume) !== null || !flags.readsDeletedPvcFromBackup.isOn()) return facts;
   // The first read assumed the default StorageClass. The PVC's own decides the driver, the file system and the encryption.
   const className = findClaimDefinition(namespace, pvc, facts, null)?.definition.spec.storageClassName;
   if (!className || className === cluster.storageClass?.name) return facts;
@@ -108,13 +107,12 @@ async function withSiblings(admitted: RebindRequest, facts: RebindFacts): Promis
 
 function mayLoseData(admitted: RebindRequest, facts: RebindFacts): boolean {
   const verdict = decide(admitted, facts, Date.now());
-  // A migration has only the reads that the earlier release made.
-  const isCurrent = findMigration() === null;
+  const readsMore = flags.readsSiblingsOfAnyOlderData.isOn();
   // A printed time, or the definition in a backup, may still lift a refusal.
   if (verdict.kind !== 'proceed')
-    return isCurrent && (admitted.input.asOf !== undefined || facts.cluster.claim === null);
+    return readsMore && (admitted.input.asOf !== undefined || facts.cluster.claim === null);
   const { source, dataFrom } = verdict.work;
-  return source.kind !== 'ebs-volume' || source.undelete === true || (isCurrent && dataFrom !== 'now');
+  return source.kind !== 'ebs-volume' || source.undelete === true || (readsMore && dataFrom !== 'now');
 }
 
 function withMember(facts: ClaimFacts, { member, input }: RebindRequest): ClaimFacts {

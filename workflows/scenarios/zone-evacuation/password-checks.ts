@@ -1,10 +1,9 @@
 /** An evacuation learns only while it runs which databases get an older snapshot. So it reverts no Secret, and reports changed passwords. */
 
-import { patched } from '@temporalio/workflow';
 import type { Finding } from '../../../contracts/recovery/result.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
+import { flags } from '../../engine/flags.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
 import { nameSecret } from '../../shared/secrets/describe.ts';
@@ -27,7 +26,7 @@ async function checkPasswords(
   restores: readonly Restore[],
   { recoveryId, workflowId, settings }: ScenarioContext,
 ): Promise<Finding> {
-  if (findMigration() !== null || !patched('evacuation-checks-passwords')) return { notes: [] };
+  if (!flags.evacuationChecksPasswords.isOn()) return { notes: [] };
   const read = await tryRead(async () =>
     findChangedSecrets({
       cluster,

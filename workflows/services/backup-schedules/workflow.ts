@@ -1,8 +1,9 @@
-import { patched, proxyActivities } from '@temporalio/workflow';
+import { proxyActivities } from '@temporalio/workflow';
 import type { BackupPolicyFacts, InventoryActivities } from '../../../activities/admission/contract.ts';
 import type { VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import type { BackupActivities, EnsureOutcome, ScheduleFacts } from '../../../activities/velero/backup/contract.ts';
 import { failure, failureFacts } from '../../engine/failure.ts';
+import { flags } from '../../engine/flags.ts';
 import { ownIdentity, runReadOnlyWorkflow } from '../../engine/read-only-workflow.ts';
 import { changing, reading } from '../../engine/retries.ts';
 import { evaluateVeleroHealth } from '../../shared/velero/health.ts';
@@ -22,7 +23,7 @@ export function clusterBackupSchedules({ cluster, policies, apply }: BackupSched
   return runReadOnlyWorkflow(async (report) => {
     report('the Velero Schedules');
     const all = await Promise.all(policies.map((policy) => readBackupPolicy({ cluster, policy })));
-    const removes = patched('removes-undeclared-policies');
+    const removes = flags.removesUndeclaredPolicies.isOn();
     if (all.length === 0 && !removes) return [];
     const { veleroNamespace } = all[0] ?? (await readVeleroSettings({ cluster }));
     const place = { cluster, veleroNamespace };

@@ -1,5 +1,5 @@
-import { patched } from '@temporalio/workflow';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
+import { flags } from '../../engine/flags.ts';
 import { callPlanner } from '../../engine/planner.ts';
 import { ownIdentity, runReadOnlyWorkflow } from '../../engine/read-only-workflow.ts';
 import { tryRead } from '../../engine/retries.ts';
@@ -13,7 +13,7 @@ export function clusterBackups(input: BackupsInput): Promise<ClusterBackups> {
   const { cluster, namespace = null, changes } = input;
   const check = (settings: RunSettings) => {
     // A comparison of backups shows neither findings nor restore points.
-    if (changes === true || !patched('lists-findings')) return null;
+    if (changes === true || !flags.listsFindings.isOn()) return null;
     const context = { ...ownIdentity(), settings, report: () => {}, ...readOnlyContext };
     return tryRead(() => callPlanner('checkProtection', checkProtection, { cluster, namespace }, context));
   };

@@ -9,8 +9,8 @@ import { type Advice, mergeNextActions } from '../../../contracts/recovery/advic
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { Finding, Judgement, Remarks } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
+import { flags } from '../../engine/flags.ts';
 import { reportWait } from '../../engine/journal.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
 import { type BaselineRequest, baselineOf, evaluateAgainstBaseline, noBaseline } from './baselines.ts';
 import { type CheckResult, combineResults } from './evaluate.ts';
 import { mustAwaitFullScan, startFullScan } from './full-scan.ts';
@@ -49,8 +49,7 @@ export async function checkRecovered(data: RecoveredData, settings: RunSettings)
   );
   const covered = new Set(concerned.flatMap((check) => check.claims.map((claim) => `${check.namespace}/${claim}`)));
   const uncovered = claims.filter((claim) => !covered.has(claim));
-  // Earlier releases needed a check for every PVC, and their results stand.
-  const needsAll = findMigration()?.isBefore030 === true || located.isTruncated === true;
+  const needsAll = !flags.allowsPvcsWithoutDataCheck.isOn() || located.isTruncated === true;
   const needsCheck = (claim: string): boolean => needsAll || requireDataChecks.includes(namespaceOf(claim));
   const explain = (claim: string): string =>
     `PVC ${claim}: ${located.unchecked.find((one) => one.claim === claim)?.why ?? 'no pod mounts it'}`;

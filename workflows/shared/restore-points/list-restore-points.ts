@@ -1,9 +1,9 @@
-import { patched } from '@temporalio/workflow';
 import type { VeleroHealth, VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import { includesNamespace } from '../../../contracts/backup-scope.ts';
 import type { RecoveryIdentity } from '../../../contracts/recovery/identity.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { SavedRecord } from '../../../contracts/restore-points/lineage-record.ts';
+import { flags } from '../../engine/flags.ts';
 import { ownIdentity } from '../../engine/read-only-workflow.ts';
 import { type ReadResult, tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -114,7 +114,7 @@ async function readSavedRecords(
     .filter((path) => path.startsWith(`${namespace}/`) && !bound.has(path))
     .map((path) => path.slice(namespace.length + 1))
     .filter((name) => name === (claim ?? name));
-  if (names.length === 0 || !patched('lists-saved-records')) return {};
+  if (names.length === 0 || !flags.listsSavedRecords.isOn()) return {};
   const read = async (name: string, index: number): Promise<SavedRecord> => {
     if (index >= maxSavedRecords) return { problem: 'the namespace has too many deleted PVCs, so list this PVC alone' };
     const input = { region, bucket, cluster: facts.cluster, claim: { namespace, name }, withRecord: true };

@@ -1,11 +1,11 @@
-import { isCancellation, patched } from '@temporalio/workflow';
+import { isCancellation } from '@temporalio/workflow';
 import type { SnapshotSurvey, SnapshotSurveyInput } from '../../../activities/aws/ec2/contract.ts';
 import type { VeleroTarget } from '../../../activities/velero/api/contract.ts';
 import type { BackupInventory, SavedVolume, ScopeClaim } from '../../../activities/velero/backup/contract.ts';
 import { listOwnNames } from '../../../contracts/cluster-tags.ts';
 import { ebsSnapshots, parseVolumeHandle } from '../../../contracts/ebs-driver.ts';
 import type { RunSettings } from '../../../contracts/recovery/input.ts';
-import { findDirectRuntime } from '../../engine/direct-calls.ts';
+import { flags } from '../../engine/flags.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { CoverageSources } from '../velero/coverage.ts';
 import { findCoveringBackups } from '../velero/coverage.ts';
@@ -145,7 +145,7 @@ export async function readBackupVolumeInfo(
   const others = [...withPvcs].filter((backup) => !Object.hasOwn(saved, backup));
   // If none could be read, each further download would wait for its timeout too.
   if (others.length === 0 || Object.values(saved).every((volumes) => volumes === null)) return saved;
-  if (findDirectRuntime() === undefined && !patched('reads-all-covering-backups')) return saved;
+  if (!flags.readsAllCoveringBackups.isOn()) return saved;
   for (let start = 0; start < others.length; start += downloadsAtOnce)
     await Promise.all(others.slice(start, start + downloadsAtOnce).map(save));
   return saved;

@@ -1,7 +1,7 @@
 import type { FindBackupInput, FoundBackup, RestoreSurvey } from '../../../activities/restore/core/contract.ts';
 import { normalizeAsOf } from '../../../contracts/restore-points/as-of.ts';
 import { failureFacts } from '../../engine/failure.ts';
-import { findMigration } from '../../engine/migration/migration.ts';
+import { flags } from '../../engine/flags.ts';
 import { tryRead } from '../../engine/retries.ts';
 import { isSelectedByAsOf } from './as-of.ts';
 
@@ -61,7 +61,7 @@ export async function surveyBestBackup<Found extends FoundBackup, Survey extends
       ...(skipped.flawed.length > 0 && { flawed: [...skipped.flawed] }),
     };
     if (survey === null && (fallbacks.has('flawed') || fallbacks.has('empty') || firstError !== undefined)) break;
-    if (survey === null && found.backup === null && asOf !== undefined && findMigration() === null)
+    if (survey === null && found.backup === null && asOf !== undefined && flags.confirmsBackupAfterAsOf.isOn())
       return { ...result, found: await confirmNextBackup(found, skipped, normalizeAsOf(asOf), find, surveyBackup) };
     const defect = survey === null || backup !== 'latest' ? null : findDefect(survey, asOf);
     if (defect === null) return result;

@@ -1,6 +1,6 @@
-import { patched } from '@temporalio/workflow';
 import { revisionMargin } from '../../../../contracts/etcd-snapshots.ts';
 import { plural } from '../../../../lib/text.ts';
+import { flags } from '../../../engine/flags.ts';
 import { changing, reading, undoing } from '../../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { onEveryHost, onHost } from '../../../shared/etcd/on-host.ts';
@@ -91,7 +91,7 @@ export function restoreAllSteps(
         });
         memory.tokenKey = made.tokenKey;
         memory.tokenDigest = made.tokenDigest;
-        if (!patched('etcd-restore-target-revision')) return `token ${made.tokenDigest} (digest)`;
+        if (!flags.choosesTargetRevision.isOn()) return `token ${made.tokenDigest} (digest)`;
         // Chosen one step before it is used: the checkpoint in between gives a run that takes over the same target.
         const { bucket, revision } = sourceOf(work, memory);
         const [stored, { records }] = await Promise.all([

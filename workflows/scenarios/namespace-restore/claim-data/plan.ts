@@ -20,6 +20,7 @@ import type { RecoveryInput } from '../../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../../contracts/recovery/plan.ts';
 import type { RestoreSelection } from '../../../../contracts/restore-selection.ts';
 import { plural } from '../../../../lib/text.ts';
+import { flags } from '../../../engine/flags.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { joinHolds, quiesce, toHoldInput, toWholeWorkload } from '../../../shared/volumes/quiesce.ts';
 import type { VolumeReplacement } from '../../../shared/volumes/replacement.ts';
@@ -66,8 +67,7 @@ export function planClaimData(
     return replacement;
   });
   const consumers = replacedClaims.flatMap((facts) => facts.consumers);
-  // The reads of release 0.2.0 lack the time of the PV, and its half-done runs have stopped whole workloads.
-  const isEarlierRun = replacedClaims.some(({ volume }) => volume?.createdAt === undefined);
+  const isEarlierRun = replacedClaims.some(({ volume }) => !flags.readsPvCreationTime.isOn(volume));
   const holds = planHolds(consumers, claimData.revertsObjects === true || isEarlierRun);
   const risks = checkSet({ holds, consumers, isServing: true }).filter(({ needsApproval }) => needsApproval);
   const clients = later.filter(({ workload }) => !holds.some((one) => one.workload.uid === workload.uid));

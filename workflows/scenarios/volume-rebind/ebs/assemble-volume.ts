@@ -7,6 +7,7 @@ import {
   type VolumeAttributes,
 } from '../../../../contracts/ebs-volume-types.ts';
 import { gibibytes, quantityBytes } from '../../../../contracts/quantity.ts';
+import { flags } from '../../../engine/flags.ts';
 import { newVolumeObject, planVolumeObject, type VolumeObjectPlan } from '../../../shared/volumes/volume-object.ts';
 import { planNewVolume } from '../../../shared/volumes/volume-request.ts';
 import type { EbsPlanData, RebindFacts } from '../model.ts';
@@ -57,9 +58,10 @@ export function assembleVolume(parts: VolumeParts, facts: RebindFacts): Assemble
   const requestBytes = claim?.requestBytes ?? quantityBytes(spec.resources?.requests?.storage);
   const pattern = (volume?.definition as unknown as PersistentVolume | undefined) ?? savedVolume(saved);
   const className = getAttributesClassName(definition) ?? getAttributesClassName(pattern);
-  // Reads that release 0.1.0 recorded have neither siblings nor classes, which must not count as a missing class.
   const classes = attributesClasses ?? { parameters: {} };
-  const attributes = observed.siblings && findVolumeAttributes(definition, pattern, classes);
+  const attributes = flags.readsAttributesClasses.isOn(observed)
+    ? findVolumeAttributes(definition, pattern, classes)
+    : undefined;
   const made =
     snapshot === null
       ? null

@@ -4,6 +4,7 @@ import type { SnapshotCandidate, VolumeFacts, VolumeShape } from '../../../../ac
 import { estimateChangesSeconds, estimateTransferSeconds } from '../../../../contracts/ebs-timing.ts';
 import { formatTime } from '../../../../lib/text.ts';
 import { EndedByStep } from '../../../engine/failure.ts';
+import { flags } from '../../../engine/flags.ts';
 import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { createEarlySnapshotStep, takeSnapshots } from '../../../shared/volumes/fresh-snapshots.ts';
 import { limits } from '../../../shared/volumes/proxies.ts';
@@ -22,8 +23,7 @@ export function movesIntactVolume(
   facts: RebindFacts,
 ): boolean {
   const { ec2Volume, cluster } = facts;
-  // Reads that earlier releases recorded lack the time of the PV. Their half-done runs keep their snapshot.
-  if (zone === undefined || cluster.volume?.createdAt === undefined) return false;
+  if (zone === undefined || !flags.readsPvCreationTime.isOn(cluster.volume)) return false;
   if (
     (snapshotId ?? volumeId ?? backup ?? asOf ?? fromReplica) !== undefined ||
     ec2Volume?.health?.status === 'impaired'

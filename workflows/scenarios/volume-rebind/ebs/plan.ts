@@ -4,6 +4,7 @@ import { chooseZone, keepVolumeZone } from '../../../../contracts/choose-zone.ts
 import { describeColdVolume } from '../../../../contracts/ebs-timing.ts';
 import { subdomain } from '../../../../contracts/names.ts';
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
+import { flags } from '../../../engine/flags.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { getClaimLifecycle, preparePlan, warnOfDroppedOwners } from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
@@ -70,8 +71,7 @@ export function planEbs(
   const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
   const isAttached = ({ instanceId }: { readonly instanceId: string }): boolean =>
     own?.attachments.some((one) => one.instanceId === instanceId) ?? false;
-  // Reads of earlier releases lack the time of the PV, and their runs neither detached a volume nor asked about its zone.
-  const isCurrent = volume?.createdAt !== undefined;
+  const isCurrent = flags.readsPvCreationTime.isOn(volume);
   const isOther = snapshot === null && isCurrent && own?.volumeId !== facts.ec2Volume?.volumeId;
   const attachedTo = isOther ? (facts.volumeUsers?.nodes ?? []).filter(isAttached).map((node) => node.name) : [];
   const isFull = zone !== originalZone && zones.some((one) => one.zone === zone && one.shortage);

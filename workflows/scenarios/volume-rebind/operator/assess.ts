@@ -1,4 +1,4 @@
-import { findMigration } from '../../../engine/migration/migration.ts';
+import { flags } from '../../../engine/flags.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
 import { readManagedDatabase } from '../../../shared/operators/proxies.ts';
 import { assess } from '../assess.ts';
@@ -9,7 +9,7 @@ import { listRestorable, toMemberRequest } from './members.ts';
 export async function assessWithOperator(request: RebindRequest, context: ScenarioContext): Promise<OperatorFacts> {
   const facts = await assess(request, context);
   const { resource, rebuildsMembers } = facts.cluster.operator ?? {};
-  if (resource === undefined || !rebuildsMembers || findMigration() !== null) return facts;
+  if (resource === undefined || !rebuildsMembers || !flags.rebuildsDatabaseMembers.isOn()) return facts;
   const { cluster, pvc } = request.input;
   const database = await readManagedDatabase({ cluster, region: request.settings.region, resource, pvc });
   if (database === null) return facts;

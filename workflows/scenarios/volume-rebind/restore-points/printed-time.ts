@@ -3,7 +3,7 @@
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 import { isPrintedAs } from '../../../../contracts/restore-points/as-of.ts';
 import { listLater, listNextPoints, listRestOfRound } from '../../../../contracts/restore-points/select.ts';
-import { findMigration } from '../../../engine/migration/migration.ts';
+import { flags } from '../../../engine/flags.ts';
 import type { VolumeRebindInput } from '../contract.ts';
 import type { RebindFacts, RebindPoint, RebindRequest } from '../model.ts';
 import { readOptional } from '../sources/assess.ts';
@@ -19,7 +19,7 @@ export async function withPrintedTime(
 ): Promise<RebindFacts> {
   const { input } = request;
   const { asOf } = input;
-  if (asOf === undefined || findMigration() !== null) return facts;
+  if (asOf === undefined || !flags.acceptsPrintedTime.isOn()) return facts;
   const { siblings = [] } = facts;
   const histories = [
     findLineage(request, facts),

@@ -3,7 +3,7 @@ import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import { normalizeAsOf } from '../../../../contracts/restore-points/as-of.ts';
 import { isAbandoned, listAbandonedAt, listEntries } from '../../../../contracts/restore-points/lineage.ts';
 import { failureFacts } from '../../../engine/failure.ts';
-import { findMigration } from '../../../engine/migration/migration.ts';
+import { flags } from '../../../engine/flags.ts';
 import { tryRead } from '../../../engine/retries.ts';
 import type { ScenarioContext } from '../../../engine/scenario.ts';
 import {
@@ -55,7 +55,8 @@ async function withEarlierCopies(
   newest: Copies,
 ): Promise<Copies> {
   const { input } = request;
-  if (input.backup !== undefined || newest.copies.length === 0 || findMigration() !== null) return newest;
+  if (input.backup !== undefined || newest.copies.length === 0 || !flags.findsCopiesBeforeDiscardedData.isOn())
+    return newest;
   const abandoned = listAbandonedAt(listEntries(findLineage(request, facts)), input.asOf);
   const copies = new Map(newest.copies.map((one) => [`${one.from.kind}/${one.name}`, one]));
   const times = new Set<string>();

@@ -4,7 +4,7 @@ import type { KubernetesObject } from '../../../../activities/kubernetes/api/obj
 import type { RecoveryIdentity } from '../../../../contracts/recovery/identity.ts';
 import { getLocationCluster } from '../../../../contracts/restore-points/ownership.ts';
 import { sortNewestFirst } from '../../../../contracts/restore-points/select.ts';
-import { findMigration } from '../../../engine/migration/migration.ts';
+import { flags } from '../../../engine/flags.ts';
 import type { RebindFacts, RebindRequest } from '../model.ts';
 import { choosePoint } from '../restore-points/choose.ts';
 import { readOptional } from './assess.ts';
@@ -16,7 +16,7 @@ export async function withBackedUpPvc(
   identity: RecoveryIdentity,
 ): Promise<RebindFacts> {
   const { claim, namespaceFound } = facts.cluster;
-  if (claim !== null || !namespaceFound || findMigration() !== null) return facts;
+  if (claim !== null || !namespaceFound || !flags.readsDeletedPvcFromBackup.isOn()) return facts;
   const unread = [...(facts.unread ?? [])];
   const find = (): Promise<RebindFacts['backedUp']> => findBackedUpPvc(request, facts, identity);
   const backedUp = await readOptional("the PVC's definition in Velero's backups", find, undefined, unread);
