@@ -64,10 +64,10 @@ export async function drainNodes(port: KubernetesPort, input: DrainInput, pace: 
     const budgets = await listBlockingBudgets(port, refused, signal);
     const why = budgets[0]?.description ?? refusals.get(firstRefused.metadata.uid ?? '')?.message;
     const missing = `${terminating}, ${waiting.length} waiting for eviction (${describePods(waiting)}); ${why}`;
+    if (now - began >= input.limitSeconds * 1000)
+      throw new RekindleError('budget-blocks-eviction', `${missing} (waited ${duration((now - began) / 1000)})`);
     const stuck = await explainStuckBudgets(port, budgets, stuckPods, { now, signal });
-    if (stuck !== null && now - began >= budgetPatienceMs) return { stuck };
-    if (now - began < input.limitSeconds * 1000) return { missing };
-    throw new RekindleError('budget-blocks-eviction', `${missing} (waited ${duration((now - began) / 1000)})`);
+    return stuck !== null && now - began >= budgetPatienceMs ? { stuck } : { missing };
   };
   return poll(pace, Number.POSITIVE_INFINITY, 'drain', check, began);
 }

@@ -157,6 +157,23 @@ describe('a living node that is drained', () => {
     });
   });
 
+  it('reports its limit, not a stuck budget, if a slow check has passed both', async () => {
+    addPod('web-1');
+    const status = { disruptionsAllowed: 0, expectedPods: 1, desiredHealthy: 1 };
+    api.add(kinds.disruptionBudget, { metadata: { name: 'web', namespace: 'apps' }, spec: { selector: {} }, status });
+    api.add(kinds.pod, {
+      metadata: { name: 'web-2', namespace: 'apps', ...owned('ReplicaSet') },
+      spec: { nodeName: 'node-1' },
+      status: { phase: 'Running', conditions: [{ type: 'Ready', status: 'True' }] },
+    });
+    api.answerEviction = () => ({ outcome: 'refused', message: 'budget web' });
+    await pace.sleep(46_000);
+    await expect(drain()).rejects.toThrow('PodDisruptionBudget apps/web allows no eviction');
+    expect(pace.now() - pace.began()).toBeLessThan(60_000);
+    await pace.sleep(20_000);
+    await expect(drain()).rejects.toMatchObject({ code: 'budget-blocks-eviction' });
+  });
+
   it('counts its limit from the first attempt, and asks once more where a later attempt finds it over', async () => {
     addPod('web-1');
     let asked = 0;
