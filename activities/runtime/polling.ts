@@ -114,14 +114,20 @@ class ProgressWatch {
   }
 }
 
-/** Retries are at most 10 s apart, so fewer failures than these may be a short outage late in a long wait. */
-const attemptsOfOutage = 10;
+/**
+ * The failed attempts that show a lasting outage, and not a short one late in a long wait. Retries are at most 10 s apart, and each
+ * request to Velero waits for 20 s.
+ */
+const attemptsOfOutage: Readonly<Partial<Record<Code, number>>> = { unavailable: 10, 'velero-silent': 3 };
 
-/** For an error outside a poll, which Temporal would retry without telling anyone. Other errors are returned as they are. */
+/** For an error that Temporal would retry without telling anyone. Other errors are returned as they are. */
 export function markLastingOutage(error: unknown, pace: ActivityRuntime): unknown {
-  const hasLasted = (pace.attempt?.() ?? 1) >= attemptsOfOutage && pace.now() - pace.began() >= stillSeconds * 1000;
-  if (!hasLasted || !(error instanceof RekindleError) || error.code !== 'unavailable' || error.isStuck) return error;
-  return createStuckError({ code: error.code }, describeOutage(error.message));
+  if (!(error instanceof RekindleError) || error.isStuck) return error;
+  const hasFailedOften = (pace.attempt?.() ?? 1) >= (attemptsOfOutage[error.code] ?? Infinity);
+  if (!hasFailedOften || pace.now() - pace.began() < stillSeconds * 1000) return error;
+  if (error.code === 'unavailable') return createStuckError(error, describeOutage(error.message));
+  const cause = `Velero has not responded for ${duration(stillSeconds)}: ${error.message}`;
+  return createStuckError(error, { cause, next: "Check Velero's Deployment and its log, and start its server again." });
 }
 
 function describeOutage(message: string): Stuck {

@@ -10,7 +10,7 @@ import { findObject } from '../../kubernetes/api/find-object.ts';
 import { kind, kinds } from '../../kubernetes/api/kinds.ts';
 import type { KubernetesPort } from '../../kubernetes/api/port.ts';
 import type { ActivityRuntime } from '../../runtime/activity-runtime.ts';
-import { eagerIntervals, poll } from '../../runtime/polling.ts';
+import { eagerIntervals, markLastingOutage, poll } from '../../runtime/polling.ts';
 import type { DownloadRequestObject, SecretObject, StorageLocationObject } from './objects.ts';
 import { veleroKinds } from './objects.ts';
 
@@ -84,7 +84,9 @@ export async function openFile(
       },
       pace.now(),
       eagerIntervals,
-    );
+    ).catch((error: unknown) => {
+      throw markLastingOutage(error, pace);
+    });
     return await files.open(url, pace.signal(), () => listCaBundles(cluster, veleroNamespace, pace.signal()));
   } finally {
     await cluster.remove(veleroKinds.downloadRequest, ref).catch(() => false);

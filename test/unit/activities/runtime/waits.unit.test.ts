@@ -3,7 +3,7 @@
 import { asyncLocalStorage, type Context } from '@temporalio/activity';
 import { describe, expect, it } from 'vitest';
 import { activityRuntime, getAttemptStart } from '../../../../activities/runtime/activity-runtime.ts';
-import { poll } from '../../../../activities/runtime/polling.ts';
+import { markLastingOutage, poll } from '../../../../activities/runtime/polling.ts';
 import { RekindleError } from '../../../../errors/rekindle-error.ts';
 import { TestPace } from '../../../adapters/test-pace.ts';
 
@@ -66,4 +66,15 @@ describe('a wait is stuck', () => {
     const { ended } = await run('pvc-bind', (seconds) => (seconds > 500 ? { done: 'bound' } : look(seconds)));
     expect(ended).toBe('bound');
   });
+});
+
+it.each([
+  [3, 80, true],
+  [2, 300, false],
+  [3, 60, false],
+])('a Velero that is silent in attempt %i, after %i s, is stuck: %s', async (attempt, seconds, isStuck) => {
+  const pace = Object.assign(new TestPace(0), { attempt: () => attempt });
+  await pace.sleep(seconds * 1000);
+  const error = markLastingOutage(new RekindleError('velero-silent', 'no download URL'), pace);
+  expect(error).toMatchObject({ code: 'velero-silent', isStuck });
 });
