@@ -28,7 +28,7 @@ import { findStalePods, restartStalePod } from './finish/restart-readers.ts';
 import { findBackendProblem, holdWebhooks, releaseWebhooks } from './plan/webhooks.ts';
 import { findChangedSecrets } from './secrets/of-volume.ts';
 import { findUnrevertedSecrets, revertSecrets } from './secrets/revert-secrets.ts';
-import { surveyRestore } from './survey.ts';
+import { surveyRestore } from './survey/survey.ts';
 import { findBackup } from './velero/find-backup.ts';
 import { settleRestores, watchRestore } from './velero/watch.ts';
 import { waitRestoredReady } from './verify/readiness.ts';

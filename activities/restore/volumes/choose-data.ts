@@ -66,55 +66,103 @@ const noRetained: RetainedSearch = { volume: null, doubts: [], rejected: [] };
 
 /** Null for a PVC that is about to get its data from an earlier restore. */
 export async function chooseData(wanted: WantedClaim, live: StorageWithBin): Promise<DataChoice | null> {
-  const { claim, saved, current, isInPlace, wantsBackup } = wanted;
+  const { current } = wanted;
   const bound = current?.status?.phase === 'Bound' ? live.volumes.get(current.spec.volumeName ?? '') : undefined;
   if (wanted.isPointInTime) return choosePointInTime(wanted, bound, live);
-  const standing =
-    current === null || bound === undefined ? null : await judgeBoundVolume(wanted, current, bound, live);
-  if (bound !== undefined && standing !== null && standing !== 'other') {
-    const kept = await keepOrRollBack(wanted, bound, live, standing);
-    // A copy or a standby lacks the writes that a newer, unusable snapshot may have.
-    const newer = isInPlace || kept.data.source !== 'existing' ? [] : (wanted.history?.doubts ?? []);
-    const loss = kept.data.source === 'existing' ? await findLoss(bound, live) : null;
-    const notes = [
-      ...newer,
-      ...(loss === null ? [] : [`it is Bound, but ${loss}; recover its data with volume-rebind`]),
-    ];
-    return notes.length === 0 ? kept : { ...kept, warnings: [...(kept.warnings ?? []), ...notes] };
-  }
-  const search = isInPlace ? await findRetainedVolume(claim, saved, live, wanted.history) : noRetained;
-  const retained = wantsBackup ? null : search.volume;
-  const inBin: BinSearch = isInPlace && !wantsBackup && retained === null ? await findBinnedVolume(wanted, live) : {};
-  const choice = inBin.volume
-    ? chooseBinned(wanted, inBin.volume, bound, live)
-    : current === null || (bound === undefined && canBind(current, saved, retained, live))
-      ? await chooseForUnbound(wanted, retained, live)
-      : await chooseForMismatch(wanted, current, bound, retained, live);
+  const kept = current && bound && (await keepBoundVolume(wanted, current, bound, live));
+  if (kept) return kept;
+  const survivors = await findSurvivors(wanted, live);
+  const choice = await chooseSource(wanted, bound, survivors, live);
   if (choice === null) return null;
-  const skipped = wantsBackup && search.volume !== null ? search.volume.metadata.name : null;
-  const isChosen = isInPlace && !wantsBackup && choice.data.source !== 'other';
-  const later =
-    isChosen || (!wantsBackup && choice.data.source === 'snapshot') ? listLaterData(wanted, choice, search, live) : [];
-  const unused = later.map(({ id, doubt }) => `${id} may hold newer data, but is not used: ${doubt}`);
-  const unusedVolumes = later.flatMap(({ volume }) => volume ?? []).concat((isChosen && search.passedOver) || []);
-  const warnings = [
-    ...unused,
-    ...(inBin.volume ? [] : search.rejected),
-    ...(inBin.warnings ?? []),
-    ...(skipped === null ? [] : [`retained PV ${skipped} has newer data than the backup; it is kept and not used`]),
-  ];
+  return wanted.wantsBackup
+    ? warnOfRetainedVolume(choice, wanted.saved, survivors.search)
+    : warnOfLaterData(choice, wanted, survivors, live);
+}
+
+/** Null if the volume has other data than the backup's. */
+export async function keepBoundVolume(
+  wanted: WantedClaim,
+  current: PersistentVolumeClaim,
+  bound: PersistentVolume,
+  live: LiveStorage,
+): Promise<DataChoice | null> {
+  const standing = await judgeBoundVolume(wanted, current, bound, live);
+  if (standing === 'other') return null;
+  const kept = await keepOrRollBack(wanted, bound, live, standing);
+  if (kept.data.source !== 'existing') return kept;
+  // A copy or a standby lacks the writes that a newer, unusable snapshot may have.
+  const newer = wanted.isInPlace ? [] : (wanted.history?.doubts ?? []);
+  const loss = await findLoss(bound, live);
+  const notes = [...newer, ...(loss === null ? [] : [`it is Bound, but ${loss}; recover its data with volume-rebind`])];
+  return notes.length === 0 ? kept : { ...kept, warnings: [...(kept.warnings ?? []), ...notes] };
+}
+
+/** The volumes that may still have the PVC's data. */
+export interface Survivors {
+  readonly search: RetainedSearch;
+  /** The retained PV to use. Null if the operator asked for the backup's data. */
+  readonly retained: PersistentVolume | null;
+  readonly inBin: BinSearch;
+}
+
+export async function findSurvivors(wanted: WantedClaim, live: StorageWithBin): Promise<Survivors> {
+  const { claim, saved, history, isInPlace, wantsBackup } = wanted;
+  if (!isInPlace) return { search: noRetained, retained: null, inBin: {} };
+  const search = await findRetainedVolume(claim, saved, live, history);
+  if (wantsBackup) return { search, retained: null, inBin: {} };
+  return { search, retained: search.volume, inBin: search.volume === null ? await findBinnedVolume(wanted, live) : {} };
+}
+
+export async function chooseSource(
+  wanted: WantedClaim,
+  bound: PersistentVolume | undefined,
+  { retained, inBin }: Pick<Survivors, 'retained' | 'inBin'>,
+  live: LiveStorage,
+): Promise<DataChoice | null> {
+  const { current, saved } = wanted;
+  if (inBin.volume) return chooseBinned(wanted, inBin.volume, bound, live);
+  if (current === null || (bound === undefined && canBind(current, saved, retained, live)))
+    return chooseForUnbound(wanted, retained, live);
+  return chooseForMismatch(wanted, current, bound, retained, live);
+}
+
+/** With `volumeSource: backup`, a retained PV is passed over on purpose. */
+export function warnOfRetainedVolume(
+  choice: DataChoice,
+  { method }: Pick<SavedClaim, 'method'>,
+  { volume, rejected }: RetainedSearch,
+): DataChoice {
+  if (volume === null) return { ...choice, warnings: rejected, doubts: [] };
+  const { name } = volume.metadata;
   return {
     ...choice,
-    warnings,
+    warnings: [...rejected, `retained PV ${name} has newer data than the backup; it is kept and not used`],
+    doubts: [],
+    unusedVolumes: [getHandle(volume)],
+    ...(method === 'none' && {
+      obstacle: `the backup has no data for it; remove \`volumeSource\` to bind retained PV ${name} again`,
+    }),
+  };
+}
+
+/** Names the volumes that are not used, and that may have newer data than the chosen source. */
+export function warnOfLaterData(
+  choice: DataChoice,
+  wanted: WantedClaim,
+  { search, inBin }: Pick<Survivors, 'search' | 'inBin'>,
+  live: LiveStorage,
+): DataChoice {
+  const isChosen = wanted.isInPlace && choice.data.source !== 'other';
+  const later = isChosen || choice.data.source === 'snapshot' ? listLaterData(wanted, choice, search, live) : [];
+  const unused = later.map(({ id, doubt }) => `${id} may hold newer data, but is not used: ${doubt}`);
+  const unusedVolumes = later.flatMap(({ volume }) => volume ?? []).concat((isChosen && search.passedOver) || []);
+  return {
+    ...choice,
+    warnings: [...unused, ...(inBin.volume ? [] : search.rejected), ...(inBin.warnings ?? [])],
     doubts: [...(isChosen ? search.doubts : []), ...(wanted.isNamed ? [] : unused), ...(inBin.doubts ?? [])],
     ...(unusedVolumes.length > 0 && { unusedVolumes }),
-    ...(wantsBackup && search.volume !== null && { unusedVolumes: [getHandle(search.volume)] }),
     ...(inBin.isLeaving && { isLeaving: true }),
     ...(inBin.obstacle !== undefined && { obstacle: inBin.obstacle }),
-    ...(skipped !== null &&
-      saved.method === 'none' && {
-        obstacle: `the backup has no data for it; remove \`volumeSource\` to bind retained PV ${skipped} again`,
-      }),
   };
 }
 

@@ -105,107 +105,115 @@ function offerNextSnapshot(
   );
 }
 
-function chooseForSet(
-  set: readonly PvcInBackup[],
-  { prefersNewest, asOf, isLimit }: SnapshotPolicy,
-): [string, SnapshotChoice][] {
-  const histories = set.map(({ saved, candidates, abandoned, revived, obstacle }) => {
-    const others = candidates.filter(({ id }) => id !== saved?.id);
-    return {
-      abandoned: listAbandonedAt(listEntries({ abandoned, revived }), asOf),
-      candidates: [
-        saved ?? [],
-        others.map((one): Candidate => ({ ...one, obstacle: one.obstacle ?? obstacle })),
-      ].flat(),
-    };
+interface History {
+  readonly abandoned: readonly AbandonedData[];
+  readonly candidates: readonly Candidate[];
+}
+
+function chooseForSet(set: readonly PvcInBackup[], policy: SnapshotPolicy): [string, SnapshotChoice][] {
+  const pvcs = set.map((pvc) => ({ pvc, history: listHistory(pvc, policy.asOf) }));
+  const { choices, skewMs } = selectRestorePoints(pvcs.map(({ history }) => history));
+  const isSkewed = (skewMs ?? Infinity) > toleratedSkewMs;
+  return pvcs.map(({ pvc, history }, index) => {
+    const point = (policy.prefersNewest ? choices[index]?.chosen : null) ?? pvc.saved;
+    return [pvc.path, describeChoice(pvc, history, { point, isSkewed }, policy)];
   });
-  const { choices, skewMs } = selectRestorePoints(histories);
-  return set.map(
-    (
-      {
-        path,
-        saved,
-        abandoned,
-        revived,
-        set: key,
-        recordedIds = [],
-        unbound = [],
-        laterVolumes = [],
-        next,
-        isUnread,
-        unconfirmed,
-        unused = [],
-        problem,
-        isBucketUnread,
-      },
-      index,
-    ) => {
-      const history = histories[index] ?? { candidates: [], abandoned: [] };
-      const point = (prefersNewest ? choices[index]?.chosen : null) ?? saved;
-      const isOther = point !== saved;
-      const passedOver = listPassedOver<Candidate>(history, point);
-      const newer = passedOver.filter(({ cause }) => cause !== 'abandoned').map((one) => one.point);
-      const lines = prefersNewest
-        ? describePassedOver(passedOver)
-        : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
-      const givenUp = point === null ? [] : describeGivenUp(point, history.abandoned);
-      const open = listAbandonedAt(unconfirmed ?? [], asOf);
-      const recordDoubts = [
-        ...describeUnconfirmed({ abandoned, unconfirmed: open }, history.candidates),
-        ...listAbandonedAt(unused, asOf).map(describeUnusedVolume),
-      ];
-      const doubts = [
-        ...(prefersNewest ? givenUp : []),
-        ...(prefersNewest && problem ? [`${problem}, so data that a rollback abandoned may be restored`] : []),
-        ...(prefersNewest ? recordDoubts : []),
-        ...(point?.isNamedByTime ? [describeLatePoint(point.id, point.time)] : []),
-        ...(isLimit && point?.volume && laterVolumes.includes(point.volume)
-          ? [`${point.volume} also has snapshots from after \`snapshotsUntil\`, which are not used`]
-          : []),
-        ...(isOther && (point as Candidate).doubt ? [`${point?.id} is used, but ${(point as Candidate).doubt}`] : []),
-        ...(isOther && (skewMs ?? Infinity) > toleratedSkewMs
-          ? [
-              `${point?.id} was not taken together with the snapshots of the pod's other PVCs, so their data may be inconsistent`,
-            ]
-          : []),
-      ];
-      const lost =
-        !isOther && saved?.obstacle
-          ? [`${saved.id} cannot be restored, because ${saved.obstacle}; choose another backup`]
-          : [];
-      const warnings = [
-        ...lost,
-        ...lines.warnings,
-        ...(prefersNewest && !isLimit ? offerNextSnapshot(point, next, asOf) : []),
-        ...(prefersNewest ? doubts : givenUp),
-        ...(isUnread && prefersNewest ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
-        ...(isBucketUnread && prefersNewest
-          ? ["the artefact bucket of the backup's cluster could not be checked for earlier rollbacks"]
-          : []),
-      ];
-      const newerVolumes = newer.flatMap(({ volume }) => volume ?? []);
-      return [
-        path,
-        {
-          set: key,
-          point,
-          certainTime: point && getCertainTime(point, open),
-          isOther,
-          reason: point && isOther ? explainOther(point, saved) : null,
-          abandoned,
-          revived,
-          unbound,
-          doubtful: listUnconfirmed(history, epoch, []),
-          knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],
-          newerVolumes: [...newerVolumes, ...laterVolumes],
-          snapshottedVolumes: new Set([...history.candidates.map(({ volume }) => volume), ...laterVolumes]),
-          warnings,
-          recordDoubts,
-          doubts: [...lost, ...lines.doubts, ...doubts],
-        },
-      ];
-    },
-  );
+}
+
+/** The backup's own data comes first. */
+export function listHistory(
+  { saved, candidates, abandoned, revived, obstacle }: PvcInBackup,
+  asOf: string | undefined,
+): History {
+  const others = candidates.filter(({ id }) => id !== saved?.id);
+  return {
+    abandoned: listAbandonedAt(listEntries({ abandoned, revived }), asOf),
+    candidates: [saved ?? [], others.map((one): Candidate => ({ ...one, obstacle: one.obstacle ?? obstacle }))].flat(),
+  };
+}
+
+interface Chosen {
+  readonly point: Candidate | null;
+  /** The points of the pod's PVCs were not taken together. */
+  readonly isSkewed: boolean;
+}
+
+function describeChoice(pvc: PvcInBackup, history: History, chosen: Chosen, policy: SnapshotPolicy): SnapshotChoice {
+  const { saved, abandoned, revived, recordedIds = [], unbound = [], laterVolumes = [] } = pvc;
+  const { point } = chosen;
+  const { prefersNewest, asOf } = policy;
+  const isOther = point !== saved;
+  const passedOver = listPassedOver<Candidate>(history, point);
+  const newer = passedOver.filter(({ cause }) => cause !== 'abandoned').map((one) => one.point);
+  const lines = prefersNewest
+    ? describePassedOver(passedOver)
+    : { doubts: [], warnings: newer.slice(0, 1).map(describeUnused) };
+  const givenUp = point === null ? [] : describeGivenUp(point, history.abandoned);
+  const open = listAbandonedAt(pvc.unconfirmed ?? [], asOf);
+  const recordDoubts = [
+    ...describeUnconfirmed({ abandoned, unconfirmed: open }, history.candidates),
+    ...listAbandonedAt(pvc.unused ?? [], asOf).map(describeUnusedVolume),
+  ];
+  const unread = pvc.problem ? [`${pvc.problem}, so data that a rollback abandoned may be restored`] : [];
+  const doubts = [
+    ...(prefersNewest ? [...givenUp, ...unread, ...recordDoubts] : []),
+    ...listPointDoubts(pvc, chosen, policy),
+  ];
+  const lost =
+    !isOther && saved?.obstacle
+      ? [`${saved.id} cannot be restored, because ${saved.obstacle}; choose another backup`]
+      : [];
+  const offer = policy.isLimit ? [] : offerNextSnapshot(point, pvc.next, asOf);
+  return {
+    set: pvc.set,
+    point,
+    certainTime: point && getCertainTime(point, open),
+    isOther,
+    reason: point && isOther ? explainOther(point, saved) : null,
+    abandoned,
+    revived,
+    unbound,
+    doubtful: listUnconfirmed(history, epoch, []),
+    knownIds: [...history.candidates.map(({ id }) => id), ...recordedIds],
+    newerVolumes: [...newer.flatMap(({ volume }) => volume ?? []), ...laterVolumes],
+    snapshottedVolumes: new Set([...history.candidates.map(({ volume }) => volume), ...laterVolumes]),
+    warnings: [
+      ...lost,
+      ...lines.warnings,
+      ...(prefersNewest ? [...offer, ...doubts, ...listUnreadSources(pvc)] : givenUp),
+    ],
+    recordDoubts,
+    doubts: [...lost, ...lines.doubts, ...doubts],
+  };
+}
+
+export function listPointDoubts(
+  { saved, laterVolumes = [] }: Pick<PvcInBackup, 'saved' | 'laterVolumes'>,
+  { point, isSkewed }: Chosen,
+  { isLimit }: Pick<SnapshotPolicy, 'isLimit'>,
+): string[] {
+  if (point === null) return [];
+  const { id, time, volume, doubt, isNamedByTime } = point;
+  const isOther = point !== saved;
+  return [
+    ...(isNamedByTime ? [describeLatePoint(id, time)] : []),
+    ...(isLimit && volume && laterVolumes.includes(volume)
+      ? [`${volume} also has snapshots from after \`snapshotsUntil\`, which are not used`]
+      : []),
+    ...(isOther && doubt ? [`${id} is used, but ${doubt}`] : []),
+    ...(isOther && isSkewed
+      ? [`${id} was not taken together with the snapshots of the pod's other PVCs, so their data may be inconsistent`]
+      : []),
+  ];
+}
+
+function listUnreadSources({ isUnread, isBucketUnread }: PvcInBackup): string[] {
+  return [
+    ...(isUnread ? ['EC2 could not be checked for snapshots that are newer than the backup'] : []),
+    ...(isBucketUnread
+      ? ["the artefact bucket of the backup's cluster could not be checked for earlier rollbacks"]
+      : []),
+  ];
 }
 
 function describeGivenUp(point: RestorePoint, abandoned: readonly AbandonedData[]): string[] {

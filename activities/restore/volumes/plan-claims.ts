@@ -2,8 +2,6 @@
 
 import { createHash } from 'node:crypto';
 import pLimit from 'p-limit';
-import { classWarnings } from '../../../contracts/class-parameters.ts';
-import { parameterOf } from '../../../contracts/ebs-driver.ts';
 import { describeColdVolume, type Initialization, mergeInitializations } from '../../../contracts/ebs-timing.ts';
 import { quantityGiB } from '../../../contracts/quantity.ts';
 import { withLineage } from '../../../contracts/restore-points/lineage-record.ts';
@@ -22,29 +20,17 @@ import type { RestoreDependencies } from '../archive/dependencies.ts';
 import type { BackupGaps, PlannedObject, RestoreSurvey, SnapshotVolume, SurveyInput } from '../core/contract.ts';
 import type { BinnedClaimVolume, ClaimReplacement } from '../core/volume-data-contract.ts';
 import { updatePlannedObject } from '../plan/plan-objects.ts';
-import { readModifiers } from '../transform/modifiers.ts';
 import { snapshotVolumes } from '../velero/snapshot-volumes.ts';
-import { chooseData, reserveSnapshot, type WantedClaim } from './choose-data.ts';
-import { compareSnapshots, describeSnapshots, type RecordedChoice, withHistory } from './compare-snapshots.ts';
+import { chooseData, type WantedClaim } from './choose-data.ts';
+import { compareSnapshots, describeSnapshots, withHistory } from './compare-snapshots.ts';
 import { findDataTime, findEbsSnapshotId } from './data-time.ts';
 import { EbsVolumes, isBlankPvc, isRestoredPvc, originalNameAnnotation } from './lineage.ts';
-import { describeStrandedPvcs, placeVolumes } from './place-volumes.ts';
+import { describeStrandedPvcs } from './place-volumes.ts';
+import { findNewDriver, type PlannedClaim, type PlannedEntry, planVolumeSettings } from './plan-volume-settings.ts';
 import { findChangedPolicy } from './reclaim-policy.ts';
-import { findReservationObstacle, listMissingPermissions } from './reserve-volumes.ts';
-import type { LiveStorage } from './retained.ts';
+import { listMissingPermissions } from './reserve-volumes.ts';
 import { describeUnread, type StorageWithBin } from './undelete.ts';
-import {
-  applySettings,
-  findOtherDriver,
-  findRestoredAttributes,
-  findTaggedName,
-  listEncryptionShortfalls,
-  listForeignTags,
-  listMissingTags,
-  listPluginShortfalls,
-  readVolumeClasses,
-  type VolumeSettings,
-} from './volume-settings.ts';
+import { applySettings } from './volume-settings.ts';
 import { type ClaimSources, listWantedClaims, readStorage } from './wanted-claims.ts';
 
 const claims = 'persistentvolumeclaims';
@@ -55,14 +41,6 @@ const maxListed = 50;
 export const maxVolumes = 1_000;
 const splitAdvice = 'restore them in parts, with fewer namespaces or a `selector`';
 const claimsAtOnce = 8;
-
-interface PlannedClaim extends WantedClaim, RecordedChoice {
-  readonly savedVolumeName: string;
-  /** Of its new volume, if that is not the zone of the backup. */
-  readonly zone?: string;
-  /** What a volume from its snapshot needs. */
-  readonly settings?: VolumeSettings;
-}
 
 /** Findings that concern the selection as a whole. */
 interface Overview {
@@ -408,8 +386,6 @@ function abandonsData({ data, history, isInPlace, unusedVolumes = [] }: PlannedC
   return data.replacesUid !== undefined || (isInPlace && newer.length + unusedVolumes.length > 0);
 }
 
-type PlannedEntry = readonly [savedPath: string, PlannedClaim];
-
 /** The time of the saved data, and the PVCs that cannot go back to it because the backup does not have them. */
 async function surveyPointInTime(
   { ec2, pace }: RestoreDependencies,
@@ -478,135 +454,6 @@ function describeMixedAges(planned: readonly PlannedClaim[]): string[] {
     return `PVC ${claim} keeps its data, which may be newer than the restored data of PVC ${older.claim} of the same pod. If they must match, run volume-rebind for it afterwards with \`--as-of now\``;
   });
   return lines.slice(0, maxListed);
-}
-
-/**
- * Adds the requested type and performance to each PVC that gets a volume from a snapshot. If Velero would create one of these volumes wrongly, all of
- * them get a reserved PV, because Velero can skip only all PVs. Where that is not possible the plan warns, and the verification compares the volumes.
- */
-async function planVolumeSettings(
-  deps: RestoreDependencies,
-  input: SurveyInput,
-  sources: ClaimSources,
-  planned: readonly PlannedEntry[],
-  storage: LiveStorage,
-): Promise<readonly PlannedEntry[]> {
-  const restored = planned.flatMap(([, one]) => {
-    const snapshot = one.data.source === 'snapshot' ? sources.snapshots.get(one.savedVolumeName) : undefined;
-    return snapshot === undefined ? [] : { one, snapshot };
-  });
-  if (restored.length === 0) return planned;
-  const port = deps.clusters.cluster(input.cluster);
-  const savedClaims = restored.map(({ one }) => one.saved);
-  const classes = await readVolumeClasses(
-    { port, live: sources.live, signal: deps.pace.signal() },
-    sources.saved,
-    savedClaims,
-  );
-  const described = await storage.ebs.listSnapshots(restored.map(({ snapshot }) => snapshot.snapshotId));
-  const eksName = deps.awsClusterName?.(input.cluster);
-  const assessed = restored.map(({ one, snapshot }) => {
-    const savedClass = one.saved.claim.spec.storageClassName ?? '';
-    const className = ownValue(sources.storageClasses, savedClass) ?? savedClass;
-    const storageClass = classes.live.find(({ name }) => name === className);
-    const isChosen = className !== savedClass && !input.defaultedClasses?.includes(savedClass);
-    const attributes = findRestoredAttributes(one.saved, snapshot, classes, sources.storageClasses, isChosen);
-    const inherited = described.get(snapshot.snapshotId)?.tags ?? {};
-    const awsClusterName = eksName ?? (sources.isOwnBackup ? findTaggedName(inherited) : undefined);
-    const isMoved = (ownValue(input.zones, snapshot.zone ?? '') ?? snapshot.zone) !== snapshot.zone;
-    const isByVelero = one.data.volumeName === undefined && !isMoved && (!input.ownVolumes || one.isCopy);
-    const settings: VolumeSettings = {
-      ...(attributes && { attributes }),
-      ...(awsClusterName && { awsClusterName }),
-      ...(storageClass && { storageClass }),
-      ...(storageClass && (className !== savedClass || sources.isOtherCluster) && { isOtherClass: true }),
-    };
-    const hasRate =
-      input.hasInitializationRate ||
-      deps.hasInitializationRate?.(input.cluster) ||
-      parameterOf(storageClass ?? null, 'volumeInitializationRate');
-    const defects = [
-      ...(hasRate ? ['no initialization rate'] : []),
-      ...listMissingTags(one.saved, settings, inherited),
-      ...listPluginShortfalls(one.saved, snapshot, attributes),
-      ...listEncryptionShortfalls(storageClass, described.get(snapshot.snapshotId), sources.isOwnBackup),
-      ...(input.isOtherAccount && Object.keys(inherited).length === 0
-        ? ["none of the tags that the EBS driver's IAM policy requires"]
-        : []),
-      ...listForeignTags(inherited, awsClusterName ?? (sources.isOwnBackup ? undefined : input.cluster)),
-    ];
-    // The built-in engine also restores a PV with its saved driver.
-    const driver = one.data.volumeName === undefined && !isMoved && findOtherDriver(one.saved.volume, settings);
-    const ofPv = driver ? [`another CSI driver than ${driver} of StorageClass ${className}`] : [];
-    return {
-      one,
-      snapshot,
-      settings,
-      driver,
-      defects: input.reserveAll ? [] : [...(isByVelero ? defects : []), ...ofPv],
-    };
-  });
-  const changes = await placeVolumes(
-    planned.map(([, one]) => one),
-    sources.saved,
-    storage,
-    {
-      ...input,
-      modifiers: readModifiers(input.modifiers),
-      revertsWorkloads: input.existing !== 'keep',
-      drivers: new Map(assessed.map(({ one, settings }) => [one.claim, findNewDriver(one.saved.volume, settings)])),
-      readOccupants: sources.readOccupants,
-    },
-  );
-  const reservesAll =
-    changes.size > 0 ||
-    Boolean(sources.rebuiltVolumes?.length) ||
-    assessed.some(({ one, defects }) => defects.length > 0 || one.needsRecord);
-  const obstacle = reservesAll ? await findReservationObstacle(port, input, savedClaims) : undefined;
-  const completed = new Map<PlannedClaim, PlannedClaim>();
-  for (const { one, snapshot, settings, driver, defects } of assessed) {
-    const { attributes } = settings;
-    const isReserved =
-      (input.reserveAll || (reservesAll && obstacle === undefined)) && one.data.volumeName === undefined;
-    const { data, description } = isReserved ? await reserveSnapshot(one, snapshot.snapshotId, storage) : one;
-    const defect = `Velero would create its volume with ${defects.join(', ')}`;
-    const remedy = obstacle === undefined ? 'so Rekindle creates it' : `and Rekindle cannot create it: ${obstacle}`;
-    const isRollback = one.isInPlace && data.replacesUid !== undefined && (one.isPointInTime || one.wantsBackup);
-    const pv = isRollback ? storage.volumes.get(one.current?.spec.volumeName ?? '') : undefined;
-    const old = pv && (await storage.ebs.get(pv));
-    const change = changes.get(one.claim);
-    const isPlaced = data.volumeName !== undefined && data.handle === undefined;
-    const mappedZone = isPlaced && change === undefined && ownValue(input.zones, snapshot.zone ?? '');
-    const placement = isPlaced
-      ? `its volume is created in ${change?.zone}, not in the zone of the backup: ${change?.reason}`
-      : `its pod may stay Pending, because its volume cannot be created in ${change?.zone} (${change?.reason}): ${obstacle ?? `PV ${data.volumeName} exists already`}`;
-    const doubts = [
-      ...(change?.warning && isPlaced ? [change.warning] : []),
-      ...(driver && !isReserved
-        ? [`its PV cannot be given the CSI driver ${driver}, so it may not attach: ${obstacle}`]
-        : []),
-    ];
-    completed.set(one, {
-      ...one,
-      ...(change && isPlaced && { zone: change.zone }),
-      ...(doubts.length > 0 && { doubts: [...(one.doubts ?? []), ...doubts] }),
-      description: `${one.history?.isOther ? one.description : description}${mappedZone ? ` in ${mappedZone}` : ''}`,
-      settings: { ...settings, ...(typeof old === 'object' && old?.shape && { replaces: old.shape }) },
-      data: { ...data, ...(attributes !== undefined && { attributes }) },
-      warnings: [
-        ...(one.warnings ?? []),
-        ...(change ? [placement] : []),
-        ...(settings.isOtherClass ? classWarnings(settings.storageClass ?? null) : []),
-        ...(defects.length === 0 ? [] : [`${defect}, ${remedy}`]),
-        ...(attributes?.problems ?? []).map((problem) => `${problem}, so its volume may be slower than it requests`),
-      ],
-    });
-  }
-  return planned.map(([path, one]) => [path, completed.get(one) ?? one]);
-}
-
-function findNewDriver(saved: PersistentVolume | undefined, settings: VolumeSettings = {}): string | undefined {
-  return saved && (findOtherDriver(saved, settings) || getCsiDriver(saved));
 }
 
 /** Whichever tool creates the volume. */

@@ -1,4 +1,5 @@
 /** A cluster, a store and a Velero in memory that hold one backup, for tests of what is planned and judged by its objects. */
+
 import { createHash } from 'node:crypto';
 import { tmpdir } from 'node:os';
 import { Readable } from 'node:stream';
@@ -11,9 +12,10 @@ import { BackupContentCache } from '../../../activities/restore/archive/read-tar
 import type { PlannedObject, StoredList, SurveyInput } from '../../../activities/restore/core/contract.ts';
 import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
 import { readList, storeList } from '../../../activities/restore/core/stored-list.ts';
-import { surveyRestore } from '../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../activities/restore/survey/survey.ts';
 import { veleroKinds } from '../../../activities/velero/api/objects.ts';
 import { KeyRing } from '../../../config/keys/key-ring.ts';
+import { catchFailure } from '../../../errors/rekindle-error.ts';
 import { FakeKubernetes } from '../../adapters/fake-kubernetes.ts';
 import { FakeS3Region } from '../../adapters/fake-s3.ts';
 import { TestPace } from '../../adapters/test-pace.ts';
@@ -46,8 +48,8 @@ export class SavedBackup {
   constructor(name = 'nightly', spec: object = {}) {
     const status = { phase: 'Completed', startTimestamp: '2026-01-01T00:00:00Z' };
     this.cluster.add(veleroKinds.backup, { metadata: { namespace: 'velero', name }, spec, status });
-    // Velero signs as soon as time passes.
-    this.pace.onSleep = () => void this.#sign();
+    // Velero signs as soon as time passes. A request may be deleted meanwhile.
+    this.pace.onSleep = () => void catchFailure(this.#sign());
   }
 
   /** Saves an object; with `live` it is in the cluster too, as it is or changed. */

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { s3ErrorCodes } from '../../../../activities/aws/s3/translate.ts';
 import { type Kind, kinds } from '../../../../activities/kubernetes/api/kinds.ts';
 import type { PlannedObject, SurveyInput } from '../../../../activities/restore/core/contract.ts';
-import { surveyRestore } from '../../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../../activities/restore/survey/survey.ts';
 import { lists, place, SavedBackup } from '../../../worlds/restores/saved-backup.ts';
 
 const widget: Kind = { apiVersion: 'example.org/v1', kind: 'Widget', plural: 'widgets', namespaced: true };

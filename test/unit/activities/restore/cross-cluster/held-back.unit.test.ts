@@ -11,7 +11,7 @@ import {
   ingressKind,
 } from '../../../../../activities/restore/cross-cluster/ingress-class.ts';
 import { isHeldBack } from '../../../../../activities/restore/plan/held-back.ts';
-import { surveyRestore } from '../../../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../../../activities/restore/survey/survey.ts';
 import { clusterSchema } from '../../../../../config/schema/cluster.ts';
 import { drillLabel } from '../../../../../contracts/marks.ts';
 import { holder, lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';

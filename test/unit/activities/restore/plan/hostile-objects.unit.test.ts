@@ -9,7 +9,7 @@ import { linkOwners } from '../../../../../activities/restore/apply/link-owners.
 import type { PlannedObject } from '../../../../../activities/restore/core/contract.ts';
 import { mergePatchOf } from '../../../../../activities/restore/plan/against-live.ts';
 import { findLostFields } from '../../../../../activities/restore/plan/created-object.ts';
-import { surveyRestore } from '../../../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../../../activities/restore/survey/survey.ts';
 import { noModifiers } from '../../../../../activities/restore/transform/modifiers.ts';
 import { holder, lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 import { deploymentSchema, withContainers } from '../../kubernetes/api/open-api.ts';

@@ -6,7 +6,7 @@ import type { SurveyInput } from '../../../../../activities/restore/core/contrac
 import { LiveKinds } from '../../../../../activities/restore/core/live-kinds.ts';
 import { readNamespaceStates } from '../../../../../activities/restore/plan/namespaces.ts';
 import { selectObjects } from '../../../../../activities/restore/plan/select-objects.ts';
-import { surveyRestore } from '../../../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../../../activities/restore/survey/survey.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 import { objectOf, plannedAs, savedAs } from '../apply/objects-of.ts';
 

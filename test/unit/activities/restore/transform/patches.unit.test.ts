@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { surveyRestore } from '../../../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../../../activities/restore/survey/survey.ts';
 import { lists, place, SavedBackup } from '../../../../worlds/restores/saved-backup.ts';
 
 const hold = (before) => JSON.stringify({ version: 1, holders: [{ recoveryId: 'r', workflowId: 'w' }], before });

@@ -9,7 +9,7 @@ import type { KubernetesObject } from '../../../../../activities/kubernetes/api/
 import { openSaved } from '../../../../../activities/restore/archive/open-saved.ts';
 import type { PlannedObject, SnapshotVolume, SurveyInput } from '../../../../../activities/restore/core/contract.ts';
 import { readList } from '../../../../../activities/restore/core/stored-list.ts';
-import { surveyRestore, surveySaved } from '../../../../../activities/restore/survey.ts';
+import { surveyRestore, surveySaved } from '../../../../../activities/restore/survey/survey.ts';
 import { waitRestoredReady } from '../../../../../activities/restore/verify/readiness.ts';
 import { reserveVolumes } from '../../../../../activities/restore/volumes/reserve-volumes.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';

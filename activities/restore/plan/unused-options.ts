@@ -1,12 +1,12 @@
 /** Finds options that match nothing in the selection. They are usually misspelt, and must not be ignored silently. */
 
-import { createYielder } from '../../lib/concurrency.ts';
-import { fieldsOf } from '../../lib/objects.ts';
-import { glob } from '../../lib/patterns.ts';
-import type { ModifierRule, PlannedObject } from './core/contract.ts';
-import type { SavedObject } from './core/saved-objects.ts';
-import { readModifiers } from './transform/modifiers.ts';
-import { matchesModifier } from './transform/prepare-object.ts';
+import { createYielder } from '../../../lib/concurrency.ts';
+import { fieldsOf } from '../../../lib/objects.ts';
+import { glob } from '../../../lib/patterns.ts';
+import type { ModifierRule, PlannedObject } from '../core/contract.ts';
+import type { SavedObject } from '../core/saved-objects.ts';
+import { readModifiers } from '../transform/modifiers.ts';
+import { matchesModifier } from '../transform/prepare-object.ts';
 
 export interface GivenOptions {
   readonly namespaceMapping: Readonly<Record<string, string>>;
