@@ -23,43 +23,67 @@ import { classifyLoss, type SourceChoice, stopWithRefusal } from './source-choic
  * plan then names it. Pure.
  */
 export function chooseExistingVolume(admitted: Admitted<VolumeRebindInput>, facts: RebindFacts): SourceChoice {
-  const { input } = admitted;
-  const { force = false, volumeId } = input;
-  const { claim, volume, consumers } = facts.cluster;
-  const current = classifyLoss(facts.ec2Volume, volume?.zone ?? null);
-  // A manually recreated PVC may name a PV that is still reserved for the earlier PVC, and then never binds.
-  const reserved = volume?.claimUid ?? null;
-  const inPlace =
-    getClaimLifecycle(claim) === 'bound' && volume !== null && (reserved === null || reserved === claim?.uid);
-  if (inPlace && current.kind === 'alive' && (!force || volumeId === facts.ec2Volume?.volumeId)) {
-    const impaired = facts.ec2Volume && refuseImpaired(facts.ec2Volume, input);
-    if (impaired) return impaired;
-    const health = facts.ec2Volume && describeHealth(facts.ec2Volume);
-    const [emptied, held] = [
-      findEarlierData(facts, listClusterTagNames(admitted, facts)),
-      describeHeldWorkloads(consumers),
-    ];
-    const message = `${current.basis}${health ? `, but ${health}` : ''}${emptied.detail}${held}`;
-    if (emptied.detail !== '')
-      return {
-        kind: 'stop',
-        verdict: { ...refuse('claim-perhaps-emptied', message), ...adviseEarlierData(input, emptied) },
-      };
-    if (held !== '') return stopWithRefusal('workload-still-held', message);
-    if (facts.ec2Volume?.health?.status === 'unreadable') return stopWithRefusal('volume-state-unknown', message);
-    return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
-  }
+  const { force = false, volumeId } = admitted.input;
+  const { ec2Volume, cluster } = facts;
+  const current = classifyLoss(ec2Volume, cluster.volume?.zone ?? null);
+  const isAlive = current.kind === 'alive';
+  if (isAlive && isInPlace(cluster) && (!force || volumeId === ec2Volume?.volumeId))
+    return explainIntactVolume(admitted, facts, current.basis);
   const fresh = force ? chooseFreshSnapshot(admitted, facts) : null;
   if (fresh !== null) return fresh;
   const deleted = chooseBinnedVolume(admitted, facts);
-  if (deleted !== null && (volumeId !== undefined || volume !== null)) return undeleteVolume(deleted, facts, admitted);
+  if (deleted !== null && (volumeId !== undefined || cluster.volume !== null))
+    return undeleteVolume(deleted, facts, admitted);
   if (volumeId !== undefined) return chooseNamedVolume(volumeId, facts, admitted);
-  if (volume !== null || facts.volumes === undefined) {
-    return current.kind === 'alive' && !force && facts.ec2Volume !== null
-      ? rebindVolume(facts.ec2Volume, 'the PV refers to it', [], facts, admitted)
-      : { kind: 'none', own: facts.ec2Volume };
-  }
-  const choice = force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
+  const isUsable = isAlive && !force;
+  if (cluster.volume === null && facts.volumes !== undefined)
+    // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.
+    return chooseByTags(admitted, facts, deleted) ?? { kind: 'none', own: isUsable ? null : ec2Volume };
+  return isUsable && ec2Volume !== null
+    ? rebindVolume(ec2Volume, 'the PV refers to it', [], facts, admitted)
+    : { kind: 'none', own: ec2Volume };
+}
+
+/** A manually recreated PVC may name a PV that is still reserved for the earlier PVC, and then never binds. */
+export function isInPlace({ claim, volume }: Pick<RebindFacts['cluster'], 'claim' | 'volume'>): boolean {
+  const reserved = volume?.claimUid ?? null;
+  return getClaimLifecycle(claim) === 'bound' && volume !== null && (reserved === null || reserved === claim?.uid);
+}
+
+/** For a PVC that is bound to a volume which exists. */
+export function explainIntactVolume(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  basis: string,
+): SourceChoice {
+  const { input } = admitted;
+  const { consumers } = facts.cluster;
+  const impaired = facts.ec2Volume && refuseImpaired(facts.ec2Volume, input);
+  if (impaired) return impaired;
+  const health = facts.ec2Volume && describeHealth(facts.ec2Volume);
+  const [emptied, held] = [
+    findEarlierData(facts, listClusterTagNames(admitted, facts)),
+    describeHeldWorkloads(consumers),
+  ];
+  const message = `${basis}${health ? `, but ${health}` : ''}${emptied.detail}${held}`;
+  if (emptied.detail !== '')
+    return {
+      kind: 'stop',
+      verdict: { ...refuse('claim-perhaps-emptied', message), ...adviseEarlierData(input, emptied) },
+    };
+  if (held !== '') return stopWithRefusal('workload-still-held', message);
+  if (facts.ec2Volume?.health?.status === 'unreadable') return stopWithRefusal('volume-state-unknown', message);
+  return { kind: 'stop', verdict: { kind: 'nothing-to-do', code: 'volume-not-lost', message } };
+}
+
+/** For a PVC without a PV. Null if no volume is found. */
+export function chooseByTags(
+  admitted: Admitted<VolumeRebindInput>,
+  facts: RebindFacts,
+  deleted: BinnedChoice | null,
+): SourceChoice | null {
+  const { input } = admitted;
+  const choice = input.force ? null : chooseVolume(facts, listOwnNames(input.cluster, admitted.settings));
   if (choice?.kind === 'refused') {
     const alternatives = choice.volumeIds.map((id) => ({ volumeId: id }));
     return { kind: 'stop', verdict: { ...refuse(choice.code, choice.message), alternatives } };
@@ -72,8 +96,7 @@ export function chooseExistingVolume(admitted: Admitted<VolumeRebindInput>, fact
   if (deleted !== null && selectVolumes({ candidates }).chosen?.id === deleted.binned.volumeId)
     return undeleteVolume(deleted, facts, admitted);
   if (choice?.kind === 'chosen') return rebindVolume(choice.volume, choice.reason, choice.doubts, facts, admitted);
-  // An existing volume that was not chosen belongs to another PVC, or was given up with `force`.
-  return { kind: 'none', own: current.kind === 'alive' && !force ? null : facts.ec2Volume };
+  return null;
 }
 
 function chooseNamedVolume(volumeId: string, facts: RebindFacts, admitted: Admitted<VolumeRebindInput>): SourceChoice {

@@ -5,6 +5,7 @@ import { describeColdVolume } from '../../../../contracts/ebs-timing.ts';
 import { subdomain } from '../../../../contracts/names.ts';
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
 import { flags } from '../../../engine/flags.ts';
+import { refuse } from '../../../engine/scenario.ts';
 import { claimToCreate } from '../../../shared/volumes/claim-object.ts';
 import { getClaimLifecycle, preparePlan, warnOfDroppedOwners } from '../claim-plan.ts';
 import { computeRecoveryPoint, draftPlan, unreadWarnings } from '../draft.ts';
@@ -29,79 +30,39 @@ export function planEbs(
   now: number,
 ): Verdict<RebindPlanData> {
   const { input, settings } = admitted;
-  const { namespace, pvc } = input;
-  const { claim, volume, zones, csiDrivers } = facts.cluster;
-  const target = `PVC ${namespace}/${pvc}`;
-  const lifecycle = getClaimLifecycle(claim);
-  const { own, snapshot, loss } = chosen;
-  const sizeGiB = snapshot?.sizeGiB ?? own?.shape?.sizeGiB ?? null;
-  const found = preparePlan(admitted, facts, sizeGiB);
+  const { claim, volume, csiDrivers } = facts.cluster;
+  const target = `PVC ${input.namespace}/${input.pvc}`;
+  const found = preparePlan(admitted, facts, chosen.snapshot?.sizeGiB ?? chosen.own?.shape?.sizeGiB ?? null);
   if (found.kind === 'refuse') return found;
-  // The PV of a deleted PVC binds the pod to its zone, too.
-  const [siblingZone] = (facts.siblings ?? []).flatMap((one) => one.facts.cluster.volume?.zone ?? []);
-  const originalZone = volume?.zone ?? own?.zone ?? siblingZone ?? null;
-  const placed =
-    chosen.kind === 'volume'
-      ? keepVolumeZone(zones, own?.zone ?? '', input.zone ?? null)
-      : chooseZone(zones, originalZone, input.zone ?? null);
-  if (placed.kind === 'refused')
-    return { kind: 'refuse', code: 'no-schedulable-zone', message: `${target}: ${placed.message}` };
-  const { zone } = placed;
+  const placed = placeVolume(facts, chosen, input.zone ?? null);
+  if (placed.kind === 'refused') return refuse('no-schedulable-zone', `${target}: ${placed.message}`);
 
-  const name = choosePvName(facts, namespace, pvc, chosen);
-  const assembled = assembleVolume(
-    {
-      cluster: input.cluster,
-      clusterNames: listClusterTagNames(admitted, facts),
-      awsClusterName: settings.awsClusterName,
-      namespace,
-      claimName: pvc,
-      name,
-      zone,
-      driver,
-      snapshot: snapshot,
-      definition: found.definition,
-      initializationRateMiBps: input.initializationRateMiBps ?? null,
-    },
-    { ...facts, ec2Volume: own },
-  );
-  const { volumeObject, smallerRequest, attributes } = assembled;
+  const name = choosePvName(facts, input.namespace, input.pvc, chosen);
+  const assembled = describeNewVolume(admitted, facts, chosen, {
+    name,
+    zone: placed.zone,
+    driver,
+    definition: found.definition,
+  });
   const source = completeSource(assembled.source, chosen, settings.snapshotCopies?.completionMinutes);
   const { dataFrom, recoveryPoint } = dateSource(chosen, now);
-  const keeps = lifecycle === 'bound' || lifecycle === 'never-bound';
-  const isAttached = ({ instanceId }: { readonly instanceId: string }): boolean =>
-    own?.attachments.some((one) => one.instanceId === instanceId) ?? false;
-  const isCurrent = flags.readsPvCreationTime.isOn(volume);
-  const isOther = snapshot === null && isCurrent && own?.volumeId !== facts.ec2Volume?.volumeId;
-  const attachedTo = isOther ? (facts.volumeUsers?.nodes ?? []).filter(isAttached).map((node) => node.name) : [];
-  const isFull = zone !== originalZone && zones.some((one) => one.zone === zone && one.shortage);
-  const mayStrand = snapshot === null ? isOther : isFull || (isCurrent && placed.moved);
-  const zoneDoubt = mayStrand ? placed.warning : null;
-  const released = (source.kind === 'ebs-volume' ? listOwnReleasedPvs(input, facts, source.volumeId) : []).flatMap(
-    (one) => (one.released ? { ...one.released, name: one.name } : []),
-  );
+  const { attachedTo, zoneDoubt } = checkReachability(facts, chosen, placed);
+  const released = source.kind === 'ebs-volume' ? listReleasedPvs(input, facts, source.volumeId) : [];
+  const pvc = planPvc(claim, found.definition, name, assembled.smallerRequest);
   const work: EbsPlanData = {
     ...found.work,
-    save: [...found.work.save, ...released.map(({ definition }) => definition)],
+    ...pvc,
+    save: listSaved([...found.work.save, ...released.map(({ definition }) => definition)], pvc, facts),
     ...(released.length > 0 && { releasedPvs: released.map((one) => ({ name: one.name, uid: one.uid })) }),
-    claimUid: keeps ? (claim?.uid ?? null) : null,
-    newClaim: keeps
-      ? null
-      : {
-          desired: claimToCreate(found.definition, {
-            volumeName: name,
-            ...(smallerRequest !== null && { storage: smallerRequest }),
-          }),
-          replaceUid: claim?.uid ?? null,
-        },
-    undoClaim: null,
-    volumeObject,
+    volumeObject: assembled.volumeObject,
     source,
     ...(attachedTo.length > 0 && { attachedTo }),
     ...(zoneDoubt !== null && { mayStayPending: true }),
-    ...(attributes !== undefined && { attributes }),
+    ...(assembled.attributes !== undefined && { attributes: assembled.attributes }),
     dataFrom,
   };
+
+  const keepsPvc = pvc.newClaim === null;
   const draft = draftPlan({
     ...found.draft,
     summary: summarizePlan(target, source, assembled.basis, placed),
@@ -111,32 +72,136 @@ export function planEbs(
     driver: { name: driver, installed: csiDrivers.includes(driver) },
     rehearsal: facts.rehearsal,
     fetches: 'fetch' in source,
-    deleted: { volume, claim: keeps ? null : claim },
+    deleted: { volume, claim: keepsPvc ? null : claim },
     formerPolicy: volume?.reclaimPolicy ?? null,
     warnings: [
       ...chosen.warnings,
-      placed.warning,
-      placed.moved ? `the volume moves from zone ${originalZone} to ${zone}: ${placed.reason}` : null,
-      keeps ? null : `the PVC is recreated from ${found.basis}; its uid changes`,
-      keeps ? null : warnOfDroppedOwners(found.definition),
-      loss.kind !== 'lost' && input.force && !admitted.returnsWith && (!('fresh' in source) || source.fresh?.replica)
-        ? warnOfOverride(input, (isOther ? classifyLoss(facts.ec2Volume, null) : loss).basis)
-        : null,
-      own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
+      ...warnOfZone(placed),
+      ...(keepsPvc
+        ? []
+        : [`the PVC is recreated from ${found.basis}; its uid changes`, warnOfDroppedOwners(found.definition)]),
+      ...warnOfOldVolume(admitted, facts, chosen, source),
       ...released.map((one) => warnOfReleasedPv(one.name, name)),
       ...assembled.warnings,
       ...unreadWarnings(facts),
     ],
   });
-  // If nothing is left to save, the new PVC takes the lineage to the bucket.
-  const save =
-    work.save.length === 0 && work.newClaim !== null && facts.savedRecord
-      ? [work.newClaim.desired as KubernetesDefinition]
-      : work.save;
-  return { kind: 'proceed', reason: chosen.reason, work: { ...work, save }, draft };
+  return { kind: 'proceed', reason: chosen.reason, work, draft };
 }
 
-function dateSource(
+type Placement = ReturnType<typeof chooseZone> & { readonly originalZone: string | null };
+type Placed = Exclude<Placement, { readonly kind: 'refused' }>;
+
+/** An existing volume stays in its zone. A new one leaves it only if its pod cannot run there, or if `zone` says so. */
+export function placeVolume(
+  { cluster: { volume, zones }, siblings = [] }: Pick<RebindFacts, 'cluster' | 'siblings'>,
+  { kind, own }: Pick<FoundSource, 'kind' | 'own'>,
+  requested: string | null,
+): Placement {
+  // The PV of a deleted PVC binds the pod to its zone, too.
+  const [siblingZone] = siblings.flatMap((one) => one.facts.cluster.volume?.zone ?? []);
+  const originalZone = volume?.zone ?? own?.zone ?? siblingZone ?? null;
+  const placed =
+    kind === 'volume' ? keepVolumeZone(zones, own?.zone ?? '', requested) : chooseZone(zones, originalZone, requested);
+  return { ...placed, originalZone };
+}
+
+function describeNewVolume(
+  request: RebindRequest,
+  facts: RebindFacts,
+  { own, snapshot }: FoundSource,
+  decided: Pick<Parameters<typeof assembleVolume>[0], 'name' | 'zone' | 'driver' | 'definition'>,
+): ReturnType<typeof assembleVolume> {
+  const { cluster, namespace, pvc: claimName, initializationRateMiBps = null } = request.input;
+  const { awsClusterName } = request.settings;
+  const clusterNames = listClusterTagNames(request, facts);
+  return assembleVolume(
+    { ...decided, cluster, clusterNames, awsClusterName, namespace, claimName, snapshot, initializationRateMiBps },
+    { ...facts, ec2Volume: own },
+  );
+}
+
+/** Whether the PVC gets an existing volume other than the one that its PV names. */
+function isOtherVolume({ cluster, ec2Volume }: RebindFacts, { own, snapshot }: FoundSource): boolean {
+  return snapshot === null && flags.readsPvCreationTime.isOn(cluster.volume) && own?.volumeId !== ec2Volume?.volumeId;
+}
+
+/** What may keep the pod from using the volume: the nodes that still have it attached, and a zone without room. */
+export function checkReachability(
+  facts: RebindFacts,
+  chosen: FoundSource,
+  { zone, originalZone, moved, warning }: Placed,
+): { readonly attachedTo: string[]; readonly zoneDoubt: string | null } {
+  const { volume, zones } = facts.cluster;
+  if (chosen.snapshot !== null) {
+    const isFull = zone !== originalZone && zones.some((one) => one.zone === zone && one.shortage);
+    return { attachedTo: [], zoneDoubt: isFull || (moved && flags.readsPvCreationTime.isOn(volume)) ? warning : null };
+  }
+  if (!isOtherVolume(facts, chosen)) return { attachedTo: [], zoneDoubt: null };
+  const instanceIds = chosen.own.attachments.map(({ instanceId }) => instanceId);
+  const nodes = (facts.volumeUsers?.nodes ?? []).filter(({ instanceId }) => instanceIds.includes(instanceId));
+  return { attachedTo: nodes.map(({ name }) => name), zoneDoubt: warning };
+}
+
+type ReleasedPv = NonNullable<ReturnType<typeof listOwnReleasedPvs>[number]['released']> & { readonly name: string };
+
+function listReleasedPvs(input: RebindRequest['input'], facts: RebindFacts, volumeId: string): ReleasedPv[] {
+  return listOwnReleasedPvs(input, facts, volumeId).flatMap(({ name, released }) =>
+    released ? { ...released, name } : [],
+  );
+}
+
+type PlannedPvc = Pick<EbsPlanData, 'claimUid' | 'newClaim' | 'undoClaim'>;
+
+/** A PVC that can still bind is kept. Any other is created from `definition`. */
+export function planPvc(
+  claim: RebindFacts['cluster']['claim'],
+  definition: Parameters<typeof claimToCreate>[0],
+  volumeName: string,
+  smallerRequest: string | null,
+): PlannedPvc {
+  const lifecycle = getClaimLifecycle(claim);
+  const uid = claim?.uid ?? null;
+  if (lifecycle === 'bound' || lifecycle === 'never-bound') return { claimUid: uid, newClaim: null, undoClaim: null };
+  const desired = claimToCreate(definition, {
+    volumeName,
+    ...(smallerRequest !== null && { storage: smallerRequest }),
+  });
+  return { claimUid: null, newClaim: { desired, replaceUid: uid }, undoClaim: null };
+}
+
+/** If nothing is left to save, the new PVC takes the lineage to the bucket. */
+function listSaved(
+  existing: EbsPlanData['save'],
+  { newClaim }: PlannedPvc,
+  { savedRecord }: RebindFacts,
+): EbsPlanData['save'] {
+  return existing.length === 0 && newClaim !== null && savedRecord
+    ? [newClaim.desired as KubernetesDefinition]
+    : existing;
+}
+
+function warnOfZone({ warning, moved, originalZone, zone, reason }: Placed): (string | null)[] {
+  return [warning, moved ? `the volume moves from zone ${originalZone} to ${zone}: ${reason}` : null];
+}
+
+function warnOfOldVolume(
+  { input, returnsWith }: RebindRequest,
+  facts: RebindFacts,
+  chosen: FoundSource,
+  source: EbsPlanData['source'],
+): (string | null)[] {
+  const { own, loss } = chosen;
+  const keepsData = 'fresh' in source && !source.fresh?.replica;
+  const isOverridden = loss.kind !== 'lost' && input.force && !returnsWith && !keepsData;
+  const { basis } = isOtherVolume(facts, chosen) ? classifyLoss(facts.ec2Volume, null) : loss;
+  return [
+    isOverridden ? warnOfOverride(input, basis) : null,
+    own?.health?.status === 'impaired' ? `${describeHealth(own)}; it is kept for inspection` : null,
+  ];
+}
+
+export function dateSource(
   chosen: FoundSource,
   now: number,
 ): Pick<EbsPlanData, 'dataFrom'> & Pick<PlanDraft, 'recoveryPoint'> {
