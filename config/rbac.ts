@@ -1,7 +1,7 @@
 /** Selects the roles and bindings of `deploy/rbac` for a set of features. */
 import { readFileSync } from 'node:fs';
 import { parseAllDocuments, stringify } from 'yaml';
-import { type Feature, features, getGroup } from './features.ts';
+import { type Feature, features, getGroup } from '../contracts/features.ts';
 
 export interface RbacObject {
   readonly apiVersion: string;

@@ -1,4 +1,4 @@
-import type { Slug } from './catalogue.ts';
+import { catalogue, type Slug } from './catalogue.ts';
 
 /** The task queue settings of the inventory. */
 export interface TaskQueues {
@@ -15,22 +15,9 @@ export function queuesOf(queues: TaskQueues, clusters: readonly string[]): strin
   return [...new Set(clusters.map((cluster) => queueOf(queues, cluster)))];
 }
 
-/** Temporal serves 1 first and 5 last; the default is 3. Lower layers of the cluster come first. */
-const priorityKeys: Readonly<Partial<Record<Slug, number>>> = {
-  'etcd-restore': 1,
-  'cluster-recovery': 2,
-  'node-replacement': 2,
-  'zone-evacuation': 2,
-  'cluster-backup': 4,
-  'config-backup': 4,
-  'consistency-check': 4,
-  'recovery-drill': 5,
-  cleanup: 5,
-};
-
 /** Activities and child recoveries inherit it. Within one priority, clusters take turns. */
 export function priorityOf(slug: Slug, cluster: string) {
-  return { priorityKey: priorityKeys[slug] ?? 3, fairnessKey: cluster };
+  return { priorityKey: catalogue[slug].priority, fairnessKey: cluster };
 }
 
 /** An urgent recovery waits for the lease of its cluster, so the lease must not wait behind anything. */

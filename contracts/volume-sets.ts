@@ -18,27 +18,8 @@ export const setLimits = {
   patience: 45,
 } as const;
 
-/** The ids that the steps of one transition have, or had in an earlier release. */
-const sameStepIds: readonly RegExp[] = [
-  /^save-definitions(-\d+)?$/,
-  /^(create-volumes?|make-volumes|volume|retain-old-volume)(-\d+)?$/,
-  /^(hold-(?!webhooks$|groups$).+|stop-workload|wait-quiet|wait-unused)(-\d+)?$/,
-  /^(swap-volume-object|recreate-claim|replace-claim|replace-pvc|move-volume|wait-bound)(-\d+)?$/,
-  /^(start-workloads?|check-stopped|commit-volumes)$/,
-];
-
 /** The step that finishes the sets which have failed in any transition. */
 export const finishStepId = 'finish-volumes';
-
-export function isVolumeStepId(id: string): boolean {
-  return sameStepIds.some((ids) => ids.test(id));
-}
-
-/** Whether a command that names `given` means the step `id`. */
-export function namesStep(given: string, id: string): boolean {
-  if (given === id || (id === finishStepId && isVolumeStepId(given))) return true;
-  return sameStepIds.some((ids) => ids.test(given) && ids.test(id));
-}
 
 /** `namespace/name` */
 export function getPvcKey({ namespace, name }: { readonly namespace: string; readonly name: string }): string {

@@ -1,7 +1,7 @@
 /** The defaults and short forms that only the command line accepts. */
 import { getAwsClusterName } from '../../config/aws-access.ts';
 import type { Inventory } from '../../config/schema.ts';
-import type { Slug } from '../../contracts/catalogue.ts';
+import { catalogue, type Slug } from '../../contracts/catalogue.ts';
 import { clusterFields } from '../recoveries/scenario-input.ts';
 import { expandTime } from './expand-time.ts';
 import { UsageError } from './output.ts';
@@ -28,11 +28,11 @@ export function completeInput(
     const name = input[field];
     if (inventory !== undefined && typeof name === 'string') input[field] = resolveClusterName(inventory, name);
   }
-  const isCrossCluster = slug === 'cross-cluster-restore';
-  if (input.cluster === undefined) input.cluster = (isCrossCluster && input.toCluster) || getOnlyCluster(inventory);
-  if (isCrossCluster && input.toCluster === undefined) input.toCluster = input.cluster;
+  const { clusterField, latestBackup } = catalogue[slug].defaults ?? {};
+  if (input.cluster === undefined) input.cluster = (clusterField && input[clusterField]) || getOnlyCluster(inventory);
+  if (clusterField && input[clusterField] === undefined) input[clusterField] = input.cluster;
   if (typeof input.asOf === 'string') input.asOf = expandTime(input.asOf, Date.now());
-  const needsBackup = (isCrossCluster || slug === 'namespace-restore') && input.asOf === undefined;
+  const needsBackup = latestBackup && input.asOf === undefined;
   if ((needsBackup && input.backup === undefined) || input.backup === 'Latest') input.backup = 'latest';
   return input;
 }

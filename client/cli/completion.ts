@@ -26,7 +26,7 @@ export async function addCompletion(program: Command, args: readonly string[]): 
   const scenario = completion.commands.get('start')?.arguments.get('scenario');
   if (scenario !== undefined) {
     scenario.handler = (complete) => {
-      for (const [slug, summary] of Object.entries(catalogue)) complete(slug, summary);
+      for (const [slug, { summary }] of Object.entries(catalogue)) complete(slug, summary);
     };
   }
   const command = args.slice(2).find((word) => Object.hasOwn(workflowCommands, word)) as

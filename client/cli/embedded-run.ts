@@ -4,6 +4,7 @@ import { approvalFor } from '../../config/approval.ts';
 import type { Settings } from '../../config/settings.ts';
 import { loadSettings } from '../../config/settings.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
+import { catalogue } from '../../contracts/catalogue.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { leftRunning } from '../../contracts/recovery/result.ts';
 import { ownValue } from '../../lib/objects.ts';
@@ -17,7 +18,7 @@ import { Steering } from '../recoveries/steering.ts';
 import { openSession, type Session, withSession } from '../session.ts';
 import { awaitsOperator, type FollowOutcome, follow } from './follow.ts';
 import { deadlineOf, embeddedLimits, type RecoveryOptions, type UnfinishedOptions } from './options.ts';
-import { createScreen, describeNextStep, exitCode, removeServiceCommands, withRunCommands } from './outcome.ts';
+import { createScreen, describeNextStep, exitCode, withRunCommands } from './outcome.ts';
 import { display, printJson, printStderr, printText, UsageError } from './output.ts';
 import { createPainter, type Painter } from './painters.ts';
 import { promptOperator } from './prompt.ts';
@@ -44,7 +45,7 @@ export async function run(
     await withSession((session) => recover(session, embedded, scenario, input, options), embedded.settings);
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    throw new ClientError(error.code, removeServiceCommands(error.message), { cause: error });
+    throw new ClientError(error.code, error.withoutService, { cause: error });
   } finally {
     await embedded.close();
   }
@@ -87,7 +88,7 @@ async function recover(
   const painter: Painter = {
     // The prompt prints the plan or the blocked step.
     paint: (progress) => (prompts && awaitsOperator(progress) ? undefined : shown.paint(withRunCommands(progress))),
-    trouble: (message) => shown.trouble(removeServiceCommands(message)),
+    trouble: (message, error) => shown.trouble(error instanceof ClientError ? error.withoutService : message),
     finish: (progress) => shown.finish(withRunCommands(progress)),
   };
   const steering = new Steering(recoveries);
@@ -141,8 +142,9 @@ async function recover(
 export function refuseHostScenario({ inventory }: Pick<Settings, 'inventory'>, slug: Slug, input: RecoveryInput): void {
   if (ownValue(inventory.clusters, input.cluster)?.kind !== 'self-managed') return;
   const { layers = ['control-plane'] } = input as { readonly layers?: readonly string[] };
-  const controlPlane = slug === 'cluster-recovery' && layers.includes('control-plane');
-  if (slug !== 'etcd-backup' && slug !== 'etcd-restore' && !controlPlane) return;
+  const { needsHostAgents } = catalogue[slug];
+  const controlPlane = needsHostAgents === 'for-control-plane' && layers.includes('control-plane');
+  if (needsHostAgents !== 'always' && !controlPlane) return;
   const otherwise = controlPlane ? ', or exclude the control plane: "layers": ["nodes", "data", "applications"]' : '';
   throw new UsageError(
     `${slug} needs the agents on the control-plane hosts, which cannot connect to \`rekindle run\`. Use \`rekindle start\` with a Temporal service${otherwise}.`,

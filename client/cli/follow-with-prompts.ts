@@ -19,7 +19,7 @@ export async function followWithPrompts(
     const followed = await followWith({
       // The prompt prints the plan or the blocked step in full.
       paint: (progress) => (awaitsOperator(progress) ? undefined : painter.paint(progress)),
-      trouble: (message) => painter.trouble(message),
+      trouble: (...trouble) => painter.trouble(...trouble),
       finish: (progress) => painter.finish(progress),
     });
     if (followed.kind === 'ended' || followed.why !== 'person' || followed.last === null) return followed;

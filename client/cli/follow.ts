@@ -71,9 +71,9 @@ export async function follow(
         left.abort();
         throw looked;
       }
-      painter.trouble(explainUnreadable(looked));
+      painter.trouble(explainUnreadable(looked), looked);
     } else if (looked instanceof Error) {
-      if (last !== null || Date.now() - begun > firstAnswerMs) painter.trouble(looked.message);
+      if (last !== null || Date.now() - begun > firstAnswerMs) painter.trouble(looked.message, looked);
     } else if (looked !== null) {
       last = looked;
       unreadableSince = null;

@@ -1,10 +1,11 @@
 import type { approvalFor } from '../../config/approval.ts';
+import { slugs } from '../../contracts/catalogue.ts';
+import { formatCommandPrefix } from '../../contracts/recovery/advice.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { exitCodes, leftRunning, type RecoveryStatus } from '../../contracts/recovery/result.ts';
 import { ClientError, isUnreadable } from '../recoveries/client-error.ts';
 import type { RunReader } from '../recoveries/recovery-source.ts';
-import { commands } from './commands.ts';
 import { type FollowLimits, type FollowOutcome, follow, isTransient } from './follow.ts';
 import { followWithPrompts, type Prompt } from './follow-with-prompts.ts';
 import { display, type OutputOptions, printJson, printStderr, printText, printWrapped, styleOf } from './output.ts';
@@ -102,35 +103,12 @@ export function createScreen(stream: NodeJS.WriteStream): Screen {
   };
 }
 
-// The Temporal of `rekindle run` exists only inside that command, so its advice cannot name `approve`, `show` or `worker`.
-
-const worksWithoutTemporal: readonly string[] = [
-  'run',
-  'recover',
-  'undo',
-  'cleanup',
-  'init',
-  'rbac',
-  'doctor',
-  'config',
-  'runbook',
-  'host-files',
-];
-const others = Object.keys(commands).filter((name) => !worksWithoutTemporal.includes(name));
-
-/** Matches a command that needs a Temporal service. */
-export const serviceCommand = new RegExp(`\\brekindle (?:${others.join('|')})\\b`);
-
-/** The message without the sentences and clauses that name such a command. */
-export function removeServiceCommands(message: string): string {
-  if (!serviceCommand.test(message)) return message;
-  const kept = message.split(/(?<=[.;])\s+/).filter((clause) => !serviceCommand.test(clause));
-  return kept.join(' ').replace(/;$/, '.');
-}
-
-/** A result or report with `run` in place of `start` in the commands that it advises. */
+/** A result or report that advises `run`, because `start` cannot reach the Temporal that exists only inside that command. */
 export function withRunCommands<T>(value: T): T {
-  return JSON.parse(JSON.stringify(value).replaceAll(/\brekindle start (?=[a-z-]+ --cluster )/g, 'rekindle run ')) as T;
+  let json = JSON.stringify(value);
+  for (const slug of slugs)
+    json = json.replaceAll(formatCommandPrefix('start', slug), formatCommandPrefix('run', slug));
+  return JSON.parse(json) as T;
 }
 
 /** What to do about a recovery that `run` leaves waiting for an operator. */

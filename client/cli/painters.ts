@@ -17,7 +17,7 @@ export interface Screen {
 export interface Painter {
   paint(progress: Progress): void;
   /** Shows why progress is unavailable. */
-  trouble(message: string): void;
+  trouble(message: string, error?: Error): void;
   /** Draws the final state in full. Null if it could not be read. */
   finish(progress: Progress | null): void;
 }

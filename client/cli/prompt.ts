@@ -6,7 +6,6 @@ import { ownValue } from '../../lib/objects.ts';
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { ClientError } from '../recoveries/client-error.ts';
 import type { RunReader, Steerer } from '../recoveries/recovery-source.ts';
-import { removeServiceCommands } from './outcome.ts';
 import { display, printStderr, printWrapped, styleOf } from './output.ts';
 import { printable } from './render/format.ts';
 import { renderBriefPlan, renderPlan } from './render/plan.ts';
@@ -44,7 +43,7 @@ export async function promptOperator(
   } catch (error) {
     // For example, a self-approval under the four-eyes policy.
     if (!(error instanceof ClientError && error.code === 'rejected')) throw error;
-    printStderr(printable(removeServiceCommands(error.message)));
+    printStderr(printable(error.withoutService));
     return false;
   }
   return true;

@@ -1,4 +1,9 @@
-import { listFullyRestoredNamespaces } from '../../contracts/restore-point-key.ts';
+import { catalogue, findScenario, slugs } from '../../contracts/catalogue.ts';
+import {
+  findRestoredPvc,
+  isRestoredFrom,
+  listFullyRestoredNamespaces,
+} from '../../contracts/recovery/earlier-releases.ts';
 import type { Proof } from '../../workflows/services/readiness/contract.ts';
 import type { ListedRecovery } from '../recoveries/listed-recovery.ts';
 import type { Recoveries } from '../recoveries/recoveries.ts';
@@ -25,13 +30,10 @@ export async function listRestores(
   { recoveries, history }: RestoreSources,
   cluster: string,
 ): Promise<readonly ListedRecovery[]> {
-  const filters = [
-    { cluster, scenario: 'namespace-restore' },
-    { cluster, scenario: 'volume-rebind' },
-    { cluster, scenario: 'recovery-drill' },
-    // The cluster attribute of these runs is the destination, so it is not filtered.
-    { scenario: 'cross-cluster-restore' },
-  ];
+  const filters = slugs
+    .filter((scenario) => catalogue[scenario].provesRestoreOf !== undefined)
+    // The cluster attribute of a restore from another cluster is its destination.
+    .map((scenario) => (catalogue[scenario].secondCluster === 'source' ? { scenario } : { cluster, scenario }));
   const listed = await Promise.all(
     filters.flatMap((filter) => [
       history
@@ -49,7 +51,7 @@ export function listSuccessfulRestores(cluster: string, recoveries: readonly Lis
   return recoveries.flatMap(({ scenario, target, result, closedAt, runId, restoredFrom }) =>
     result !== 'recovered' ||
     closedAt === null ||
-    (scenario === 'cross-cluster-restore' && !target.endsWith(` of ${cluster}`))
+    (findScenario(scenario)?.secondCluster === 'source' && !isRestoredFrom(target, cluster))
       ? []
       : [{ scenario, target, runId, restoredFrom, at: closedAt.toISOString() }],
   );
@@ -71,8 +73,8 @@ function listRestoredTargets({
   scenario,
   target,
 }: Pick<ListedRecovery, 'scenario' | 'target'>): readonly Pick<Proof, 'kind' | 'name'>[] {
-  if (scenario === 'volume-rebind') {
-    const name = /^claim (\S+)$/.exec(target)?.[1];
+  if (findScenario(scenario)?.provesRestoreOf === 'pvc') {
+    const name = findRestoredPvc(target);
     return name === undefined ? [] : [{ kind: 'claim', name }];
   }
   return listFullyRestoredNamespaces(target).map((name) => ({ kind: 'namespace', name }));

@@ -1,5 +1,5 @@
 import type { Client } from '@temporalio/client';
-import { listFullyRestoredNamespaces, restoredBackup } from '../../contracts/restore-point-key.ts';
+import { listFullyRestoredNamespaces, restoredBackup } from '../../contracts/recovery/earlier-releases.ts';
 import {
   type BackupsInput,
   type ClusterBackups,

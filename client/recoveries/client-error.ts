@@ -1,4 +1,4 @@
-import { adviceFor, isCodecCause, type Unreadable } from '../../contracts/recovery/unreadable.ts';
+import { adviceFor, isCodecCause, listAdvice, type Unreadable } from '../../contracts/recovery/unreadable.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 export const clientErrorCodes = [
   'already-running',
@@ -29,12 +29,29 @@ export type ClientErrorCode = (typeof clientErrorCodes)[number];
 export class ClientError extends Error {
   override readonly name = 'ClientError';
   readonly code: ClientErrorCode;
+  readonly #clauses: readonly Clause[];
 
-  constructor(code: ClientErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
+  constructor(code: ClientErrorCode, message: string | readonly Clause[], options?: ErrorOptions) {
+    const clauses = typeof message === 'string' ? [message] : message;
+    super(clauses.map((clause) => (typeof clause === 'string' ? clause : clause.needsService)).join(' '), options);
     this.code = code;
+    this.#clauses = clauses;
+  }
+
+  /** The same error, followed by a further sentence. */
+  append(sentence: string): ClientError {
+    return new ClientError(this.code, [...this.#clauses, sentence], { cause: this });
+  }
+
+  /** The message for a Temporal that exists only inside one command, which `show`, `approve` or `worker` cannot reach. */
+  get withoutService(): string {
+    const kept = this.#clauses.filter((clause) => typeof clause === 'string').join(' ');
+    return kept.endsWith(';') ? `${kept.slice(0, -1)}.` : kept;
   }
 }
+
+/** A part of a message. Advice that names a command which needs a Temporal service says so. */
+export type Clause = string | { readonly needsService: string };
 
 const unreadableCodes: readonly string[] = [
   'unreadable',
@@ -56,11 +73,13 @@ export function createUnreadableError(
 ): ClientError | RekindleError {
   const { cause, detail } = unreadable;
   const message = `${outcome}: the run is unreadable: ${detail}`;
-  const next = adviceFor(workflowId, unreadable, status === 'running');
-  if (isCodecCause(cause)) {
-    return new RekindleError(cause, message, { advice: next });
-  }
-  return new ClientError('unreadable', `${message}. ${next}`);
+  if (isCodecCause(cause))
+    return new RekindleError(cause, message, { advice: adviceFor(workflowId, unreadable, status === 'running') });
+  const [remedy, termination] = listAdvice(workflowId, unreadable, status === 'running');
+  return new ClientError('unreadable', [
+    `${message}. ${remedy}`,
+    ...(termination ? [{ needsService: termination }] : []),
+  ]);
 }
 
 /** The cause and the next command, for a place that shows only text. */

@@ -116,3 +116,8 @@ function isText(value: unknown, longest: number): value is string {
 function quoted(text: string): string {
   return `"${text.replaceAll(/["\\]/g, '\\$&')}"`;
 }
+
+/** Other workflows, such as a lease or a readiness check, have no scenario. */
+export function isRecovery({ scenario }: Pick<ListedRecovery, 'scenario'>): boolean {
+  return scenario !== '';
+}

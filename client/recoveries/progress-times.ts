@@ -1,5 +1,5 @@
 /** Corrects the times in a recovery's progress. A workflow's clock does not advance between two of its tasks. Pure. */
-import { listUnplannedSteps } from '../../contracts/recovery/plan-summary.ts';
+import { listUnplannedSteps } from '../../contracts/recovery/earlier-releases.ts';
 import {
   type ChildProgress,
   getCurrentStep,

@@ -28,6 +28,7 @@ import type { StartableScenario } from '../../workflows/scenarios/index.ts';
 import { type RecordedReport, readRecordedReport } from '../reports/recorded-report.ts';
 import { ClientError, createUnreadableError, isUnreadable } from './client-error.ts';
 import {
+  isRecovery,
   type ListedRecovery,
   type ScopedFilter,
   type StartedRecovery,
@@ -269,7 +270,7 @@ export class Recoveries {
     const options = { cause: error };
     if (error.code === 'failed' || (run.status !== 'running' && isQueryImpossible(error))) {
       // Readiness and backup checks word their own failures.
-      if (run.scenario === '') return null;
+      if (!isRecovery(run)) return null;
       const ended = run.status === 'terminated' ? await describeTermination(this.#client, execution) : null;
       if (error.code === 'failed') {
         return ended === null
@@ -289,7 +290,7 @@ export class Recoveries {
     const waitMs = error.code === 'not-a-recovery' ? this.#answerLimitMs : 0;
     const check = await checkRun(this.#client, execution, { waitMs });
     if (check.state === 'unreadable') return createUnreadableError(outcome, run, check.unreadable);
-    if (error.code === 'no-worker' || run.scenario === '') return null;
+    if (error.code === 'no-worker' || !isRecovery(run)) return null;
     const detail = 'the query failed on the worker';
     return createUnreadableError(outcome, run, { cause: 'workflow-task-failed', detail });
   }

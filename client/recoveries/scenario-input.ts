@@ -1,5 +1,5 @@
 import { unknownCluster } from '../../config/closest-name.ts';
-import type { Slug } from '../../contracts/catalogue.ts';
+import { catalogue, type Slug } from '../../contracts/catalogue.ts';
 import { label } from '../../contracts/names.ts';
 import type { RecoveryInput } from '../../contracts/recovery/input.ts';
 import { parseWorkflowId } from '../../contracts/recovery/stored-report.ts';
@@ -62,9 +62,6 @@ export interface Subject {
   readonly clusters: readonly string[];
 }
 
-/** The workflow ids of these scenarios name two clusters: `recovery-drill/prod/dr`. */
-const betweenClusters: readonly Slug[] = ['cross-cluster-restore', 'recovery-drill'];
-
 /**
  * The subject of a workflow or schedule id. Reading needs a role on its `own` cluster; changing it needs one on `all`
  * its clusters. An unrecognised id has no cluster, so only unscoped roles can access it.
@@ -73,7 +70,7 @@ export function subjectOf(id: string, reach: 'own' | 'all'): Subject {
   const parsed = parseWorkflowId(id);
   if (parsed === null) return { scenario: null, clusters: [] };
   const { scenario, cluster, next: other } = parsed;
-  const both = reach === 'all' && other !== undefined && betweenClusters.includes(scenario);
+  const both = reach === 'all' && other !== undefined && catalogue[scenario].secondCluster !== undefined;
   return { scenario, clusters: both ? [cluster, other] : [cluster] };
 }
 

@@ -2,6 +2,7 @@ import { createHash, randomUUID } from 'node:crypto';
 import type { WorkflowExecutionDescription } from '@temporalio/client';
 import type { UpdateDefinition } from '@temporalio/common';
 import type { Verb } from '../../contracts/recovery/actor-proof.ts';
+import { namesStep } from '../../contracts/recovery/earlier-releases.ts';
 import {
   type Acted,
   type Approval,
@@ -14,7 +15,6 @@ import {
 } from '../../contracts/recovery/messages.ts';
 import type { Progress } from '../../contracts/recovery/progress.ts';
 import { isAboutPlan, readTimeline } from '../../contracts/recovery/timeline.ts';
-import { namesStep } from '../../contracts/volume-sets.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import type { CheckOptions, RunCheck } from '../../temporal/run-checks.ts';
 import type { ActorSigner } from './actor-signer.ts';
@@ -190,8 +190,9 @@ export class Steering {
       // Temporal also reports "not found" for a closed workflow.
       if (error.code === 'unknown-recovery') requireRunning(await this.#recoveries.describe(workflowId), name);
       if (error.code !== 'no-worker') throw error;
-      const late = `${error.message} The ${name} request may still be delivered when a worker returns, so check the state before you repeat it.`;
-      throw new ClientError('no-worker', late, { cause: error });
+      throw error.append(
+        `The ${name} request may still be delivered when a worker returns, so check the state before you repeat it.`,
+      );
     }
   }
 }

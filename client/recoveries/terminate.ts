@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { WorkflowExecutionDescription } from '@temporalio/client';
+import { findScenario } from '../../contracts/catalogue.ts';
 import { leaseWorkflowId, leaseWorkflowType, settleMs } from '../../contracts/lease/contract.ts';
 import {
   type Notice,
@@ -10,7 +11,7 @@ import { noticeSignal } from '../../contracts/notifications/messages.ts';
 import { recoveryAttributes } from '../../contracts/recovery/search-attributes.ts';
 import { terminateCommand } from '../../contracts/recovery/unreadable.ts';
 import { ClientError } from './client-error.ts';
-import { type ListedRecovery, toListedRecovery, visibilityQuery } from './listed-recovery.ts';
+import { isRecovery, type ListedRecovery, toListedRecovery, visibilityQuery } from './listed-recovery.ts';
 import type { Recoveries } from './recoveries.ts';
 import { subjectOf } from './scenario-input.ts';
 import type { TerminationRecord } from './termination-record.ts';
@@ -37,7 +38,7 @@ export async function terminateWorkflow(
   const run = await recoveries.describeExecution(workflowId);
   const listed = toListedRecovery(run);
   requireRunning(listed, 'terminate');
-  if (listed.scenario === '' && !recoveries.isOwnTaskQueue(run.taskQueue)) {
+  if (!isRecovery(listed) && !recoveries.isOwnTaskQueue(run.taskQueue)) {
     const message = `${workflowId} is on the task queue ${run.taskQueue}, which is not Rekindle's. Nothing was terminated.`;
     throw new ClientError('not-a-recovery', message);
   }
@@ -50,10 +51,10 @@ export async function terminateWorkflow(
   }
   const effects = (await recoveries.hasNeverRun(run))
     ? ['No worker had processed it, so it changed nothing.']
-    : listed.scenario === ''
-      ? []
-      : [`Its last phase was ${listed.phase ?? 'admitting'}.`, terminationWarning];
-  const notified = listed.scenario === '' ? [] : await notifyOfTermination(recoveries, run, record);
+    : isRecovery(listed)
+      ? [`Its last phase was ${listed.phase ?? 'admitting'}.`, terminationWarning]
+      : [];
+  const notified = isRecovery(listed) ? await notifyOfTermination(recoveries, run, record) : [];
   return [done, ...effects, ...describeRelatives(run), ...notified].join('\n');
 }
 
@@ -97,7 +98,7 @@ async function requireUnusedLease(recoveries: Recoveries, leaseId: string): Prom
 
 /** A drill acts on the cluster that it restores into. */
 function leaseOf({ scenario, cluster, workflowId }: ListedRecovery): string {
-  const drillCluster = scenario === 'recovery-drill' ? subjectOf(workflowId, 'all').clusters[1] : undefined;
+  const drillCluster = findScenario(scenario)?.kind === 'drill' ? subjectOf(workflowId, 'all').clusters[1] : undefined;
   return leaseWorkflowId(drillCluster ?? cluster);
 }
 

@@ -10,10 +10,11 @@ import {
 } from '@temporalio/client';
 import { ApplicationFailure, NamespaceNotFoundError, ValueError } from '@temporalio/common';
 import type { HeartbeatSettings } from '../../contracts/heartbeat.ts';
+import type { AdvisedRejection } from '../../contracts/recovery/messages.ts';
 import { queueOf, type TaskQueues } from '../../contracts/task-queues.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { denialAdvice, findDenialMessage } from '../../temporal/connection-options.ts';
-import { ClientError } from './client-error.ts';
+import { type Clause, ClientError } from './client-error.ts';
 
 /** The Temporal service, namespace and task queues. */
 export interface TemporalTarget extends TaskQueues, HeartbeatSettings {
@@ -38,15 +39,18 @@ const grpc = {
   unavailable: 14,
 } as const;
 
+const seeList = { needsService: 'run `rekindle list` to see the available ids.' };
+
 /** Translates a Temporal SDK error into a ClientError. Other errors are returned unchanged. */
 export function translateClientError(error: unknown, asked: CallContext): unknown {
   const { doing, workflowId, place } = asked;
   const options = { cause: error };
   if (error instanceof ClientError || error instanceof RekindleError) return error;
   if (error instanceof WorkflowExecutionAlreadyStartedError) {
-    const message =
-      `${error.workflowId} is already running, and only one recovery may act on a target; nothing was started. ` +
-      `Follow it: rekindle watch ${error.workflowId}`;
+    const message = [
+      `${error.workflowId} is already running, and only one recovery may act on a target; nothing was started.`,
+      { needsService: `Follow it: rekindle watch ${error.workflowId}` },
+    ];
     return new ClientError('already-running', message, options);
   }
   if (error instanceof NamespaceNotFoundError) {
@@ -56,28 +60,23 @@ export function translateClientError(error: unknown, asked: CallContext): unknow
     return new ClientError('unknown-namespace', message, options);
   }
   if (error instanceof WorkflowNotFoundError) {
-    const message =
-      `no recovery ${JSON.stringify(workflowId)} in the namespace ${place.namespace}; ` +
-      'run `rekindle list` to see the available ids.';
+    const message = [`no recovery ${JSON.stringify(workflowId)} in the namespace ${place.namespace};`, seeList];
     return new ClientError('unknown-recovery', message, options);
   }
   if (error instanceof QueryNotRegisteredError) {
-    return new ClientError(
-      'not-a-recovery',
-      `${workflowId} is not a recovery; run \`rekindle list\` to see the available ids.`,
-      options,
-    );
+    return new ClientError('not-a-recovery', [`${workflowId} is not a recovery;`, seeList], options);
   }
   if (error instanceof WorkflowUpdateFailedError) {
-    const said = error.cause?.message ?? error.message;
-    return new ClientError('rejected', `rejected: ${said}. \`rekindle show ${workflowId}\` shows its state.`, options);
+    const seeState = { needsService: `\`rekindle show ${workflowId}\` shows its state.` };
+    return new ClientError('rejected', [...listRejection(error), seeState], options);
   }
   if (error instanceof WorkflowFailedError) {
     const { cause } = error;
     const code = cause instanceof ApplicationFailure && cause.type ? `${cause.type}: ` : '';
-    const message =
-      `${workflowId} failed: ${code}${cause?.message ?? error.message}. ` +
-      `For details, run \`rekindle report ${workflowId}\`.`;
+    const message = [
+      `${workflowId} failed: ${code}${cause?.message ?? error.message}.`,
+      { needsService: `For details, run \`rekindle report ${workflowId}\`.` },
+    ];
     return new ClientError('failed', message, options);
   }
   if (error instanceof WorkflowUpdateRPCTimeoutOrCancelledError) return noWorker(asked, options);
@@ -89,6 +88,14 @@ export function translateClientError(error: unknown, asked: CallContext): unknow
   }
   if (error instanceof ServiceError) return translateServiceError(error, asked);
   return error;
+}
+
+function listRejection({ cause, message }: WorkflowUpdateFailedError): Clause[] {
+  const [details] = (cause instanceof ApplicationFailure && cause.details) || [];
+  const { reason, serviceAdvice }: Partial<AdvisedRejection> = Object(details);
+  if (typeof reason !== 'string' || typeof serviceAdvice !== 'string')
+    return [`rejected: ${cause?.message ?? message}.`];
+  return [`rejected: ${reason};`, { needsService: `${serviceAdvice}.` }];
 }
 
 function translateServiceError(error: ServiceError, asked: CallContext): Error {
@@ -113,9 +120,10 @@ function translateServiceError(error: ServiceError, asked: CallContext): Error {
       return unreachable(asked, details, options);
     case grpc.invalidArgument:
       if (/search attribute/i.test(details)) {
-        const message =
-          `could not ${doing}: the namespace ${place.namespace} lacks Rekindle’s search attributes (${details}). ` +
-          'A worker adds them when it starts: rekindle worker';
+        const message = [
+          `could not ${doing}: the namespace ${place.namespace} lacks Rekindle’s search attributes (${details}).`,
+          { needsService: 'A worker adds them when it starts: rekindle worker' },
+        ];
         return new ClientError('no-search-attributes', message, options);
       }
   }
@@ -129,9 +137,11 @@ export function isQueryImpossible({ cause }: Error): boolean {
 }
 
 export function unknownRun(workflowId: string, runId: string, cause: unknown): ClientError {
-  const message =
-    `${workflowId} has no run ${JSON.stringify(runId)}; ` +
-    '`rekindle list -o json` shows the run ids. Omit --run for the latest run.';
+  const message = [
+    `${workflowId} has no run ${JSON.stringify(runId)};`,
+    { needsService: '`rekindle list -o json` shows the run ids.' },
+    'Omit --run for the latest run.',
+  ];
   return new ClientError('unknown-run', message, { cause });
 }
 
@@ -144,9 +154,11 @@ export function unreachable({ doing, place }: CallContext, details: string, opti
 
 function noWorker({ doing, place, workflowId }: CallContext, options: ErrorOptions): ClientError {
   const [, cluster = ''] = workflowId?.split('/') ?? [];
-  const message =
-    `could not ${doing}: no worker on the task queue ${queueOf(place, cluster)} responded in time. The recovery’s state is safe in Temporal, ` +
-    'and it continues when a worker returns. Start one: rekindle worker. If one is running, check that it has the same codec keys; ' +
-    'run `rekindle doctor` for details.';
+  const message = [
+    `could not ${doing}: no worker on the task queue ${queueOf(place, cluster)} responded in time.`,
+    'The recovery’s state is safe in Temporal, and it continues when a worker returns.',
+    { needsService: 'Start one: rekindle worker.' },
+    'If one is running, check that it has the same codec keys; run `rekindle doctor` for details.',
+  ];
   return new ClientError('no-worker', message, options);
 }

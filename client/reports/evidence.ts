@@ -1,3 +1,4 @@
+import { findScenario } from '../../contracts/catalogue.ts';
 import type { TimelineEntry } from '../../contracts/recovery/progress.ts';
 import type { Report } from '../../contracts/recovery/report.ts';
 import { plural } from '../../lib/text.ts';
@@ -75,7 +76,9 @@ export function buildEvidence(
   { madeAt, drillSchedule, hasCodecKeys, problems }: EvidenceHead,
 ): Evidence {
   const without = runs.filter(({ report }) => report === null).length;
-  const drills = runs.filter(({ listed, report }) => listed.scenario === 'recovery-drill' && report?.dryRun !== true);
+  const drills = runs.filter(
+    ({ listed, report }) => findScenario(listed.scenario)?.kind === 'drill' && report?.dryRun !== true,
+  );
   return {
     version: 1,
     ...period,

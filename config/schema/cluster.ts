@@ -2,6 +2,7 @@
 
 import { bech32 } from '@scure/base';
 import { z } from 'zod';
+import { featureNames } from '../../contracts/features.ts';
 import {
   accountId,
   autoScalingGroup,
@@ -20,7 +21,6 @@ import {
   subdomain,
 } from '../../contracts/name-schemas.ts';
 import { initializationFields } from '../../contracts/recovery/input-schema.ts';
-import { featureNames } from '../features.ts';
 import { completionMinutes, policiesSchema } from './backups.ts';
 import { consistencyCheckSchema } from './consistency.ts';
 import { criticalNamespaceSchema, targetsSchema } from './critical-namespaces.ts';

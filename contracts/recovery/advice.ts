@@ -18,7 +18,12 @@ const maxNextActions = 20;
 /** `rekindle run` takes the same arguments, and prints the command with its own name. */
 export function formatStartCommand({ scenario, input: { cluster, ...fields } }: NextAction): string {
   const option = Object.keys(fields).length === 0 ? '' : ` --input ${quote(JSON.stringify(fields))}`;
-  return `rekindle start ${scenario} --cluster ${quote(cluster)}${option}`;
+  return `${formatCommandPrefix('start', scenario)}${quote(cluster)}${option}`;
+}
+
+/** The command up to the name of the cluster. */
+export function formatCommandPrefix(verb: 'start' | 'run', scenario: string): string {
+  return `rekindle ${verb} ${scenario} --cluster `;
 }
 
 /** `describe` words the advice around the command. */

@@ -66,3 +66,9 @@ export const progressQuery = defineQuery<Progress>('progress');
 /** The report so far; final once the phase is `done`. */
 export const reportQuery = defineQuery<Report>('report');
 export const reportMarkdownQuery = defineQuery<string>('report-markdown');
+
+/** The details of a rejected update whose advice names a command that needs a Temporal service. */
+export interface AdvisedRejection {
+  readonly reason: string;
+  readonly serviceAdvice: string;
+}

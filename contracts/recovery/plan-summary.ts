@@ -5,12 +5,13 @@
 
 import { sanitizeLine } from '../../lib/sanitize.ts';
 import { capitalize, duration, plural } from '../../lib/text.ts';
+import { findScenario, restoredObjectsStay } from '../catalogue.ts';
 import { getInitializationSeconds, type Initialization, initializationRates } from '../ebs-timing.ts';
+import { labelStep, readDeleted, readSteps } from './earlier-releases.ts';
 import type { Consequence, Plan, PlanStep } from './plan.ts';
 import type { Progress, RequestField, TimelineEntry } from './progress.ts';
 import { findNotedReason } from './timeline.ts';
 import { type OutlineWords, wordOutline } from './wording/outline.ts';
-import { getStepKind, isDeletionReversible, labelStep, listDeleted } from './wording/steps.ts';
 
 export const summaryLabels = {
   problem: 'What is broken',
@@ -55,7 +56,7 @@ export function summarizePlan(plan: Plan, source: PlanSource = {}): readonly Sum
   const scenario = plan.scenario ?? source.slug ?? '';
   const { deletions, irreversible, unplanned } = listConsequences(plan, scenario);
   const pending = unplanned.join(', ');
-  const risk = scenario === 'cluster-recovery' ? 'terminate instances and replace PVCs and PVs' : 'delete resources';
+  const risk = findScenario(scenario)?.plan?.mayDelete ?? 'delete resources';
   const words = plan.outline && wordOutline(plan.outline, plan.recoveryPoint.seconds);
   const deleted = describeConsequences(deletions, pending && `Unknown: may ${risk}`, pending);
   const permanent = describeConsequences(irreversible, pending && 'Unknown in part', pending);
@@ -79,16 +80,17 @@ function reword(answer: Answer, text: string | undefined): Answer {
   return text === undefined || answer.state !== 'known' ? answer : { ...answer, text };
 }
 
-function shortenDeletions(answer: Answer, { deletingSteps }: Plan): Answer {
-  const deleted = deletingSteps && listDeleted(deletingSteps);
-  if (deleted === undefined || answer.state !== 'known') return answer;
+function shortenDeletions(answer: Answer, plan: Plan): Answer {
+  const all = readDeleted(plan)?.toSorted((one, other) => other.severity - one.severity);
+  if (all === undefined || answer.state !== 'known') return answer;
+  const deleted = [...new Set(all.flatMap(({ what }) => what ?? []))];
   if (deleted.length > 0) return reword(answer, capitalize(deleted.join(' and ')));
   return { ...answer, text: 'No data: only PV or PVC objects, which are recreated', isRoutine: true };
 }
 
 function shortenIrreversible(answer: Answer, { irreversible }: OutlineWords): Answer {
   if (irreversible !== undefined || answer.state !== 'known') return reword(answer, irreversible);
-  return { ...answer, text: restoredObjects.action, isRoutine: true };
+  return { ...answer, text: restoredObjectsStay, isRoutine: true };
 }
 
 /** The answers that say something new, in few words. Pure. */
@@ -123,8 +125,10 @@ export interface PlanConsequences {
 
 /** The consequences of the plan's own steps and of its child recoveries. Pure. */
 export function listConsequences(plan: Plan, scenario: string = plan.scenario ?? ''): PlanConsequences {
-  const { steps, children = [] } = plan;
-  const opaque = steps.filter((step) => isUndescribedParent(step, plan, scenario));
+  const { children = [] } = plan;
+  const { alwaysDeletes, leftAfterCancel } = findScenario(scenario)?.plan ?? {};
+  const steps = readSteps(plan, scenario);
+  const opaque = steps.filter(({ startsUnplannedChildren }) => startsUnplannedChildren);
   const own = steps.filter((step) => !opaque.includes(step));
   const deleting = own.filter(({ effect }) => effect === 'delete');
   return {
@@ -132,14 +136,14 @@ export function listConsequences(plan: Plan, scenario: string = plan.scenario ??
       ...[...deleting.filter(isPointOfNoReturn), ...deleting.filter((step) => !isPointOfNoReturn(step))].map(
         toConsequence,
       ),
-      ...(scenario === 'recovery-drill' ? [drillCleanup] : []),
+      ...(alwaysDeletes ? [{ action: alwaysDeletes, target: '' }] : []),
       // Each child's most severe deletion comes before the lesser ones of any child.
       ...children.flatMap(({ deletions }) => deletions.slice(0, 1)),
       ...children.flatMap(({ deletions }) => deletions.slice(1)),
     ],
     irreversible: [
       ...listIrreversible(own),
-      ...(restoresObjects.includes(scenario) ? [restoredObjects] : []),
+      ...(leftAfterCancel ? [{ action: leftAfterCancel, target: '' }] : []),
       ...children.flatMap(({ irreversible }) => irreversible),
       ...(children.length + opaque.length > 0 ? [finishedChildren] : []),
     ],
@@ -153,19 +157,7 @@ export function listConsequences(plan: Plan, scenario: string = plan.scenario ??
   };
 }
 
-const restoresObjects = ['namespace-restore', 'cross-cluster-restore'];
-const restoredObjects = { action: 'A cancel may leave restored objects and volumes in place', target: '' };
 const finishedChildren = { action: 'A child recovery that has finished is not rolled back', target: '' };
-/** The cleanup is the rollback of a drill's first step and always runs, so no step lists it. */
-const drillCleanup = { action: 'Delete the namespaces and volumes of this drill and of earlier drills', target: '' };
-
-/** Whether the step starts child recoveries whose plans are not part of this plan. */
-function isUndescribedParent({ id, effect }: PlanStep, { children }: Plan, scenario: string): boolean {
-  if (scenario === 'etcd-restore') return /^restore-(first|rest)-/.test(id);
-  if (scenario === 'recovery-drill') return id.startsWith('recover-');
-  if (scenario === 'cross-cluster-restore') return id === 'restore-final-backup';
-  return scenario === 'cluster-recovery' && children === undefined && effect !== 'read';
-}
 
 function isPointOfNoReturn({ pointOfNoReturn }: PlanStep): boolean {
   return pointOfNoReturn !== null;
@@ -176,7 +168,7 @@ function listIrreversible(steps: readonly PlanStep[]): readonly Consequence[] {
   const final = steps.filter(isPointOfNoReturn);
   const stays = (step: PlanStep): boolean =>
     step.effect === 'delete'
-      ? !isDeletionReversible(step)
+      ? step.undo === null || !step.undoRecreates
       : step.effect === 'change' && step.undo === null && final.length === 0;
   return [
     ...final.map((step) => ({
@@ -187,19 +179,8 @@ function listIrreversible(steps: readonly PlanStep[]): readonly Consequence[] {
   ];
 }
 
-/** Their titles have the number of the wave, but all waves count as one action. */
-const waveSteps: readonly string[] = [
-  'launch',
-  'drain',
-  'fence',
-  'retire',
-  'empty',
-  'fence-karpenter',
-  'delete-nodeclaims',
-];
-
 function toConsequence(step: PlanStep): Consequence {
-  return { action: waveSteps.includes(getStepKind(step)) ? labelStep(step) : step.title, target: step.target };
+  return { action: step.isOfWave ? labelStep(step) : step.title, target: step.target };
 }
 
 function describeConsequences(all: readonly Consequence[], unknown: string, pending: string): Answer {
@@ -230,8 +211,8 @@ function joinFirst(parts: readonly string[], separator: string): string {
 }
 
 function describeProblem(plan: Plan, scenario: string, { timeline = [] }: PlanSource): Answer {
-  if (scenario === 'recovery-drill') return none('Nothing: this is a drill');
-  if (scenario === 'consistency-check') return none('No known failure: this is a check');
+  const { noProblem } = findScenario(scenario)?.plan ?? {};
+  if (noProblem !== undefined) return none(noProblem);
   if (plan.recoveryPoint.ifLostNow) return none('No known failure: this is a backup');
   const problems = (plan.children ?? []).map(({ workflowId, problem }) => `${problem} (${workflowId})`);
   const [first] = problems;
@@ -253,20 +234,17 @@ function describeDataLoss(plan: Plan): Answer {
 }
 
 function describeDowntime(plan: Plan, scenario: string, pending: string, words: OutlineWords | undefined): Answer {
-  const { steps, recoveryPoint, recoveryTimeSeconds, downtimeSeconds } = plan;
-  const has = (prefix: string) => steps.some(({ id }) => id.startsWith(prefix));
-  const estimate = duration(recoveryTimeSeconds);
-  if (scenario === 'recovery-drill') return none('None in the source cluster');
-  if (scenario === 'consistency-check' || scenario === 'cleanup' || recoveryPoint.ifLostNow) return none('None');
+  const { recoveryPoint, recoveryTimeSeconds, downtimeSeconds } = plan;
+  const { noDowntime } = findScenario(scenario)?.plan ?? {};
+  if (noDowntime !== undefined || recoveryPoint.ifLostNow) return none(noDowntime ?? 'None');
   if (downtimeSeconds !== undefined) return known(`About ${duration(downtimeSeconds)}, after the first copy`);
   if (pending !== '') return unknown(`Unknown (not planned yet: ${pending})`);
-  if (scenario === 'zone-evacuation' && has('unfence-zone')) return none('None');
-  if (scenario === 'config-backup') return none(`No workload is stopped. The restore takes about ${estimate}`);
-  if (scenario === 'etcd-restore' && has('swap-data')) return known(`About ${estimate} for the Kubernetes API`);
-  if (scenario === 'etcd-restore' && has('remove-member')) return none('None while the other members keep the quorum');
-  if (scenario === 'node-replacement' && steps.every(({ id, effect }) => effect === 'read' || isScaleUp(id)))
-    return none(`No workload is stopped. New nodes are ready in about ${estimate}`);
-  return known(`About ${estimate} for ${words?.stopped ?? 'the affected workloads'}`);
+  const estimate = duration(recoveryTimeSeconds);
+  const ofWorkloads = { of: words?.stopped ?? 'the affected workloads' };
+  const downtime = readSteps(plan, scenario).find((step) => step.downtime)?.downtime ?? ofWorkloads;
+  if ('of' in downtime) return known(`About ${estimate} for ${downtime.of}`);
+  const { beforeEstimate } = downtime;
+  return none(beforeEstimate === undefined ? downtime.none : `${downtime.none}. ${beforeEstimate} about ${estimate}`);
 }
 
 /** Smaller volumes reach their full speed within minutes anyway. */
@@ -293,10 +271,6 @@ function describeFullSpeed({ sizeGiB, largestGiB, billedGiB, seconds }: Initiali
   return `unknown, or in ${duration(fastest)} with initializationRateMiBps ${most} (up to ${sizeGiB} GiB billed)`;
 }
 
-function isScaleUp(stepId: string): boolean {
-  return stepId === 'grow' || stepId === 'hold-groups';
-}
-
 function known(text: string, items: readonly string[] = []): Answer {
   return { state: 'known', text, items };
 }
@@ -307,13 +281,4 @@ function unknown(text: string, items: readonly string[] = []): Answer {
 
 function none(text: string): Answer {
   return { state: 'none', text, items: [] };
-}
-
-/** The ids of the steps whose duration is a placeholder, because their work is planned when they start. Pure. */
-export function listUnplannedSteps(plan: Plan): readonly string[] {
-  // Plans of earlier releases say so only in the step's target.
-  const older = plan.steps.filter(({ target }) =>
-    /^(determined after the control plane|what is lost by then)/.test(target),
-  );
-  return plan.unplanned?.map(({ stepId }) => stepId) ?? older.map(({ id }) => id);
 }

@@ -10,7 +10,10 @@ export type Effect = 'read' | 'create' | 'change' | 'delete';
 export interface PlanStep {
   /** Stable, kebab-case and unique in the plan. Decisions and the crash matrix refer to it. */
   readonly id: string;
+  /** Says exactly what the step does, for the details and the report. */
   readonly title: string;
+  /** A short name for lists of steps. Absent in plans of earlier releases, which `readSteps` completes. */
+  readonly label?: string;
   /** The affected resource: `PVC production/data-db-0`. */
   readonly target: string;
   readonly effect: Effect;
@@ -21,6 +24,37 @@ export interface PlanStep {
   readonly pointOfNoReturn: string | null;
   /** It starts together with the previous step. */
   readonly concurrent?: true;
+  /** If a step with the effect `delete` lacks it, a brief plan shows its title. */
+  readonly deletes?: Deletion;
+  /** Its rollback recreates what it deletes. Other rollbacks only tidy up, as when they remove the taint that force-deleted the pods. */
+  readonly undoRecreates?: true;
+  /** Its title has the number of a wave. A summary counts all steps with its label as one action. */
+  readonly isOfWave?: true;
+  /** It starts child recoveries whose plans are not part of this plan. */
+  readonly startsUnplannedChildren?: true;
+  /** Decides the downtime of the whole plan. Without such a step, the affected workloads are down until the plan ends. */
+  readonly downtime?: { readonly of: string } | { readonly none: string; readonly beforeEstimate?: string };
+}
+
+/** What a step deletes. */
+export interface Deletion {
+  /** Null if nothing is lost. */
+  readonly what: string | null;
+  /** A summary begins with the highest. */
+  readonly severity: number;
+}
+
+export const deletions = {
+  instances: { what: 'the instances', severity: 4 },
+  podsOfDeadNodes: { what: 'the pods of the dead nodes', severity: 2 },
+  podsOfZone: { what: "the zone's pods, despite PodDisruptionBudgets", severity: 1 },
+  /** PV or PVC objects that are recreated, while their volumes are kept. */
+  bindings: { what: null, severity: 0 },
+} as const satisfies Readonly<Record<string, Deletion>>;
+
+/** The id without its number. */
+export function getStepKind({ id }: Pick<PlanStep, 'id'>): string {
+  return id.replace(/-\d+$/, '');
 }
 
 /** The steps in the groups that start together. Each group waits for the previous one. */
@@ -143,6 +177,8 @@ export interface Plan extends Omit<PlanDraft, 'preconditions'> {
   readonly outline?: Outline;
   /** With an outline: the kinds of step that delete something, including those of child recoveries. */
   readonly deletingSteps?: readonly string[];
+  /** With an outline: what those steps delete. Null if one of them does not say. */
+  readonly deleted?: readonly Deletion[] | null;
   /** The indexes of the warnings that describe nothing unusual. Only the details show them. */
   readonly routineWarnings?: readonly number[];
   /** The indexes of the recovery point's `losses` that the outline sums up. */

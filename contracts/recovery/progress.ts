@@ -20,6 +20,8 @@ export type StepState = 'pending' | 'running' | 'done' | 'skipped' | 'failed' | 
 export interface StepProgress {
   readonly id: string;
   readonly title: string;
+  /** Absent in runs of earlier releases. */
+  readonly label?: string;
   readonly target: string;
   state: StepState;
   /** Milliseconds since the epoch, workflow time. */

@@ -83,6 +83,8 @@ const outline = z.union([
   z.object({ kind: z.literal('undo'), recovery: text, pvcs: texts, objects: z.int(), restarts: texts }),
 ]);
 
+const deletion = z.object({ what: text.nullable(), severity: z.number() });
+
 const plan = z.object({
   hash: text.describe('SHA-256 of the data that determines what the plan does.'),
   scenario: z.exactOptional(text),
@@ -128,18 +130,29 @@ const plan = z.object({
   routineLosses: z.exactOptional(z.array(z.int())).describe('The indexes of the losses that the outline sums up.'),
   outline: z.exactOptional(outline).describe('The facts of an ordinary plan.'),
   deletingSteps: z.exactOptional(texts).describe('The kinds of step that delete something.'),
+  deleted: z
+    .exactOptional(z.array(deletion).nullable())
+    .describe('What they delete. Null if one of them does not say.'),
   approvalBecause: z.exactOptional(text),
   approvedByStep: z.exactOptional(z.literal(true)),
   steps: z.array(
     z.object({
       id: text,
       title: text,
+      label: z.exactOptional(text),
       target: text,
       effect: z.enum(['read', 'create', 'change', 'delete']),
       undo: text.nullable(),
       expectedSeconds: z.number(),
       pointOfNoReturn: text.nullable(),
       concurrent: z.literal(true).exactOptional(),
+      deletes: z.exactOptional(deletion),
+      undoRecreates: z.literal(true).exactOptional(),
+      isOfWave: z.literal(true).exactOptional(),
+      startsUnplannedChildren: z.literal(true).exactOptional(),
+      downtime: z.exactOptional(
+        z.union([z.object({ of: text }), z.object({ none: text, beforeEstimate: z.exactOptional(text) })]),
+      ),
     }),
   ),
   recoveryTimeSeconds: z.number().describe('Estimated duration of the plan.'),
@@ -157,6 +170,7 @@ const plan = z.object({
 const step = z.object({
   id: text,
   title: text,
+  label: z.exactOptional(text),
   target: text,
   state: z.enum(['pending', 'running', 'done', 'skipped', 'failed', 'undone', 'left']),
   startedAt: at.nullable(),

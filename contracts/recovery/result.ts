@@ -1,5 +1,6 @@
 import type { Code } from '../../errors/codes.ts';
 import { ownValue } from '../../lib/objects.ts';
+import { backupWords, findScenario, type ResultWords, recoveryWords } from '../catalogue.ts';
 import type { Advice, NextAction } from './advice.ts';
 import type { Plan } from './plan.ts';
 
@@ -62,34 +63,19 @@ export function detailOf(result: RecoveryResult): string {
 
 export type RecoveryStatus = RecoveryResult['status'];
 
-const labels: Readonly<Record<RecoveryStatus, string>> = {
-  recovered: 'Recovered',
+const commonLabels: Readonly<Record<Exclude<RecoveryStatus, keyof ResultWords>, string>> = {
   planned: 'Planned, nothing changed',
   'nothing-to-do': 'Nothing to do',
   refused: 'Refused',
-  partial: 'Partly recovered',
   cancelled: 'Cancelled',
 };
-const backupLabels = { recovered: 'Backed up', partial: 'Backup has problems' };
-const checkLabels = { recovered: 'Passed', partial: 'Failed' };
-const labelsByScenario: Readonly<Record<string, Partial<typeof labels>>> = {
-  'etcd-backup': backupLabels,
-  'cluster-backup': backupLabels,
-  'config-backup': { recovered: 'Completed', partial: 'Completed with problems' },
-  'consistency-check': checkLabels,
-  'recovery-drill': checkLabels,
-  undo: { recovered: 'Undone', partial: 'Undone with problems' },
-  cleanup: { recovered: 'Cleaned up', partial: 'Partly cleaned up' },
-};
 
-/**
- * The display label of a result. An unknown status is returned unchanged. config-backup can also restore, so without
- * its plan it is labelled "Completed".
- */
+/** The display label of a result. An unknown status is returned unchanged. */
 export function resultLabel(scenario: string, status: string, plan?: Pick<Plan, 'recoveryPoint'> | null): string {
-  let specific = ownValue(labelsByScenario, scenario);
-  if (scenario === 'config-backup' && plan) specific = plan.recoveryPoint.ifLostNow ? backupLabels : {};
-  return ownValue({ ...labels, ...specific }, status) ?? status;
+  const own = findScenario(scenario)?.result;
+  const ofPlan = plan?.recoveryPoint.ifLostNow ? backupWords : recoveryWords;
+  const { recovered, partial } = own?.dependsOnPlan && plan ? ofPlan : (own ?? recoveryWords);
+  return ownValue({ ...commonLabels, recovered, partial }, status) ?? status;
 }
 
 /** Exit codes of `rekindle start --wait` and `watch` when they return while the recovery still runs. */

@@ -38,9 +38,17 @@ const remedies: Readonly<Record<UnreadableCause, string>> = {
 };
 
 /** What an operator can do about the run. */
-export function adviceFor(workflowId: string, { cause }: Unreadable, running: boolean): string {
+export function adviceFor(...run: Parameters<typeof listAdvice>): string {
+  return listAdvice(...run).join(' ');
+}
+
+export function listAdvice(
+  workflowId: string,
+  { cause }: Unreadable,
+  running: boolean,
+): [remedy: string, termination?: string] {
   const remedy = `${remedies[cause]}.`;
-  return running ? `${remedy} Or end the run without rollback: ${terminateCommand(workflowId)}` : remedy;
+  return running ? [remedy, `Or end the run without rollback: ${terminateCommand(workflowId)}`] : [remedy];
 }
 
 export function terminateCommand(workflowId: string): string {

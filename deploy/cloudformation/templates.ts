@@ -1,7 +1,7 @@
 /** CloudFormation templates for the roles, access entry and buckets. The permissions are the policies of `deploy/iam`, unchanged. */
 
-import { allGroups } from '../../config/features.ts';
 import { veleroServiceAccount } from '../../config/velero-chart.ts';
+import { allGroups } from '../../contracts/features.ts';
 import { arn, flag, isSet, isTrue, optional, ref, required, split, sub, variable, when } from './intrinsics.ts';
 import { eksName, forOtherRegion, forSources, managedPolicy, maxSources } from './policies.ts';
 

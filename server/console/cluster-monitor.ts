@@ -4,6 +4,7 @@ import { ClientError } from '../../client/recoveries/client-error.ts';
 import type { ListedRecovery, ScopedFilter } from '../../client/recoveries/listed-recovery.ts';
 import type { HistoryPage } from '../../client/reports/history-listing.ts';
 import type { StoredSchedule } from '../../client/schedules/stored-schedule.ts';
+import { findScenario } from '../../contracts/catalogue.ts';
 import { queueOf } from '../../contracts/task-queues.ts';
 import type { ClusterReadiness } from '../../workflows/services/readiness/contract.ts';
 import type { Api } from '../api/operation.ts';
@@ -77,7 +78,7 @@ export class ClusterMonitor {
   constructor(api: Api) {
     this.#api = api;
     this.#schedules = new BackgroundValue(runsTtlMs, async () => {
-      const drills = (await api.schedules.list()).filter(({ scenario }) => scenario === 'recovery-drill');
+      const drills = (await api.schedules.list()).filter(({ scenario }) => findScenario(scenario)?.kind === 'drill');
       return new Map(drills.map((schedule) => [schedule.cluster, schedule]));
     });
   }

@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
-import { type Feature, featureNames, listFeatures } from '../../../config/features.ts';
 import { renderRbac } from '../../../config/rbac.ts';
 import { loadSettings } from '../../../config/settings.ts';
+import { type Feature, featureNames, listFeatures } from '../../../contracts/features.ts';
 import { ownValue } from '../../../lib/objects.ts';
 import { resolveClusterName } from '../complete-input.ts';
 import { printText, UsageError } from '../output.ts';

@@ -1,4 +1,4 @@
-import { features, listFeatures } from '../../../config/features.ts';
+import { features, listFeatures } from '../../../contracts/features.ts';
 import type { ClusterEntry } from '../../../worker/doctor/discover.ts';
 import type { ClusterInstall } from '../../../worker/doctor/plan-install.ts';
 import { findAccount } from '../init/existing-inventory.ts';

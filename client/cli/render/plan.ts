@@ -1,7 +1,7 @@
+import { listUnplannedSteps } from '../../../contracts/recovery/earlier-releases.ts';
 import { explainPrecondition, type Plan } from '../../../contracts/recovery/plan.ts';
 import {
   describeRequest,
-  listUnplannedSteps,
   type PlanSource,
   type SummaryEntry,
   type SummaryTopic,

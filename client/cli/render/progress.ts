@@ -1,3 +1,4 @@
+import { labelStep } from '../../../contracts/recovery/earlier-releases.ts';
 import type { TimelineEntry } from '../../../contracts/recovery/progress.ts';
 import {
   type ChildProgress,
@@ -8,7 +9,6 @@ import {
   type StepState,
 } from '../../../contracts/recovery/progress.ts';
 import { resultLabel } from '../../../contracts/recovery/result.ts';
-import { labelStep } from '../../../contracts/recovery/wording/steps.ts';
 import { duration } from '../../../lib/text.ts';
 import type { Style } from './format.ts';
 import { columns } from './format.ts';

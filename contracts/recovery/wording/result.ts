@@ -1,11 +1,11 @@
 /** Words a result, for the CLI, the console, the Temporal UI, notifications and reports. Pure. */
 
-import { quote } from '../../../lib/shell-quote.ts';
+import { findScenario } from '../../catalogue.ts';
 import { formatStartCommand, type NextAction } from '../advice.ts';
 import type { Plan } from '../plan.ts';
 import { type Claim, detailOf, type Evidence, type RecoveryResult } from '../result.ts';
 import { listUndoActions } from '../undo.ts';
-import { formatEndCommand, wordOutline } from './outline.ts';
+import { wordOutline } from './outline.ts';
 
 export interface EndedRun {
   readonly plan: Plan | null;
@@ -18,9 +18,8 @@ export function describeResult(result: RecoveryResult, { plan, target }: EndedRu
   if (plan === null || !('summary' in result) || result.summary !== plan.summary) return detailOf(result);
   const words = plan.outline && wordOutline(plan.outline, null);
   if (result.status === 'planned') return words?.action ?? result.summary;
-  // The label of a backup, a drill, a check, an undo or a cleanup already says what was done.
-  const isLabelled =
-    plan.recoveryPoint.ifLostNow || ['consistency-check', 'undo', 'cleanup'].includes(plan.scenario ?? '');
+  // The label of a backup or a drill already says what was done.
+  const isLabelled = plan.recoveryPoint.ifLostNow || findScenario(plan.scenario)?.result.namesTarget;
   return words?.recovered ?? ((isLabelled && target) || result.summary);
 }
 
@@ -53,8 +52,5 @@ export function listUndoCommands(...ended: Parameters<typeof listUndoActions>): 
 
 /** `undo` and `recover` ask first, and need no Temporal service. */
 export function formatUndoCommand(action: NextAction): string {
-  const { cluster, zone, recovery, run } = action.input;
-  if (action.scenario === 'zone-evacuation') return formatEndCommand(cluster, String(zone));
-  if (action.scenario !== 'undo') return formatStartCommand(action);
-  return `rekindle undo ${quote(String(recovery))}${run ? ` --run ${quote(String(run))}` : ''}`;
+  return findScenario(action.scenario)?.formatUndoCommand?.(action.input) ?? formatStartCommand(action);
 }

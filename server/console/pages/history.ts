@@ -6,7 +6,7 @@ import { type Html, html, type Shown } from '../../../client/reports/html/html.t
 import type { IndexedReport } from '../../../client/reports/html/index-page.ts';
 import { badge, table, warning } from '../../../client/reports/html/page.ts';
 import { duration } from '../../../client/reports/html/words.ts';
-import { slugs } from '../../../contracts/catalogue.ts';
+import { findScenario, slugs } from '../../../contracts/catalogue.ts';
 import { label } from '../../../contracts/name-schemas.ts';
 import { compareWithTargets } from '../../../contracts/recovery/report-view.ts';
 import { RekindleError } from '../../../errors/rekindle-error.ts';
@@ -27,14 +27,11 @@ const maxSearchedRuns = 10_000;
 const searchBudgetMs = 3_000;
 const dayMs = 86_400_000;
 
-/** Their times say nothing about how long a recovery takes. */
-const notRecoveries: readonly string[] = [
-  'cluster-backup',
-  'etcd-backup',
-  'config-backup',
-  'consistency-check',
-  'cleanup',
-];
+/** The times of other runs say nothing about how long a recovery takes. */
+function isRecovery(scenario: string): boolean {
+  const { kind = 'recovery' } = findScenario(scenario) ?? {};
+  return kind === 'recovery' || kind === 'drill';
+}
 
 const resultFilters = {
   recovered: 'Succeeded',
@@ -84,7 +81,7 @@ export async function showHistory(api: Api, caller: Caller, given: unknown): Pro
   const shown = found.runs.slice((page - 1) * pageSize, page * pageSize);
   const measured = uniqueRuns([...found.runs, ...(drills?.runs ?? [])])
     .filter((run) => run.result === 'recovered' || run.result === 'partial')
-    .filter((run) => run.unverified === undefined && (scenario !== undefined || !notRecoveries.includes(run.scenario)))
+    .filter((run) => run.unverified === undefined && (scenario !== undefined || isRecovery(run.scenario)))
     .sort((one, other) => other.startedAt.getTime() - one.startedAt.getTime())
     .slice(0, maxTrendRuns);
   const withReport = uniqueRuns([...measured, ...shown]).filter(
@@ -198,9 +195,8 @@ function runTable(runs: readonly ListedRecovery[], reports: Reports): Html {
     const measures = (report ? compareWithTargets(report, duration) : []).map(({ measured, verdict }) =>
       verdict.tone === 'bad' ? html`${measured} ${badge(verdict)}` : measured,
     );
-    const isRecovery = !notRecoveries.includes(run.scenario);
     const none = html`<span class="none">–</span>`;
-    const [time = none, loss = none] = isRecovery ? measures : [];
+    const [time = none, loss = none] = isRecovery(run.scenario) ? measures : [];
     const address = run.status === 'running' ? recoveryPath(run.workflowId) : reportAddress(run);
     const parent =
       run.parentWorkflowId === undefined

@@ -1,9 +1,9 @@
 import { type Html, html, type Shown, withCode } from '../../../client/reports/html/html.ts';
 import { list, table } from '../../../client/reports/html/page.ts';
+import { listUnplannedSteps } from '../../../contracts/recovery/earlier-releases.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import {
   describeRequest,
-  listUnplannedSteps,
   type PlanSource,
   type SummaryEntry,
   summarizePlan,

@@ -2,7 +2,7 @@ import { type Html, html, type Shown, withCode } from '../../../client/reports/h
 import { badge, section } from '../../../client/reports/html/page.ts';
 import { stateBadge } from '../../../client/reports/html/timeline.ts';
 import { resultBadge } from '../../../client/reports/html/words.ts';
-import { listUnplannedSteps } from '../../../contracts/recovery/plan-summary.ts';
+import { labelStep, listUnplannedSteps } from '../../../contracts/recovery/earlier-releases.ts';
 import {
   type ChildProgress,
   getCurrentStep,
@@ -11,7 +11,6 @@ import {
   type StepProgress,
 } from '../../../contracts/recovery/progress.ts';
 import type { RecoveryStatus } from '../../../contracts/recovery/result.ts';
-import { labelStep } from '../../../contracts/recovery/wording/steps.ts';
 import { duration } from '../../../lib/text.ts';
 import { recoveryPath } from '../frame.ts';
 import { runningBadge } from './recoveries.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { namesStep } from '../../../contracts/volume-sets.ts';
+import { namesStep } from '../../../contracts/recovery/earlier-releases.ts';
 
 it.each([
   ['wait-quiet', 'hold-statefulset-db', true],

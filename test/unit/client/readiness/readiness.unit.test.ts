@@ -7,7 +7,7 @@ import { ClientError } from '../../../../client/recoveries/client-error.ts';
 import type { ListedRecovery } from '../../../../client/recoveries/listed-recovery.ts';
 import { readinessPage } from '../../../../client/reports/html/readiness-page.ts';
 import type { Inventory } from '../../../../config/schema.ts';
-import { listFullyRestoredNamespaces, restoreTarget } from '../../../../contracts/restore-point-key.ts';
+import { listFullyRestoredNamespaces, restoreTarget } from '../../../../contracts/recovery/earlier-releases.ts';
 import { evaluateReadiness } from '../../../../workflows/services/readiness/evaluate.ts';
 import { facts, now } from '../../workflows/services/readiness/facts.ts';
 import { elementsOf } from '../reports/html/structure.ts';

@@ -1,8 +1,8 @@
 import { TypedSearchAttributes } from '@temporalio/common';
 import { expect, it } from 'vitest';
 import { toListedRecovery } from '../../../../client/recoveries/listed-recovery.ts';
+import { restoreTarget } from '../../../../contracts/recovery/earlier-releases.ts';
 import { memoLimits, recoveryAttributes } from '../../../../contracts/recovery/search-attributes.ts';
-import { restoreTarget } from '../../../../contracts/restore-point-key.ts';
 
 const listedWith = (memo: Record<string, unknown>) =>
   toListedRecovery({

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { plain } from '../../../../client/cli/render/format.ts';
 import { renderBriefPlan, renderPlan } from '../../../../client/cli/render/plan.ts';
+import { listUnplannedSteps } from '../../../../contracts/recovery/earlier-releases.ts';
 import type { Plan, PlanStep } from '../../../../contracts/recovery/plan.ts';
 import {
-  listUnplannedSteps,
   type PlanSource,
   type SummaryEntry,
   type SummaryTopic,

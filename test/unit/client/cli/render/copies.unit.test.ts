@@ -12,7 +12,7 @@ import { backupKinds } from '../../../../../activities/velero/backup/objects.ts'
 import { renderBackups } from '../../../../../client/cli/render/backups.ts';
 import { plain } from '../../../../../client/cli/render/format.ts';
 import { snapshotMaker } from '../../../../../contracts/backup-tools.ts';
-import { restoredBackup } from '../../../../../contracts/restore-point-key.ts';
+import { restoredBackup } from '../../../../../contracts/recovery/earlier-releases.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import type { RestorePoint } from '../../../../../workflows/shared/restore-points/contract.ts';
 import { FakeEc2Region } from '../../../../adapters/fake-ec2.ts';
