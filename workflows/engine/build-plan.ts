@@ -97,6 +97,19 @@ export function planLine(step: Step): PlanStep {
     expectedSeconds: step.expectedSeconds,
     pointOfNoReturn: step.pointOfNoReturn ?? null,
     ...(step.concurrent && { concurrent: true }),
+    ...(flags.planHasCurrentFields.isOn() && describeStep(step)),
+  };
+}
+
+function describeStep(step: Step): Partial<PlanStep> {
+  const { title, label = title, deletes, undoRecreates, isOfWave, startsUnplannedChildren, downtime } = step;
+  return {
+    label,
+    ...(deletes && { deletes }),
+    ...(undoRecreates && { undoRecreates }),
+    ...(isOfWave && { isOfWave }),
+    ...(startsUnplannedChildren && { startsUnplannedChildren }),
+    ...(downtime && { downtime }),
   };
 }
 

@@ -14,7 +14,7 @@ interface PlanningState {
 }
 
 /** Before a step, or before it is retried. Steps and checks are rebuilt from this. */
-interface ExecutionState {
+export interface ExecutionState {
   readonly work: unknown;
   readonly memory: unknown;
   readonly undo: UndoRecord;

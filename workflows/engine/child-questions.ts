@@ -1,6 +1,6 @@
+import { namesStep } from '../../contracts/recovery/earlier-releases.ts';
 import type { Approval, OperatorDecision } from '../../contracts/recovery/messages.ts';
 import type { PartQuestion, Question } from '../../contracts/recovery/questions.ts';
-import { namesStep } from '../../contracts/volume-sets.ts';
 import { validateApproval, validateDecision } from './steering/gate.ts';
 
 /** Separates a child's workflow id from its step id. Neither can contain it. */

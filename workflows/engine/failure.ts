@@ -1,4 +1,5 @@
 import { ActivityFailure, ApplicationFailure, TimeoutFailure } from '@temporalio/workflow';
+import type { AdvisedRejection } from '../../contracts/recovery/messages.ts';
 import type { Evidence } from '../../contracts/recovery/result.ts';
 import { failureDetails, findAdvice, hasStuckMark } from '../../errors/advice.ts';
 import { type Code, entryOf, isCode } from '../../errors/codes.ts';
@@ -111,4 +112,10 @@ export function failure(type: Code, message: string, advice?: string): Applicati
 /** The same for a stuck wait, whose step keeps watching. */
 export function stuckFailure(type: Code, message: string, advice: string): ApplicationFailure {
   return ApplicationFailure.create({ type, message, nonRetryable: true, details: failureDetails({}, advice, true) });
+}
+
+/** Rejects an update. */
+export function createAdvisedRejection(details: AdvisedRejection): ApplicationFailure {
+  const message = `${details.reason}; ${details.serviceAdvice}`;
+  return ApplicationFailure.create({ type: 'Error', message, details: [details] });
 }

@@ -205,9 +205,10 @@ export class Journal {
 
   setPlan(plan: Plan): void {
     this.state.plan = plan;
-    this.state.steps = plan.steps.map(({ id, title, target }) => ({
+    this.state.steps = plan.steps.map(({ id, title, label, target }) => ({
       id,
       title,
+      ...(label !== undefined && { label }),
       target,
       state: 'pending',
       startedAt: null,

@@ -2,8 +2,8 @@
 
 import { upsertMemo } from '@temporalio/workflow';
 import type { CoordinationActivities, OpenRun } from '../../activities/coordination/contract.ts';
+import { findGivingWay } from '../../contracts/catalogue.ts';
 import { overlaps } from '../../contracts/lease/contract.ts';
-import { findGivingWay } from '../../contracts/lease/priorities.ts';
 import type { Plan } from '../../contracts/recovery/plan.ts';
 import type { ListedMemo } from '../../contracts/recovery/search-attributes.ts';
 import { plural } from '../../lib/text.ts';

@@ -93,7 +93,7 @@ export interface ObservedStep {
   hasHappened(): boolean;
 }
 
-/** A plan step with its implementation. */
+/** A plan step with its implementation. Its `label` defaults to its title. */
 export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   readonly undo: StepUndo | null;
   readonly pointOfNoReturn?: string;
@@ -110,8 +110,9 @@ export interface Step extends Omit<PlanStep, 'undo' | 'pointOfNoReturn'> {
   run(): Promise<string>;
 }
 
-/** `deletingSteps` are those of child recoveries. */
-export interface PlanOutline extends Pick<Plan, 'outline' | 'deletingSteps'> {
+export interface PlanOutline extends Pick<Plan, 'outline'> {
+  /** The plans of its child recoveries. */
+  readonly children?: readonly Pick<Plan, 'deletingSteps' | 'deleted'>[];
   /** The warnings and losses of the draft that describe nothing unusual. */
   readonly routine: readonly (string | null)[];
 }
@@ -147,7 +148,7 @@ export interface Scenario<Input extends RecoveryInput, Facts, Work, Memory> {
    * half done.
    */
   readonly checkpointed?: true;
-  /** `assess` and `decide` run in the `planRecovery` activity. List the scenario in `worker/direct/activities.ts` too. */
+  /** `assess` and `decide` run in the `planRecovery` activity. */
   readonly plansInActivity?: true;
   /** The facts are recorded with the plan, and `assess` receives them after the approval. */
   readonly reusesFacts?: true;
@@ -215,4 +216,28 @@ export function warnOfIneffectiveOptions<Input, Work>(
 
 export function refuse(code: RefusalCode, message: string, next?: string): Verdict<never> & { kind: 'refuse' } {
   return { kind: 'refuse', code, message, ...(next !== undefined && { next }) };
+}
+
+type RouteMember = 'outline' | 'identify' | 'scopes' | 'memory' | 'steps' | 'verify' | 'restoredFrom' | 'report';
+
+/** The members of a scenario that depend on which kind of plan `decide` has made. */
+export type Route<Input extends RecoveryInput, Facts, Work, Memory> = Pick<
+  Scenario<Input, Facts, Work, Memory>,
+  RouteMember
+>;
+
+/** For a scenario whose kinds of plan have little in common. `choose` must return the route for that kind of `work`. */
+export function chooseRoute<Input extends RecoveryInput, Facts, Work, Memory>(
+  choose: (work: Work) => Route<Input, Facts, Work, Memory>,
+): Required<Route<Input, Facts, Work, Memory>> {
+  return {
+    outline: (work, ...rest) => choose(work).outline?.(work, ...rest) ?? { routine: [] },
+    identify: (work, ...rest) => choose(work).identify?.(work, ...rest) ?? work,
+    scopes: (work) => choose(work).scopes(work),
+    memory: (work) => choose(work).memory(work),
+    steps: (work, ...rest) => choose(work).steps(work, ...rest),
+    verify: (work, ...rest) => choose(work).verify(work, ...rest),
+    restoredFrom: (work, memory) => choose(work).restoredFrom?.(work, memory) ?? [],
+    report: (work, ...rest) => choose(work).report?.(work, ...rest) ?? {},
+  };
 }

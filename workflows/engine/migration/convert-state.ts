@@ -6,10 +6,10 @@
 import { CancellationScope, proxyActivities } from '@temporalio/workflow';
 import type { Recording } from '../../../contracts/migration.ts';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
+import { isVolumeStepId } from '../../../contracts/recovery/earlier-releases.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { isVolumeStepId } from '../../../contracts/volume-sets.ts';
 import { planLine } from '../build-plan.ts';
 import { endStep, runUntilResolved, stopWhenCancelled } from '../execute.ts';
 import { AbortRequested, failure } from '../failure.ts';

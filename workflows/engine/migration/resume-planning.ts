@@ -2,10 +2,10 @@
 
 import { CancellationScope, condition } from '@temporalio/workflow';
 import { notificationsWorkflowType } from '../../../contracts/notifications/contract.ts';
+import { isVolumeStepId } from '../../../contracts/recovery/earlier-releases.ts';
 import type { Admitted, RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
-import { isVolumeStepId } from '../../../contracts/volume-sets.ts';
 import type { Basis } from '../checkpoints/checkpoints.ts';
 import { type PlanOutcome, requestPlan } from '../create-plan.ts';
 import { attempt, createPlanRequest, endWithoutPlan, noteUnexpectedPlan, proposePlan } from '../plan-and-approve.ts';

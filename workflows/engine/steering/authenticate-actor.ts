@@ -7,6 +7,7 @@ import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import type { Acted, Approval, OperatorDecision } from '../../../contracts/recovery/messages.ts';
 import { checkFormatPrefix } from '../../../errors/formats.ts';
 import { getChildStepId } from '../child-questions.ts';
+import { createAdvisedRejection } from '../failure.ts';
 import type { Journal } from '../journal.ts';
 
 type Message = Acted &
@@ -40,9 +41,10 @@ export class ActorAuthenticator {
     if (this.#settings()?.requireProof !== true || approval.decision !== 'approve') return;
     if (this.#proofOf('approve', approval) === 'server') return;
     checkFormatPrefix('actor-proof', 'the approval', String(approval.proof));
-    throw new Error(
-      'the inventory requires an authenticated approver; approve through `rekindle server`, in the browser or with `rekindle approve --server URL`',
-    );
+    throw createAdvisedRejection({
+      reason: 'the inventory requires an authenticated approver',
+      serviceAdvice: 'approve through `rekindle server`, in the browser or with `rekindle approve --server URL`',
+    });
   }
 
   /** Runs `work`. Timeline entries that it writes before its first await record whether the actor was authenticated. */

@@ -5,12 +5,12 @@
 
 import { condition } from '@temporalio/workflow';
 import { type Account, serviceIssuer, unverifiedAccount } from '../../../contracts/recovery/actor-proof.ts';
+import { namesStep } from '../../../contracts/recovery/earlier-releases.ts';
 import type { Acted, Approval, OperatorDecision } from '../../../contracts/recovery/messages.ts';
 import type { Plan } from '../../../contracts/recovery/plan.ts';
 import type { Decision, OperatorRequest } from '../../../contracts/recovery/progress.ts';
 import { placeholderActor } from '../../../contracts/recovery/progress.ts';
 import type { FourEyes, Question } from '../../../contracts/recovery/questions.ts';
-import { namesStep } from '../../../contracts/volume-sets.ts';
 import { sanitizeLine } from '../../../lib/sanitize.ts';
 import { AbortRequested, failureFacts } from '../failure.ts';
 import type { Journal } from '../journal.ts';

@@ -19,6 +19,7 @@ import {
 import type { Progress } from '../../../contracts/recovery/progress.ts';
 import { answerSignal, questionSignal } from '../../../contracts/recovery/questions.ts';
 import type { Report } from '../../../contracts/recovery/report.ts';
+import { createAdvisedRejection } from '../failure.ts';
 import { renderReport } from '../render/report.ts';
 import type { Answers, ReplayGuard } from './answers.ts';
 import type { ActorAuthenticator } from './authenticate-actor.ts';
@@ -43,7 +44,11 @@ export function registerHandlers(recovery: HandlerTarget): void {
   const { gate, answers, messages, acting } = recovery;
   const stillOpen = (acted: Acted) => {
     validateActor(acted);
-    if (recovery.over()) throw new Error('the recovery has ended; `rekindle report` shows its result');
+    if (recovery.over())
+      throw createAdvisedRejection({
+        reason: 'the recovery has ended',
+        serviceAdvice: '`rekindle report` shows its result',
+      });
   };
   const ofThisRecovery = (given: string | undefined) => {
     const { recoveryId } = recovery.progress();
