@@ -7,6 +7,7 @@ import { findOffsiteAccess } from '../../config/offsite-access.ts';
 import type { ApprovalMode, Cluster, Contact, Inventory } from '../../config/schema.ts';
 import { type BackupSource, usesOffsiteCopies } from '../../contracts/backup-source.ts';
 import type { Slug } from '../../contracts/catalogue.ts';
+import { catalogue } from '../../contracts/catalogue.ts';
 import {
   type CriticalNamespace,
   hasOnlyNames,
@@ -62,7 +63,7 @@ export async function admit(
       ...settings,
       targets: chooseObjectives(slug, input, critical, settings.targets),
       ...getClusterNames(inventory, input.cluster, cluster),
-      ...(slug === 'recovery-drill' && getOffsiteDrillSettings(inventory, input)),
+      ...(catalogue[slug].kind === 'drill' && getOffsiteDrillSettings(inventory, input)),
       initialization: getInitializationSettings(inventory, input, critical),
       fourEyes: approval.fourEyes,
       ...(approval.fourEyes && { comparesAccounts: true }),

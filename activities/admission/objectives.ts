@@ -1,6 +1,6 @@
 /** The RPO and RTO that apply to one recovery. Pure. */
 
-import type { Slug } from '../../contracts/catalogue.ts';
+import { catalogue, type Slug } from '../../contracts/catalogue.ts';
 import type { CriticalNamespace } from '../../contracts/critical-namespaces.ts';
 import type { RecoveryInput, RunSettings } from '../../contracts/recovery/input.ts';
 
@@ -10,14 +10,6 @@ export interface ScopedInput extends RecoveryInput {
   readonly namespace?: string;
   readonly namespaces?: readonly string[];
 }
-
-/** Without a selection, these replace the data of every application. The children of a cluster recovery have their own. */
-const ofAllApplications: readonly Slug[] = [
-  'namespace-restore',
-  'cross-cluster-restore',
-  'zone-evacuation',
-  'recovery-drill',
-];
 
 /**
  * A recovery of several applications has one data loss and one duration. No application may lose more than its RPO, so
@@ -30,7 +22,7 @@ export function chooseObjectives(
   ofCluster: Objectives,
 ): Objectives {
   const byName = new Map(critical.map((one) => [one.name, one]));
-  const unselected = ofAllApplications.includes(slug) ? [...byName.keys()] : [];
+  const unselected = catalogue[slug].defaultsToAllNamespaces ? [...byName.keys()] : [];
   const names = namespace === undefined ? (namespaces ?? unselected) : [namespace];
   if (names.length === 0) return ofCluster;
   const rpos = names.flatMap((name) => byName.get(name)?.recoveryPointSeconds ?? ofCluster.recoveryPointSeconds ?? []);

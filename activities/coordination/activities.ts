@@ -1,6 +1,6 @@
 import { Context } from '@temporalio/activity';
+import { findGivingWay } from '../../contracts/catalogue.ts';
 import { overlaps, settleMs } from '../../contracts/lease/contract.ts';
-import { findGivingWay } from '../../contracts/lease/priorities.ts';
 import type { RecoveryIdentity } from '../../contracts/recovery/identity.ts';
 import type { Acted } from '../../contracts/recovery/messages.ts';
 import { catchFailure } from '../../errors/rekindle-error.ts';

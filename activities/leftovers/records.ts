@@ -1,19 +1,13 @@
 /** Reads from the stored reports which volumes the recoveries of a cluster have replaced. */
 
-import type { Slug } from '../../contracts/catalogue.ts';
+import { catalogue, slugs } from '../../contracts/catalogue.ts';
 import type { ReplacedVolume } from '../../contracts/recovery/report.ts';
 import { catchFailure, RekindleError } from '../../errors/rekindle-error.ts';
 import { forEachLimited } from '../../lib/concurrency.ts';
 import { plural } from '../../lib/text.ts';
 import { listReports, type ReportBucket, readReport } from '../storage/reports/stored-reports.ts';
 
-const scenarios: readonly Slug[] = [
-  'volume-rebind',
-  'namespace-restore',
-  'cross-cluster-restore',
-  'zone-evacuation',
-  'undo',
-];
+const scenarios = slugs.filter((slug) => catalogue[slug].leavesOldVolumes);
 const maxReports = 5_000;
 const reportsAtOnce = 8;
 

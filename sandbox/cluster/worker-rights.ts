@@ -2,9 +2,11 @@
  * The identity of a worker in the clusters of the sandbox: exactly the rights that `deploy/rbac` grants, so that one that is missing there
  * fails recoveries here.
  */
+
 import { createHash } from 'node:crypto';
-import { allGroups, type Feature, featureNames, listFeatures } from '../../config/features.ts';
 import { listRbac, type RbacObject } from '../../config/rbac.ts';
+import { findScenario } from '../../contracts/catalogue.ts';
+import { allGroups, type Feature, featureNames, getGroup, listFeatures } from '../../contracts/features.ts';
 import type { SandboxContext } from '../context.ts';
 import { type ManagedPart, PartState } from '../processes/managed-part.ts';
 import { drCluster, isInstalled } from '../topology.ts';
@@ -17,25 +19,9 @@ export function listSandboxFeatures(context: SandboxContext, cluster: string): r
 
 /** The groups of one scenario: its own, and those that its options need. */
 export function groupsOf(slug: string): readonly string[] {
-  const recoveries = ['etcd-restore', 'node-replacement', 'zone-evacuation', 'volume-rebind', 'namespace-restore'];
-  const options: Readonly<Record<string, readonly string[]>> = {
-    // Its layers are recovered by these.
-    'cluster-recovery': recoveries,
-    // A rebind leaves something to clean up.
-    cleanup: ['cluster-backup', 'volume-rebind'],
-    undo: ['volume-rebind', 'namespace-restore', 'namespace-restore-existing'],
-    'config-backup': ['config-restore'],
-    // What it breaks on purpose is recovered by these.
-    'recovery-drill': ['recovery-drill-source', 'cross-cluster-restore', 'namespace-restore-existing', ...recoveries],
-    'namespace-restore': ['namespace-restore-existing', 'namespace-restore-kasten', 'claim-staging'],
-    // A planned move stops workloads and takes a backup.
-    'cross-cluster-restore': ['namespace-restore-existing', 'volume-rebind', 'cluster-backup'],
-    'volume-rebind': ['claim-staging'],
-    'cluster-backup': ['claim-staging', 'cluster-backup-kasten'],
-  };
-  return [slug, ...(options[slug] ?? [])]
-    .map((name) => `rekindle:${name}`)
-    .filter((group) => allGroups.includes(group));
+  const { kind, permissions = [] } = findScenario(slug) ?? {};
+  // A rebind leaves something to clean up.
+  return [...permissions, ...(kind === 'cleanup' ? (['volume-rebind'] as const) : [])].map(getGroup);
 }
 
 /** Path of the kubeconfig of a worker of those groups; the context in it has the cluster's name. */

@@ -9,7 +9,7 @@ import { BackupContentCache } from '../../activities/restore/archive/read-tarbal
 import type { AppliedObject, PlannedObject } from '../../activities/restore/core/contract.ts';
 import { nameOf } from '../../activities/restore/core/saved-objects.ts';
 import { readList } from '../../activities/restore/core/stored-list.ts';
-import { surveyRestore } from '../../activities/restore/survey.ts';
+import { surveyRestore } from '../../activities/restore/survey/survey.ts';
 import { httpSignedFiles } from '../../activities/velero/api/client.ts';
 import { buckets } from '../../sandbox/aws/account.ts';
 import type { SandboxContext } from '../../sandbox/context.ts';

@@ -1,8 +1,8 @@
 /** `npm run acceptance` with real kubelets, the EBS CSI driver and Velero. */
 import { delimiter, dirname } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { listFeatures } from '../../config/features.ts';
 import { renderRbac } from '../../config/rbac.ts';
+import { listFeatures } from '../../contracts/features.ts';
 import { frontAdmin } from '../../sandbox/aws/parts.ts';
 import { listResources, runAcceptance } from '../worlds/acceptance-run.ts';
 import { installVelero } from './lab/add-ons.ts';

@@ -6,11 +6,11 @@ import type { PlanPreview } from '../../workflows/engine/preview-plan.ts';
 import type { ScenarioContext } from '../../workflows/engine/scenario.ts';
 import { decide } from '../../workflows/scenarios/cluster-recovery/decide.ts';
 import type { ChildPreview, LayerAssessment } from '../../workflows/scenarios/cluster-recovery/model.ts';
-import { steps } from '../../workflows/scenarios/cluster-recovery/steps.ts';
+import { scenario as clusterRecovery } from '../../workflows/scenarios/cluster-recovery/workflow.ts';
 import { decide as decideNodes } from '../../workflows/scenarios/node-replacement/decide.ts';
-import { scenario as nodeReplacement } from '../../workflows/scenarios/node-replacement/part.ts';
+import { scenario as nodeReplacement } from '../../workflows/scenarios/node-replacement/workflow.ts';
 import type { ZoneFacts } from '../../workflows/scenarios/zone-evacuation/model.ts';
-import { scenario as zoneEvacuation } from '../../workflows/scenarios/zone-evacuation/part.ts';
+import { scenario as zoneEvacuation } from '../../workflows/scenarios/zone-evacuation/workflow.ts';
 import { findReport } from '../replay/probed-replay.ts';
 import { listScheduledActivities, readReleaseRuns } from '../replay/release-histories.ts';
 import { admittedOf, deadNode, factsOf, livingNodes } from '../unit/workflows/scenarios/node-replacement/facts-of.ts';
@@ -50,7 +50,7 @@ function planClusterRecovery(layers: readonly LayerAssessment[]): Plan {
   if (verdict.kind !== 'proceed') throw new Error(verdict.message);
   const { work, draft, reason } = verdict;
   const memory = { ended: {}, through: [], times: {}, timeline: [] };
-  const plan = buildPlan('cluster-recovery', work, draft, steps(work, memory, context));
+  const plan = buildPlan('cluster-recovery', work, draft, clusterRecovery.steps(work, memory, context));
   return { ...plan, scenario: 'cluster-recovery', problem: reason };
 }
 

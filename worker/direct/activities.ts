@@ -15,39 +15,15 @@ import { withDirectRuntime } from '../../workflows/engine/direct-calls.ts';
 import { failureFacts } from '../../workflows/engine/failure.ts';
 import type { PlannerInput, PlannerName, PlannerResult } from '../../workflows/engine/planner.ts';
 import { previewPlan } from '../../workflows/engine/preview-plan.ts';
-import { readOnlyContext, type Scenario, type ScenarioContext } from '../../workflows/engine/scenario.ts';
-import { scenario as cleanup } from '../../workflows/scenarios/cleanup/part.ts';
+import { readOnlyContext, type ScenarioContext } from '../../workflows/engine/scenario.ts';
 import { planFollowUp } from '../../workflows/scenarios/cluster-backup/follow-up/plan.ts';
-import { scenario as clusterBackup } from '../../workflows/scenarios/cluster-backup/part.ts';
 import { assessLayer } from '../../workflows/scenarios/cluster-recovery/assess.ts';
 import { layers } from '../../workflows/scenarios/cluster-recovery/contract.ts';
-import { scenario as clusterRecovery } from '../../workflows/scenarios/cluster-recovery/part.ts';
-import { scenario as crossClusterRestore } from '../../workflows/scenarios/cross-cluster-restore/part.ts';
-import { scenario as namespaceRestore } from '../../workflows/scenarios/namespace-restore/part.ts';
-import { scenario as nodeReplacement } from '../../workflows/scenarios/node-replacement/part.ts';
-import { scenario as recoveryDrill } from '../../workflows/scenarios/recovery-drill/part.ts';
-import { scenario as undo } from '../../workflows/scenarios/undo/part.ts';
-import { scenario as volumeRebind } from '../../workflows/scenarios/volume-rebind/part.ts';
-import { scenario as zoneEvacuation } from '../../workflows/scenarios/zone-evacuation/part.ts';
 import { checkProtection } from '../../workflows/services/readiness/check-protection.ts';
 import { previewBackups } from '../../workflows/services/readiness/preview-backups.ts';
 import type { Activities } from '../activity-inputs.ts';
 import { DirectCalls } from './direct-calls.ts';
-
-type AnyScenario = Scenario<RecoveryInput, unknown, unknown, unknown>;
-
-const scenarios: readonly AnyScenario[] = [
-  cleanup,
-  clusterBackup,
-  clusterRecovery,
-  crossClusterRestore,
-  namespaceRestore,
-  nodeReplacement,
-  recoveryDrill,
-  undo,
-  volumeRebind,
-  zoneEvacuation,
-];
+import { type AnyScenario, plannedScenarios as scenarios } from './scenarios.ts';
 
 /** The schema has checked the slug. */
 const getScenario = (wanted: string): AnyScenario => scenarios.find((one) => one.slug === wanted) as AnyScenario;

@@ -11,8 +11,8 @@ import { getPrincipalArn } from '../../activities/kubernetes/client/eks-login.ts
 import { listBucketKeys, listLocationKeys, listVolumeKeys } from '../../activities/protection/key-states.ts';
 import { veleroKinds } from '../../activities/velero/api/objects.ts';
 import { describeLogin, findNativeLogin, getAwsAccess, getAwsClusterName } from '../../config/aws-access.ts';
-import { type Feature, listFeatures } from '../../config/features.ts';
 import type { Cluster } from '../../config/schema.ts';
+import { type Feature, listFeatures } from '../../contracts/features.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { plural } from '../../lib/text.ts';
 import { backupStoresOf } from '../aws-systems.ts';

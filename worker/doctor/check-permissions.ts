@@ -1,9 +1,9 @@
 /** Checks the Kubernetes permissions of each feature, with access reviews. */
 import { findMissingPermissions, type KubernetesPermission } from '../../activities/kubernetes/api/permissions.ts';
 import type { KubernetesPort } from '../../activities/kubernetes/api/port.ts';
-import { type Feature, featureNames, listFeatures } from '../../config/features.ts';
 import { listRbac, type RbacObject } from '../../config/rbac.ts';
 import type { Cluster } from '../../config/schema.ts';
+import { type Feature, featureNames, listFeatures } from '../../contracts/features.ts';
 import { formatList } from '../../lib/text.ts';
 import { type Finding, fail, ok, runCheck, warn } from './finding.ts';
 

@@ -1,6 +1,7 @@
 /** Says which commands of docs/on-call.md would work, from the findings of the other checks. Pure. */
-import { expandFeatures, type Feature, listFeatures } from '../../config/features.ts';
+
 import type { Cluster } from '../../config/schema.ts';
+import { expandFeatures, type Feature, listFeatures } from '../../contracts/features.ts';
 import { formatList } from '../../lib/text.ts';
 import type { Permissions } from './check-permissions.ts';
 import type { Finding, RecoveryAnswer } from './finding.ts';

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import type { AccessEntry, EksApi, EksCluster } from '../../activities/aws/eks/port.ts';
 import { findServerContext } from '../../activities/kubernetes/client/client.ts';
 import { readEnvironment } from '../../config/environment/environment.ts';
-import { allGroups, type Feature, getGroup } from '../../config/features.ts';
 import type { Cluster } from '../../config/schema.ts';
+import { allGroups, type Feature, getGroup } from '../../contracts/features.ts';
 import { quote, quoteAll } from '../../lib/shell-quote.ts';
 
 /** `rekindle`, with the inventory unless that is the default one. */

@@ -6,7 +6,6 @@ import type { EksApi, EksCluster } from '../../activities/aws/eks/port.ts';
 import { connectReferencedResources } from '../../activities/aws/references/client.ts';
 import { getPrincipalArn } from '../../activities/kubernetes/client/eks-login.ts';
 import { getAwsAccess } from '../../config/aws-access.ts';
-import { type Feature, listFeatures } from '../../config/features.ts';
 import { renderRbac } from '../../config/rbac.ts';
 import {
   getDeployCommand,
@@ -18,6 +17,7 @@ import {
   type VeleroRole,
 } from '../../config/stack.ts';
 import { type VeleroIdentity, veleroServiceAccount } from '../../config/velero-chart.ts';
+import { type Feature, listFeatures } from '../../contracts/features.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { quote } from '../../lib/shell-quote.ts';
 import type { ClusterEntry, Discovery } from './discover.ts';

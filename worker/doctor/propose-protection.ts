@@ -1,5 +1,5 @@
 /** The critical namespaces, backup policy, RPO and scheduled check that `rekindle init` proposes. Pure. */
-import { listFeatures } from '../../config/features.ts';
+import { listFeatures } from '../../contracts/features.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 import { formatList } from '../../lib/text.ts';
 import type { ClusterEntry } from './discover.ts';

@@ -12,6 +12,7 @@ import {
 import { readKeyFile } from '../../config/keys/key-file.ts';
 import { findOffsiteAccess } from '../../config/offsite-access.ts';
 import type { Settings } from '../../config/settings.ts';
+import { findScenario } from '../../contracts/catalogue.ts';
 import { parseWorkflowId, type ReportStore } from '../../contracts/recovery/stored-report.ts';
 import { RekindleError } from '../../errors/rekindle-error.ts';
 
@@ -37,7 +38,7 @@ export function openReportStore(
   const listStandbys = (cluster: string, scenario: string): string[] =>
     Object.keys(inventory.clusters).filter(
       (name) =>
-        scenario === 'recovery-drill' &&
+        findScenario(scenario)?.kind === 'drill' &&
         findOffsiteAccess(inventory, cluster, name) !== undefined &&
         bucketOf(name).bucket !== bucketOf(cluster).bucket,
     );

@@ -33,5 +33,5 @@ async function load(slug: Slug): Promise<StartableScenario> {
   const contract: Contract = await import(`./${slug}/contract.ts`);
   const { inputSchema }: InputSchema = await import(`./${slug}/input-schema.ts`);
   const { workflowType, workflowId } = contract;
-  return { slug, summary: catalogue[slug], workflowType, workflowId, schema: inputSchema };
+  return { slug, summary: catalogue[slug].summary, workflowType, workflowId, schema: inputSchema };
 }

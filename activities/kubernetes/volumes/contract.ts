@@ -188,7 +188,13 @@ export interface DryRunOutcome {
   readonly isSkipped?: true;
   /** The number of dry runs. */
   readonly asked: number;
-  readonly refused: readonly { readonly change: string; readonly code: Code; readonly message: string }[];
+  readonly refused: readonly {
+    /** Of the object. Absent in reads of earlier releases. */
+    readonly kind?: string;
+    readonly change: string;
+    readonly code: Code;
+    readonly message: string;
+  }[];
   /** Changes that do not support a dry run, with reasons. */
   readonly unanswered: readonly string[];
 }

@@ -34,7 +34,7 @@ export async function dryRunChanges(
     // Strip the request prefix, which repeats the change.
     const message = problem.message.slice(problem.message.indexOf(': ') + 1, longestMessage).trim();
     if (/does not support dry run/.test(message)) unanswered.push(`${detail}: ${message}`);
-    else refused.push({ change: detail, code: problem.code, message });
+    else refused.push({ kind: change.kind.kind, change: detail, code: problem.code, message });
   }
   return { asked: changes.length, refused, unanswered };
 }

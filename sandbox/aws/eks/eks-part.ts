@@ -1,5 +1,5 @@
 /** Registers a cluster with the front's EKS API. */
-import { allGroups } from '../../../config/features.ts';
+import { allGroups } from '../../../contracts/features.ts';
 import { clusterServer } from '../../cluster/cluster-directory.ts';
 import { ensureClusterPki } from '../../cluster/pki.ts';
 import type { SandboxContext } from '../../context.ts';

@@ -11,7 +11,7 @@ import {
 } from '@kubernetes/client-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
-import { allGroups } from '../../../config/features.ts';
+import { allGroups } from '../../../contracts/features.ts';
 import type { HostDirectory } from '../../../sandbox/hosts/host-directory.ts';
 import { waitFor } from '../../../sandbox/processes/wait-for.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';

@@ -9,7 +9,7 @@ import { takeBackCreated } from '../../../activities/restore/apply/rollback.ts';
 import type { RestoreDependencies } from '../../../activities/restore/archive/dependencies.ts';
 import type { AppliedChunk, ApplyInput, PlannedObject } from '../../../activities/restore/core/contract.ts';
 import { resourceOf } from '../../../activities/restore/core/live-kinds.ts';
-import { surveyRestore } from '../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../activities/restore/survey/survey.ts';
 import { realPace } from '../../adapters/test-pace.ts';
 import { type BareCluster, openBareCluster } from '../../worlds/bare-cluster.ts';
 import { lists, place, SavedBackup } from '../../worlds/restores/saved-backup.ts';

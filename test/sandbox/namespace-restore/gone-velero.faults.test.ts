@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { kinds } from '../../../activities/kubernetes/api/kinds.ts';
 import { connectKubernetes } from '../../../activities/kubernetes/client/client.ts';
 import type { RestoreDependencies } from '../../../activities/restore/archive/dependencies.ts';
-import { surveyRestore } from '../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../activities/restore/survey/survey.ts';
 import { findBackup } from '../../../activities/restore/velero/find-backup.ts';
 import { createVeleroActivities } from '../../../activities/velero/api/activities.ts';
 import { groupsOf, workerKubeconfig, workerRightsPart } from '../../../sandbox/cluster/worker-rights.ts';

@@ -16,7 +16,9 @@ describe.each(scenarios)('$slug', ({ slug, summary, workflowType, workflowId, sc
     const path = `workflows/scenarios/${slug}/workflow.ts`;
     expect(workflowType).toBe(workflowTypeOf(slug));
     expect(workflowIndex('/w')).toContain(`import { ${workflowType} } from "/w/scenarios/${slug}/workflow.ts";\n`);
-    expect(parseSource(path, readRepositoryFile(path)).exportedValues).toEqual([workflowType]);
+    expect(parseSource(path, readRepositoryFile(path)).exportedValues).toEqual(
+      expect.arrayContaining([workflowType, 'scenario']),
+    );
   });
 
   it('has workflow ids that begin with its name and its cluster', () => {

@@ -208,15 +208,19 @@ const namedExports: Rule = (files) =>
     .filter(({ path, exportsEverything }) => area(path) === 'workflows' && exportsEverything)
     .map(({ path }) => `${path} has an "export *": nobody sees what it exports`);
 
-const oneWorkflow: Rule = (files) =>
-  files
-    .filter(({ path, exportedValues }) => isWorkflow(path) && exportedValues.length > 1)
-    .map(({ path }) => `${path} must export its workflow alone: every function that it exports becomes one`);
-
 const scenarioOf = (path: string) => slugs.find((slug) => path.startsWith(`workflows/scenarios/${slug}/`));
 
 /** Above the scenarios: it plans with them and starts none. */
 const plansOnly = /^workflows\/services\/readiness\//;
+
+/** The scenarios whose assessment or steps a scenario embeds. It may import any of their modules. */
+const buildsOn = {
+  'cluster-recovery': ['etcd-restore'],
+  'cross-cluster-restore': ['namespace-restore'],
+  'recovery-drill': ['cross-cluster-restore', 'namespace-restore'],
+  undo: ['volume-rebind'],
+  readiness: ['cross-cluster-restore', 'etcd-restore', 'zone-evacuation'],
+};
 
 /** `workflows/scenarios/index.ts` reads the catalogue; the engine and shared code import no scenario. */
 const scenariosApart: Rule = (files) =>
@@ -224,12 +228,20 @@ const scenariosApart: Rule = (files) =>
     files,
     (path) => area(path) === 'workflows',
     ({ target }, path) => {
-      const other = scenarioOf(target);
-      if (other === undefined || other === scenarioOf(path)) return false;
-      const knowsNone = scenarioOf(path) === undefined && !plansOnly.test(path);
-      return knowsNone || !/^workflows\/scenarios\/[^/]+\/(contract|part)\.ts$/.test(target);
+      const [own, other] = [plansOnly.test(path) ? 'readiness' : scenarioOf(path), scenarioOf(target)];
+      if (other === undefined || other === own || buildsOn[own]?.includes(other)) return false;
+      return own === undefined || !/^workflows\/scenarios\/[^/]+\/(contract|workflow)\.ts$/.test(target);
     },
-    'a scenario starts another by its contract.ts or takes its part.ts; what several do belongs to a domain, which knows no scenario',
+    "a scenario imports another's contract.ts or workflow.ts, unless it is listed in `buildsOn`; shared code imports no scenario",
+  );
+
+/** Only the engine and its flags know that a run may come from an earlier release. */
+const releasesApart: Rule = (files) =>
+  eachImport(
+    files,
+    (path) => /^workflows\/(scenarios|shared|services)\//.test(path),
+    ({ target }) => target.startsWith('workflows/engine/migration/'),
+    'name the difference in workflows/engine/flags.ts',
   );
 
 /** What passes through Temporal's history lies in one module of a system; the shapes of Kubernetes' own objects, which it may hold, beside the API. */
@@ -265,7 +277,11 @@ function findCircles(importsOf: ReadonlyMap<string, Iterable<string>>): Violatio
 }
 
 /** They load what each scenario has under a name that follows from the catalogue. */
-const byCatalogue: readonly string[] = ['workflows/scenarios/index.ts', 'client/runbook/procedures.ts'];
+const byCatalogue: readonly string[] = [
+  'workflows/scenarios/index.ts',
+  'client/runbook/procedures.ts',
+  'worker/direct/scenarios.ts',
+];
 
 const computedImports: Rule = (files) =>
   eachImport(
@@ -313,8 +329,8 @@ export const importRules = {
   schemasAtTheEdge,
   environment,
   namedExports,
-  oneWorkflow,
   scenariosApart,
+  releasesApart,
   oneContract,
   noCircles,
   noFolderCircles,

@@ -63,12 +63,14 @@ const breaches: Readonly<Record<keyof typeof importRules, readonly (readonly [pa
     ['sandbox/main.ts', 'export const all = { ...process.env };'],
   ],
   namedExports: [['workflows/scenarios/volume-rebind/steps.ts', "export * from './steps-ebs.ts';"]],
-  oneWorkflow: [['workflows/a/workflow.ts', 'export const limit = 3; export async function a() {}']],
+  releasesApart: [
+    ['workflows/scenarios/undo/decide.ts', "import { findMigration } from '../../engine/migration/migration.ts';"],
+  ],
   scenariosApart: [
     ['workflows/scenarios/etcd-backup/decide.ts', "import { members } from '../etcd-restore/assess.ts';"],
     ['workflows/scenarios/etcd-backup/decide.ts', "import type { Work } from '../etcd-restore/work.ts';"],
     ['workflows/shared/etcd/members.ts', "import type { Input } from '../../scenarios/etcd-restore/contract.ts';"],
-    ['workflows/services/readiness/assess.ts', "import { assess } from '../../scenarios/etcd-restore/assess.ts';"],
+    ['workflows/services/readiness/assess.ts', "import { assess } from '../../scenarios/volume-rebind/assess.ts';"],
   ],
   oneContract: [['workflows/etcd/a.ts', "import type { Machine } from '../../activities/autoscaling/port.ts';"]],
   noCircles: [['workflows/shared/etcd/members.ts', "import type { Member } from './members.ts';"]],
@@ -121,7 +123,7 @@ describe('each rule', () => {
 
   it('lets a scenario start another one, and take its part', () => {
     const text =
-      "import { a } from '../namespace-restore/contract.ts'; import { b } from '../namespace-restore/part.ts';";
+      "import { a } from '../namespace-restore/contract.ts'; import { b } from '../namespace-restore/workflow.ts';";
     expect(importRules.scenariosApart([parseSource('workflows/scenarios/etcd-restore/steps.ts', text)])).toEqual([]);
   });
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { allGroups } from '../../../config/features.ts';
+import { allGroups } from '../../../contracts/features.ts';
 import { readRepositoryFile } from '../architecture/source-file.ts';
 
 it('the chart offers every feature that has rights of its own', () => {

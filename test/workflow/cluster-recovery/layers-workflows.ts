@@ -1,4 +1,5 @@
 /** The real steps, checks and report of a recovery by layers, over recoveries of claims that do next to nothing. */
+
 import { proxyActivities } from '@temporalio/workflow';
 import type { RecoveryInput } from '../../../contracts/recovery/input.ts';
 import type { RecoveryResult } from '../../../contracts/recovery/result.ts';
@@ -8,7 +9,6 @@ import { runRecovery } from '../../../workflows/engine/run-recovery.ts';
 import type { Scenario } from '../../../workflows/engine/scenario.ts';
 import type { ClusterPlanData, ClusterStepState } from '../../../workflows/scenarios/cluster-recovery/model.ts';
 import { reportOf } from '../../../workflows/scenarios/cluster-recovery/report.ts';
-import { steps } from '../../../workflows/scenarios/cluster-recovery/steps.ts';
 import { checks } from '../../../workflows/scenarios/cluster-recovery/verify.ts';
 import type { VolumeRebindInput } from '../../../workflows/scenarios/volume-rebind/contract.ts';
 
@@ -97,7 +97,7 @@ const whole: Scenario<WholeInput, null, ClusterPlanData, ClusterStepState> = {
   }),
   scopes: () => [],
   memory: () => ({ ended: {}, through: [], times: {}, timeline: [] }),
-  steps,
+  steps: clusterRecovery.steps,
   verify: checks,
   report: reportOf,
 };

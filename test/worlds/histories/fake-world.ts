@@ -30,18 +30,19 @@ import { buildScenarioPlan } from '../../../workflows/engine/build-plan.ts';
 import { withDryRun } from '../../../workflows/engine/create-plan.ts';
 import { withOutline } from '../../../workflows/engine/outline.ts';
 import { readOnlyContext } from '../../../workflows/engine/scenario.ts';
-import { scenario as cleanup } from '../../../workflows/scenarios/cleanup/part.ts';
-import { scenario as crossCluster } from '../../../workflows/scenarios/cross-cluster-restore/part.ts';
+import { scenario as cleanup } from '../../../workflows/scenarios/cleanup/workflow.ts';
+import { scenario as crossCluster } from '../../../workflows/scenarios/cross-cluster-restore/workflow.ts';
+import { assess as assessRestore } from '../../../workflows/scenarios/namespace-restore/assess.ts';
 import { listSnapshotUndeleteSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/recycle-bin.ts';
 import { listClaimDataSteps } from '../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
-import * as restore from '../../../workflows/scenarios/namespace-restore/part.ts';
-import { scenario as undo } from '../../../workflows/scenarios/undo/part.ts';
-import { scenario as rebind, scenario as rebindScenario } from '../../../workflows/scenarios/volume-rebind/part.ts';
+import { decide as decideRestore } from '../../../workflows/scenarios/namespace-restore/decide.ts';
+import { scenario as restoreScenario } from '../../../workflows/scenarios/namespace-restore/workflow.ts';
+import { scenario as undo } from '../../../workflows/scenarios/undo/workflow.ts';
+import { scenario as rebind, scenario as rebindScenario } from '../../../workflows/scenarios/volume-rebind/workflow.ts';
 import { assess as assessZone } from '../../../workflows/scenarios/zone-evacuation/assess.ts';
 import { decide as decideZone } from '../../../workflows/scenarios/zone-evacuation/decide.ts';
 import { dryRunVolumes } from '../../../workflows/scenarios/zone-evacuation/guard-steps.ts';
-import { scenario as evacuation } from '../../../workflows/scenarios/zone-evacuation/part.ts';
-import { steps as listZoneSteps } from '../../../workflows/scenarios/zone-evacuation/steps.ts';
+import { scenario as evacuation } from '../../../workflows/scenarios/zone-evacuation/workflow.ts';
 import { listRestorePoints } from '../../../workflows/shared/restore-points/list-restore-points.ts';
 import { listMarkSteps } from '../../../workflows/shared/volumes/mark-copies.ts';
 import { listReplacementChecks } from '../../../workflows/shared/volumes/replaced.ts';
@@ -55,6 +56,7 @@ import { runSettings } from '../run-settings.ts';
 import { FakeDestination } from './fake-destination.ts';
 import type { Recovery, Scenario, Tool, World } from './oracle.ts';
 
+const restore = { assess: assessRestore, decide: decideRestore, scenario: restoreScenario };
 const settings = { ...runSettings, hasOffsiteCopies: true };
 const namespace = 'shop';
 const pvc = { namespace, name: 'data-db-0' };
@@ -893,9 +895,9 @@ export class FakeWorld implements World {
     const { zone } = this.ec2.volumes.get(await this.#volumeId());
     const input = { zone, addCapacity: false, zonalShift: false, ...options };
     const listSteps = (work, context, _facts, memory) =>
-      listZoneSteps(work, memory, context).filter(({ id }) =>
-        /^(stop-pods|snapshot-volumes|create-volumes|save-definitions|move-)/.test(id),
-      );
+      evacuation
+        .steps(work, memory, context)
+        .filter(({ id }) => /^(stop-pods|snapshot-volumes|create-volumes|save-definitions|move-)/.test(id));
     const recovery = await this.#recover(
       { assess: assessZone, decide: decideZone, dryRun: dryRunVolumes, scenario: evacuation },
       input,

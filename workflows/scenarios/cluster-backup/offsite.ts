@@ -100,6 +100,7 @@ export function offsiteSteps(
     return [
       {
         id: `copy-offsite-${index + 1}`,
+        label: 'Copy the backup off-site',
         title: `Copy the EBS snapshots and Velero files off-site${lock}`,
         ...{ target, effect: 'create', expectedSeconds: 600, skippable: true },
         async run() {
@@ -125,6 +126,7 @@ export function offsiteSteps(
       },
       {
         id: `expire-offsite-${index + 1}`,
+        label: 'Delete expired off-site copies',
         title: `Delete off-site copies older than ${plan.ttlHours} h, except locked ones and the last good one`,
         ...{ target, effect: 'delete', expectedSeconds: 5, skippable: true, undo: null },
         async run() {

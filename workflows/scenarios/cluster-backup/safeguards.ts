@@ -59,6 +59,7 @@ export function keepStep(
   return [
     {
       id: 'keep-last-copies',
+      label: 'Protect earlier backups',
       title: 'Extend the TTL of earlier backups if the new one is incomplete',
       target: `earlier backups of policy ${policy}`,
       ...{ effect: 'change', expectedSeconds: 1, skippable: true, undo: null, run },

@@ -8,7 +8,6 @@ import { getPollSeconds } from '../../engine/retries.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { formatBackupName } from './contract.ts';
 import type { BackupPlanData, BackupStepState, ClaimRoute } from './model.ts';
-import { offsiteSteps } from './offsite.ts';
 import {
   createBackup,
   ensureBackupSchedule,
@@ -19,78 +18,96 @@ import {
   readVeleroHealth,
   waitBackup,
 } from './proxies.ts';
-import { restoreTestStep } from './restore-test.ts';
-import { keepStep, waitForSnapshots } from './safeguards.ts';
+import { waitForSnapshots } from './safeguards.ts';
 
 /** Repeated Velero restarts during one backup point to a persistent problem. */
 const mostAttempts = 3;
 
-export function steps(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): readonly Step[] {
-  const { cluster, veleroNamespace, policy, volumePolicy, schedule } = work;
-  const { recoveryId, workflowId } = context;
+export function updateVolumePolicy(
+  { cluster, veleroNamespace, policy, volumePolicy }: BackupPlanData,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step {
   const place = { cluster, veleroNamespace, recoveryId, workflowId };
-  const common = { skippable: false, undo: null } as const;
-  return [
-    {
-      ...common,
-      id: 'volume-policy',
-      title: "Create or update Velero's volume policy",
-      target: `ConfigMap ${veleroNamespace}/${volumePolicy.name}`,
-      effect: 'change',
-      expectedSeconds: 1,
-      run: async () => (await ensureVolumePolicy({ ...place, policy, ...volumePolicy })).outcome,
+  return {
+    id: 'volume-policy',
+    label: 'Update the volume policy',
+    title: "Create or update Velero's volume policy",
+    target: `ConfigMap ${veleroNamespace}/${volumePolicy.name}`,
+    effect: 'change',
+    expectedSeconds: 1,
+    skippable: false,
+    undo: null,
+    run: async () => (await ensureVolumePolicy({ ...place, policy, ...volumePolicy })).outcome,
+  };
+}
+
+export function syncSchedule(
+  { cluster, veleroNamespace, policy, schedule }: BackupPlanData,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step {
+  const place = { cluster, veleroNamespace, recoveryId, workflowId };
+  return {
+    id: 'schedule',
+    label: 'Sync the Velero Schedule',
+    title:
+      schedule.spec === null
+        ? "Delete the policy's Velero Schedule, if it exists"
+        : "Create or update the policy's Velero Schedule",
+    target: `Schedule ${veleroNamespace}/${schedule.name}`,
+    effect: schedule.spec === null ? 'delete' : 'change',
+    expectedSeconds: 1,
+    skippable: true,
+    undo: null,
+    run: async () => (await ensureBackupSchedule({ ...place, policy, ...schedule })).outcome,
+  };
+}
+
+export function backUp(work: BackupPlanData, memory: BackupStepState, context: ScenarioContext): Step {
+  return {
+    id: 'backup',
+    title: 'Create the Velero Backup',
+    target: `${work.backupPrefix} of ${work.cluster}`,
+    effect: 'create',
+    expectedSeconds: 60,
+    skippable: false,
+    undo: null,
+    run: () => takeBackup(work, memory, context),
+  };
+}
+
+export function readBackup(
+  work: BackupPlanData,
+  memory: BackupStepState,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step {
+  const place = { cluster: work.cluster, veleroNamespace: work.veleroNamespace, recoveryId, workflowId };
+  return {
+    id: 'judge',
+    label: 'Check the backup',
+    title: "Read the backup's content and wait for its EBS snapshots",
+    target: 'the new backup',
+    effect: 'read',
+    expectedSeconds: 5,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const name = formatBackupName(work.backupPrefix, recoveryId, memory.attempt);
+      const outcome = await readBackupOutcome({ ...place, name });
+      memory.outcome = outcome;
+      const { completed, pending } = await waitForSnapshots(work.region, outcome.volumes);
+      memory.completedSnapshots = completed;
+      memory.pendingSnapshots = pending;
+      // A PVC that is missing from the backup may have been deleted after planning.
+      if (listPvcsNotInBackup(work.claims, outcome.volumes).length > 0) {
+        memory.gone = listDeletedPvcs(
+          work.claims,
+          outcome.volumes,
+          await readBackupStanding({ cluster: place.cluster, veleroNamespace: place.veleroNamespace }),
+        );
+      }
+      return `${plural(outcome.items, 'item')} in ${plural(outcome.namespaces.length, 'namespace')}, ${plural(outcome.volumes.length, 'volume')}`;
     },
-    {
-      ...common,
-      id: 'schedule',
-      title:
-        schedule.spec === null
-          ? "Delete the policy's Velero Schedule, if it exists"
-          : "Create or update the policy's Velero Schedule",
-      target: `Schedule ${veleroNamespace}/${schedule.name}`,
-      effect: schedule.spec === null ? 'delete' : 'change',
-      expectedSeconds: 1,
-      skippable: true,
-      run: async () => (await ensureBackupSchedule({ ...place, policy, ...schedule })).outcome,
-    },
-    {
-      ...common,
-      id: 'backup',
-      title: 'Create the Velero Backup',
-      target: `${work.backupPrefix} of ${cluster}`,
-      effect: 'create',
-      expectedSeconds: 60,
-      run: () => takeBackup(work, memory, context),
-    },
-    {
-      ...common,
-      id: 'judge',
-      title: "Read the backup's content and wait for its EBS snapshots",
-      target: 'the new backup',
-      effect: 'read',
-      expectedSeconds: 5,
-      run: async () => {
-        const name = formatBackupName(work.backupPrefix, recoveryId, memory.attempt);
-        const outcome = await readBackupOutcome({ ...place, name });
-        memory.outcome = outcome;
-        const { completed, pending } = await waitForSnapshots(work.region, outcome.volumes);
-        memory.completedSnapshots = completed;
-        memory.pendingSnapshots = pending;
-        // A PVC that is missing from the backup may have been deleted after planning.
-        if (listPvcsNotInBackup(work.claims, outcome.volumes).length > 0) {
-          memory.gone = listDeletedPvcs(
-            work.claims,
-            outcome.volumes,
-            await readBackupStanding({ cluster: place.cluster, veleroNamespace: place.veleroNamespace }),
-          );
-        }
-        return `${plural(outcome.items, 'item')} in ${plural(outcome.namespaces.length, 'namespace')}, ${plural(outcome.volumes.length, 'volume')}`;
-      },
-    },
-    ...keepStep(work, memory, context),
-    ...offsiteSteps(work, memory, context),
-    ...restoreTestStep(work, memory, context),
-  ];
+  };
 }
 
 /** If a Velero restart abandons the Backup, another one is created under a new name. */

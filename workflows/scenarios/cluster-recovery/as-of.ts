@@ -12,7 +12,9 @@ import type { PlanPreview } from '../../engine/preview-plan.ts';
 import { previewWithFacts } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { listEtcdSnapshots } from '../../shared/etcd/proxies.ts';
-import { scenario as etcdRestore, needsSnapshot, type RestoreFacts } from '../etcd-restore/part.ts';
+import { needsSnapshot } from '../etcd-restore/decide.ts';
+import type { RestoreFacts } from '../etcd-restore/model.ts';
+import { scenario as etcdRestore } from '../etcd-restore/workflow.ts';
 import { type ChildSpec, previewChild } from './children.ts';
 import type { ChildPreview } from './model.ts';
 

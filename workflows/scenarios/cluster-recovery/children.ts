@@ -2,15 +2,15 @@ import type { RunSettings } from '../../../contracts/recovery/input.ts';
 import { type PlanPreview, previewPlan } from '../../engine/preview-plan.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import * as etcdContract from '../etcd-restore/contract.ts';
-import { scenario as etcdRestore } from '../etcd-restore/part.ts';
+import { scenario as etcdRestore } from '../etcd-restore/workflow.ts';
 import * as namespaceContract from '../namespace-restore/contract.ts';
-import { scenario as namespaceRestore } from '../namespace-restore/part.ts';
+import { scenario as namespaceRestore } from '../namespace-restore/workflow.ts';
 import * as nodeContract from '../node-replacement/contract.ts';
-import { scenario as nodeReplacement } from '../node-replacement/part.ts';
+import { scenario as nodeReplacement } from '../node-replacement/workflow.ts';
 import * as volumeContract from '../volume-rebind/contract.ts';
-import { scenario as volumeRebind } from '../volume-rebind/part.ts';
+import { scenario as volumeRebind } from '../volume-rebind/workflow.ts';
 import * as zoneContract from '../zone-evacuation/contract.ts';
-import { scenario as zoneEvacuation } from '../zone-evacuation/part.ts';
+import { scenario as zoneEvacuation } from '../zone-evacuation/workflow.ts';
 
 /** A child recovery. Lower ranks start first. */
 export type ChildSpec = { readonly rank: number } & (

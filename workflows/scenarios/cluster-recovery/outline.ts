@@ -20,7 +20,7 @@ export function outlinePlan({ layers }: ClusterPlanData, facts: ClusterFacts): P
   }
   return {
     outline: { kind: 'cluster', children },
-    deletingSteps: planned.flatMap(({ plan }) => plan.deletingSteps ?? []),
+    children: planned.map(({ plan }) => plan),
     routine: planned.flatMap(({ id, plan }) =>
       [plan.recoveryPoint.basis, ...splitWarnings(plan).routine, ...splitLosses(plan).routine].map(
         (line) => `${id}: ${line}`,

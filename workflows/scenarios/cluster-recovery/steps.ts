@@ -16,51 +16,63 @@ import { type OpenChildren, runChildren } from './run-children.ts';
 /** The ETA estimate for a layer that is not planned yet. */
 const unknownSeconds = 300;
 
-const layerTitles: Readonly<Record<Layer, string>> = {
-  'control-plane': 'Recover the control plane (may replace etcd data with a snapshot)',
-  nodes: 'Replace dead nodes (terminates their instances and force-deletes their pods)',
-  data: 'Restore lost volumes (deletes and recreates their PVCs and PVs)',
-  applications: 'Restore deleted critical namespaces from the latest backup',
+const layerSteps: Readonly<Record<Layer, Required<Pick<Step, 'label' | 'title'>>>> = {
+  'control-plane': {
+    label: 'Recover the control plane',
+    title: 'Recover the control plane (may replace etcd data with a snapshot)',
+  },
+  nodes: {
+    label: 'Recover the nodes',
+    title: 'Replace dead nodes (terminates their instances and force-deletes their pods)',
+  },
+  data: { label: 'Recover the volumes', title: 'Restore lost volumes (deletes and recreates their PVCs and PVs)' },
+  applications: {
+    label: 'Recover the namespaces',
+    title: 'Restore deleted critical namespaces from the latest backup',
+  },
 };
 
-/** One step for each layer. Its child recoveries have their own rollbacks and reports. */
-export function steps(work: ClusterPlanData, memory: ClusterStepState, context: ScenarioContext): readonly Step[] {
-  const open: OpenChildren = new Map();
-  const getContext = (layer: Layer): ScenarioContext => ({
-    ...context,
-    report: (detail) => context.report(detail, layer),
-    partBegun: (workflowId) => context.partBegun(workflowId, layer),
-  });
+/** Empty if the plan leaves the layer out. Its child recoveries have their own rollbacks and reports. */
+export function recoverLayer(name: Layer, run: LayerRun): Step[] {
+  const { work, memory, context } = run;
+  const index = work.layers.findIndex(({ layer }) => layer === name);
+  const [layer, below] = [work.layers[index], work.layers[index - 1]];
+  if (layer === undefined) return [];
   // Everything needs the control plane, and `approveEach` promises one layer at a time.
-  const overlaps = (below: LayerPlanData | undefined): boolean =>
-    below !== undefined && below.layer !== 'control-plane' && work.approval !== 'each';
-  return work.layers.map(
-    (layer, index): Step => ({
-      ...(overlaps(work.layers[index - 1]) && { concurrent: true }),
-      id: layer.layer,
+  const overlaps = below !== undefined && below.layer !== 'control-plane' && work.approval !== 'each';
+  const own: ScenarioContext = {
+    ...context,
+    report: (detail) => context.report(detail, name),
+    partBegun: (workflowId) => context.partBegun(workflowId, name),
+  };
+  return [
+    {
+      id: name,
+      label: layerSteps[name].label,
       title: getTitle(layer),
       target: targetOf(layer),
       effect: layer.parts?.length === 0 ? 'read' : 'change',
       expectedSeconds: expectedOf(layer),
+      ...(overlaps && { concurrent: true }),
       skippable: true,
       undo: {
         kind: 'revert',
-        title: `Cancel the recovery of the ${layerNames[layer.layer]}`,
-        run: async () => describeCancelledLayer(layer.layer, memory),
+        title: `Cancel the recovery of the ${layerNames[name]}`,
+        run: async () => describeCancelledLayer(name, memory),
       },
-      run: () => recover(layer, { work, memory, open, context: getContext(layer.layer) }),
-    }),
-  );
+      run: () => recover(layer, { ...run, context: own }),
+    },
+  ];
 }
 
 function getTitle(layer: LayerPlanData): string {
-  const title = layerTitles[layer.layer];
+  const { title } = layerSteps[layer.layer];
   if (!hasEvacuation(layer)) return title;
   const evacuate = 'Evacuate the impaired zone (force-deletes its pods and moves its PVCs to new volumes)';
   return layer.parts?.every(({ part }) => part.slug === 'zone-evacuation') ? evacuate : `${evacuate}. ${title}`;
 }
 
-interface LayerRun {
+export interface LayerRun {
   readonly work: ClusterPlanData;
   readonly memory: ClusterStepState;
   readonly context: ScenarioContext;
@@ -231,6 +243,7 @@ export function planOfLayer(layer: Layer, seen: readonly ChildPreview[]): Plan {
   const steps = parts.map(({ part, expectedSeconds }) => ({
     id: startOf(part).workflowId,
     title: `Run ${part.slug}`,
+    label: `Run ${part.slug}`,
     target: startOf(part).workflowId,
     effect: 'change' as const,
     undo: 'handled by the child recovery',

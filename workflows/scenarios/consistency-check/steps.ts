@@ -30,7 +30,11 @@ const maxConcurrentChecks = 4;
 export const stepId = (index: number): string => `check-${index + 1}`;
 
 /** One step per check. A step also starts the next few checks, but waits only for its own. */
-export function steps(work: CheckPlanData, memory: CheckStepState, { recoveryId }: ScenarioContext): readonly Step[] {
+export function runChecks(
+  work: CheckPlanData,
+  memory: CheckStepState,
+  { recoveryId }: ScenarioContext,
+): readonly Step[] {
   const { checks } = work;
   const running = new Map<string, Promise<CheckAnswer | null>>();
   const start = (index: number): Promise<CheckAnswer | null> => {
@@ -44,29 +48,25 @@ export function steps(work: CheckPlanData, memory: CheckStepState, { recoveryId 
     running.set(id, answer);
     return answer;
   };
-  return [
-    ...(work.afterRestore ? [createInitializationStep(work)] : []),
-    ...checks.map(
-      (check, index): Step => ({
-        id: stepId(index),
-        title: `Check ${check.name}`,
-        target: placeOf(check),
-        effect: 'read',
-        expectedSeconds: 10,
-        skippable: true,
-        undo: null,
-        run: async () => {
-          for (let next = index; next < Math.min(index + maxConcurrentChecks, checks.length); next += 1) {
-            if (!(stepId(next) in memory.answers)) void start(next);
-          }
-          const answer = await start(index);
-          memory.answers[stepId(index)] = answer;
-          return evaluateCheck(check, answer, null).detail;
-        },
-      }),
-    ),
-    ...(work.record ? [record(work, memory, recoveryId)] : []),
-  ];
+  return checks.map(
+    (check, index): Step => ({
+      id: stepId(index),
+      title: `Check ${check.name}`,
+      target: placeOf(check),
+      effect: 'read',
+      expectedSeconds: 10,
+      skippable: true,
+      undo: null,
+      run: async () => {
+        for (let next = index; next < Math.min(index + maxConcurrentChecks, checks.length); next += 1) {
+          if (!(stepId(next) in memory.answers)) void start(next);
+        }
+        const answer = await start(index);
+        memory.answers[stepId(index)] = answer;
+        return evaluateCheck(check, answer, null).detail;
+      },
+    }),
+  );
 }
 
 function run(
@@ -83,7 +83,7 @@ function run(
   });
 }
 
-function createInitializationStep({ cluster, region, namespace, checks }: CheckPlanData): Step {
+export function waitUntilInitialized({ cluster, region, namespace, checks }: CheckPlanData): Step {
   const claims = [...new Set(checks.flatMap((check) => check.claims))];
   return {
     id: 'wait-initialized',
@@ -98,7 +98,7 @@ function createInitializationStep({ cluster, region, namespace, checks }: CheckP
 }
 
 /** Records only checks that found no loss or damage. Otherwise the baseline would hide the loss permanently. */
-function record(work: CheckPlanData, memory: CheckStepState, recoveryId: string): Step {
+export function recordBaseline(work: CheckPlanData, memory: CheckStepState, { recoveryId }: ScenarioContext): Step {
   const { cluster, region, artefactBucket: bucket, checks } = work;
   return {
     id: 'record-baseline',

@@ -6,10 +6,18 @@ import { assess } from './assess.ts';
 import type { ConsistencyCheckInput } from './contract.ts';
 import { decide, identifyPlan } from './decide.ts';
 import type { CheckFacts, CheckPlanData, CheckStepState } from './model.ts';
-import { steps } from './steps.ts';
+import { recordBaseline, runChecks, waitUntilInitialized } from './steps.ts';
 import { verify } from './verify.ts';
 
-const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckPlanData, CheckStepState> = {
+/** Checks databases and services, and compares their counts with a baseline or records one. */
+export async function consistencyCheck(
+  input: ConsistencyCheckInput,
+  carry?: ContinueAsNewState,
+): Promise<RecoveryResult> {
+  return runRecovery(scenario, input, carry);
+}
+
+export const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckPlanData, CheckStepState> = {
   slug: 'consistency-check',
   target: ({ cluster, namespace }) => (namespace === undefined ? `data of ${cluster}` : `data of ${namespace}`),
   assess,
@@ -17,13 +25,10 @@ const scenario: Scenario<ConsistencyCheckInput, CheckFacts, CheckPlanData, Check
   identify: identifyPlan,
   scopes: ({ namespace, afterRestore }) => (afterRestore ? [] : [`consistency/${namespace ?? ''}`]),
   memory: () => ({ answers: {}, baseline: null }),
-  steps,
+  steps: (plan, state, context) => [
+    ...(plan.afterRestore ? [waitUntilInitialized(plan)] : []),
+    ...runChecks(plan, state, context),
+    ...(plan.record ? [recordBaseline(plan, state, context)] : []),
+  ],
   verify,
 };
-
-export async function consistencyCheck(
-  input: ConsistencyCheckInput,
-  carry?: ContinueAsNewState,
-): Promise<RecoveryResult> {
-  return runRecovery(scenario, input, carry);
-}

@@ -20,7 +20,8 @@ import {
 import { chooseEngineOptions, pickDataOptions } from '../../shared/velero/selection.ts';
 import { checkPlacement } from '../../shared/volumes/placement.ts';
 import { findSnapshots } from '../../shared/volumes/proxies.ts';
-import { assessClaimData, findEarlierState } from '../namespace-restore/part.ts';
+import { assessClaimData } from '../namespace-restore/claim-data/verify.ts';
+import { findEarlierState } from '../namespace-restore/earlier-state.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import { decide } from './decide.ts';
 import { type CrossFacts, getStore } from './model.ts';

@@ -3,7 +3,7 @@
 import type { PendingRestore } from '../../../activities/restore/cross-cluster/contract.ts';
 import { quote } from '../../../lib/shell-quote.ts';
 import { plural } from '../../../lib/text.ts';
-import type { RestorePlanData } from '../namespace-restore/part.ts';
+import type { RestorePlanData } from '../namespace-restore/model.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 
 type RestoreInput = PendingRestore['input'];

@@ -20,7 +20,7 @@ import type { Finding } from '../../../contracts/recovery/result.ts';
 import type { BaselinesOfData } from '../../shared/database-checks/baselines.ts';
 import type { HealthVerdict } from '../../shared/velero/health.ts';
 import type { VolumeReplacement } from '../../shared/volumes/replacement.ts';
-import type { ClaimDataFacts, RestorePlanData, RestoreStepState } from '../namespace-restore/part.ts';
+import type { ClaimDataFacts, RestorePlanData, RestoreStepState } from '../namespace-restore/model.ts';
 
 /** The input of `decide`. */
 export interface CrossFacts extends ClaimDataFacts {

@@ -1,6 +1,6 @@
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { PlanOutline } from '../../engine/scenario.ts';
-import { outlinePlan as outlineRestore } from '../namespace-restore/part.ts';
+import { outlinePlan as outlineRestore } from '../namespace-restore/outline.ts';
 import type { CrossClusterRestoreInput } from './contract.ts';
 import type { CrossFacts, CrossPlanData } from './model.ts';
 import { listRemainingTasks } from './offsite.ts';

@@ -1,10 +1,7 @@
 import { plural } from '../../../lib/text.ts';
-import { withMeasuredDuration } from '../../engine/eta.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { createIngressClassStep, needsVelero, steps as restoreSteps } from '../namespace-restore/part.ts';
+import { createIngressClassStep } from '../namespace-restore/neutralised.ts';
 import type { CrossPlanData, CrossStepState } from './model.ts';
-import { listMoveSteps } from './move/steps.ts';
-import { toMovedSet } from './move-volumes.ts';
 import {
   ensureReadOnlyLocation,
   limits,
@@ -13,22 +10,9 @@ import {
   removeReadOnlyLocation,
   waitBackupSynced,
 } from './proxies.ts';
-import { sharingSteps } from './share-snapshots.ts';
-
-/** Adds the source's bucket as a read-only storage location, then continues as namespace-restore does. */
-export function steps(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
-  if (work.kind === 'promote') return [promoteStep(work, memory, context)];
-  if (work.kind === 'move') return listMoveSteps(work, memory, context);
-  return [
-    ...(needsVelero(work.restore) ? locationSteps(work, context) : []),
-    ...neutralisationSteps(work, context),
-    ...sharingSteps(work, context),
-    ...restoreSteps(work.restore, memory, context, work.moves.map(toMovedSet)),
-  ].map((step) => withMeasuredDuration(step, work.rehearsed));
-}
 
 /** Neither step is undone: restored objects can outlive a cancel, and then still need both. */
-function neutralisationSteps(
+export function prepareNeutralisation(
   { restore, needsIngressClass, followUp }: CrossPlanData & { kind: 'restore' },
   context: ScenarioContext,
 ): readonly Step[] {
@@ -62,6 +46,7 @@ export function locationSteps(
   return [
     {
       id: 'location',
+      label: 'Add the backup location',
       title: `Add the ${offsite ? 'off-site' : 'source’s'} bucket as a read-only backup storage location`,
       target: `BackupStorageLocation ${veleroNamespace}/${name} for s3://${store.bucket}`,
       effect: 'create',
@@ -76,6 +61,7 @@ export function locationSteps(
     },
     {
       id: 'sync',
+      label: 'Sync the backup',
       title: 'Wait until Velero has synced the backup',
       target: `Backup ${veleroNamespace}/${backup}`,
       effect: 'read',
@@ -90,13 +76,14 @@ export function locationSteps(
   ];
 }
 
-function promoteStep(
+export function promoteRestore(
   { cluster, objects }: CrossPlanData & { kind: 'promote' },
   memory: CrossStepState,
   { recoveryId, workflowId }: ScenarioContext,
 ): Step {
   return {
     id: 'promote',
+    label: 'Activate the application',
     title: 'Re-enable the neutralised CronJobs, load balancers, Ingresses, DNS records and replicas',
     target: `${plural(objects.length, 'object')} in ${cluster}`,
     effect: 'change',

@@ -2,10 +2,10 @@ import type { NeutralisedObject } from '../../../activities/restore/cross-cluste
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { plural } from '../../../lib/text.ts';
 import type { Check, ScenarioContext } from '../../engine/scenario.ts';
-import { checks as restoreChecks } from '../namespace-restore/part.ts';
+import { checks as restoreChecks } from '../namespace-restore/verify.ts';
 import { adviseRestoring, describePending } from './held-back.ts';
 import type { CrossPlanData, CrossStepState } from './model.ts';
-import { listMoveChecks } from './move/steps.ts';
+import { listMoveChecks } from './move/verify.ts';
 import { listNeutralised } from './proxies.ts';
 
 export function verify(work: CrossPlanData, memory: CrossStepState, context: ScenarioContext): readonly Check[] {

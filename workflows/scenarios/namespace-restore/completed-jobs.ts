@@ -22,6 +22,7 @@ export function listCompletedJobSteps(work: RestorePlanData, context: ScenarioCo
   return [
     {
       id: 'restore-completed-jobs',
+      label: 'Restore the completed Jobs',
       title: 'Restore Jobs that had succeeded as completed, without running them',
       target: formatList(completedJobs.map(nameJob)),
       effect: 'create',

@@ -48,6 +48,7 @@ export function applyStep(
 ): Step {
   return {
     id: 'apply-objects',
+    label: 'Restore the objects',
     title:
       work.existing === 'keep'
         ? 'Create the missing objects'

@@ -99,6 +99,7 @@ function createRestartStep(
   };
   return {
     id: 'restart-workloads',
+    label: 'Restart the workloads',
     title: 'Restart the pods that read a reverted Secret or ConfigMap, one at a time per workload',
     target: formatList(readers.map(nameOf)),
     effect: 'change',

@@ -15,11 +15,13 @@ import { dependentsName, directName } from './restore-object.ts';
 
 const phases = {
   dependencies: {
+    label: 'Restore the dependencies',
     title: 'Restore the permissions, classes and other objects outside the namespaces',
     undo: 'Delete the created ones, unless restored objects remain',
     getRestoreName: directName,
   },
   dependents: {
+    label: 'Restore the dependent objects',
     title: 'Restore the webhooks, APIServices and custom resources outside the namespaces',
     undo: 'Delete the created ones',
     getRestoreName: dependentsName,
@@ -82,6 +84,7 @@ export function listOutsideSteps(
   return [
     {
       id: `restore-${phase}`,
+      label: phases[phase].label,
       title: phases[phase].title,
       target: `${formatList(parts.names, 3)} in ${work.cluster}`,
       effect: 'create',

@@ -80,6 +80,7 @@ function createDeletionSteps(
       title: remove,
       target,
       effect: 'delete',
+      undoRecreates: true,
       expectedSeconds: 5,
       skippable: false,
       undo: {
@@ -105,6 +106,7 @@ function createDeletionSteps(
 export function createSaveUpdatedStep(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): Step {
   return {
     id: 'save-updated',
+    label: 'Save the current objects',
     title: 'Save the current definitions of the objects to overwrite',
     target: `the changed objects in ${work.cluster}`,
     effect: 'create',
@@ -168,6 +170,7 @@ export function listManagerSteps(work: RestorePlanData, context: ScenarioContext
   return [
     {
       id: 'restore-field-managers',
+      label: 'Restore the field managers',
       title: 'Restore the field managers, for the next server-side apply',
       target: `the updated objects in ${work.cluster}`,
       effect: 'change',

@@ -23,6 +23,7 @@ export function listRolloutSteps({ cluster, rollouts }: RestorePlanData): Step[]
   return [
     {
       id: 'replace-outdated-pods',
+      label: 'Delete the outdated pods',
       title: 'Delete the pods of the reverted release that their controllers do not replace',
       target: formatList(rollouts.map(describeObject)),
       effect: 'change',

@@ -105,6 +105,7 @@ export function verifyFileSteps({ cluster, files = [] }: RestorePlanData, contex
     const target = `files of PVC ${from.namespace}/${claim}`;
     return {
       id: `verify-files-${index + 1}`,
+      label: 'Verify the file-system backup',
       title: 'Verify the file-system backup by reading it in a scratch namespace',
       ...{ target, effect: 'create', expectedSeconds: stagingSeconds(from.sizeBytes), skippable: false },
       undo: stagingUndo(place),

@@ -1,8 +1,5 @@
-import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step, StepUndo } from '../../engine/scenario.ts';
-import { listArchiveRecordSteps } from '../../shared/operators/databases.ts';
-import { listSecretRestartSteps } from '../../shared/secrets/steps.ts';
 import {
   holdWebhooks,
   judgeRestored,
@@ -13,86 +10,28 @@ import {
   settleRestores,
   waitRestoredReady,
 } from '../../shared/velero/proxies.ts';
-import { listMarkSteps } from '../../shared/volumes/mark-copies.ts';
-import { listPeerSnapshotSteps } from '../../shared/volumes/peer-snapshots.ts';
-import { listSnapshotUndeleteSteps } from './claim-data/recycle-bin.ts';
-import { listClaimDataSteps } from './claim-data/steps.ts';
-import { listCompletedJobSteps } from './completed-jobs.ts';
-import { applyStep, buildListInput, ownersStep } from './direct-steps.ts';
-import { listFinishSteps } from './finish-steps.ts';
+import { buildListInput } from './direct-steps.ts';
 import type { RestorePlanData, RestoreStepState, RestoreWave } from './model.ts';
 import { locateList } from './model.ts';
-import { createIngressClassStep } from './neutralised.ts';
-import { withGitOpsPaused } from './pause-gitops.ts';
-import { listBackendSteps, listOutsideSteps } from './requirements.ts';
 import { listVeleroModifiers, modifiersName } from './restore-object.ts';
-import { listDeletionSteps, listHelmSteps, listManagerSteps } from './rollback-steps.ts';
-import { listRolloutSteps } from './rollout-steps.ts';
-import { runRestore, verifyFileSteps } from './run-restore.ts';
-
-/** Bypasses unreachable webhooks, deletes the objects to recreate, restores each wave, and compares the result. */
-export function steps(
-  work: RestorePlanData,
-  memory: RestoreStepState,
-  context: ScenarioContext,
-  otherSets: readonly VolumeSet[] = [],
-): readonly Step[] {
-  const moved = (work.databases ?? []).flatMap(({ database, hasNewArchive }) => (hasNewArchive ? database : []));
-  return [
-    ...verifyFileSteps(work, context),
-    ...listPeerSnapshotSteps(work, memory, context),
-    ...(work.neutralisedCopy?.needsIngressClass ? [createIngressClassStep(work.cluster, context)] : []),
-    ...listArchiveRecordSteps(work.cluster, moved, context),
-    ...(work.webhooks.length > 0 ? [bypassWebhooksStep(work, context)] : []),
-    ...(listVeleroModifiers(work).length > 0 && needsVelero(work) ? [modifiersStep(work, context)] : []),
-    ...listOutsideSteps('dependencies', work, memory, context),
-    ...withGitOpsPaused(work, memory, context, (watched) => listWritingSteps(work, memory, watched, otherSets)),
-    ...listCompletedJobSteps(work, context),
-    compareObjectsStep(work, memory, context),
-    ...listRolloutSteps(work),
-    ...listFinishSteps(work, memory, context),
-    ...listSecretRestartSteps(work, memory),
-    // A backend may become ready only after its hook or restart.
-    ...listBackendSteps(work),
-    ...listOutsideSteps('dependents', work, memory, context),
-    ...listManagerSteps(work, context),
-    ...listMarkSteps(work, memory, context),
-    ...(work.webhooks.some(({ blocksControllers }) => blocksControllers) ? [waitForPodsStep(work)] : []),
-  ];
-}
-
-function listWritingSteps(
-  work: RestorePlanData,
-  memory: RestoreStepState,
-  context: ScenarioContext,
-  otherSets: readonly VolumeSet[],
-): readonly Step[] {
-  const objectSteps = [
-    ...listDeletionSteps(work, memory, context),
-    ...work.waves.map((wave, index) => restoreStep(work, memory, context, index, wave)),
-    ...(work.direct === undefined ? [] : [applyStep(work, work.direct, memory, context)]),
-    ...laterWaves(work).map((wave, index) => restoreStep(work, memory, context, work.waves.length + index, wave)),
-    ...(work.direct === undefined || work.direct.owned === 0 ? [] : [ownersStep(work, work.direct, context)]),
-  ];
-  return [
-    ...listSnapshotUndeleteSteps(work),
-    ...listClaimDataSteps(work, memory, context, objectSteps, otherSets),
-    ...listHelmSteps(work, memory, context),
-  ];
-}
+import { runRestore } from './run-restore.ts';
 
 export function needsVelero(work: RestorePlanData): boolean {
-  return work.waves.length + laterWaves(work).length > 0;
+  return work.waves.length + listLaterWaves(work).length > 0;
 }
 
-function laterWaves({ direct }: RestorePlanData): readonly RestoreWave[] {
+export function listLaterWaves({ direct }: RestorePlanData): readonly RestoreWave[] {
   return direct?.later ?? [];
 }
 
-function bypassWebhooksStep({ cluster, webhooks }: RestorePlanData, { recoveryId, workflowId }: ScenarioContext): Step {
+export function bypassWebhooks(
+  { cluster, webhooks }: RestorePlanData,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step {
   const input = { cluster, webhooks, recoveryId, workflowId };
   return {
     id: 'hold-webhooks',
+    label: 'Bypass unreachable webhooks',
     title: `Bypass admission control: temporarily set failurePolicy: Ignore on ${plural(webhooks.length, 'unreachable webhook')}`,
     target: [...new Set(webhooks.map(({ configuration }) => configuration))].join(', '),
     effect: 'change',
@@ -104,7 +43,7 @@ function bypassWebhooksStep({ cluster, webhooks }: RestorePlanData, { recoveryId
 }
 
 /** Webhooks are re-enabled after the last step. A webhook whose own pod does not exist by then would reject that pod for good. */
-function waitForPodsStep({
+export function waitForPods({
   cluster,
   region,
   artefactBucket: bucket,
@@ -114,6 +53,7 @@ function waitForPodsStep({
 }: RestorePlanData): Step {
   return {
     id: 'wait-for-pods',
+    label: 'Wait for the pods',
     title: 'Wait for the pods to start before the admission webhooks are re-enabled',
     target: `workloads in ${cluster}`,
     effect: 'read',
@@ -133,12 +73,13 @@ function waitForPodsStep({
   };
 }
 
-function modifiersStep(work: RestorePlanData, { recoveryId, workflowId }: ScenarioContext): Step {
+export function createModifiers(work: RestorePlanData, { recoveryId, workflowId }: ScenarioContext): Step {
   const { cluster, veleroNamespace } = work;
   const name = modifiersName(recoveryId);
   const input = { cluster, veleroNamespace, name, rules: listVeleroModifiers(work), recoveryId, workflowId };
   return {
     id: 'put-modifiers',
+    label: 'Create the modifiers',
     title: 'Create the Velero resource modifiers',
     target: `ConfigMap ${veleroNamespace}/${name}`,
     effect: 'create',
@@ -160,7 +101,7 @@ const partNames = {
   rest: '',
 } as const;
 
-function restoreStep(
+export function restoreWave(
   work: RestorePlanData,
   memory: RestoreStepState,
   context: ScenarioContext,
@@ -169,6 +110,7 @@ function restoreStep(
 ): Step {
   return {
     id: `restore-${index + 1}`,
+    label: 'Run the Velero Restore',
     title: 'Run a Velero Restore and wait for it to finish',
     target: `${wave.resources === undefined ? partNames[wave.part ?? 'rest'] : `${wave.resources.join(', ')} in `}${wave.namespaces === null ? `backup ${work.backup}` : `namespaces ${wave.namespaces.join(', ')}`}`,
     effect: 'create',
@@ -220,10 +162,11 @@ function createRestoreUndo(
   };
 }
 
-function compareObjectsStep(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): Step {
+export function compareWithBackup(work: RestorePlanData, memory: RestoreStepState, context: ScenarioContext): Step {
   const { veleroNamespace, backup, store, content, modifiers, compareNodePorts: nodePorts = false } = work;
   return {
     id: 'judge-objects',
+    label: 'Compare with the backup',
     title: 'Compare every object in the cluster with the backup',
     target: `${plural(work.list.objects, 'object')} in ${work.cluster}`,
     effect: 'read',

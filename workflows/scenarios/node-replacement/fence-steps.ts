@@ -19,6 +19,7 @@ export function createFenceSteps(work: ReplacementPlanData, context: ScenarioCon
   return [
     {
       id: 'fence-unreplaced',
+      label: 'Force-delete the pods',
       title: 'Apply the out-of-service taint to force-delete pods and detach volumes',
       target: formatList(nodes.map(({ node }) => node)),
       effect: 'delete',
@@ -48,6 +49,7 @@ export function createRescheduleSteps(work: ReplacementPlanData): readonly Step[
   return [
     {
       id: 'wait-rescheduled',
+      label: 'Wait for the pods',
       title: 'Wait until the displaced pods are Ready on other nodes',
       target: `pods of ${formatList(work.fenced.map(({ node }) => node))}`,
       effect: 'read',

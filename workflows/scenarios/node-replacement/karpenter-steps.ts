@@ -2,6 +2,7 @@
 
 import type { NodeClaimRef } from '../../../activities/kubernetes/karpenter/contract.ts';
 import type { NodeRef, WorkloadStatus } from '../../../activities/kubernetes/nodes/contract.ts';
+import { deletions } from '../../../contracts/recovery/plan.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
@@ -34,6 +35,7 @@ export function createPauseSteps({ cluster, karpenter }: ReplacementPlanData, { 
   return [
     {
       id: 'pause-consolidation',
+      label: 'Pause Karpenter consolidation',
       title: 'Pause Karpenter consolidation and drift (add a disruption budget of 0 nodes)',
       target: `NodePool ${formatList(nodePools)}`,
       effect: 'change',
@@ -77,6 +79,9 @@ function createWaveSteps(
   return [
     {
       id: `fence-karpenter-${number}`,
+      label: 'Force-delete the pods',
+      deletes: deletions.podsOfDeadNodes,
+      isOfWave: true,
       title: `${wave}: apply the out-of-service taint to force-delete pods and detach volumes`,
       target: formatList(nodes.map(({ node }) => node)),
       effect: 'delete',
@@ -106,6 +111,9 @@ function createWaveSteps(
     },
     {
       id: `delete-nodeclaims-${number}`,
+      label: 'Delete the NodeClaims',
+      deletes: deletions.instances,
+      isOfWave: true,
       title: `${wave}: delete the NodeClaims, so that Karpenter terminates the instances`,
       target,
       effect: 'delete',
@@ -140,6 +148,8 @@ async function saveNodeClaims(
 function createRemovalStep(work: ReplacementPlanData, nodes: readonly NodeClaimRef[], context: ScenarioContext): Step {
   return {
     id: 'wait-nodeclaims',
+    label: 'Wait for Karpenter',
+    deletes: deletions.instances,
     title: 'Wait until Karpenter has terminated the instances and removed the NodeClaims',
     target: `NodeClaim ${formatList(nodes.map(({ nodeClaim }) => nodeClaim))}`,
     effect: 'delete',
@@ -164,6 +174,7 @@ function createRescheduleSteps(work: ReplacementPlanData, karpenter: KarpenterPl
   return [
     {
       id: 'wait-karpenter-pods',
+      label: 'Wait for the pods',
       title: 'Wait until the displaced pods are Ready on other nodes',
       target: formatList(karpenter.workloads.map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`)),
       effect: 'read',

@@ -1,58 +1,23 @@
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { createFenceSteps, createRescheduleSteps } from './fence-steps.ts';
-import { createKarpenterSteps, createPauseSteps } from './karpenter-steps.ts';
 import { waitForReplacements } from './launches.ts';
 import { listDestroyed } from './local-plan.ts';
-import {
-  type GroupPlan,
-  listWaveNodes,
-  type ReplacementPlanData,
-  type ReplacementStepState,
-  type Wave,
-} from './model.ts';
+import { type GroupPlan, listWaveNodes, type ReplacementPlanData, type ReplacementStepState } from './model.ts';
 import { holdGroups, raiseCapacity, releaseGroups } from './proxies.ts';
-import { createReleaseSteps } from './terminated.ts';
-import { identityOf, waveSteps } from './wave-steps.ts';
+import { identityOf } from './wave-steps.ts';
 
-/**
- * Suspends the groups' own replacement. Each wave then launches capacity, fences the old nodes meanwhile or drains them
- * afterwards, and then terminates them. Waves are sequential, so instances that do not join stop the run if pods need them.
- * Fence-only nodes follow the dead waves, which provide capacity for their pods, and precede the drains, which a
- * PodDisruptionBudget would block while those pods are down. Karpenter's nodes are the last of the dead ones, because
- * its controller usually runs on the others.
- */
-export function steps(
-  work: ReplacementPlanData,
-  memory: ReplacementStepState,
-  context: ScenarioContext,
-): readonly Step[] {
-  const listWaveSteps = (kind: Wave['kind']): readonly Step[] =>
-    work.waves.flatMap((wave, index) => (wave.kind === kind ? waveSteps(work, index, memory, context) : []));
-  return [
-    ...(work.groups.length === 0 ? [] : [suspendGroupsStep(work, memory, context)]),
-    ...(work.unresized === undefined ? [] : [tagGroupsStep(work, work.unresized, context)]),
-    ...createPauseSteps(work, context),
-    // Concurrently with the first launch.
-    ...listWaveSteps('dead').toSpliced(1, 0, ...createReleaseSteps(work, context)),
-    ...createFenceSteps(work, context),
-    ...createKarpenterSteps(work, context),
-    ...listWaveSteps('drained'),
-    ...scaleUpSteps(work, memory, context),
-    ...createRescheduleSteps(work),
-  ];
-}
-
-function suspendGroupsStep(work: ReplacementPlanData, memory: ReplacementStepState, context: ScenarioContext): Step {
+export function suspendGroups(work: ReplacementPlanData, memory: ReplacementStepState, context: ScenarioContext): Step {
   const identity = identityOf(work, context);
   const target = work.groups.map(({ name }) => name).join(', ');
   // A cancel must not destroy the data that the operator may have cancelled for.
   const withData = new Set(listDestroyed(work.lostVolumes).flatMap(({ nodes }) => nodes));
   return {
     id: 'hold-groups',
+    label: 'Suspend Auto Scaling',
     title: 'Suspend the Auto Scaling processes that replace or rescale instances',
     target,
     effect: 'change',
     expectedSeconds: 3,
+    ...describeDowntime(work),
     skippable: false,
     undo: {
       kind: 'put-back',
@@ -79,13 +44,14 @@ function suspendGroupsStep(work: ReplacementPlanData, memory: ReplacementStepSta
   };
 }
 
-function tagGroupsStep(work: ReplacementPlanData, groups: readonly GroupPlan[], context: ScenarioContext): Step {
+export function tagGroups(work: ReplacementPlanData, groups: readonly GroupPlan[], context: ScenarioContext): Step {
   const identity = identityOf(work, context);
   const target = groups.map(({ name }) => name).join(', ');
   const released = groups.map(({ name, members }) => ({ name, desired: null, formerMembers: members }));
   const sizes = groups.map(({ name, min, max, desired }) => ({ name, min, max, desired }));
   return {
     id: 'tag-groups',
+    label: 'Tag the groups',
     title: 'Tag the Auto Scaling groups that are not resized, so that IAM allows the termination',
     target,
     effect: 'change',
@@ -100,7 +66,7 @@ function tagGroupsStep(work: ReplacementPlanData, groups: readonly GroupPlan[], 
   };
 }
 
-function scaleUpSteps(
+export function addNodes(
   work: ReplacementPlanData,
   memory: ReplacementStepState,
   context: ScenarioContext,
@@ -135,4 +101,16 @@ function scaleUpSteps(
       },
     },
   ];
+}
+
+/** A plan that only adds nodes stops no workload. */
+function describeDowntime({
+  waves,
+  fenced,
+  karpenter,
+  terminated,
+  unresized,
+}: ReplacementPlanData): Pick<Step, 'downtime'> {
+  if (waves.length > 0 || (fenced ?? karpenter ?? terminated ?? unresized) !== undefined) return {};
+  return { downtime: { none: 'No workload is stopped', beforeEstimate: 'New nodes are ready in' } };
 }

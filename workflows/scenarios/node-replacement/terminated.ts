@@ -1,4 +1,5 @@
 /** Frees the pods and volumes of instances that are already terminated. They need not wait for a launch, and their Nodes may be gone. */
+import { deletions } from '../../../contracts/recovery/plan.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
 import { formatList } from '../../../lib/text.ts';
 import type { Check, ScenarioContext, Step } from '../../engine/scenario.ts';
@@ -12,6 +13,8 @@ export function createReleaseSteps(work: ReplacementPlanData, context: ScenarioC
   return [
     {
       id: 'release-terminated',
+      label: 'Delete stale pods and attachments',
+      deletes: deletions.podsOfDeadNodes,
       title: 'Force-delete the pods and VolumeAttachments that remain on terminated instances',
       target: formatList(work.terminated.map(({ node }) => node)),
       effect: 'delete',

@@ -1,4 +1,5 @@
 import type { DrainPlacement } from '../../../activities/kubernetes/node-groups/contract.ts';
+import { deletions } from '../../../contracts/recovery/plan.ts';
 import { formatList, plural } from '../../../lib/text.ts';
 import { flags } from '../../engine/flags.ts';
 import { tryRead } from '../../engine/retries.ts';
@@ -24,7 +25,7 @@ const extraLaunchRounds = 2;
 /** For each group and round: enough for a default wave whose nodes are all in one of three zones. */
 const maxExtraLaunches = 20;
 
-interface WaveContext extends WaveRun {
+export interface WaveContext extends WaveRun {
   /** From 1. */
   readonly number: number;
   /** `Wave 3 of 12`. */
@@ -32,38 +33,31 @@ interface WaveContext extends WaveRun {
   readonly target: string;
 }
 
-export function waveSteps(
+export function listWaves(
+  kind: Wave['kind'],
   work: ReplacementPlanData,
-  index: number,
   memory: ReplacementStepState,
   context: ScenarioContext,
-): readonly Step[] {
-  const wave = work.waves[index];
-  if (wave === undefined) return [];
-  const number = index + 1;
-  const about = {
-    work,
-    wave,
-    memory,
-    context,
-    number,
-    title: `Wave ${number} of ${work.waves.length}`,
-    target: formatList(wave.nodes.map(({ node }) => node)),
-  };
-  if (wave.kind === 'drained') return [launchStep(about), drainStep(about), terminateStep(about)];
-  const ending = [fenceStep(about), terminateStep(about), emptyStep(about)];
-  return wave.keepsSize ? ending : [launchStep(about), ...ending];
+): WaveContext[] {
+  return work.waves.flatMap((wave, index) => {
+    if (wave.kind !== kind) return [];
+    const number = index + 1;
+    const title = `Wave ${number} of ${work.waves.length}`;
+    return { work, wave, memory, context, number, title, target: formatList(wave.nodes.map(({ node }) => node)) };
+  });
 }
 
 export function identityOf({ cluster, region }: ReplacementPlanData, { recoveryId, workflowId }: ScenarioContext) {
   return { cluster, region, recoveryId, workflowId };
 }
 
-function launchStep(about: WaveContext): Step {
+export function launchWave(about: WaveContext): Step {
   const { work, wave, context, number, title } = about;
   const isRunning = wave.nodes.some(({ isHung, isImpaired }) => isHung || isImpaired);
   return {
     id: `launch-${number}`,
+    label: 'Launch new nodes',
+    isOfWave: true,
     title: `${title}: launch replacements and wait until ${isRunning ? 'the pods have room' : 'they are Ready'}`,
     target: wave.groups.map(({ name, desired }) => `${name} to ${desired}`).join(', '),
     effect: 'create',
@@ -85,9 +79,12 @@ function raiseGroups(work: ReplacementPlanData, groups: Wave['groups'], context:
   });
 }
 
-function fenceStep({ work, wave, context, number, title, target }: WaveContext): Step {
+export function fenceWave({ work, wave, context, number, title, target }: WaveContext): Step {
   return {
     id: `fence-${number}`,
+    label: 'Force-delete the pods',
+    deletes: deletions.podsOfDeadNodes,
+    isOfWave: true,
     title: `${title}: apply the out-of-service taint to confirmed dead nodes, to force-delete pods and detach volumes`,
     target,
     effect: 'delete',
@@ -108,10 +105,12 @@ function fenceStep({ work, wave, context, number, title, target }: WaveContext):
   };
 }
 
-function drainStep(about: WaveContext): Step {
+export function drainWave(about: WaveContext): Step {
   const { work, context, number, title, target } = about;
   return {
     id: `drain-${number}`,
+    label: 'Drain the nodes',
+    isOfWave: true,
     title: `${title}: cordon the live nodes and evict their pods within their PodDisruptionBudgets`,
     target,
     effect: 'change',
@@ -185,11 +184,14 @@ function getLeaving({ wave, memory, number }: WaveContext): Wave {
   return { ...wave, nodes: [...going, ...surplus] };
 }
 
-function terminateStep(about: WaveContext): Step {
+export function terminateWave(about: WaveContext): Step {
   const { work, context, number, title, target } = about;
   const { kind } = about.wave;
   return {
     id: `retire-${number}`,
+    label: 'Terminate the instances',
+    deletes: deletions.instances,
+    isOfWave: true,
     title: `${title}: terminate the ${kind} instances through Auto Scaling`,
     target,
     effect: 'delete',
@@ -218,10 +220,13 @@ function terminateStep(about: WaveContext): Step {
   };
 }
 
-function emptyStep(about: WaveContext): Step {
+export function emptyWave(about: WaveContext): Step {
   const { number, title, target } = about;
   return {
     id: `empty-${number}`,
+    label: 'Delete the Nodes and their pods',
+    deletes: deletions.podsOfDeadNodes,
+    isOfWave: true,
     title: `${title}: force-delete any pods left on the dead nodes, and wait for their replacements to start`,
     target,
     effect: 'delete',

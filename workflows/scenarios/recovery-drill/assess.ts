@@ -2,25 +2,20 @@ import { isCancellation } from '@temporalio/workflow';
 import type { BackupStoreFacts } from '../../../activities/admission/contract.ts';
 import type { NamesInDrill } from '../../../activities/drills/contract.ts';
 import { usesOffsiteCopies } from '../../../contracts/backup-source.ts';
+import { restoreTarget } from '../../../contracts/recovery/earlier-releases.ts';
 import type { Admitted } from '../../../contracts/recovery/input.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
-import { restoreTarget } from '../../../contracts/restore-point-key.ts';
 import { groupBy, ownValue } from '../../../lib/objects.ts';
 import { failure, failureFacts } from '../../engine/failure.ts';
 import { admitRecovery } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { readControlPlane } from '../../shared/etcd/proxies.ts';
 import { isUsable } from '../../shared/velero/find-backup.ts';
+import { assessRestore } from '../cross-cluster-restore/assess.ts';
 import type { CrossClusterRestoreInput } from '../cross-cluster-restore/contract.ts';
-import {
-  assessCopies,
-  assessRestore,
-  type CrossFacts,
-  type CrossPlanData,
-  scenario as crossClusterRestore,
-  getStore,
-  restrictToCopies,
-} from '../cross-cluster-restore/part.ts';
+import { type CrossFacts, type CrossPlanData, getStore } from '../cross-cluster-restore/model.ts';
+import { assessCopies, restrictToCopies } from '../cross-cluster-restore/offsite.ts';
+import { scenario as crossClusterRestore } from '../cross-cluster-restore/workflow.ts';
 import type { RecoveryDrillInput } from './contract.ts';
 
 import { checkClusterIsolation, listSkippedWorkloads } from './isolation.ts';

@@ -5,8 +5,8 @@ import type { DrillFinding } from '../../../contracts/recovery/drill.ts';
 import { plural } from '../../../lib/text.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
 import { settleRestores, limits as velero } from '../../shared/velero/proxies.ts';
-import { releaseSnapshots } from '../cross-cluster-restore/part.ts';
-import { directName } from '../namespace-restore/part.ts';
+import { releaseSnapshots } from '../cross-cluster-restore/share-snapshots.ts';
+import { directName } from '../namespace-restore/restore-object.ts';
 import type { DrillPlanData, DrillStepState } from './model.ts';
 import { findDrillRemains, limits, removeDrillRemains } from './proxies.ts';
 

@@ -4,7 +4,7 @@ import type { BackupStore } from '../../../activities/velero/api/contract.ts';
 import type { DrillFinding, DrillRecord, EarlierDrill } from '../../../contracts/recovery/drill.ts';
 import type { Verdict } from '../../../contracts/recovery/plan.ts';
 import type { Evidence } from '../../../contracts/recovery/result.ts';
-import type { CrossFacts, CrossPlanData, CrossStepState } from '../cross-cluster-restore/part.ts';
+import type { CrossFacts, CrossPlanData, CrossStepState } from '../cross-cluster-restore/model.ts';
 import type { DrillKind } from './contract.ts';
 
 /** The input of `decide`. */

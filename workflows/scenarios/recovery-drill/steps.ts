@@ -10,41 +10,31 @@ import { flags } from '../../engine/flags.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { verifyAll } from '../../engine/verify.ts';
 import { evaluateAgainstBaseline, noBaseline, searchBaseline } from '../../shared/database-checks/baselines.ts';
-import { scenario as crossClusterRestore } from '../cross-cluster-restore/part.ts';
-import { chaosSteps } from './chaos/steps.ts';
+import { scenario as crossClusterRestore } from '../cross-cluster-restore/workflow.ts';
 import { cleanUp, removeLeftovers } from './clean-up.ts';
 import { evaluateProbe } from './isolation.ts';
 import type { DrillPlanData, DrillStepState } from './model.ts';
 import { checkDrillData, isolateNamespaces, limits, probeProduction, scanDrillData } from './proxies.ts';
 
-/**
- * Creates isolated namespaces and verifies the isolation, runs the steps of a real cross-cluster restore, then checks
- * the result.
- */
-export function steps(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): readonly Step[] {
-  const restore = crossClusterRestore.steps(work.restore, memory.restore, context);
-  const asDrilled = (step: Step): Step => ({
-    ...withMeasuredDuration(step, work.expected),
+/** The steps of a real cross-cluster restore. The first one starts the clock. */
+export function restoreBackup(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step[] {
+  return crossClusterRestore.steps(work.restore, memory.restore, context).map((step, index) => ({
+    ...step,
+    // The clean-up deletes everything, so the restore's own `revert` rollbacks are not needed.
+    undo: step.undo?.kind === 'put-back' ? step.undo : null,
+    run: () => {
+      if (index === 0) startRecoveryClock(memory, context);
+      return step.run();
+    },
+  }));
+}
+
+export function runUnattended(step: Step, { expected }: DrillPlanData, memory: DrillStepState): Step {
+  return {
+    ...withMeasuredDuration(step, expected),
     skippable: false,
     run: () => endDrillOnFailure(step, memory, step.run),
-  });
-  return [
-    prepareStep(work, memory, context),
-    checkIsolationStep(work, memory, context),
-    ...restore.map((step, index) => ({
-      ...step,
-      // The clean-up deletes everything, so the restore's own `revert` rollbacks are not needed.
-      undo: step.undo?.kind === 'put-back' ? step.undo : null,
-      run: () => {
-        if (index === 0) startRecoveryClock(memory, context);
-        return step.run();
-      },
-    })),
-    checkStep(work, memory, context),
-    dataStep(work, memory, context),
-    recheckIsolationStep(work, memory, context),
-    ...chaosSteps(work, memory, context),
-  ].map(asDrilled);
+  };
 }
 
 /**
@@ -79,11 +69,12 @@ function getSourceOptions({ restore }: DrillPlanData): { readonly isSourceOption
   return restore.offsite === undefined ? {} : { isSourceOptional: true };
 }
 
-function prepareStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
+export function isolate(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   const { source, cluster, names, leftovers } = work;
   const { recoveryId, workflowId } = context;
   return {
     id: 'isolate',
+    label: 'Create isolated namespaces',
     title: 'Create isolated namespaces (deny egress except to each other, DNS and the API server)',
     target: `namespaces ${Object.values(names).join(', ')} of ${cluster}`,
     effect: 'create',
@@ -110,10 +101,11 @@ function prepareStep(work: DrillPlanData, memory: DrillStepState, context: Scena
   };
 }
 
-function checkIsolationStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
+export function checkIsolation(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   const { source, cluster, names } = work;
   return {
     id: 'prove-isolation',
+    label: 'Check the isolation',
     title: 'Verify from a probe pod that production is unreachable',
     target: `a pod in each of ${Object.values(names).join(', ')}`,
     effect: 'create',
@@ -166,9 +158,10 @@ function note(memory: DrillStepState, context: ScenarioContext, findings: readon
   context.record(memory.record);
 }
 
-function checkStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
+export function checkRestore(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'check-restored',
+    label: 'Check the restore',
     title: 'Verify the restored objects and workloads',
     target: `${work.restore.restore.list.objects} objects of ${work.cluster}`,
     effect: 'read',
@@ -188,9 +181,10 @@ function checkStep(work: DrillPlanData, memory: DrillStepState, context: Scenari
   };
 }
 
-function dataStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
+export function checkData(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'check-data',
+    label: 'Check the data',
     title: 'Run the configured data checks and measure data loss',
     target: `checks of ${work.source}`,
     effect: 'read',
@@ -211,9 +205,10 @@ function dataStep(work: DrillPlanData, memory: DrillStepState, context: Scenario
 }
 
 /** A restored policy or a privileged pod may have reopened egress. */
-function recheckIsolationStep(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
+export function checkIsolationAgain(work: DrillPlanData, memory: DrillStepState, context: ScenarioContext): Step {
   return {
     id: 'prove-still-isolated',
+    label: 'Check the isolation again',
     title: 'Verify from the restored pods that production is unreachable',
     target: `a restored pod in each of ${Object.values(work.names).join(', ')}`,
     effect: 'read',

@@ -2,7 +2,7 @@ import type { FailingObject } from '../../../activities/kubernetes/health/contra
 import type { OverwrittenObjects, RecordedVolume, ReturnInput, UndoRecord } from '../../../activities/undo/contract.ts';
 import type { SetHold } from '../../../activities/volume-sets/contract.ts';
 import type { SecretStepState } from '../../shared/secrets/steps.ts';
-import type { EbsPlanData, OperatorFacts, RebindRequest, RebindStepState } from '../volume-rebind/part.ts';
+import type { EbsPlanData, OperatorFacts, RebindRequest, RebindStepState } from '../volume-rebind/model.ts';
 
 /** A PVC, assessed as a rebind of its old volume. */
 export interface AssessedPvc {

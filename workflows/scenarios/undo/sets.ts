@@ -7,7 +7,8 @@ import { joinSets } from '../../../contracts/volume-sets.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList } from '../../../lib/text.ts';
 import { joinHolds, toHoldInput, toWholeWorkload } from '../../shared/volumes/quiesce.ts';
-import { type EbsPlanData, scenario as rebind } from '../volume-rebind/part.ts';
+import type { EbsPlanData } from '../volume-rebind/model.ts';
+import { scenario as rebind } from '../volume-rebind/workflow.ts';
 import type { AssessedPvc, UndoSet } from './model.ts';
 
 export interface PlannedPvc extends AssessedPvc {

@@ -11,9 +11,15 @@ import { VolumeMachine } from '../../shared/volumes/machine.ts';
 import { listMarkSteps } from '../../shared/volumes/mark-copies.ts';
 import { listPeerSnapshotSteps } from '../../shared/volumes/peer-snapshots.ts';
 import { listReplacementChecks } from '../../shared/volumes/replaced.ts';
-import { listVolumeSteps } from '../../shared/volumes/steps.ts';
-import type { EbsPlanData } from '../volume-rebind/part.ts';
-import * as rebind from '../volume-rebind/part.ts';
+import { VolumeSteps } from '../../shared/volumes/steps.ts';
+import type { EbsPlanData } from '../volume-rebind/model.ts';
+import { listOnlyMemberSteps } from '../volume-rebind/operator/steps.ts';
+import { listOnlyMemberChecks } from '../volume-rebind/operator/verify.ts';
+import { undeleteVolume } from '../volume-rebind/recycle-bin/steps.ts';
+import { planSet } from '../volume-rebind/sets.ts';
+import { saveObjects } from '../volume-rebind/steps.ts';
+import { checks } from '../volume-rebind/verify.ts';
+import { listReadySteps } from '../volume-rebind/wait-ready.ts';
 import type { UndoPlanData, UndoStepState } from './model.ts';
 import { returnObjects } from './proxies.ts';
 
@@ -31,65 +37,84 @@ function numberSteps(lists: readonly (readonly Step[])[]): Step[] {
   return lists.flatMap((steps, index) => steps.map((step) => ({ ...step, id: `${step.id}-${index + 1}` })));
 }
 
-export function listSteps(plan: UndoPlanData, state: UndoStepState, context: ScenarioContext): Step[] {
-  const { cluster, region, bucket } = plan;
-  const pvcs = listPvcs(plan);
+export interface Undo {
+  readonly plan: UndoPlanData;
+  readonly state: UndoStepState;
+  readonly context: ScenarioContext;
+}
+
+/** `afterBind` are not repeated for a late set, and neither are the objects, so with either every set is awaited. */
+export function createVolumeSteps(
+  undo: Undo,
+  afterBind: readonly Step[],
+): { machine: VolumeMachine; volumes: VolumeSteps } {
+  const { plan, state, context } = undo;
   const sets = listSets(plan, state);
-  const machine = new VolumeMachine({ cluster, region, listSets: () => sets }, state, context);
-  const listSecretSteps = (list: (pvc: EbsPlanData, own: SecretStepState) => Step[]): Step[] =>
-    numberSteps(listSecretOwners(plan).map((pvc, index) => list(pvc, state.secrets[index] ?? {})));
-  // A member's first PVC has its name.
-  const listMemberSteps = (when: 'before' | 'primary' | 'after' | 'ready'): Step[] =>
-    numberSteps(
-      pvcs
-        .filter((pvc) => pvc.claim === pvc.onlyMember?.member)
-        .map((pvc) => rebind.listOnlyMemberSteps(pvc, context)[when]),
-    );
-  const secretOptions = { lists: { region, bucket }, hasOldVolumes: true };
-  const afterBind = [
-    ...listDetachSteps(plan, context),
-    ...listSecretSteps((pvc, own) => listSecretRevertSteps(pvc, secretOptions, own, context)),
-    ...listMemberSteps('before'),
-  ];
-  const objectSteps = [...listObjectSteps(plan, context), ...listMemberSteps('primary')];
-  return [
-    ...joinSteps(pvcs.flatMap((pvc) => rebind.saveObjects(pvc, state, context))),
-    ...listVolumeSteps(machine, context, {
-      ids: {
-        created: 'retain-old-volume',
-        stopped: 'stop-workload',
-        bound: 'swap-volume-object',
-        started: 'start-workloads',
-      },
-      afterCreate: numberSteps(pvcs.map(rebind.undeleteVolume)),
-      afterStop: listPeerSteps(plan, state, context),
-      afterBind,
-      objects: { steps: objectSteps },
-      afterStart: listMemberSteps('after'),
-      // These steps are not repeated for a late set.
-      mayBeLate: () => objectSteps.length + afterBind.length === 0,
-    }),
-    ...listMarkSteps(pvcs.find(({ marksCopies }) => marksCopies) ?? { cluster }, state, context),
-    ...joinSteps(pvcs.flatMap((pvc) => rebind.listReadySteps(pvc, machine, context))),
-    ...listMemberSteps('ready'),
-    ...listSecretSteps(listSecretRestartSteps),
-  ];
+  const machine = new VolumeMachine(
+    { cluster: plan.cluster, region: plan.region, listSets: () => sets },
+    state,
+    context,
+  );
+  const objectSteps = [...listObjectSteps(plan, context), ...listMemberSteps(undo, 'primary')];
+  const volumes = new VolumeSteps(machine, context, {
+    objects: { steps: objectSteps },
+    afterStart: listMemberSteps(undo, 'after'),
+    mayBeLate: () => objectSteps.length + afterBind.length === 0,
+  });
+  return { machine, volumes };
+}
+
+export function saveCurrentDefinitions({ plan, state, context }: Undo): Step[] {
+  return joinSteps(listPvcs(plan).flatMap((pvc) => saveObjects(pvc, state, context)));
+}
+
+export function undeleteVolumes({ plan }: Undo): Step[] {
+  return numberSteps(listPvcs(plan).map(undeleteVolume));
+}
+
+export function revertSecrets(undo: Undo): Step[] {
+  const { region, bucket } = undo.plan;
+  const options = { lists: { region, bucket }, hasOldVolumes: true };
+  return listSecretSteps(undo, (pvc, own) => listSecretRevertSteps(pvc, options, own, undo.context));
+}
+
+export function restartSecretReaders(undo: Undo): Step[] {
+  return listSecretSteps(undo, listSecretRestartSteps);
+}
+
+function listSecretSteps({ plan, state }: Undo, list: (pvc: EbsPlanData, own: SecretStepState) => Step[]): Step[] {
+  return numberSteps(listSecretOwners(plan).map((pvc, index) => list(pvc, state.secrets[index] ?? {})));
+}
+
+/** A member's first PVC has its name. */
+export function listMemberSteps({ plan, context }: Undo, when: 'before' | 'primary' | 'after' | 'ready'): Step[] {
+  const members = listPvcs(plan).filter((pvc) => pvc.claim === pvc.onlyMember?.member);
+  return numberSteps(members.map((pvc) => listOnlyMemberSteps(pvc, context)[when]));
+}
+
+export function markOffsiteCopies({ plan, state, context }: Undo): Step[] {
+  const marking = listPvcs(plan).find(({ marksCopies }) => marksCopies);
+  return marking === undefined ? [] : listMarkSteps(marking, state, context);
+}
+
+export function waitForPods({ plan, context }: Undo, machine: VolumeMachine): Step[] {
+  return joinSteps(listPvcs(plan).flatMap((pvc) => listReadySteps(pvc, machine, context)));
 }
 
 function listSets({ sets }: UndoPlanData, state: UndoStepState): VolumeSet[] {
   return sets.map(({ pvcs, holds }) => {
-    const singles = pvcs.map((pvc) => rebind.planSet(pvc, state));
+    const singles = pvcs.map((pvc) => planSet(pvc, state));
     return { id: singles[0]?.id ?? '', pvcs: singles.flatMap((one) => one.pvcs), holds };
   });
 }
 
-function listPeerSteps(plan: UndoPlanData, state: UndoStepState, context: ScenarioContext): Step[] {
+export function snapshotPeers({ plan, state, context }: Undo): Step[] {
   const all = listPvcs(plan).flatMap((pvc) => pvc.peerVolumes ?? []);
   const peerVolumes = [...new Map(all.map((one) => [one.volumeId, one])).values()];
   return all.length === 0 ? [] : listPeerSnapshotSteps({ ...plan, peerVolumes }, state, context);
 }
 
-function listDetachSteps(plan: UndoPlanData, context: ScenarioContext): Step[] {
+export function detachFromFormerNodes({ plan, context }: Undo): Step[] {
   const attached = listPvcs(plan).flatMap(({ attachedTo = [], volumeObject }) =>
     attachedTo.map((node) => ({ pvName: volumeObject.name, node })),
   );
@@ -133,7 +158,7 @@ export function listChecks(plan: UndoPlanData, state: UndoStepState, context: Sc
       ...(index > 0 && { reverted: [] }),
       ...state.newVolumes?.[`${pvc.namespace}/${pvc.claim}`],
     };
-    return [...rebind.checks(pvc, own, context), ...rebind.listDatabaseChecks(pvc, state, context)];
+    return [...checks(pvc, own, context), ...listOnlyMemberChecks(pvc)];
   };
   return [
     ...listPvcs(plan).flatMap(checkPvc),

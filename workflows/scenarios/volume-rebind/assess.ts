@@ -1,5 +1,6 @@
 import type { ClaimFacts } from '../../../activities/kubernetes/volumes/contract.ts';
 import type { Consumer } from '../../../activities/kubernetes/workloads/contract.ts';
+import { isPodRefusal } from '../../../contracts/recovery/earlier-releases.ts';
 import { prefetch } from '../../engine/concurrency.ts';
 import { flags } from '../../engine/flags.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
@@ -50,7 +51,7 @@ async function assessPvc(
   const getDryRun = prefetch(() => dryRunChanges(dryRunInput(work, context)));
   const tried = await dryRunSource(work, facts, context);
   const dryRun = await getDryRun();
-  const refusal = dryRun.refused.find(({ change }) => /^(patch|delete) Pod /.test(change));
+  const refusal = dryRun.refused.find(isPodRefusal);
   if (refusal === undefined) return { ...facts, ...tried, dryRun };
   // The pod cannot be stopped alone, so the plan offers to scale the StatefulSet down.
   const consumers = facts.cluster.consumers.map((one) =>

@@ -4,10 +4,15 @@ import { checkSet } from '../../shared/volumes/rules.ts';
 import type { VolumeRebindInput } from './contract.ts';
 import { listOtherVolumes } from './ebs/other-volumes.ts';
 import { classifyLoss } from './ebs/source-choice.ts';
-import type { DataSource, RebindFacts, RebindPlanData } from './model.ts';
+import type { DataSource, OperatorFacts, RebindFacts, RebindPlanData } from './model.ts';
+
+export function identifyPlan(plan: RebindPlanData, facts: OperatorFacts, input: VolumeRebindInput): unknown {
+  const ofMember = facts.restores?.find(({ claim }) => claim === plan.claim)?.facts;
+  return identifyVolumePlan(plan, ofMember ?? facts, input);
+}
 
 /** What the plan hash covers. Pure. */
-export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: VolumeRebindInput): unknown {
+function identifyVolumePlan(work: RebindPlanData, facts: RebindFacts, input: VolumeRebindInput): unknown {
   const force = input.force === true || input.asOf !== undefined;
   const { cluster, ec2Volume, unread = [] } = facts;
   const disruptions = checkSet({ holds: work.workloads, consumers: cluster.consumers, isServing: force }).flatMap(
@@ -30,7 +35,9 @@ export function identifyPlan(work: RebindPlanData, facts: RebindFacts, input: Vo
     ...stable,
     ...(work.secrets && { secrets: identifySecrets(work.secrets) }),
     ...(companions && {
-      companions: companions.map((one, index) => identifyPlan(one, facts.companions?.[index]?.facts ?? facts, input)),
+      companions: companions.map((one, index) =>
+        identifyVolumePlan(one, facts.companions?.[index]?.facts ?? facts, input),
+      ),
     }),
     ...(disruptions.length > 0 && { disruptions }),
     source: identifySource(work.source, facts),

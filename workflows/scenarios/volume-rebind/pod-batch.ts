@@ -78,3 +78,7 @@ export function listParts(
   }));
   return [{ work, memory }, ...others];
 }
+
+export function createStepState({ companions }: RebindPlanData): RebindStepState {
+  return { volumeId: null, snapshotName: null, ...(companions && { companions: companions.map(createStepState) }) };
+}

@@ -3,19 +3,24 @@ import { withLineage } from '../../../contracts/restore-points/lineage-record.ts
 import { plural } from '../../../lib/text.ts';
 import { describeHistory, saveToBucket } from '../../engine/bucket-outage.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
-import { listSecretRestartSteps, listSecretRevertSteps } from '../../shared/secrets/steps.ts';
+import { listSecretRevertSteps } from '../../shared/secrets/steps.ts';
 import { createDetachStep } from '../../shared/volumes/detach-step.ts';
 import type { Transition } from '../../shared/volumes/machine.ts';
 import { VolumeMachine } from '../../shared/volumes/machine.ts';
-import { listMarkSteps } from '../../shared/volumes/mark-copies.ts';
 import { listPeerSnapshotSteps } from '../../shared/volumes/peer-snapshots.ts';
 import { saveDefinitions } from '../../shared/volumes/proxies.ts';
-import type { HeldWorkloadPlan } from '../../shared/volumes/quiesce.ts';
-import type { VolumeStepOptions } from '../../shared/volumes/steps.ts';
-import { listVolumeSteps } from '../../shared/volumes/steps.ts';
+import { VolumeSteps } from '../../shared/volumes/steps.ts';
 import { importSnapshot, listProvisioningSteps } from './csi/steps.ts';
 import { listFreshSnapshotSteps } from './ebs/move-zone.ts';
-import { claimTarget, identityOf, isCopyPlan, isCsiPlan, type RebindPlanData, type RebindStepState } from './model.ts';
+import {
+  claimTarget,
+  type FreshSnapshot,
+  identityOf,
+  isCopyPlan,
+  isCsiPlan,
+  type RebindPlanData,
+  type RebindStepState,
+} from './model.ts';
 import { listOnlyMemberSteps } from './operator/steps.ts';
 import { createFlushStep, listPromotionSteps } from './peers/steps.ts';
 import { listBatchWorkloads, listParts } from './pod-batch.ts';
@@ -25,85 +30,136 @@ import { planSet } from './sets.ts';
 import { fetchSnapshot, stageStep } from './sources/steps.ts';
 import { listReadySteps } from './wait-ready.ts';
 
-/** Obtains the source and saves the definitions. The shared state machine then replaces the volumes. */
-export function steps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
-  const { cluster, region, source } = work;
-  const ebs = work.volumeObject === null ? null : work;
+export interface Rebind {
+  readonly plan: RebindPlanData;
+  readonly state: RebindStepState;
+  readonly context: ScenarioContext;
+  readonly machine: VolumeMachine;
+  readonly volumes: VolumeSteps;
+  /** Set if the source is a snapshot that the recovery takes of an intact volume. */
+  readonly fresh: FreshSnapshot | undefined;
+  /** Empty unless the PVC belongs to the last member of an operator's database. */
+  readonly member: ReturnType<typeof listOnlyMemberSteps>;
+}
+
+export function createRebind(plan: RebindPlanData, state: RebindStepState, context: ScenarioContext): Rebind {
+  const { cluster, region, source } = plan;
   const fresh = source.kind === 'ebs-snapshot' ? source.fresh : undefined;
-  const listSets = (): VolumeSet[] => [planSet(work, memory)];
-  const machine = new VolumeMachine({ cluster, region, listSets, stopsFirst: fresh !== undefined }, memory, context);
-  const forEachPvc = (list: typeof saveObjects): Step[] =>
-    listParts(work, memory).flatMap((part, index) =>
-      list(part.work, part.memory, context).map((step) =>
-        index === 0 ? step : { ...step, id: `${step.id}-${index + 1}` },
-      ),
-    );
-  // Release 0.3.0 left no record of these steps, but it began no transition without them.
-  const precede = (phase: Transition, list: readonly Step[]): Step[] =>
-    list.map((step) => ({
-      ...step,
-      observed: { hasHappened: () => listSets().every((set) => machine.hasReached(set, phase)) },
-    }));
-  const save = forEachPvc(saveObjects);
-  const [early, final] = ebs && fresh ? listFreshSnapshotSteps(ebs, memory, context, fresh) : [];
+  const listSets = (): VolumeSet[] => [planSet(plan, state)];
+  const machine = new VolumeMachine({ cluster, region, listSets, stopsFirst: fresh !== undefined }, state, context);
+  const member = listOnlyMemberSteps(plan, context);
+  const volumes = new VolumeSteps(machine, context, {
+    objects: { steps: member.primary },
+    afterStart: [...listPromotionSteps(plan), ...member.after],
+  });
+  return { plan, state, context, machine, volumes, fresh, member };
+}
+
+/** Undeletes, copies or stages a source that cannot be used as it is. */
+export function obtainSources(rebind: Rebind): Step[] {
+  const { plan, state, context, fresh } = rebind;
+  const [early] =
+    plan.volumeObject && fresh && !fresh.replica ? listFreshSnapshotSteps(plan, state, context, fresh) : [];
+  return [
+    ...forEachPvc(rebind, listSourceSteps),
+    ...(early ? [early] : []),
+    ...precede(rebind, 'bound', isCsiPlan(plan) ? importSnapshot(plan, state, context) : []),
+  ];
+}
+
+export function saveOldDefinitions(rebind: Rebind): Step[] {
+  return precede(rebind, rebind.fresh ? 'created' : 'bound', forEachPvc(rebind, saveObjects));
+}
+
+export function createVolumes(rebind: Rebind): Step[] {
+  const { plan, volumes, fresh } = rebind;
+  const name =
+    plan.source.kind === 'ebs-snapshot'
+      ? { id: 'create-volume', label: 'Create the volumes' }
+      : { id: 'retain-old-volume' };
+  // The creation needs nothing of the save.
+  const followsSave = forEachPvc(rebind, saveObjects).length > 0 && fresh === undefined;
+  return [
+    ...volumes.create({ ...name, ...(followsSave && { concurrent: true }) }),
+    // After the PV is set to Retain, so that the driver does not delete the volume again.
+    ...(plan.volumeObject === null ? [] : undeleteVolume(plan)),
+  ];
+}
+
+/** Also snapshots a peer that would lose its newer data. */
+export function stopWorkloads({ plan, state, context, volumes }: Rebind): Step[] {
+  const [held] = listBatchWorkloads(plan);
+  const name = held?.pod ? `pod-${held.pod.name}` : `${held?.workload.kind}-${held?.workload.name}`.toLowerCase();
+  return [
+    ...volumes.stop(
+      held === undefined
+        ? { id: 'wait-quiet', label: 'Wait until the PVC is unused' }
+        : { id: `hold-${name}`, label: 'Stop the workload' },
+    ),
+    ...listPeerSnapshotSteps(plan, state, context),
+  ];
+}
+
+export function takeFinalSnapshot(rebind: Rebind, fresh: FreshSnapshot): Step[] {
+  const { plan, state, context } = rebind;
+  const flush = fresh.replica ? [createFlushStep(plan, fresh.replica)] : [];
+  if (plan.volumeObject === null) return flush;
+  const [, final] = listFreshSnapshotSteps(plan, state, context, fresh);
   // The first save does not know the time of the fresh snapshot.
-  const saveLineage = save.map((step) => ({
+  const title = 'Save the lineage of the new volume';
+  const saveLineage = forEachPvc(rebind, saveObjects).map((step) => ({
     ...step,
     id: 'save-lineage',
-    title: 'Save the lineage of the new volume',
+    title,
+    label: title,
   }));
-  const member = listOnlyMemberSteps(work, context);
-  const strays = ebs?.attachedTo?.map((node) => ({ pvName: ebs.volumeObject.name, node })) ?? [];
-  const lists = { region, bucket: work.bucket };
-  const secrets = listSecretRevertSteps(work, { lists, hasOldVolumes: true }, memory, context);
-  const workloads = listBatchWorkloads(work);
+  return [...flush, final, ...precede(rebind, 'created', saveLineage)];
+}
+
+export function bindVolumes({ plan, context, volumes }: Rebind): Step[] {
+  if (plan.volumeObject === null) return volumes.bind({ id: 'replace-claim', label: 'Recreate the PVC' });
+  const pvName = plan.volumeObject.name;
+  const strays = plan.attachedTo?.map((node) => ({ pvName, node })) ?? [];
   return [
-    ...forEachPvc(listSourceSteps),
-    ...(early && !fresh?.replica ? [early] : []),
-    ...precede('bound', isCsiPlan(work) ? importSnapshot(work, memory, context) : []),
-    ...precede(fresh ? 'created' : 'bound', save),
-    ...listVolumeSteps(machine, context, {
-      ids: listStepIds(work, workloads),
-      createsConcurrently: save.length > 0 && fresh === undefined,
-      // After the PV is set to Retain, so that the driver does not delete the volume again.
-      afterCreate: ebs ? undeleteVolume(ebs) : [],
-      afterStop: [
-        ...listPeerSnapshotSteps(work, memory, context),
-        ...(fresh?.replica ? [createFlushStep(work, fresh.replica)] : []),
-        ...(final ? [final, ...precede('created', saveLineage)] : []),
-      ],
-      afterBind: [
-        ...(strays.length === 0 ? [] : [createDetachStep(cluster, strays, context)]),
-        ...secrets,
-        ...member.before,
-      ],
-      objects: { steps: member.primary },
-      afterStart: [...listPromotionSteps(work), ...member.after],
-    }),
-    ...listProvisioningSteps(work, memory),
-    ...listMarkSteps(work, memory, context),
-    ...listReadySteps({ ...work, workloads }, machine, context),
-    ...member.ready,
-    ...listSecretRestartSteps(work, memory),
+    ...volumes.bind({ id: 'swap-volume-object', label: 'Bind the PVC' }),
+    ...(strays.length === 0 ? [] : [createDetachStep(plan.cluster, strays, context)]),
   ];
+}
+
+export function revertSecrets({ plan, state, context }: Rebind): Step[] {
+  const lists = { region: plan.region, bucket: plan.bucket };
+  return listSecretRevertSteps(plan, { lists, hasOldVolumes: true }, state, context);
+}
+
+/** The point of no return. Also promotes a database that starts as a standby. */
+export function startWorkloads({ plan, state, volumes }: Rebind): Step[] {
+  return [
+    ...volumes.start({ id: 'start-workload', label: 'Start the workload' }),
+    ...listProvisioningSteps(plan, state),
+  ];
+}
+
+export function waitForPods({ plan, machine, context }: Rebind): Step[] {
+  return listReadySteps({ ...plan, workloads: listBatchWorkloads(plan) }, machine, context);
+}
+
+function forEachPvc({ plan, state, context }: Rebind, list: typeof saveObjects): Step[] {
+  return listParts(plan, state).flatMap((part, index) =>
+    list(part.work, part.memory, context).map((step) =>
+      index === 0 ? step : { ...step, id: `${step.id}-${index + 1}` },
+    ),
+  );
+}
+
+/** No transition begins without these steps, so a run that finds the transition done need not repeat them. */
+function precede({ machine }: Rebind, transition: Transition, steps: readonly Step[]): Step[] {
+  const hasHappened = (): boolean => machine.listSets().every((set) => machine.hasReached(set, transition));
+  return steps.map((step) => ({ ...step, observed: { hasHappened } }));
 }
 
 function listSourceSteps(work: RebindPlanData, memory: RebindStepState, context: ScenarioContext): readonly Step[] {
   if (isCopyPlan(work)) return [stageStep(work, memory, context)];
   return isCsiPlan(work) ? [] : [...undeleteSnapshots(work, memory), ...fetchSnapshot(work, memory, context)];
-}
-
-function listStepIds(
-  { source, volumeObject }: RebindPlanData,
-  [held]: readonly HeldWorkloadPlan[],
-): VolumeStepOptions['ids'] {
-  const name = held?.pod ? `pod-${held.pod.name}` : `${held?.workload.kind}-${held?.workload.name}`.toLowerCase();
-  return {
-    created: source.kind === 'ebs-snapshot' ? 'create-volume' : 'retain-old-volume',
-    stopped: held === undefined ? 'wait-quiet' : `hold-${name}`,
-    bound: volumeObject === null ? 'replace-claim' : 'swap-volume-object',
-    started: 'start-workload',
-  };
 }
 
 /** Saves the definitions outside the cluster before anything is deleted. */
@@ -112,6 +168,7 @@ export function saveObjects(work: RebindPlanData, memory: RebindStepState, conte
   return [
     {
       id: 'save-definitions',
+      label: 'Save the definitions',
       title: 'Save the PVC and PV definitions',
       target: claimTarget(work),
       effect: 'create',

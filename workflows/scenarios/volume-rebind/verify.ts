@@ -16,6 +16,8 @@ import {
 import type { RebindPlanData, RebindStepState } from './model.ts';
 import { claimTarget } from './model.ts';
 import { adviseRebind } from './options.ts';
+import { listParts } from './pod-batch.ts';
+import { withChosenSnapshot } from './recycle-bin/snapshots.ts';
 import { readyInput } from './wait-ready.ts';
 
 const objects = 'GET persistentvolumeclaims, persistentvolumes';
@@ -143,4 +145,12 @@ function createDataCheck(
       return { ...about, ...(await checkRecovered({ ...data, limitSeconds: limits.database }, settings)) };
     },
   };
+}
+
+/** The checks of each PVC of the pod, on the volume that it got. */
+export function listPvcChecks(plan: RebindPlanData, state: RebindStepState, context: ScenarioContext): Check[] {
+  return listParts(plan, state).flatMap(({ work, memory }) => {
+    const own = { ...memory, ...state.newVolumes?.[`${work.namespace}/${work.claim}`] };
+    return checks(withChosenSnapshot(work, memory), own, context);
+  });
 }

@@ -11,6 +11,7 @@ export function listReadySteps(work: RebindPlanData, machine: VolumeMachine, { r
   return [
     {
       id: 'wait-ready',
+      label: 'Wait for the pods',
       title: 'Wait until the pods that use the PVC are Ready',
       target: work.workloads.map(describeHeld).join(', '),
       effect: 'read',

@@ -2,6 +2,7 @@
 
 import type { FreshSnapshots, HeldPvc } from '../../../activities/kubernetes/zones/contract.ts';
 import type { Precondition } from '../../../contracts/recovery/plan.ts';
+import { deletions } from '../../../contracts/recovery/plan.ts';
 import { maxSetsPerCall } from '../../../contracts/volume-sets.ts';
 import { groupBy } from '../../../lib/objects.ts';
 import { formatList, plural } from '../../../lib/text.ts';
@@ -32,6 +33,7 @@ export function listGuardSteps(
       if (early !== undefined) stateOf(memory, move).early = early;
     }
   };
+  const save = createSaveStep(work, memory, context);
   const hasHappened = (): boolean => work.moves.some((move) => getProgress(memory, move).volumeId !== undefined);
   return [
     ...(work.looksHealthy
@@ -44,7 +46,7 @@ export function listGuardSteps(
         ]
       : []),
     ...dryRun,
-    { ...createSaveStep(work, memory, context), id: 'save-original-pvs', observed: { hasHappened } },
+    { ...save, id: 'save-original-pvs', label: save.title, observed: { hasHappened } },
   ];
 }
 
@@ -94,6 +96,8 @@ export function createReturnStep(
   };
   return {
     id: 'return-pvcs',
+    label: 'Revert unschedulable PVCs',
+    deletes: deletions.bindings,
     title: 'Give the PVCs of pods that cannot be scheduled their old volumes back, and delete their unused new ones',
     target: 'PVCs whose pods are Pending',
     effect: 'delete',

@@ -41,6 +41,7 @@ export async function savePvs(
 export function createSaveStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
   return {
     id: 'save-definitions',
+    label: 'Save the definitions',
     title: 'Save the PV definitions',
     target: plural(work.moves.length, 'PV'),
     effect: 'create',

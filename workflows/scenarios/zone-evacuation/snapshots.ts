@@ -6,7 +6,7 @@ import { quantityGiB } from '../../../contracts/quantity.ts';
 import { duration, plural } from '../../../lib/text.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { createSnapshotFailure, takeSnapshots } from '../../shared/volumes/fresh-snapshots.ts';
-import type { VolumeStepOptions } from '../../shared/volumes/steps.ts';
+import type { LateSetOptions } from '../../shared/volumes/steps.ts';
 import type { MoveState } from './model.ts';
 import {
   type EvacuationPlanData,
@@ -78,6 +78,7 @@ export function createSnapshotStep(work: EvacuationPlanData, memory: ZoneStepSta
   const { moves, snapshotTimeoutSeconds: limitSeconds } = work;
   return {
     id: 'snapshot-volumes',
+    label: 'Take fresh snapshots',
     title: `Take fresh snapshots, waiting up to ${duration(getProgressSeconds(work))} for progress`,
     target: plural(moves.length, 'EBS volume'),
     effect: 'create',
@@ -102,7 +103,7 @@ export function followLateSnapshots(
   work: EvacuationPlanData,
   memory: ZoneStepState,
   context: ScenarioContext,
-): Pick<VolumeStepOptions, 'waitForSources' | 'useOlderSources'> {
+): Pick<LateSetOptions, 'waitForSources' | 'useOlderSources'> {
   const list = (late: MoveState['late']): PlannedMove[] =>
     work.moves.filter((move) => stateOf(memory, move).late === late);
   const mark = (moves: readonly PlannedMove[], late: NonNullable<MoveState['late']>): void => {

@@ -1,23 +1,12 @@
 import { isCancellation } from '@temporalio/workflow';
-import type { VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { typicalSeconds } from '../../../contracts/ebs-timing.ts';
+import { deletions } from '../../../contracts/recovery/plan.ts';
 import { formatTime, plural } from '../../../lib/text.ts';
 import { failureFacts } from '../../engine/failure.ts';
 import type { ScenarioContext, Step } from '../../engine/scenario.ts';
 import { waitWhileStarting } from '../../engine/slow-starts.ts';
-import { createDetachStep } from '../../shared/volumes/detach-step.ts';
-import { VolumeMachine } from '../../shared/volumes/machine.ts';
-import { listVolumeSteps } from '../../shared/volumes/steps.ts';
-import { createReturnStep, listGuardSteps } from './guard-steps.ts';
-import {
-  type EndPlanData,
-  type EvacuationPlanData,
-  hasSeveralSets,
-  keyOf,
-  stateOf,
-  type ZonePlanData,
-  type ZoneStepState,
-} from './model.ts';
+import type { VolumeMachine } from '../../shared/volumes/machine.ts';
+import { type EndPlanData, type EvacuationPlanData, keyOf, stateOf, type ZoneStepState } from './model.ts';
 import {
   cancelZonalShift,
   fenceZone,
@@ -32,55 +21,10 @@ import {
   waitReplacements,
   waitZoneEvacuated,
 } from './proxies.ts';
-import { createSaveStep } from './saved-pvs.ts';
-import type { PlannedVolumes } from './sets.ts';
-import { listMoved, planSets } from './sets.ts';
-import { createSnapshotStep, followLateSnapshots, stopPods } from './snapshots.ts';
+import { listMoved } from './sets.ts';
+import { stopPods } from './snapshots.ts';
 
-/**
- * The zone is fenced before a pod is deleted, and pods are deleted before their volumes are snapshotted, so that a
- * reachable volume loses nothing. New nodes launch while the volumes move.
- */
-export function steps(work: ZonePlanData, memory: ZoneStepState, context: ScenarioContext): readonly Step[] {
-  if (work.kind === 'end') return createEndSteps(work, context);
-  const { cluster, region, moves } = work;
-  const addsNodes = work.additions.length > 0;
-  const takesSnapshots = moves.length > 0 && work.snapshotTimeoutSeconds > 0;
-  const plannedVolumes: PlannedVolumes = new Map();
-  const listSets = (): VolumeSet[] => planSets(work, memory, plannedVolumes);
-  const machine = new VolumeMachine(
-    { cluster, region, listSets, stopsFirst: true, skipsStop: !takesSnapshots },
-    memory,
-    context,
-  );
-  return [
-    ...(work.shiftMinutes === null ? [] : [createShiftStep(work, work.shiftMinutes, memory, context)]),
-    createFenceStep(work, context),
-    ...(addsNodes ? [createCapacityStep(work, memory, context)] : []),
-    ...listGuardSteps(work, memory, context),
-    ...listVolumeSteps(machine, context, {
-      ids: {
-        stopped: 'hold-pvs',
-        created: 'create-volumes',
-        bound: 'move-pvcs',
-        started: 'move-pvcs',
-        late: 'move-late-pvcs',
-      },
-      afterStop: [
-        createStopStep(work, memory, context, machine),
-        ...(takesSnapshots ? [createSnapshotStep(work, memory, context)] : []),
-      ],
-      beforeBind: moves.length === 0 ? [] : [createSaveStep(work, memory, context)],
-      leavesFailedSets: true,
-      ...(takesSnapshots && hasSeveralSets(work) && followLateSnapshots(work, memory, context)),
-    }),
-    createWaitStep(work, memory, context),
-    createLateStopStep(work, memory, context),
-    ...(moves.length === 0 ? [] : [createReturnStep(work, memory, context, machine)]),
-  ];
-}
-
-function createShiftStep(
+export function shiftTraffic(
   { cluster, zone }: EvacuationPlanData,
   expiresInMinutes: number,
   memory: ZoneStepState,
@@ -121,10 +65,11 @@ async function cancelShift(input: Parameters<typeof cancelZonalShift>[0]): Promi
   return `${cancelled.length === 0 ? 'no zonal shift to cancel' : `cancelled ${cancelled.join(', ')}`}${others}`;
 }
 
-function createFenceStep({ cluster, zone }: EvacuationPlanData, { recoveryId }: ScenarioContext): Step {
+export function fenceNodes({ cluster, zone }: EvacuationPlanData, { recoveryId }: ScenarioContext): Step {
   const input = { cluster, zone, recoveryId };
   return {
     id: 'fence-zone',
+    label: 'Fence the zone',
     title: 'Cordon and taint the nodes',
     target: `zone ${zone}`,
     effect: 'change',
@@ -135,12 +80,13 @@ function createFenceStep({ cluster, zone }: EvacuationPlanData, { recoveryId }: 
   };
 }
 
-function createCapacityStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
+export function addCapacity(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
   const { cluster, region, zone, additions } = work;
   const { recoveryId, workflowId } = context;
   const holder = { cluster, region, recoveryId, workflowId };
   return {
     id: 'add-capacity',
+    label: 'Launch new nodes',
     title: 'Add nodes in the other zones',
     target: additions.map(({ name, count }) => `${name} +${count}`).join(', '),
     effect: 'create',
@@ -211,7 +157,7 @@ async function waitForNodes(
   }
 }
 
-function createStopStep(
+export function deletePods(
   work: EvacuationPlanData,
   memory: ZoneStepState,
   { recoveryId }: ScenarioContext,
@@ -220,6 +166,8 @@ function createStopStep(
   const { zone, moves } = work;
   return {
     id: 'stop-pods',
+    label: 'Delete the pods',
+    deletes: deletions.podsOfZone,
     title: 'Delete the pods, bypassing PodDisruptionBudgets',
     target: `zone ${zone}`,
     effect: 'delete',
@@ -236,10 +184,11 @@ function createStopStep(
   };
 }
 
-function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
+export function waitForWorkloads(work: EvacuationPlanData, memory: ZoneStepState, context: ScenarioContext): Step {
   const { cluster, zone, owners, readyTimeoutSeconds: limitSeconds } = work;
   return {
     id: 'wait-workloads',
+    label: 'Wait for the pods',
     title: 'Wait until the workloads run in the other zones',
     target: `workloads of zone ${zone}`,
     effect: 'read',
@@ -266,9 +215,15 @@ function createWaitStep(work: EvacuationPlanData, memory: ZoneStepState, context
 }
 
 /** An autoscaler may launch nodes in the zone for the displaced pods. */
-function createLateStopStep(work: EvacuationPlanData, memory: ZoneStepState, { recoveryId }: ScenarioContext): Step {
+export function evacuateLateNodes(
+  work: EvacuationPlanData,
+  memory: ZoneStepState,
+  { recoveryId }: ScenarioContext,
+): Step {
   return {
     id: 'stop-late-pods',
+    label: 'Evacuate late nodes',
+    deletes: deletions.podsOfZone,
     title: 'Cordon and taint any nodes that have joined since, and delete their pods in the same way',
     target: `zone ${work.zone}`,
     effect: 'delete',
@@ -285,29 +240,33 @@ function createLateStopStep(work: EvacuationPlanData, memory: ZoneStepState, { r
   };
 }
 
-function createEndSteps(
-  { cluster, zone, cancelsShift, leftovers }: EndPlanData,
-  context: ScenarioContext,
-): readonly Step[] {
-  const { recoveryId, workflowId } = context;
-  const { held = [], attached = [] } = leftovers ?? {};
-  const release = async (): Promise<string> =>
-    `released ${plural(await releaseZoneVolumes({ cluster, zone, recoveryId, workflowId, pvcs: held }), 'PV')}`;
-  const input = { cluster, zone, recoveryId: null };
-  const common = { target: `zone ${zone}`, effect: 'change', expectedSeconds: 2, skippable: true, undo: null } as const;
+const endStep = { effect: 'change', expectedSeconds: 2, skippable: true, undo: null } as const;
+
+export function releaseHeldPvs(
+  { cluster, zone, leftovers }: EndPlanData,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step[] {
+  const { held: pvcs = [] } = leftovers ?? {};
+  if (pvcs.length === 0) return [];
+  const run = async (): Promise<string> =>
+    `released ${plural(await releaseZoneVolumes({ cluster, zone, recoveryId, workflowId, pvcs }), 'PV')}`;
   return [
-    ...(attached.length === 0 ? [] : [createDetachStep(cluster, attached, context)]),
-    ...(held.length === 0
-      ? []
-      : [{ ...common, id: 'release-pvs', title: 'Recreate the PVs that are still held', run: release }]),
-    ...(cancelsShift
-      ? [{ ...common, id: 'cancel-zonal-shift', title: 'Cancel the zonal shift', run: () => cancelShift(input) }]
-      : []),
-    {
-      ...common,
-      id: 'unfence-zone',
-      title: 'Remove the cordons and taints of the evacuation',
-      run: () => unfenceZone(input),
-    },
+    { ...endStep, id: 'release-pvs', title: 'Recreate the PVs that are still held', target: `zone ${zone}`, run },
   ];
+}
+
+export function endZonalShift({ cluster, zone }: EndPlanData): Step {
+  const run = (): Promise<string> => cancelShift({ cluster, zone, recoveryId: null });
+  return { ...endStep, id: 'cancel-zonal-shift', title: 'Cancel the zonal shift', target: `zone ${zone}`, run };
+}
+
+export function unfenceNodes({ cluster, zone }: EndPlanData): Step {
+  return {
+    ...endStep,
+    id: 'unfence-zone',
+    title: 'Remove the cordons and taints of the evacuation',
+    target: `zone ${zone}`,
+    downtime: { none: 'None' },
+    run: () => unfenceZone({ cluster, zone, recoveryId: null }),
+  };
 }

@@ -8,9 +8,9 @@ import { proxyReads } from '../../engine/direct-calls.ts';
 import { previewPlan, previewWithFacts } from '../../engine/preview-plan.ts';
 import { shortReadOptions, surveying, tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import type { RestoreFacts } from '../../scenarios/etcd-restore/part.ts';
-import { scenario as etcdRestore } from '../../scenarios/etcd-restore/part.ts';
-import { scenario as volumeRebind } from '../../scenarios/volume-rebind/part.ts';
+import type { RestoreFacts } from '../../scenarios/etcd-restore/model.ts';
+import { scenario as etcdRestore } from '../../scenarios/etcd-restore/workflow.ts';
+import { scenario as volumeRebind } from '../../scenarios/volume-rebind/workflow.ts';
 import type { Proof } from './contract.ts';
 import type { BackupPreviews, EtcdPreview, StoragePreview } from './facts.ts';
 

@@ -21,7 +21,7 @@ import type {
 import type { WalArchive } from '../../../contracts/operators/wal-archive.ts';
 import type { PlanPreview } from '../../engine/preview-plan.ts';
 import type { ReadResult } from '../../engine/retries.ts';
-import type { ZoneLoss } from '../../scenarios/zone-evacuation/part.ts';
+import type { ZoneLoss } from '../../scenarios/zone-evacuation/preview.ts';
 import type { Proof, StandbyOutlook } from './contract.ts';
 
 /** The details are absent in results of earlier releases. */

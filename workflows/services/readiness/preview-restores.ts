@@ -5,7 +5,7 @@ import { epoch } from '../../../contracts/restore-points/lineage.ts';
 import { previewWithFacts } from '../../engine/preview-plan.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/part.ts';
+import { scenario as namespaceRestore } from '../../scenarios/namespace-restore/workflow.ts';
 import type { CopyFacts } from '../../shared/restore-points/found-point.ts';
 import { isUsablePoint, prefersVelero } from '../../shared/restore-points/kasten-points.ts';
 import { checkPlan, isVeleroFailure } from './answer.ts';

@@ -5,12 +5,8 @@ import { describeObject, formatList } from '../../../lib/text.ts';
 import type { ReadResult } from '../../engine/retries.ts';
 import { tryRead } from '../../engine/retries.ts';
 import type { ScenarioContext } from '../../engine/scenario.ts';
-import {
-  listNeutralised,
-  readBackupStore,
-  surveyFailover,
-  surveyWriters,
-} from '../../scenarios/cross-cluster-restore/part.ts';
+import { surveyFailover } from '../../scenarios/cross-cluster-restore/assess.ts';
+import { listNeutralised, readBackupStore, surveyWriters } from '../../scenarios/cross-cluster-restore/proxies.ts';
 import type { StandbyOutlook } from './contract.ts';
 
 /** Part of a planner. */

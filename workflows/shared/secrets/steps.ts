@@ -72,6 +72,7 @@ export function listSecretRevertSteps(
   return [
     {
       id: 'save-secrets',
+      label: 'Save the current Secrets',
       title: 'Save the current values of the Secrets, encrypted',
       target,
       effect: 'create',
@@ -85,6 +86,7 @@ export function listSecretRevertSteps(
     },
     {
       id: 'revert-secrets',
+      label: 'Revert the Secrets',
       title: `Overwrite the changed keys of the Secrets with those of backup ${input.backup}`,
       target,
       effect: 'change',
@@ -121,6 +123,7 @@ export function listSecretRestartSteps({ cluster, secrets }: SecretWork, memory:
   return [
     {
       id: 'restart-secret-readers',
+      label: 'Restart the clients',
       title: 'Restart the other pods that read a reverted Secret, one at a time per workload',
       target: nameReaders(secrets.revert.readers) || 'pods that start before the Secrets are reverted',
       effect: 'change',

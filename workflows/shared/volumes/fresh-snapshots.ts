@@ -76,6 +76,7 @@ export function createEarlySnapshotStep(
 ): Step {
   return {
     id: 'snapshot-early',
+    label: 'Take early snapshots',
     title: 'Take snapshots while the pods still run, to shorten their downtime',
     target: plural(input.volumes.length, 'EBS volume'),
     effect: 'create',

@@ -1,7 +1,8 @@
-/** The one list of volume steps. A scenario supplies its sets, and what else it must do between two transitions. */
+/** The steps of the volume state machine. A scenario lists them in its `workflow.ts`, with its own steps in between. */
 
 import type { SetFailure, VolumeSet } from '../../../activities/volume-sets/contract.ts';
 import { describeColdVolume, mergeInitializations } from '../../../contracts/ebs-timing.ts';
+import { deletions } from '../../../contracts/recovery/plan.ts';
 import { finishStepId } from '../../../contracts/volume-sets.ts';
 import type { Code } from '../../../errors/codes.ts';
 import { formatList } from '../../../lib/text.ts';
@@ -13,41 +14,32 @@ import type { Transition } from './machine.ts';
 import { describePvcs, hasSources, type VolumeMachine } from './machine.ts';
 
 export interface VolumeStepOptions extends TiedChanges {
-  /** The ids that the scenario's steps have always had. */
-  readonly ids: Readonly<Record<'created' | 'stopped' | 'bound' | 'started', string>> & { readonly late?: string };
-  /** The creation needs nothing of the step before it. */
-  readonly createsConcurrently?: boolean;
-  /** Repeated for the sets that are late, as is `beforeBind`. */
-  readonly afterCreate?: readonly Step[];
-  readonly afterStop?: readonly Step[];
-  readonly beforeBind?: readonly Step[];
-  readonly afterBind?: readonly Step[];
-  /** Steps that the other workloads need, and that must not wait for a late set. */
-  readonly beforeLateSets?: readonly Step[];
   /** Whether the later steps can run without this set. Default: yes. */
   mayBeLate?(set: VolumeSet): boolean;
+  /** A set that has failed keeps its old volumes without a question, and an operator may skip a transition. */
+  readonly leavesFailedSets?: boolean;
+}
+
+/** Each scenario keeps the ids that its steps have always had. */
+type StepName = Pick<Step, 'id' | 'label'>;
+
+export interface LateSetOptions {
+  readonly name?: StepName;
+  /** The scenario's steps between the creation and the bind, which the late sets have missed. */
+  readonly repeats?: readonly Step[];
   /** Called after late sets have got their volumes. */
   afterLateSets?(): Promise<unknown>;
   /** Waits until more sets have their snapshots. False if no set waits for one. */
   waitForSources?(): Promise<boolean>;
   /** Makes the sets use older snapshots whose wait an operator has skipped. */
   readonly useOlderSources?: (() => void) | undefined;
-  /** A set that has failed keeps its old volumes without a question, and an operator may skip a transition. */
-  readonly leavesFailedSets?: boolean;
 }
 
 /** A retry would meet them again. */
 const lastingProblems: readonly Code[] = ['volume-creation-failed', 'snapshot-unusable', 'drifted'];
 
-export function listVolumeSteps(
-  machine: VolumeMachine,
-  context: ScenarioContext,
-  options: VolumeStepOptions,
-): readonly Step[] {
-  return new VolumeSteps(machine, context, options).list();
-}
-
-class VolumeSteps {
+/** Each method returns no step if no set needs its transition. */
+export class VolumeSteps {
   readonly #machine: VolumeMachine;
   readonly #context: ScenarioContext;
   readonly #options: VolumeStepOptions;
@@ -62,44 +54,71 @@ class VolumeSteps {
     this.#ending = new VolumeEnding(machine, context, options);
   }
 
-  list(): Step[] {
-    const {
-      ids,
-      afterCreate = [],
-      afterStop = [],
-      beforeBind = [],
-      afterBind = [],
-      beforeLateSets = [],
-    } = this.#options;
-    const create = [...this.#listStep(ids.created, ['created']), ...afterCreate];
-    const stop = [...this.#listClientStep(), ...this.#listStep(ids.stopped, ['stopped']), ...afterStop];
-    const isFenced = this.#planned.some(({ zone }) => zone !== undefined);
-    return [
-      ...(this.#machine.order[0] === 'created' ? [...create, ...stop] : [...stop, ...create]),
-      ...beforeBind,
-      ...this.#listStep(ids.bound, isFenced ? ['bound', 'committed'] : ['bound']),
-      ...afterBind,
-      ...(isFenced ? [] : this.#listStartSteps()),
-      ...this.#ending.afterStart,
-      ...beforeLateSets,
-      ...this.#listLateSteps(),
-    ];
+  /** Retains the old PVs, and creates the EBS volumes. */
+  create(name: StepName & Pick<Step, 'concurrent'>): Step[] {
+    return this.#listStep(name, ['created']);
   }
 
-  #listStartSteps(): Step[] {
-    const { ids, objects } = this.#options;
-    const { afterCommit } = this.#ending;
+  stop(name: StepName): Step[] {
+    return [...this.#listClientStep(), ...this.#listStep(name, ['stopped'])];
+  }
+
+  /** In an evacuation the new PV also releases the pod, so the bind commits, and no start follows. */
+  bind(name: StepName): Step[] {
+    const isFenced = this.#planned.some(({ zone }) => zone !== undefined);
+    return this.#listStep(name, isFenced ? ['bound', 'committed'] : ['bound']);
+  }
+
+  /** Commits and starts, together with the scenario's `TiedChanges`. */
+  start(name: StepName): Step[] {
+    const { afterCommit, afterStart } = this.#ending;
     if (afterCommit.length > 0 || this.#planned.every(({ holds }) => holds.length === 0))
       return [
-        ...this.#listStep('commit-volumes', ['committed']),
+        ...this.#listStep({ id: 'commit-volumes' }, ['committed']),
         ...afterCommit,
-        ...this.#listStep(ids.started, ['started']),
+        ...this.#listStep(name, ['started']),
+        ...afterStart,
       ];
-    return [...(objects?.steps ?? []), ...this.#listStep(ids.started, ['committed', 'started'])];
+    return [...(this.#options.objects?.steps ?? []), ...this.#listStep(name, ['committed', 'started']), ...afterStart];
   }
 
-  /** Empty if no set needs the transitions. */
-  #listStep(id: string, transitions: readonly [Transition, ...Transition[]]): Step[] {
+  /** For the sets that have failed, or lagged behind the others. */
+  finishLateSets(options: LateSetOptions): Step[] {
+    const { name = { id: finishStepId }, waitForSources, useOlderSources } = options;
+    const sets = this.#planned.filter((set) => this.#mayBeLate(set));
+    if (sets.length === 0 || (this.#planned.length === 1 && !this.#options.leavesFailedSets)) return [];
+    // The steps before it have named the deletions.
+    const common = { effect: 'change', expectedSeconds: 1, skippable: true } as const;
+    const late: Step = {
+      ...common,
+      ...name,
+      title: 'Finish the PVCs that have taken longer',
+      target: 'the remaining PVCs',
+      undo: {
+        kind: 'put-back',
+        title: 'Revert the PVCs that were not finished',
+        run: () => this.#ending.endUnfinished(),
+      },
+      observed: this.#observe(() => !waitForSources && sets.every((set) => this.#machine.findNext(set) === undefined)),
+      run: () => this.#runLateSets(options, waitForSources),
+    };
+    if (useOlderSources === undefined) return [late];
+    const stalled: Step = {
+      ...common,
+      id: 'move-stalled-pvcs',
+      label: 'Move stalled PVCs',
+      title: 'Move PVCs from older snapshots, only if an operator accepts that',
+      target: 'PVCs with stalled snapshots',
+      undo: null,
+      run: () => {
+        useOlderSources();
+        return this.#runLateSets(options);
+      },
+    };
+    return [late, stalled];
+  }
+
+  #listStep(name: StepName, transitions: readonly [Transition, ...Transition[]]): Step[] {
     const machine = this.#machine;
     const sets = this.#planned.filter((set) => transitions.some((one) => machine.needs(set, one)));
     if (sets.length === 0) return [];
@@ -112,13 +131,13 @@ class VolumeSteps {
     return [
       {
         ...line,
-        id,
+        ...name,
+        ...(line.effect === 'delete' && { deletes: deletions.bindings, undoRecreates: true }),
         skippable: this.#options.leavesFailedSets === true,
         undo: undoTitle === null ? null : { kind: 'revert-or-finish', title: undoTitle, run: this.#ending.cancel },
         ...(isFinal && {
           pointOfNoReturn: 'the workload writes to the recovered volume, and a rollback would lose those writes',
         }),
-        ...(first === 'created' && this.#options.createsConcurrently && { concurrent: true }),
         ...(first === 'created' &&
           mergeInitializations([...machine.planColdVolumes().values()].map(describeColdVolume))),
         observed: this.#observe(() => this.#hasHappened(sets, last)),
@@ -173,6 +192,7 @@ class VolumeSteps {
     return [
       {
         id: 'wait-later-release',
+        label: 'Stop the later release',
         title: 'Stop the later release, and wait until its pods and Jobs have exited',
         target: formatList(sets.flatMap(({ holds }) => holds.filter(({ isClient }) => isClient).map(describeHeld))),
         effect: 'change',
@@ -185,41 +205,10 @@ class VolumeSteps {
     ];
   }
 
-  #listLateSteps(): Step[] {
-    const { ids, leavesFailedSets, waitForSources, useOlderSources } = this.#options;
-    const sets = this.#planned.filter((set) => this.#mayBeLate(set));
-    if (sets.length === 0 || (this.#planned.length === 1 && !leavesFailedSets)) return [];
-    // The steps before it have named the deletions.
-    const common = { effect: 'change', expectedSeconds: 1, skippable: true } as const;
-    const late: Step = {
-      ...common,
-      id: ids.late ?? finishStepId,
-      title: 'Finish the PVCs that have taken longer',
-      target: 'the remaining PVCs',
-      undo: {
-        kind: 'put-back',
-        title: 'Revert the PVCs that were not finished',
-        run: () => this.#ending.endUnfinished(),
-      },
-      observed: this.#observe(() => !waitForSources && sets.every((set) => this.#machine.findNext(set) === undefined)),
-      run: () => this.#finishLateSets(waitForSources),
-    };
-    if (useOlderSources === undefined) return [late];
-    const stalled: Step = {
-      ...common,
-      id: 'move-stalled-pvcs',
-      title: 'Move PVCs from older snapshots, only if an operator accepts that',
-      target: 'PVCs with stalled snapshots',
-      undo: null,
-      run: () => {
-        useOlderSources();
-        return this.#finishLateSets();
-      },
-    };
-    return [late, stalled];
-  }
-
-  async #finishLateSets(waitForSources?: () => Promise<boolean>): Promise<string> {
+  async #runLateSets(
+    { repeats = [], afterLateSets }: LateSetOptions,
+    waitForSources?: () => Promise<boolean>,
+  ): Promise<string> {
     const machine = this.#machine;
     const { leavesFailedSets = false } = this.#options;
     const listOpen = (withFailed: boolean): VolumeSet[] =>
@@ -230,22 +219,21 @@ class VolumeSteps {
     const details: string[] = [];
     do {
       for (let sets = listOpen(!leavesFailedSets); sets.length > 0; sets = listOpen(false))
-        details.push(...(await this.#runWave(sets)));
+        details.push(...(await this.#runWave(sets, repeats)));
     } while (await waitForSources?.());
-    await this.#options.afterLateSets?.();
+    await afterLateSets?.();
     if (!leavesFailedSets) machine.throwIfFailed(listOpen(true));
     return formatList(details) || 'no PVC needed it';
   }
 
-  async #runWave(sets: readonly VolumeSet[]): Promise<string[]> {
+  async #runWave(sets: readonly VolumeSet[], repeats: readonly Step[]): Promise<string[]> {
     const machine = this.#machine;
-    const { afterCreate = [], beforeBind = [] } = this.#options;
     // A fresh snapshot may complete later, but a successor must ask EC2 for the same volumes.
     await this.#context.saveCheckpoint?.();
     const details = await machine.advance(sets, machine.order[0] === 'created' ? 'stopped' : 'created');
     const ready = sets.filter((set) => machine.getState(set).failure === undefined);
     if (ready.length === 0) return details;
-    for (const step of [...afterCreate, ...beforeBind]) await step.run();
+    for (const step of repeats) await step.run();
     return [...details, ...(await machine.advance(ready, 'started'))];
   }
 }

@@ -4,7 +4,7 @@ import { describeMirroredPool } from '../../../../activities/backup-tools/activi
 import type { ClaimCopy } from '../../../../activities/volume-staging/contract.ts';
 import { summarizePlan } from '../../../../contracts/recovery/plan-summary.ts';
 import { buildPlan } from '../../../../workflows/engine/build-plan.ts';
-import { steps } from '../../../../workflows/scenarios/volume-rebind/steps.ts';
+import { scenario } from '../../../../workflows/scenarios/volume-rebind/workflow.ts';
 import {
   alive,
   ceph,
@@ -191,7 +191,7 @@ describe('the plan', () => {
     [[], {}, { defaultMiBps: 100 }, 'within 1 min 43 s'],
   ])('predicts full speed with Fast Snapshot Restore in %s, %o and %o', (fastZones, input, initialization, text) => {
     const { work, draft } = proceeding({ ...having([snapshot]), fastZones }, input);
-    const plan = buildPlan('volume-rebind', work, draft, steps(work, {}, { settings: { initialization } }));
+    const plan = buildPlan('volume-rebind', work, draft, scenario.steps(work, {}, { settings: { initialization } }));
     expect(summarizePlan(plan).find(({ topic }) => topic === 'downtime').text).toContain(`Full disk speed: ${text}`);
   });
 

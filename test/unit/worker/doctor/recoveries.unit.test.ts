@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { featureNames, getGroup } from '../../../../config/features.ts';
 import { listRbac } from '../../../../config/rbac.ts';
 import { clusterSchema } from '../../../../config/schema/cluster.ts';
 import { getStackBucket, renderStackParameters } from '../../../../config/stack.ts';
+import { featureNames, getGroup } from '../../../../contracts/features.ts';
 import { checkPermissions } from '../../../../worker/doctor/check-permissions.ts';
 import { checkRecoveries } from '../../../../worker/doctor/check-recoveries.ts';
 import { fail, ok, warn } from '../../../../worker/doctor/finding.ts';

@@ -1,33 +1,40 @@
 import { hostname } from 'node:os';
-import { WorkflowFailedError, WorkflowNotFoundError, WorkflowUpdateFailedError } from '@temporalio/client';
+import {
+  WorkflowExecutionAlreadyStartedError,
+  WorkflowFailedError,
+  WorkflowNotFoundError,
+  WorkflowUpdateFailedError,
+  WorkflowUpdateRPCTimeoutOrCancelledError,
+} from '@temporalio/client';
 import { expect, it } from 'vitest';
 import type { NotificationRequest } from '../../../../activities/notifications/contract.ts';
-import {
-  describeNextStep,
-  removeServiceCommands,
-  serviceCommand,
-  withRunCommands,
-} from '../../../../client/cli/outcome.ts';
+import { describeNextStep, withRunCommands } from '../../../../client/cli/outcome.ts';
 import { translateClientError } from '../../../../client/recoveries/translate.ts';
 import type { Notice } from '../../../../contracts/notifications/contract.ts';
 import { formatStartCommand } from '../../../../contracts/recovery/advice.ts';
 import type { Plan } from '../../../../contracts/recovery/plan.ts';
 import { withLocalAdvice } from '../../../../worker/embedded/main.ts';
+import { createAdvisedRejection } from '../../../../workflows/engine/failure.ts';
 import { approvalNotice, operatorNotice } from '../../../../workflows/engine/notifications/announcements.ts';
+import { serviceCommand } from '../../../worlds/service-command.ts';
 import { readRepositoryFile, repositoryPaths } from '../../architecture/source-file.ts';
 
 const workflowId = 'volume-rebind/prod/a/b';
+const place = { address: '127.0.0.1:1', namespace: 'default', taskQueue: 'rekindle' };
+const translate = (error) => translateClientError(error, { doing: 'read it', workflowId, place });
+const ended = createAdvisedRejection({ reason: 'it has ended', serviceAdvice: '`rekindle report` shows its result' });
 
 it.each([
+  [new WorkflowUpdateFailedError('update', ended), 'rejected: it has ended.'],
+  [new WorkflowExecutionAlreadyStartedError('running', workflowId, 'volumeRebind'), 'nothing was started.'],
   [new WorkflowUpdateFailedError('update', new Error('it is not paused')), 'it is not paused'],
   [new WorkflowFailedError('failed', new Error('disk 1.5 is full'), 'NON_RETRYABLE_FAILURE'), 'disk 1.5 is full'],
   [new WorkflowNotFoundError('gone', workflowId, undefined), workflowId],
 ])('`run` keeps the cause of %s, and drops the commands that cannot reach its Temporal', (error, cause) => {
-  const place = { address: '127.0.0.1:1', namespace: 'default', taskQueue: 'rekindle' };
-  const { message } = translateClientError(error, { doing: 'read it', workflowId, place }) as Error;
+  const { message, withoutService } = translate(error);
   expect(message).toMatch(serviceCommand);
-  expect(removeServiceCommands(message)).not.toMatch(serviceCommand);
-  expect(removeServiceCommands(message)).toContain(cause);
+  expect(withoutService).not.toMatch(serviceCommand);
+  expect(withoutService).toContain(cause);
 });
 
 it('`run` advises itself where a result advises `start`', () => {
@@ -38,8 +45,11 @@ it('`run` advises itself where a result advises `start`', () => {
 });
 
 it('keeps commands that work without a Temporal service', () => {
-  const message = 'No worker answered. Start one: rekindle worker. Check the keys; `rekindle doctor` shows more.';
-  expect(removeServiceCommands(message)).toBe('No worker answered. Check the keys; `rekindle doctor` shows more.');
+  const error = translate(new WorkflowUpdateRPCTimeoutOrCancelledError('late')).append('It may still arrive.');
+  expect(error.message).toContain('returns. Start one: rekindle worker. If one');
+  expect(error.withoutService).toMatch(
+    /returns\. If one is running.*`rekindle doctor` for details\. It may still arrive\.$/,
+  );
 });
 
 it.each([

@@ -1,9 +1,4 @@
-/**
- * The steps of a planned move. Invariants:
- * 1. The source is stopped from before its final backup on, and the target until that backup is restored.
- * 2. A rollback restarts the source only after the target has stopped again.
- * 3. The promotion is the point of no return, because the target accepts traffic from then on.
- */
+/** The steps of a planned move. `workflow.ts` has their order and its invariants. */
 
 import { sleep } from '@temporalio/workflow';
 import { changesAssumption, typicalSeconds } from '../../../../contracts/ebs-timing.ts';
@@ -19,29 +14,25 @@ import { failure } from '../../../engine/failure.ts';
 import { checkOutcome, parentChecksOutcome } from '../../../engine/outcome.ts';
 import { previewBySlug } from '../../../engine/preview-plan.ts';
 import { acquireScopes, releaseScopes } from '../../../engine/retries.ts';
-import type { Check, ScenarioContext, Step } from '../../../engine/scenario.ts';
-import { listNoteChecks } from '../../../engine/scenario.ts';
+import type { ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { waitWhileStarting } from '../../../engine/slow-starts.ts';
 import { checkRecovered, listUncheckedNotes } from '../../../shared/database-checks/check-recovered.ts';
 import { isUsable } from '../../../shared/velero/find-backup.ts';
-import { readVeleroSettings } from '../../../shared/velero/proxies.ts';
 import { findRevertedHolds } from '../../../shared/volumes/proxies.ts';
 import * as clusterBackup from '../../cluster-backup/contract.ts';
-import { describeReplacedData } from '../../namespace-restore/part.ts';
+import { describeReplacedData } from '../../namespace-restore/claim-data/plan.ts';
 import { type CrossClusterRestoreInput, workflowId, workflowType } from '../contract.ts';
-import { adviseRestoring, describePending } from '../held-back.ts';
 import type { CrossStepState, MovePlanData, MoveStepState } from '../model.ts';
 import {
   findStoredBackup,
   limits,
-  listHeldBack,
   listNeutralised,
   promoteNeutralised,
   releaseWriters,
   stopWriters,
   surveyWriters,
 } from '../proxies.ts';
-import { moveDefaults, reverseMove } from './plan.ts';
+import { moveDefaults } from './plan.ts';
 import { isAnotherPassUseful } from './transfer.ts';
 
 const retryOrAbort = 'Fix the cause and decide `retry`. Or decide `abort`, which restarts the source.';
@@ -49,97 +40,153 @@ const retryOrAbort = 'Fix the cause and decide `retry`. Or decide `abort`, which
 /** Velero's own work, apart from the snapshots. */
 const backupSeconds = 10;
 
-interface Run {
+export interface Move {
   readonly work: MovePlanData;
   readonly state: MoveStepState;
   readonly context: ScenarioContext;
   readonly holder: RecoveryIdentity;
 }
 
-export function listMoveSteps(work: MovePlanData, memory: CrossStepState, context: ScenarioContext): readonly Step[] {
+export function createMove(work: MovePlanData, memory: CrossStepState, context: ScenarioContext): Move {
   const { recoveryId, workflowId: ownId } = context;
   memory.move ??= {};
-  const run = { work, state: memory.move, context, holder: { recoveryId, workflowId: ownId } };
-  const { cluster, fromCluster, namespaces } = work;
-  const inCluster = (name: string): string => `${formatList(namespaces)} in ${name}`;
-  const scopes = { cluster: fromCluster, scopes: namespaces.map((name) => `namespaces/${name}`), holder: run.holder };
-  const common = { effect: 'change', skippable: false, undo: null } as const;
-  return [
-    {
-      ...{ ...common, id: 'lease-source', target: inCluster(fromCluster), expectedSeconds: 1 },
-      title: 'Keep other recoveries from changing the source',
-      undo: {
-        kind: 'put-back',
-        title: 'Release the lease on the source',
-        run: () => releaseScopes(scopes).then(() => 'released'),
-      },
-      run: async () => {
-        const answer = await acquireScopes(scopes);
-        if (answer.granted) return 'acquired';
-        throw failure(
-          'scope-held',
-          `${answer.heldBy} is changing the same part of ${fromCluster}`,
-          'Decide `retry` once it has ended.',
-        );
-      },
+  return { work, state: memory.move, context, holder: { recoveryId, workflowId: ownId } };
+}
+
+const change = { effect: 'change', skippable: false, undo: null } as const;
+
+function describeNamespaces({ namespaces }: MovePlanData, cluster: string): string {
+  return `${formatList(namespaces)} in ${cluster}`;
+}
+
+export function leaseSource({ work, holder }: Move): Step {
+  const { fromCluster, namespaces } = work;
+  const scopes = { cluster: fromCluster, scopes: namespaces.map((name) => `namespaces/${name}`), holder };
+  return {
+    ...change,
+    id: 'lease-source',
+    title: 'Keep other recoveries from changing the source',
+    target: describeNamespaces(work, fromCluster),
+    expectedSeconds: 1,
+    undo: {
+      kind: 'put-back',
+      title: 'Release the lease on the source',
+      run: () => releaseScopes(scopes).then(() => 'released'),
     },
-    ...listEarlyBackupSteps(run),
-    {
-      ...{ ...common, id: 'stop-target', target: inCluster(cluster) },
-      expectedSeconds: work.target.workloads.length === 0 ? 1 : typicalSeconds.stopPod,
-      title: 'Stop the workloads that the target already has',
-      undo: { kind: 'revert', title: 'Start them again, unless the restore has begun', run: () => restartTarget(run) },
-      run: () => stop(run, cluster, work.target),
+    run: async () => {
+      const answer = await acquireScopes(scopes);
+      if (answer.granted) return 'acquired';
+      throw failure(
+        'scope-held',
+        `${answer.heldBy} is changing the same part of ${fromCluster}`,
+        'Decide `retry` once it has ended.',
+      );
     },
-    {
-      ...{ ...common, id: 'stop-source', target: inCluster(fromCluster), expectedSeconds: typicalSeconds.stopPod },
-      title: 'Scale the workloads to 0, suspend the CronJobs, and wait for their pods to end',
-      undo: { kind: 'revert', title: `Start the workloads in ${fromCluster} again`, run: () => restartSource(run) },
-      run: () => stop(run, fromCluster, work.source),
+  };
+}
+
+export function stopTarget(move: Move): Step {
+  const { cluster, target } = move.work;
+  return {
+    ...change,
+    id: 'stop-target',
+    title: 'Stop the workloads that the target already has',
+    target: describeNamespaces(move.work, cluster),
+    expectedSeconds: target.workloads.length === 0 ? 1 : typicalSeconds.stopPod,
+    undo: { kind: 'revert', title: 'Start them again, unless the restore has begun', run: () => restartTarget(move) },
+    run: () => stop(move, cluster, target),
+  };
+}
+
+export function stopSource(move: Move): Step {
+  const { fromCluster, source } = move.work;
+  return {
+    ...change,
+    id: 'stop-source',
+    title: 'Scale the workloads to 0, suspend the CronJobs, and wait for their pods to end',
+    target: describeNamespaces(move.work, fromCluster),
+    expectedSeconds: typicalSeconds.stopPod,
+    undo: { kind: 'revert', title: `Start the workloads in ${fromCluster} again`, run: () => restartSource(move) },
+    run: () => stop(move, fromCluster, source),
+  };
+}
+
+export function takeFinalBackup(move: Move): Step {
+  const { fromCluster, policy, transfer } = move.work;
+  return {
+    ...change,
+    id: 'final-backup',
+    title: 'Take the final backup, and copy it if the target needs a copy',
+    target: `${fromCluster} by policy ${policy}`,
+    effect: 'create',
+    expectedSeconds: backupSeconds + (transfer?.finalSeconds ?? 0),
+    run: async () => {
+      move.state.backup = await takeBackup(move);
+      return `backup ${move.state.backup.name}`;
     },
-    {
-      ...{ ...common, id: 'final-backup', target: `${fromCluster} by policy ${work.policy}` },
-      expectedSeconds: backupSeconds + (work.transfer?.finalSeconds ?? 0),
-      title: 'Take the final backup, and copy it if the target needs a copy',
-      effect: 'create',
-      run: async () => {
-        run.state.backup = await takeBackup(run);
-        return `backup ${run.state.backup.name}`;
-      },
+  };
+}
+
+export function restoreFinalBackup(move: Move): Step {
+  const { cluster } = move.work;
+  return {
+    ...change,
+    id: 'restore-final-backup',
+    title: 'Restore the final backup with no replicas, and replace the data of existing PVCs',
+    target: describeNamespaces(move.work, cluster),
+    expectedSeconds: 15,
+    startsUnplannedChildren: true,
+    undo: {
+      kind: 'revert',
+      title: 'Keep the restored objects and all PVs',
+      run: async () => ({ left: `what was restored in ${cluster}, stopped` }),
     },
-    {
-      ...{ ...common, id: 'restore-final-backup', target: inCluster(cluster), expectedSeconds: 15 },
-      title: 'Restore the final backup with no replicas, and replace the data of existing PVCs',
-      undo: {
-        kind: 'revert',
-        title: 'Keep the restored objects and all PVs',
-        run: async () => ({ left: `what was restored in ${cluster}, stopped` }),
-      },
-      run: () => restoreFinalBackup(run),
-    },
-    {
-      ...{ ...common, id: 'start-target', target: inCluster(cluster), expectedSeconds: 2 },
-      title: 'Start the workloads without load balancers, Ingresses and CronJobs',
-      undo: { kind: 'revert', title: `Stop the workloads in ${cluster} again`, run: () => stopStartedTarget(run) },
-      run: () => startTarget(run),
-    },
-    {
-      ...{ ...common, id: 'verify-target', target: inCluster(cluster), expectedSeconds: typicalSeconds.startPod },
-      title: 'Check the workloads and their data',
-      ...{ effect: 'read', skippable: true },
-      run: () => verifyTarget(run),
-    },
-    {
-      ...{ ...common, id: 'promote', target: inCluster(cluster), expectedSeconds: 2 },
-      title: 'Re-enable the CronJobs, load balancers, Ingresses and DNS records',
-      pointOfNoReturn: `${cluster} may have accepted writes; to return to ${fromCluster}, move back`,
-      run: () => promote(run),
-    },
-  ];
+    run: () => runRestore(move),
+  };
+}
+
+export function startTarget(move: Move): Step {
+  const { cluster } = move.work;
+  return {
+    ...change,
+    id: 'start-target',
+    title: 'Start the workloads without load balancers, Ingresses and CronJobs',
+    target: describeNamespaces(move.work, cluster),
+    expectedSeconds: 2,
+    undo: { kind: 'revert', title: `Stop the workloads in ${cluster} again`, run: () => stopStartedTarget(move) },
+    run: () => startWorkloads(move),
+  };
+}
+
+export function verifyTarget(move: Move): Step {
+  return {
+    id: 'verify-target',
+    title: 'Check the workloads and their data',
+    target: describeNamespaces(move.work, move.work.cluster),
+    effect: 'read',
+    expectedSeconds: typicalSeconds.startPod,
+    skippable: true,
+    undo: null,
+    run: () => checkWorkloads(move),
+  };
+}
+
+export function promoteTarget(move: Move): Step {
+  const { cluster, fromCluster } = move.work;
+  return {
+    ...change,
+    id: 'promote',
+    label: 'Activate the application',
+    title: 'Re-enable the CronJobs, load balancers, Ingresses and DNS records',
+    target: describeNamespaces(move.work, cluster),
+    expectedSeconds: 2,
+    pointOfNoReturn: `${cluster} may have accepted writes; to return to ${fromCluster}, move back`,
+    run: () => promote(move),
+  };
 }
 
 /** The final backup and its copy then have only the blocks that have changed since. */
-function listEarlyBackupSteps(run: Run): Step[] {
+export function takeEarlyBackups(run: Move): Step[] {
   const { transfer, fromCluster, policy } = run.work;
   if (transfer === undefined) return [];
   return [
@@ -178,33 +225,33 @@ function listEarlyBackupSteps(run: Run): Step[] {
 }
 
 /** The early backup shows what the application needs today, and may have taken hours. */
-async function checkTarget({ work, context }: Run): Promise<string> {
+async function checkTarget({ work, context }: Move): Promise<string> {
   const input = { ...work.restoreInput, move: true, policy: work.policy } as CrossClusterRestoreInput;
   const preview = await previewBySlug('cross-cluster-restore', input, context);
   if (preview.kind !== 'refused') return 'nothing blocks the move';
   throw failure('drifted', preview.message, `Nothing has been stopped. ${preview.next} Then decide \`retry\`.`);
 }
 
-function stop({ work, holder }: Run, cluster: string, writers: MovePlanData['source']): Promise<string> {
+function stop({ work, holder }: Move, cluster: string, writers: MovePlanData['source']): Promise<string> {
   return stopWriters({ cluster, namespaces: work.namespaces, ...writers, ...holder, limitSeconds: limits.quiet });
 }
 
 /** The workloads stay at 0 replicas, and no longer count as held by this recovery. */
 function releaseStopped(
-  { holder }: Run,
+  { holder }: Move,
   cluster: string,
   workloads: MovePlanData['source']['workloads'],
 ): Promise<string> {
   return releaseWriters({ cluster, workloads, reconcilers: [], holders: [holder.workflowId], keepsState: true });
 }
 
-async function restartSource({ work, state, holder }: Run): Promise<string | { readonly left: string }> {
+async function restartSource({ work, state, holder }: Move): Promise<string | { readonly left: string }> {
   const { cluster, fromCluster, source } = work;
   if (state.isTargetStarted) return { left: `they stay stopped, because the workloads in ${cluster} may still run` };
   return releaseWriters({ cluster: fromCluster, ...source, holders: [holder.workflowId], keepsState: false });
 }
 
-async function restartTarget({ work, state, holder }: Run): Promise<string | { readonly left: string }> {
+async function restartTarget({ work, state, holder }: Move): Promise<string | { readonly left: string }> {
   const { cluster, target } = work;
   if (state.hasRestoreBegun)
     return { left: `they stay stopped, because ${cluster} may have a mix of old and new data` };
@@ -214,7 +261,7 @@ async function restartTarget({ work, state, holder }: Run): Promise<string | { r
 }
 
 /** The approval of the move covers its backups. A scheduled run of the same policy has the same workflow ID. */
-async function takeBackup({ work, context }: Run): Promise<NonNullable<MoveStepState['backup']>> {
+async function takeBackup({ work, context }: Move): Promise<NonNullable<MoveStepState['backup']>> {
   const { fromCluster: cluster, policy } = work;
   const input = { cluster, policy, approval: 'automatic', ...describeChild(context) } as const;
   const child = { workflowType: clusterBackup.workflowType, workflowId: clusterBackup.workflowId(input), input };
@@ -243,7 +290,7 @@ async function takeBackup({ work, context }: Run): Promise<NonNullable<MoveStepS
   throw describeFailedChild(child.workflowId, result);
 }
 
-async function restoreFinalBackup(run: Run): Promise<string> {
+async function runRestore(run: Move): Promise<string> {
   const { work, state, context } = run;
   const { cluster, fromCluster, namespaces } = work;
   // A write since the stop would be missing from the backup.
@@ -300,7 +347,7 @@ function findApproval(
   return isCovered ? { approval: 'required', planHash } : {};
 }
 
-async function startTarget({ work, state, holder }: Run): Promise<string> {
+async function startWorkloads({ work, state, holder }: Move): Promise<string> {
   const { cluster, fromCluster, namespaces } = work;
   state.isTargetStarted = true;
   const neutralised = await listNeutralised({ cluster, fromCluster, namespaces });
@@ -309,7 +356,7 @@ async function startTarget({ work, state, holder }: Run): Promise<string> {
   return `${plural(objects.length, 'workload')} started`;
 }
 
-async function stopStartedTarget(run: Run): Promise<string> {
+async function stopStartedTarget(run: Move): Promise<string> {
   const { cluster, namespaces } = run.work;
   const { workloads } = await surveyWriters({ cluster, namespaces });
   const refs = workloads.map(({ kind, namespace, name, uid }) => ({ kind, namespace, name, uid }));
@@ -319,7 +366,7 @@ async function stopStartedTarget(run: Run): Promise<string> {
   return `${summary}; anything that they wrote stays in ${cluster}`;
 }
 
-async function verifyTarget({ work, state, context }: Run): Promise<string> {
+async function checkWorkloads({ work, state, context }: Move): Promise<string> {
   const { cluster, namespaces, failingBefore, claims, baselines } = work;
   const { settings, recoveryId } = context;
   const scope = { namespaces, failingBefore };
@@ -366,7 +413,7 @@ async function verifyTarget({ work, state, context }: Run): Promise<string> {
   return found.outcome === undefined ? 'the workloads are available, and no data check applies' : found.detail;
 }
 
-async function promote(run: Run): Promise<string> {
+async function promote(run: Move): Promise<string> {
   const { work, holder } = run;
   const { cluster, fromCluster, namespaces, source, target } = work;
   const objects = await listNeutralised({ cluster, fromCluster, namespaces });
@@ -387,60 +434,4 @@ function describeChild({
 
 function describeFailedChild(id: string, result: PartResult): Error {
   return failure('child-not-recovered', `${id} ended ${result.status}: ${detailOf(result)}`, retryOrAbort);
-}
-
-export function listMoveChecks(work: MovePlanData, { move: state = {} }: CrossStepState): readonly Check[] {
-  const { cluster, fromCluster, namespaces, source } = work;
-  const stopped = {
-    claim: 'restored',
-    target: `workloads of ${fromCluster}`,
-    source: 'GET deployments, statefulsets',
-  } as const;
-  const data = { claim: 'consistent', target: `restored data of ${cluster}`, source: 'exec in the pods' } as const;
-  const heldBack = {
-    claim: 'restored',
-    target: `custom resources in ${cluster}`,
-    source: 'LIST of each kind',
-  } as const;
-  const paused = formatList(source.reconcilers.map(describeObject));
-  return [
-    {
-      ...stopped,
-      run: async () => {
-        const running = (await surveyWriters({ cluster: fromCluster, namespaces })).workloads.filter(
-          ({ isRunning }) => isRunning,
-        );
-        if (running.length === 0) return { ...stopped, outcome: 'proved', detail: 'all are stopped' };
-        const next = `Scale them to 0, and pause whatever started them. ${cluster} lacks what they have written.`;
-        return {
-          ...stopped,
-          outcome: 'disproved',
-          detail: `running again: ${formatList(running.map(describeObject))}`,
-          next,
-        };
-      },
-    },
-    { ...data, run: async () => ({ ...data, ...state.data }) },
-    {
-      ...heldBack,
-      run: async () => {
-        const { veleroNamespace } = await readVeleroSettings({ cluster });
-        const pending = await listHeldBack({ cluster, veleroNamespace, fromCluster, namespaces });
-        if (pending.length === 0) return heldBack;
-        const next = pending.map((one) => adviseRestoring(cluster, one)).join('\n');
-        return { ...heldBack, outcome: 'disproved', detail: pending.map(describePending).join('; '), next };
-      },
-    },
-    ...listNoteChecks(
-      [
-        `Switch DNS to ${cluster}, and back it up now: its earlier backups lack the moved data. ${fromCluster} keeps its stopped workloads and its volumes`,
-        ...(paused === '' ? [] : [`These stay paused in ${fromCluster} until you move back: ${paused}`]),
-        ...(work.restoreInput.modifiers
-          ? ['An undo keeps the changes of `modifiers`: add rules that reverse them']
-          : []),
-        ...(state.notes ?? []),
-      ],
-      { undo: [reverseMove(work)] },
-    ),
-  ];
 }

@@ -18,194 +18,228 @@ import type { Survivor } from '../model.ts';
 import { type RestoreStepState, type SnapshotPlanData, sourceOf, targetRevision } from '../model.ts';
 import { chooseRevisions, revisionsOnHosts } from './snapshot-reasons.ts';
 
-/**
- * The steps that restore all members. Each step completes on all hosts before the next begins, and `prove-stopped`
- * verifies every host again just before any data is moved.
- */
-export function restoreAllSteps(
-  work: SnapshotPlanData,
-  memory: RestoreStepState,
-  context: ScenarioContext,
-): readonly Step[] {
-  const { cluster, region, hosts } = work;
+export interface Restore {
+  readonly work: SnapshotPlanData;
+  readonly memory: RestoreStepState;
+  readonly context: ScenarioContext;
+  readonly onHosts: ReturnType<typeof createHostSteps>;
+}
+
+export function createRestore(work: SnapshotPlanData, memory: RestoreStepState, context: ScenarioContext): Restore {
+  return { work, memory, context, onHosts: createHostSteps(work, work.hosts, context) };
+}
+
+export function saveHostFiles({ onHosts }: Restore): Step {
+  return { ...onHosts.saveFiles, label: 'Back up the host files' };
+}
+
+export function createToken(restore: Restore): Step {
+  const { work, memory } = restore;
+  const { cluster, region } = work;
+  const { recoveryId } = restore.context;
+  return {
+    id: 'make-token',
+    label: 'Create a cluster token',
+    title: 'Create a new etcd cluster token',
+    target: `cluster ${cluster}`,
+    effect: 'create',
+    expectedSeconds: 1,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const made = await makeRestoreToken({
+        region,
+        bucket: sourceOf(work, memory).bucket,
+        cluster,
+        recoveryId,
+        attempt: 1,
+      });
+      memory.tokenKey = made.tokenKey;
+      memory.tokenDigest = made.tokenDigest;
+      if (!flags.choosesTargetRevision.isOn()) return `token ${made.tokenDigest} (digest)`;
+      // Chosen one step before it is used: the checkpoint in between gives a run that takes over the same target.
+      const { bucket, revision } = sourceOf(work, memory);
+      const [stored, { records }] = await Promise.all([
+        readHostRevisions(restore),
+        listEtcdSnapshots({ region, bucket, cluster }),
+      ]);
+      const revisions = chooseRevisions([revision, ...stored, ...records.map((one) => one.revision)], Date.now());
+      memory.revisions = revisions;
+      return `token ${made.tokenDigest} (digest); target revision ${revisions.target}, highest known ${revisions.highestKnown}`;
+    },
+  };
+}
+
+async function readHostRevisions({ onHosts: { each, agent } }: Restore): Promise<ReturnType<typeof revisionsOnHosts>> {
+  return revisionsOnHosts(await each((host) => agent(host, reading).readHostFacts()));
+}
+
+export function prepareData(restore: Restore): Step {
+  const { target, each, agent } = restore.onHosts;
+  const { recoveryId } = restore.context;
+  return {
+    id: 'prepare-data',
+    label: 'Download the snapshot',
+    title: 'Download the snapshot and restore it to a staging directory',
+    target,
+    effect: 'create',
+    expectedSeconds: 20,
+    skippable: false,
+    undo: {
+      kind: 'revert',
+      title: 'Delete the staged data',
+      run: async () => (await each((host) => agent(host, undoing).dropPreparedData({ recoveryId }))).join('; '),
+    },
+    run: () => stageSnapshot(restore),
+  };
+}
+
+async function stageSnapshot({ work, memory, context, onHosts: { each, agent } }: Restore): Promise<string> {
+  const { region, hosts } = work;
   const { recoveryId, workflowId } = context;
-  const identity = { recoveryId, workflowId };
-  const onHosts = createHostSteps(work, hosts, context);
+  const { bucket, key, sha256, revision } = sourceOf(work, memory);
+  const prepared = await each((host) =>
+    agent(host, snapshotTransferOptions).prepareEtcdData({
+      recoveryId,
+      workflowId,
+      snapshot: { region, bucket, key },
+      sha256,
+      initialCluster: hosts.map(({ member, peerUrl }) => ({ name: member, peerUrl })),
+      tokenKey: memory.tokenKey ?? '',
+      bumpRevision: targetRevision(work, memory) - revision,
+    }),
+  );
+  const digests = new Set(prepared.map(({ tokenDigest }) => tokenDigest));
+  const detail = `prepared ${plural(prepared.length, 'member')} from ${prepared[0]?.bytes ?? 0} bytes each, token ${[...digests].join(', ')}`;
+  return [detail, ...prepared.flatMap(({ warning }) => warning ?? [])].join('; ');
+}
+
+export function stopClients({ work, onHosts }: Restore): Step {
+  return {
+    ...onHosts.stopClients,
+    label: 'Stop the control plane',
+    run: async () => {
+      await requireStillLost(work);
+      return onHosts.stopClients.run();
+    },
+  };
+}
+
+export function stopEtcd({ onHosts }: Restore): Step {
+  return onHosts.stopEtcd('put-back');
+}
+
+export function verifyStopped(restore: Restore): Step {
+  const { work } = restore;
+  const { region, hosts } = work;
+  const { target, each, agent } = restore.onHosts;
+  return {
+    id: 'prove-stopped',
+    label: 'Check that all hosts are stopped',
+    title: 'Verify that the control plane is stopped on every host',
+    target,
+    effect: 'read',
+    expectedSeconds: 3,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      const proofs = await each((host) => agent(host).proveStopped({ pods: [...clients, 'etcd'] }));
+      const fenced = work.fenced.length === 0 ? [] : [await proveFenced({ region, machines: work.fenced })];
+      const proved = `verified ${plural(proofs.flat().length, 'pod')} as stopped on ${proofs.length} of ${plural(hosts.length, 'host')}`;
+      return [proved, ...fenced, ...(await confirmRevisions(restore))].join('; ');
+    },
+  };
+}
+
+/** Clients can write between `prepare-data` and the stop. If they came close to the target, the data is prepared again. */
+async function confirmRevisions(restore: Restore): Promise<string[]> {
+  const { memory } = restore;
+  const chosen = memory.revisions;
+  if (chosen === undefined) return [];
+  const final = chooseRevisions([chosen.highestKnown, ...(await readHostRevisions(restore))], Date.now());
+  if (final.highestKnown + revisionMargin / 2 <= chosen.target) {
+    memory.revisions = { ...final, target: chosen.target };
+    return [];
+  }
+  memory.revisions = final;
+  try {
+    await stageSnapshot(restore);
+  } catch (error) {
+    // A retry must find the target too low again, so that it prepares every host.
+    memory.revisions = chosen;
+    throw error;
+  }
+  return [`etcd reached revision ${final.highestKnown}, so the data was prepared again at revision ${final.target}`];
+}
+
+export function swapData({ work: { hosts }, memory, context: { recoveryId }, onHosts }: Restore): Step {
   const { target, each, agent } = onHosts;
-
-  const readHostRevisions = async () => revisionsOnHosts(await each((host) => agent(host, reading).readHostFacts()));
-
-  const prepareData = async (): Promise<string> => {
-    const { bucket, key, sha256, revision } = sourceOf(work, memory);
-    const prepared = await each((host) =>
-      agent(host, snapshotTransferOptions).prepareEtcdData({
-        ...identity,
-        snapshot: { region, bucket, key },
-        sha256,
-        initialCluster: hosts.map(({ member, peerUrl }) => ({ name: member, peerUrl })),
-        tokenKey: memory.tokenKey ?? '',
-        bumpRevision: targetRevision(work, memory) - revision,
-      }),
-    );
-    const digests = new Set(prepared.map(({ tokenDigest }) => tokenDigest));
-    const detail = `prepared ${plural(prepared.length, 'member')} from ${prepared[0]?.bytes ?? 0} bytes each, token ${[...digests].join(', ')}`;
-    return [detail, ...prepared.flatMap(({ warning }) => warning ?? [])].join('; ');
-  };
-
-  /** Clients can write between `prepare-data` and the stop. If they came close to the target, the data is prepared again. */
-  const confirmRevisions = async (): Promise<string[]> => {
-    const chosen = memory.revisions;
-    if (chosen === undefined) return [];
-    const final = chooseRevisions([chosen.highestKnown, ...(await readHostRevisions())], Date.now());
-    if (final.highestKnown + revisionMargin / 2 <= chosen.target) {
-      memory.revisions = { ...final, target: chosen.target };
-      return [];
-    }
-    memory.revisions = final;
-    try {
-      await prepareData();
-    } catch (error) {
-      // A retry must find the target too low again, so that it prepares every host.
-      memory.revisions = chosen;
-      throw error;
-    }
-    return [`etcd reached revision ${final.highestKnown}, so the data was prepared again at revision ${final.target}`];
-  };
-
-  const fromSource: readonly Step[] = [
-    {
-      id: 'make-token',
-      title: 'Create a new etcd cluster token',
-      target: `cluster ${cluster}`,
-      effect: 'create',
-      expectedSeconds: 1,
-      skippable: false,
-      undo: null,
+  return {
+    id: 'swap-data',
+    label: 'Replace the etcd data',
+    title: 'Replace the etcd data with the snapshot (the old data is moved aside)',
+    target,
+    effect: 'change',
+    expectedSeconds: 2,
+    downtime: { of: 'the Kubernetes API' },
+    skippable: false,
+    undo: {
+      kind: 'revert',
+      title: 'Restore the old etcd data',
+      // Per host, so that an unreachable host does not block the rollback of the others.
       run: async () => {
-        const made = await makeRestoreToken({
-          region,
-          bucket: sourceOf(work, memory).bucket,
-          cluster,
-          recoveryId,
-          attempt: 1,
+        const back = await each(async (host) => {
+          await agent(host, undoing).stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
+          return agent(host, undoing).putBackEtcdData({ recoveryId });
         });
-        memory.tokenKey = made.tokenKey;
-        memory.tokenDigest = made.tokenDigest;
-        if (!flags.choosesTargetRevision.isOn()) return `token ${made.tokenDigest} (digest)`;
-        // Chosen one step before it is used: the checkpoint in between gives a run that takes over the same target.
-        const { bucket, revision } = sourceOf(work, memory);
-        const [stored, { records }] = await Promise.all([
-          readHostRevisions(),
-          listEtcdSnapshots({ region, bucket, cluster }),
-        ]);
-        const revisions = chooseRevisions([revision, ...stored, ...records.map((one) => one.revision)], Date.now());
-        memory.revisions = revisions;
-        return `token ${made.tokenDigest} (digest); target revision ${revisions.target}, highest known ${revisions.highestKnown}`;
+        return back.join('; ');
       },
     },
-    {
-      id: 'prepare-data',
-      title: 'Download the snapshot and restore it to a staging directory',
-      target,
-      effect: 'create',
-      expectedSeconds: 20,
-      skippable: false,
-      undo: {
-        kind: 'revert',
-        title: 'Delete the staged data',
-        run: async () => (await each((host) => agent(host, undoing).dropPreparedData({ recoveryId }))).join('; '),
-      },
-      run: prepareData,
+    run: async () => {
+      const swapped = await onEveryHost(hosts, async (host) => ({
+        host: host.host,
+        ...(await agent(host).swapEtcdData({ recoveryId })),
+      }));
+      for (const { host, before } of swapped) memory.before[host] = before?.path ?? null;
+      return swapped
+        .map(({ host, before }) => (before === null ? `${host}: had no data` : `${host}: old data at ${before.path}`))
+        .join('; ');
     },
-  ];
-  const standstill: readonly Step[] = [
-    {
-      ...onHosts.stopClients,
-      run: async () => {
-        await requireStillLost(work);
-        return onHosts.stopClients.run();
-      },
-    },
-    onHosts.stopEtcd('put-back'),
-    {
-      id: 'prove-stopped',
-      title: 'Verify that the control plane is stopped on every host',
-      target,
-      effect: 'read',
-      expectedSeconds: 3,
-      skippable: false,
-      undo: null,
-      run: async () => {
-        const proofs = await each((host) => agent(host).proveStopped({ pods: [...clients, 'etcd'] }));
-        const fenced = work.fenced.length === 0 ? [] : [await proveFenced({ region, machines: work.fenced })];
-        const proved = `verified ${plural(proofs.flat().length, 'pod')} as stopped on ${proofs.length} of ${plural(hosts.length, 'host')}`;
-        return [proved, ...fenced, ...(await confirmRevisions())].join('; ');
-      },
-    },
-  ];
+  };
+}
 
-  return [
-    onHosts.saveFiles,
-    ...fenceSteps(work, context),
-    // A survivor's data is read only after everything that could change it has stopped.
-    ...(work.survivor === null
-      ? [...fromSource, ...standstill]
-      : [...standstill, ...survivorSteps(work, work.survivor, memory, context), ...fromSource]),
-    {
-      id: 'swap-data',
-      title: 'Replace the etcd data with the snapshot (the old data is moved aside)',
-      target,
-      effect: 'change',
-      expectedSeconds: 2,
-      skippable: false,
-      undo: {
-        kind: 'revert',
-        title: 'Restore the old etcd data',
-        // Per host, so that an unreachable host does not block the rollback of the others.
-        run: async () => {
-          const back = await each(async (host) => {
-            await agent(host, undoing).stopStaticPods({ pods: ['etcd'], limitSeconds: limits.stop });
-            return agent(host, undoing).putBackEtcdData({ recoveryId });
-          });
-          return back.join('; ');
-        },
-      },
-      run: async () => {
-        const swapped = await onEveryHost(hosts, async (host) => ({
-          host: host.host,
-          ...(await agent(host).swapEtcdData({ recoveryId })),
-        }));
-        for (const { host, before } of swapped) memory.before[host] = before?.path ?? null;
-        return swapped
-          .map(({ host, before }) => (before === null ? `${host}: had no data` : `${host}: old data at ${before.path}`))
-          .join('; ');
-      },
+export function startEtcd({ work, memory, onHosts }: Restore): Step {
+  return {
+    id: 'start-etcd',
+    label: 'Start etcd',
+    title: 'Start etcd and wait until all members are healthy',
+    target: onHosts.target,
+    effect: 'change',
+    expectedSeconds: 15,
+    skippable: false,
+    undo: null,
+    run: async () => {
+      // One at a time: a starting member compares its data with its peers, and simultaneous starts wait for each
+      // other.
+      for (const host of work.hosts) await onHosts.start(host, ['etcd']);
+      const facts = await waitForRestoredMembers(work, memory, limits.etcd, true);
+      const cleared = (facts.clearedAlarms ?? []).map(
+        ({ alarm, memberId }) => `; cleared the ${alarm} alarm of former member ${memberId}`,
+      );
+      return `${plural(facts.members.length, 'voter')}, one leader, revision ${facts.hashRevision}, equal hashes${cleared.join('')}`;
     },
-    {
-      id: 'start-etcd',
-      title: 'Start etcd and wait until all members are healthy',
-      target,
-      effect: 'change',
-      expectedSeconds: 15,
-      skippable: false,
-      undo: null,
-      run: async () => {
-        // One at a time: a starting member compares its data with its peers, and simultaneous starts wait for each
-        // other.
-        for (const host of hosts) await onHosts.start(host, ['etcd']);
-        const facts = await waitForRestoredMembers(work, memory, limits.etcd, true);
-        const cleared = (facts.clearedAlarms ?? []).map(
-          ({ alarm, memberId }) => `; cleared the ${alarm} alarm of former member ${memberId}`,
-        );
-        return `${plural(facts.members.length, 'voter')}, one leader, revision ${facts.hashRevision}, equal hashes${cleared.join('')}`;
-      },
-    },
-    {
-      ...onHosts.startApiServers,
-      pointOfNoReturn: 'clients start writing to the restored cluster, and a rollback would lose those writes',
-    },
-    onHosts.startControllers,
-  ];
+  };
+}
+
+export function startApiServers({ onHosts }: Restore): Step {
+  return {
+    ...onHosts.startApiServers,
+    pointOfNoReturn: 'clients start writing to the restored cluster, and a rollback would lose those writes',
+  };
+}
+
+export function startControllers({ onHosts }: Restore): Step {
+  return { ...onHosts.startControllers, label: 'Start the controllers' };
 }
 
 /** Waits, on the first host, until all members agree. */
@@ -227,10 +261,10 @@ export function waitForRestoredMembers(
 }
 
 /** Fences unreachable hosts first, so that their etcd cannot run while the others change. */
-function fenceSteps(
-  { region, fenced }: SnapshotPlanData,
-  { recoveryId, workflowId }: ScenarioContext,
-): readonly Step[] {
+export function fenceHosts({
+  work: { region, fenced },
+  context: { recoveryId, workflowId },
+}: Restore): readonly Step[] {
   if (fenced.length === 0) return [];
   const order = {
     region,
@@ -262,16 +296,15 @@ function fenceSteps(
  * Takes a snapshot from the host with the highest commit index. Its etcd runs as a single node on a copy of its data,
  * while all other members are stopped.
  */
-function survivorSteps(
-  { cluster, region }: SnapshotPlanData,
+export function snapshotSurvivor(
+  { work: { cluster, region }, memory, context: { recoveryId, workflowId } }: Restore,
   { host, commitIndex, bucket }: Survivor,
-  memory: RestoreStepState,
-  { recoveryId, workflowId }: ScenarioContext,
 ): readonly Step[] {
   const agent = (options = changing) => onHost(cluster, host, options);
   return [
     {
       id: 'start-survivor',
+      label: 'Start a single-node etcd',
       title: 'Start a single-node etcd from the member with the highest commit index',
       target: `${host} (commit index ${commitIndex})`,
       effect: 'create',

@@ -22,6 +22,7 @@ export function veleroSteps(work: VeleroPlanData, memory: RestoreStepState, cont
     target: `namespaces ${wave.namespaces.join(', ')}`,
     effect: 'create',
     expectedSeconds: 60,
+    startsUnplannedChildren: true,
     skippable: true,
     // The child rolls back its own changes.
     undo: null,

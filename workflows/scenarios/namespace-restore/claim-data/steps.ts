@@ -17,7 +17,7 @@ import { VolumeMachine } from '../../../shared/volumes/machine.ts';
 import { saveDefinitions } from '../../../shared/volumes/proxies.ts';
 import { toPv } from '../../../shared/volumes/replacement.ts';
 import type { VolumeStepOptions } from '../../../shared/volumes/steps.ts';
-import { listVolumeSteps } from '../../../shared/volumes/steps.ts';
+import { VolumeSteps } from '../../../shared/volumes/steps.ts';
 import { applyAgain, buildListInput, directInput } from '../direct-steps.ts';
 import type { RestorePlanData, RestoreStepState } from '../model.ts';
 import { directName } from '../restore-object.ts';
@@ -51,31 +51,35 @@ export function listClaimDataSteps(
   const lists = { region, bucket: work.artefactBucket };
   const hasOldVolumes = Boolean(claimData?.replacements.length);
   const awaited = listAwaitedPvcs(work);
-  return listVolumeSteps(machine, context, {
-    ids: {
-      created: claimData === undefined ? 'make-volumes' : 'create-volume-1',
-      stopped: 'stop-workload-1',
-      bound: claimData?.replacements.length ? 'replace-pvc-1' : 'recreate-claim',
-      started: 'start-workloads',
-    },
-    afterCreate: listVolumeUndeleteSteps(work),
-    beforeBind: claimData === undefined ? [] : [createReserveStep(run, claimData, machine)],
-    afterBind: [
-      ...(work.savesForUndo ? [createSaveUpdatedStep(work, memory, context)] : []),
-      ...listSecretRevertSteps(work, { lists, hasOldVolumes }, memory, context),
-    ],
+  const volumes = new VolumeSteps(machine, context, {
     objects: startsLast ? planObjectChanges(run, objectSteps) : undefined,
-    beforeLateSets: startsLast ? [] : objectSteps,
     mayBeLate: (set) => {
       if (otherSets.includes(set) || restoresVolumesWithVelero(work)) return false;
       if (set.pvcs.some((pvc) => awaited.has(getPvcKey(pvc)))) return false;
       return !startsLast || (set.holds.length === 0 && machine.needs(set, 'committed'));
     },
-    afterLateSets: async () => {
-      const { length } = Object.keys(listCreatedVolumes(work, memory));
-      if (length > (memory.applied?.volumes ?? length)) await applyAgain(work, memory, context);
-    },
   });
+  const undelete = listVolumeUndeleteSteps(work);
+  const reserve = claimData === undefined ? [] : [createReserveStep(run, claimData, machine)];
+  const applyToLateVolumes = async (): Promise<void> => {
+    const { length } = Object.keys(listCreatedVolumes(work, memory));
+    if (length > (memory.applied?.volumes ?? length)) await applyAgain(work, memory, context);
+  };
+  return [
+    ...volumes.create(claimData ? { id: 'create-volume-1', label: 'Create the volumes' } : { id: 'make-volumes' }),
+    ...undelete,
+    ...volumes.stop({ id: 'stop-workload-1', label: 'Stop the workload' }),
+    ...reserve,
+    ...volumes.bind(
+      hasOldVolumes ? { id: 'replace-pvc-1', label: 'Bind the PVCs' } : { id: 'recreate-claim', label: 'Bind the PVC' },
+    ),
+    ...(work.savesForUndo ? [createSaveUpdatedStep(work, memory, context)] : []),
+    ...listSecretRevertSteps(work, { lists, hasOldVolumes }, memory, context),
+    ...volumes.start({ id: 'start-workloads', label: 'Start the workloads' }),
+    // The other workloads must not wait for a late set.
+    ...(startsLast ? [] : objectSteps),
+    ...volumes.finishLateSets({ repeats: [...undelete, ...reserve], afterLateSets: applyToLateVolumes }),
+  ];
 }
 
 /** No pod may find a restored workload or Secret together with the old volume of one of these. */
@@ -131,6 +135,7 @@ function createReserveStep(run: Run, plan: ClaimVolumesPlanData, machine: Volume
   const hasOtherPvs = listPvcs((set) => machine.needs(set, 'committed')).length < reserved.count;
   return {
     id: 'reserve-volumes',
+    label: 'Reserve the volumes',
     title: 'Reserve the PVs for their PVCs, and create the missing PVCs',
     target: `${plural(reserved.count, 'PV')} in ${work.cluster}`,
     effect: 'change',

@@ -1,7 +1,7 @@
 import type { ChosenPoint, KastenPlan, KastenSurvey } from '../../../../activities/kasten/contract.ts';
+import { isNarrowed } from '../../../../contracts/recovery/earlier-releases.ts';
 import type { Admitted } from '../../../../contracts/recovery/input.ts';
 import type { PlanDraft, Verdict } from '../../../../contracts/recovery/plan.ts';
-import { isNarrowed } from '../../../../contracts/restore-point-key.ts';
 import {
   refuseAsOf,
   selectAsOf,
@@ -14,10 +14,10 @@ import { describeChosen, offerNextBackup } from '../../../shared/velero/as-of.ts
 import { describeSubject } from '../as-of.ts';
 import { describeMismatch, listMismatchProblems, refuseMismatch } from '../claim-data/plan.ts';
 import type { NamespaceRestoreInput } from '../contract.ts';
-import { refuseIfTerminating } from '../decide.ts';
 import { describeObjectActions, extendDraft } from '../draft.ts';
 import { listIgnoredByKasten } from '../ignored-options.ts';
 import type { KastenPlanData } from '../model.ts';
+import { refuseIfTerminating } from '../refusals.ts';
 
 /** Plans a K10 restore of the missing objects. Pure. */
 export function decideKasten(

@@ -10,17 +10,18 @@ import type { PlanPreview } from '../../../engine/preview-plan.ts';
 import { previewPlan } from '../../../engine/preview-plan.ts';
 import type { Scenario, ScenarioContext, Step } from '../../../engine/scenario.ts';
 import { readVolume } from '../../../shared/volumes/proxies.ts';
-import { locationSteps } from '../../cross-cluster-restore/part.ts';
+import { locationSteps } from '../../cross-cluster-restore/steps.ts';
 import * as etcdContract from '../../etcd-restore/contract.ts';
-import { scenario as etcdRestore } from '../../etcd-restore/part.ts';
+import { scenario as etcdRestore } from '../../etcd-restore/workflow.ts';
 import * as namespaceContract from '../../namespace-restore/contract.ts';
-import { scenario as namespaceRestore, needsVelero } from '../../namespace-restore/part.ts';
+import { needsVelero } from '../../namespace-restore/steps.ts';
+import { scenario as namespaceRestore } from '../../namespace-restore/workflow.ts';
 import * as nodeContract from '../../node-replacement/contract.ts';
-import { scenario as nodeReplacement } from '../../node-replacement/part.ts';
+import { scenario as nodeReplacement } from '../../node-replacement/workflow.ts';
 import * as volumeContract from '../../volume-rebind/contract.ts';
-import { scenario as volumeRebind } from '../../volume-rebind/part.ts';
+import { scenario as volumeRebind } from '../../volume-rebind/workflow.ts';
 import * as zoneContract from '../../zone-evacuation/contract.ts';
-import { scenario as zoneEvacuation } from '../../zone-evacuation/part.ts';
+import { scenario as zoneEvacuation } from '../../zone-evacuation/workflow.ts';
 import type { Chaos, DrillPlanData, DrillStepState, LostVolume } from '../model.ts';
 import {
   breakDrillCluster,
@@ -97,6 +98,7 @@ export function chaosSteps(work: DrillPlanData, memory: DrillStepState, context:
       title: 'Recover from the failure with the production scenario',
       effect: 'change',
       expectedSeconds: 180,
+      startsUnplannedChildren: true,
       ...(isEvacuation && {
         undo: {
           kind: 'put-back',

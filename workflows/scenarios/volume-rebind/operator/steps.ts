@@ -6,59 +6,73 @@ import * as calls from '../../../shared/operators/proxies.ts';
 import { limits } from '../../../shared/operators/proxies.ts';
 import { restoreReclaimPolicy, retainVolume } from '../../../shared/volumes/proxies.ts';
 import type { RebindPlanData, RebindStepState } from '../model.ts';
-import type { ArchivePlanData, DatabasePlanData, PeerPlanData, Removal } from './model.ts';
+import type { ArchivePlanData, PeerPlanData, Removal } from './model.ts';
 
-export function listDatabaseSteps(work: DatabasePlanData, memory: RebindStepState, context: ScenarioContext): Step[] {
-  return work.route === 'peers' ? listPeerSteps(work, context) : listArchiveSteps(work, memory, context);
-}
-
-/** The operator keeps running, because it does the failover and the cloning. */
-function listPeerSteps(work: PeerPlanData, context: ScenarioContext): Step[] {
-  const { cluster, database, members, peers, removed, instances } = work;
-  const failOver: Step = {
+export function failOver({ cluster, database, members }: PeerPlanData): Step {
+  return {
     id: 'fail-over',
     title: 'Wait until a peer is the primary; delete the pod of a lost primary',
-    ...{ target: describeObject(database), effect: 'change', expectedSeconds: 5, skippable: false, undo: null },
+    target: describeObject(database),
+    effect: 'change',
+    expectedSeconds: 5,
+    skippable: false,
+    undo: null,
     run: () => calls.failOverDatabase({ cluster, database, members: [...members], limitSeconds: limits.failover }),
   };
-  const remove: Step = {
+}
+
+export function removeMembers(plan: PeerPlanData): Step {
+  const { cluster, database, peers, removed } = plan;
+  return {
     id: 'remove-members',
     title: 'Delete the PVCs and pods of the lost members',
-    ...{ target: describeRemoved(work), effect: 'delete', expectedSeconds: 20, skippable: false, undo: null },
+    target: describeRemoved(plan),
+    effect: 'delete',
+    expectedSeconds: 20,
+    skippable: false,
+    undo: null,
     pointOfNoReturn: 'the operator replaces the members',
     run: () => calls.removeMembers({ cluster, database, removed, peers: [...peers] }),
   };
+}
+
+/** A recovery to a point in time ends only at a commit after that time. */
+export function archiveCurrentWal({ cluster, database, targetTime, isOriginalLost }: ArchivePlanData): Step[] {
+  if (targetTime === null || isOriginalLost) return [];
   return [
-    ...(work.hasPrimary ? [failOver] : []),
-    ...listRetainSteps(cluster, work, context),
-    remove,
-    waitMembers(cluster, () => database, instances),
+    {
+      id: 'archive-wal',
+      title: 'Commit an empty transaction, and archive the current WAL segment',
+      target: describeObject(database),
+      effect: 'change',
+      expectedSeconds: 10,
+      skippable: true,
+      undo: null,
+      run: () => calls.archiveCurrentWal({ cluster, database, limitSeconds: limits.archive }),
+    },
   ];
 }
 
-function listArchiveSteps(work: ArchivePlanData, memory: RebindStepState, context: ScenarioContext): Step[] {
-  const { cluster, database, name, targetTime, instances } = work;
-  const { recoveryId, workflowId } = context;
+export function createDatabase(
+  { cluster, database, name, targetTime }: ArchivePlanData,
+  state: RebindStepState,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step {
   const created = { cluster, database, recoveryId, workflowId, name };
   const target = describeObject({ ...database, name });
-  const flush: Step = {
-    id: 'archive-wal',
-    title: 'Commit an empty transaction, and archive the current WAL segment',
-    ...{ target: describeObject(database), effect: 'change', expectedSeconds: 10, skippable: true, undo: null },
-    run: () => calls.archiveCurrentWal({ cluster, database, limitSeconds: limits.archive }),
-  };
-  const create: Step = {
+  return {
     id: 'create-database',
     title: 'Create a Cluster that replays the WAL archive',
-    ...{ target, effect: 'create', expectedSeconds: 2, skippable: false },
+    target,
+    effect: 'create',
+    expectedSeconds: 2,
+    skippable: false,
     undo: { kind: 'revert', title: `Delete ${target} and its PVCs`, run: () => calls.deleteCreatedDatabase(created) },
     run: async () => {
-      memory.databaseUid = (await calls.createDatabaseFromArchive({ ...created, targetTime })).uid;
+      state.databaseUid = (await calls.createDatabaseFromArchive({ ...created, targetTime })).uid;
       return `created ${target}`;
     },
   };
-  const ready = waitMembers(cluster, () => getCreatedDatabase(work, memory), instances);
-  return [...(targetTime === null || work.isOriginalLost ? [] : [flush]), create, ready];
 }
 
 export function getCreatedDatabase({ database, name }: ArchivePlanData, memory: RebindStepState): DatabaseRef {
@@ -93,11 +107,11 @@ export function listOnlyMemberSteps(
   return {
     before: [
       ...listArchiveRecordSteps(cluster, archive === 'replace' ? [database] : [], context),
-      ...listRetainSteps(cluster, onlyMember, context),
+      ...retainMemberVolumes(cluster, onlyMember, context),
     ],
     primary: [makePrimary],
     after: archive === 'replay' ? [replayStep] : [],
-    ready: [waitMembers(cluster, () => database, instances)],
+    ready: [waitForMembers(cluster, () => database, instances)],
   };
 }
 
@@ -105,7 +119,11 @@ function describeRemoved({ database, removed }: Removal): string {
   return `PVC ${formatList(removed.map(({ name }) => `${database.namespace}/${name}`))}`;
 }
 
-function listRetainSteps(cluster: string, { retained }: Removal, { recoveryId, workflowId }: ScenarioContext): Step[] {
+export function retainMemberVolumes(
+  cluster: string,
+  { retained }: Removal,
+  { recoveryId, workflowId }: ScenarioContext,
+): Step[] {
   return retained.map(({ name, uid }, index) => ({
     id: `retain-member-volume-${index + 1}`,
     title: 'Set the reclaim policy of the PV to Retain',
@@ -120,7 +138,7 @@ function listRetainSteps(cluster: string, { retained }: Removal, { recoveryId, w
   }));
 }
 
-function waitMembers(cluster: string, getDatabase: () => DatabaseRef, instances: number): Step {
+export function waitForMembers(cluster: string, getDatabase: () => DatabaseRef, instances: number): Step {
   return {
     id: 'wait-members',
     title: 'Wait until every member has joined and caught up',

@@ -10,26 +10,36 @@ import type { RebindPlanData, RebindStepState } from '../model.ts';
 import type { ArchivePlanData, DatabasePlanData } from './model.ts';
 import { getCreatedDatabase } from './steps.ts';
 
-/** Checks that all members have joined, and the data of those that no other check covers. */
+function createMemberCheck(cluster: string, database: DatabaseRef, instances: number): MemberCheck {
+  const readMembers = readOnce(() => checkMembersJoined({ cluster, database, instances, limitSeconds: limits.check }));
+  return { readMembers, checkJoined: createJoinedCheck(database, readMembers) };
+}
+
+interface MemberCheck {
+  readonly checkJoined: Check;
+  readMembers(): ReturnType<typeof checkMembersJoined>;
+}
+
+/** Empty unless the restored PVC belongs to the last member of a database. */
+export function listOnlyMemberChecks({ cluster, onlyMember }: RebindPlanData): Check[] {
+  if (onlyMember === undefined) return [];
+  const { database, instances, archive } = onlyMember;
+  const { checkJoined } = createMemberCheck(cluster, database, instances);
+  if (archive === 'replay') return [checkJoined, checkReplay(cluster, database)];
+  const moved = `${describeObject(database)} archives to a new path. Keep its new serverName in its manifest, and take a base backup and a Velero backup`;
+  return [checkJoined, ...listNoteChecks(archive === 'replace' ? [moved] : [])];
+}
+
+/** Checks that all members have joined, and the data of the new ones. */
 export function listDatabaseChecks(
-  work: RebindPlanData | DatabasePlanData,
+  work: DatabasePlanData,
   memory: RebindStepState,
   { recoveryId, settings }: ScenarioContext,
 ): Check[] {
-  const planned = 'route' in work ? work : work.onlyMember;
-  if (planned === undefined) return [];
   const { cluster, namespace, region, bucket } = work;
-  const database = 'route' in work && work.route === 'archive' ? getCreatedDatabase(work, memory) : planned.database;
+  const database = work.route === 'archive' ? getCreatedDatabase(work, memory) : work.database;
   const target = describeObject(database);
-  const readMembers = readOnce(() =>
-    checkMembersJoined({ cluster, database, instances: planned.instances, limitSeconds: limits.check }),
-  );
-  const checkJoined = createJoinedCheck(database, readMembers);
-  if (!('route' in work)) {
-    const moved = `${target} archives to a new path. Keep its new serverName in its manifest, and take a base backup and a Velero backup`;
-    if (work.onlyMember?.archive === 'replay') return [checkJoined, checkReplay(cluster, database)];
-    return [checkJoined, ...listNoteChecks(work.onlyMember?.archive === 'replace' ? [moved] : [])];
-  }
+  const { checkJoined, readMembers } = createMemberCheck(cluster, database, work.instances);
   const data = { claim: 'consistent', target: `data of ${target}`, source: 'exec in its pods' } as const;
   const checkData: Check = {
     ...data,

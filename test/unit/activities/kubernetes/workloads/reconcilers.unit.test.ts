@@ -5,7 +5,7 @@ import { type Kind, kinds } from '../../../../../activities/kubernetes/api/kinds
 import type { KubernetesObject } from '../../../../../activities/kubernetes/api/port.ts';
 import type { Reconciler } from '../../../../../activities/kubernetes/workloads/contract.ts';
 import type { SurveyInput } from '../../../../../activities/restore/core/contract.ts';
-import { surveyRestore } from '../../../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../../../activities/restore/survey/survey.ts';
 import { startSet } from '../../../../../activities/volume-sets/holds.ts';
 import { listGitOpsWarnings } from '../../../../../workflows/scenarios/namespace-restore/pause-gitops.ts';
 import { listRevertChecks } from '../../../../../workflows/shared/volumes/reverted-holds.ts';

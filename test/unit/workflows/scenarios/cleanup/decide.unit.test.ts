@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { listLeftovers } from '../../../../../activities/leftovers/inspect.ts';
 import { overlaps } from '../../../../../contracts/lease/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/cleanup/decide.ts';
-import { scenario } from '../../../../../workflows/scenarios/cleanup/part.ts';
+import { scenario } from '../../../../../workflows/scenarios/cleanup/workflow.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 
 const day = (number) => new Date(Date.UTC(2026, 0, number)).toISOString();

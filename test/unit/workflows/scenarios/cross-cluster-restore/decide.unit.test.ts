@@ -11,8 +11,8 @@ import { decide } from '../../../../../workflows/scenarios/cross-cluster-restore
 import { inputSchema } from '../../../../../workflows/scenarios/cross-cluster-restore/input-schema.ts';
 import type { CrossFacts } from '../../../../../workflows/scenarios/cross-cluster-restore/model.ts';
 import { listRelevantDamage } from '../../../../../workflows/scenarios/cross-cluster-restore/offsite.ts';
-import { scenario } from '../../../../../workflows/scenarios/cross-cluster-restore/part.ts';
 import { evaluatePromotion } from '../../../../../workflows/scenarios/cross-cluster-restore/verify.ts';
+import { scenario } from '../../../../../workflows/scenarios/cross-cluster-restore/workflow.ts';
 import { nightlyBackup } from '../../../../worlds/restores/nightly-backup.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { kind, kinds } from '../../../../../activities/kubernetes/api/kinds.ts';
-import { surveyRestore } from '../../../../../activities/restore/survey.ts';
+import { surveyRestore } from '../../../../../activities/restore/survey/survey.ts';
 import type { RestorePlanData, RestoreWave } from '../../../../../workflows/scenarios/namespace-restore/model.ts';
 import { restoreSpec } from '../../../../../workflows/scenarios/namespace-restore/restore-object.ts';
 import { separateClusterScoped } from '../../../../../workflows/scenarios/namespace-restore/waves.ts';

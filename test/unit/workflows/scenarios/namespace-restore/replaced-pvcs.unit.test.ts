@@ -4,7 +4,7 @@ import { getFormerPolicy } from '../../../../../contracts/pv-rules.ts';
 import { RekindleError } from '../../../../../errors/rekindle-error.ts';
 import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
 import { listClaimDataSteps } from '../../../../../workflows/scenarios/namespace-restore/claim-data/steps.ts';
-import { scenario } from '../../../../../workflows/scenarios/namespace-restore/part.ts';
+import { scenario } from '../../../../../workflows/scenarios/namespace-restore/workflow.ts';
 import { FakeWorld } from '../../../../worlds/histories/fake-world.ts';
 import { runSettings as settings } from '../../../../worlds/run-settings.ts';
 

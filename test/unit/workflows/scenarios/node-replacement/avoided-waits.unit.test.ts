@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { decide } from '../../../../../workflows/scenarios/node-replacement/decide.ts';
-import { steps } from '../../../../../workflows/scenarios/node-replacement/steps.ts';
+import { scenario } from '../../../../../workflows/scenarios/node-replacement/workflow.ts';
 import { admittedOf, deadNode, factsOf, livingNodes } from './facts-of.ts';
 
 describe('the default wave', () => {
@@ -38,7 +38,7 @@ describe('the default wave', () => {
 
 describe('a terminated instance', () => {
   const listSteps = ({ work }) =>
-    steps(work, { grown: false }, {}).map(({ id, concurrent }) => (concurrent ? `+${id}` : id));
+    scenario.steps(work, { grown: false }, {}).map(({ id, concurrent }) => (concurrent ? `+${id}` : id));
 
   it('is replaced before its node is NotReady, and released during the launch', () => {
     const node = { hasMissedHeartbeat: true, leaseAgeSeconds: 25, attachments: 1 };

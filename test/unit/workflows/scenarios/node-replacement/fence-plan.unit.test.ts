@@ -7,7 +7,7 @@ import type { NodeReplacementInput } from '../../../../../workflows/scenarios/no
 import { decide } from '../../../../../workflows/scenarios/node-replacement/decide.ts';
 import { checkRescheduled } from '../../../../../workflows/scenarios/node-replacement/fence-steps.ts';
 import type { NodeFacts } from '../../../../../workflows/scenarios/node-replacement/model.ts';
-import { steps } from '../../../../../workflows/scenarios/node-replacement/steps.ts';
+import { scenario } from '../../../../../workflows/scenarios/node-replacement/workflow.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 import { admittedOf, deadNode, factsOf, livingNodes, type NodeSketch, silentNode } from './facts-of.ts';
 
@@ -52,7 +52,7 @@ function decideCase({ node, machine, held, groups = [], others = livingNodes(2),
 function planCase(testCase: Case) {
   const verdict = decideCase(testCase);
   if (verdict.kind !== 'proceed') throw new Error(`${verdict.code}: ${verdict.message}`);
-  return { ...verdict, stepIds: steps(verdict.work, { grown: false }, context).map(({ id }) => id) };
+  return { ...verdict, stepIds: scenario.steps(verdict.work, { grown: false }, context).map(({ id }) => id) };
 }
 
 describe('a dead node that is not replaced', () => {

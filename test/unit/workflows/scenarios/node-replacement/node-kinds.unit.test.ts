@@ -4,7 +4,7 @@ import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
 import type { NodeReplacementInput } from '../../../../../workflows/scenarios/node-replacement/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/node-replacement/decide.ts';
 import type { NodeFacts } from '../../../../../workflows/scenarios/node-replacement/model.ts';
-import { steps } from '../../../../../workflows/scenarios/node-replacement/steps.ts';
+import { scenario } from '../../../../../workflows/scenarios/node-replacement/workflow.ts';
 import { runSettings } from '../../../../worlds/run-settings.ts';
 import { admittedOf, deadNode, factsOf, livingNodes, type NodeSketch, silentNode } from './facts-of.ts';
 
@@ -115,7 +115,7 @@ describe('dead Karpenter nodes', () => {
     expect(work.karpenter?.waves).toMatchObject([[{ nodeClaim: 'claim-i-2' }], [{ nodeClaim: 'claim-i-1' }]]);
     expect(draft.warnings.join()).toContain('kube-system/karpenter has a pod on a dead node');
     const context = { ...readOnlyContext, recoveryId: 'r-1', workflowId: 'w', settings: runSettings, report: () => {} };
-    expect(steps(work, { grown: false }, context).map(({ id }) => id)).toEqual([
+    expect(scenario.steps(work, { grown: false }, context).map(({ id }) => id)).toEqual([
       ...['hold-groups', 'pause-consolidation', 'launch-1', 'fence-1', 'retire-1', 'empty-1'],
       ...['fence-karpenter-1', 'save-nodeclaims-1', 'delete-nodeclaims-1'],
       ...['fence-karpenter-2', 'save-nodeclaims-2', 'delete-nodeclaims-2'],

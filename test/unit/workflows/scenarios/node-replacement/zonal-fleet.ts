@@ -8,7 +8,7 @@ import { buildScenarioPlan } from '../../../../../workflows/engine/build-plan.ts
 import { withOutline } from '../../../../../workflows/engine/outline.ts';
 import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
 import { verifyAll } from '../../../../../workflows/engine/verify.ts';
-import { scenario } from '../../../../../workflows/scenarios/node-replacement/part.ts';
+import { scenario } from '../../../../../workflows/scenarios/node-replacement/workflow.ts';
 import { TestPace } from '../../../../adapters/test-pace.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
 import { FakeFleet } from '../../../../worlds/nodes/fake-fleet.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
 import type { RebindPlanData } from '../../../../../workflows/scenarios/volume-rebind/model.ts';
-import { steps } from '../../../../../workflows/scenarios/volume-rebind/steps.ts';
+import { scenario } from '../../../../../workflows/scenarios/volume-rebind/workflow.ts';
 import { alive, ceph, cephSnapshots, claim, cluster, consumer, gone, proceeding, volume } from './rebind-facts.ts';
 
 const context = {
@@ -12,7 +12,7 @@ const context = {
 
 function stepsOf(work: RebindPlanData) {
   const learnt = { attempt: 1, volumeId: null, claimUid: null, volumeName: null, snapshotName: null };
-  return steps(work, { ...learnt, definitionsUri: null }, context);
+  return scenario.steps(work, { ...learnt, definitionsUri: null }, context);
 }
 
 const exchange = ['swap-volume-object', 'start-workload', 'wait-ready'];

@@ -5,8 +5,8 @@ import { ZoneState } from '../../../../../activities/kubernetes/zones/zone-state
 import type { ZoneEvacuationInput } from '../../../../../workflows/scenarios/zone-evacuation/contract.ts';
 import { decide } from '../../../../../workflows/scenarios/zone-evacuation/decide.ts';
 import { stateOf, type ZoneFacts } from '../../../../../workflows/scenarios/zone-evacuation/model.ts';
-import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/part.ts';
 import { listRestorableSets, planReplacement } from '../../../../../workflows/scenarios/zone-evacuation/sets.ts';
+import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/workflow.ts';
 import { admit, createFacts, createObjects, now, zone, zoneLabel } from './zone-facts.ts';
 
 function plan(facts: ZoneFacts, options: Partial<ZoneEvacuationInput> = {}) {

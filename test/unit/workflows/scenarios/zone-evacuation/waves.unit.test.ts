@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { readOnlyContext } from '../../../../../workflows/engine/scenario.ts';
-import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/part.ts';
+import { scenario } from '../../../../../workflows/scenarios/zone-evacuation/workflow.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
 import { admit, createFacts, now } from './zone-facts.ts';
 

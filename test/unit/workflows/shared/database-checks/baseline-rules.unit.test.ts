@@ -3,8 +3,8 @@ import type { Baseline, CheckAnswer, LocatedCheck } from '../../../../../activit
 import { emptyDatabase } from '../../../../../activities/databases/script-output.ts';
 import type { ScenarioContext } from '../../../../../workflows/engine/scenario.ts';
 import type { CheckPlanData, CheckStepState } from '../../../../../workflows/scenarios/consistency-check/model.ts';
-import { steps } from '../../../../../workflows/scenarios/consistency-check/steps.ts';
 import { verify } from '../../../../../workflows/scenarios/consistency-check/verify.ts';
+import { scenario } from '../../../../../workflows/scenarios/consistency-check/workflow.ts';
 import { evaluateCheck } from '../../../../../workflows/shared/database-checks/evaluate.ts';
 import { withActivities } from '../../../../adapters/workflow-context.ts';
 
@@ -57,7 +57,7 @@ describe('baseline: record', () => {
     };
     const memory: CheckStepState = { answers: { 'check-1': given }, baseline: null };
     const saved: Figures[] = [];
-    const step = steps(work, memory, { recoveryId: 'r' } as ScenarioContext).at(-1);
+    const step = scenario.steps(work, memory, { recoveryId: 'r' } as ScenarioContext).at(-1);
     await withActivities(
       {
         async answer(name, [input]) {

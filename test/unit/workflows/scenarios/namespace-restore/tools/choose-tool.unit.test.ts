@@ -6,8 +6,8 @@ import { chooseBackup } from '../../../../../../activities/restore/velero/find-b
 import { kastenKey } from '../../../../../../contracts/restore-point-key.ts';
 import type { RefusalCode } from '../../../../../../errors/codes.ts';
 import type { RestoreFacts, ToolFacts } from '../../../../../../workflows/scenarios/namespace-restore/model.ts';
-import { scenario } from '../../../../../../workflows/scenarios/namespace-restore/part.ts';
 import { chooseTool } from '../../../../../../workflows/scenarios/namespace-restore/tools/choose.ts';
+import { scenario } from '../../../../../../workflows/scenarios/namespace-restore/workflow.ts';
 import { surveyBestBackup } from '../../../../../../workflows/shared/velero/find-backup.ts';
 import { withActivities } from '../../../../../adapters/workflow-context.ts';
 import { nightlyBackup } from '../../../../../worlds/restores/nightly-backup.ts';

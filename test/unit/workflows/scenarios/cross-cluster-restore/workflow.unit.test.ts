@@ -1,7 +1,7 @@
 /** What a restore into another cluster says of itself before it begins: its target, and the parts of the cluster that it acts on. */
 import { describe, expect, it } from 'vitest';
 import type { CrossPlanData } from '../../../../../workflows/scenarios/cross-cluster-restore/model.ts';
-import { scenario } from '../../../../../workflows/scenarios/cross-cluster-restore/part.ts';
+import { scenario } from '../../../../../workflows/scenarios/cross-cluster-restore/workflow.ts';
 
 const input = { cluster: 'dr', fromCluster: 'prod', toCluster: 'dr', backup: 'nightly' };
 
