@@ -3,7 +3,7 @@
  * and gets only what the fix of `doctor` grants.
  */
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { allGroups, getGroup, listFeatures } from '../../../config/features.ts';
+import { allGroups, getGroup, listFeatures } from '../../../contracts/features.ts';
 import { ownSandbox } from '../own-sandbox.ts';
 import { type FirstUser, listPrinted, openFirstUser } from './first-user.ts';
 

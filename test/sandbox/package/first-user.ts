@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from 'vitest';
-import { featureNames } from '../../../config/features.ts';
+import { featureNames } from '../../../contracts/features.ts';
 import { query } from '../../../sandbox/controllers/postgres/wire.ts';
 import { ensurePart } from '../../../sandbox/parts/ensure-part.ts';
 import type { Sandbox } from '../../../sandbox/sandbox.ts';

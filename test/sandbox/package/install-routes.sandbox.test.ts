@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, it } from 'vitest';
-import { serviceCommand } from '../../../client/cli/outcome.ts';
 import packageFile from '../../../package.json' with { type: 'json' };
 import { deployDatabase } from '../../../sandbox/seed/workloads.ts';
 import { readRepositoryFile, repositoryRoot } from '../../unit/architecture/source-file.ts';
 import { openDeadAddress } from '../../worlds/dead-address.ts';
 import { pack } from '../../worlds/packed-package.ts';
+import { serviceCommand } from '../../worlds/service-command.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
 import { rebindGround } from '../volume-rebind/rebind-ground.ts';
 
