@@ -121,7 +121,7 @@ it('runs from the command line, in its own words', async () => {
 
 it('runs from the API', async () => {
   const { operator } = JSON.parse(await readFile(env.REKINDLE_API_TOKENS ?? '', 'utf8'));
-  const headers = { authorization: `Bearer ${operator}`, 'content-type': 'application/json' };
+  const headers = { authorization: `Bearer ${operator}`, 'content-type': 'application/json', 'idempotency-key': name };
   const url = `http://${env.REKINDLE_SERVER_ADDRESS}`;
   await expect.poll(async () => (await fetch(`${url}/readyz`)).status).toBe(200);
   const body = JSON.stringify({ cluster: 'prod', deployment: 'api', dryRun: true });
