@@ -10,6 +10,7 @@ import type { Scenario } from '../../../workflows/engine/scenario.ts';
 import type { ClusterPlanData, ClusterStepState } from '../../../workflows/scenarios/cluster-recovery/model.ts';
 import { reportOf } from '../../../workflows/scenarios/cluster-recovery/report.ts';
 import { checks } from '../../../workflows/scenarios/cluster-recovery/verify.ts';
+import { scenario } from '../../../workflows/scenarios/cluster-recovery/workflow.ts';
 import type { VolumeRebindInput } from '../../../workflows/scenarios/volume-rebind/contract.ts';
 
 export interface ClaimActivities {
@@ -97,7 +98,7 @@ const whole: Scenario<WholeInput, null, ClusterPlanData, ClusterStepState> = {
   }),
   scopes: () => [],
   memory: () => ({ ended: {}, through: [], times: {}, timeline: [] }),
-  steps: clusterRecovery.steps,
+  steps: scenario.steps,
   verify: checks,
   report: reportOf,
 };

@@ -46,7 +46,13 @@ it('migrates a waiting run once, and its plan can still be approved', async () =
   expect(await migrate()).toEqual([0, 'migrated']);
   await expect.poll(migrate, { timeout: 60_000 }).toEqual([0]);
   const migrated = [...timeline, { what: 'Migrated from an earlier release' }];
-  expect(await world.handle.query(progressQuery)).toMatchObject({ plan, runId, timeline: migrated });
+  // The steps of a real earlier release have no labels, and a migration adds none.
+  const steps = plan.steps.map(({ label: _label, ...step }) => step);
+  expect(await world.handle.query(progressQuery)).toMatchObject({
+    plan: { ...plan, steps },
+    runId,
+    timeline: migrated,
+  });
   await world.rekindle('approve', world.workflowId, '--plan', plan.hash);
   expect(await world.handle.result()).toMatchObject({ status: 'recovered' });
 });
