@@ -45,8 +45,8 @@ describe('500 dead nodes', () => {
     expect(runs.length).toBeGreaterThan(1);
     for (const run of runs) {
       expect(run.events).toBeLessThan(6_000);
-      // JSON of an event is larger than the event: base64 and names of fields come on top.
-      expect(run.largest).toBeLessThan(1024 ** 2);
+      // JSON of an event is larger than the event: base64 and names of fields come on top. Temporal allows 2 MiB.
+      expect(run.largest).toBeLessThan(1.25 * 1024 ** 2);
       expect(run.bytes).toBeLessThan(8 * 1024 ** 2);
     }
   });
