@@ -1,4 +1,6 @@
+import { createHash } from 'node:crypto';
 import { defineConfig } from 'vitest/config';
+import { slugs } from './contracts/catalogue.ts';
 import { type Project, projects } from './test/tiers/tiers.ts';
 
 /** A file's suffix names its project: see docs/testing.md. In one Vitest process, the projects run one after another. */
@@ -26,11 +28,14 @@ const withoutAwsCredentials = {
   ...{ AWS_CONTAINER_CREDENTIALS_FULL_URI: '', AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: '' },
 };
 
+const scenarioDigest = createHash('sha256').update(slugs.join()).digest('hex').slice(0, 8);
+
 export default defineConfig({
   test: {
     reporters: ['default'],
     // A module is compiled again only when it has changed.
-    experimental: { fsModuleCache: true },
+    // The compiled imports by scenario name list the scenarios, so each set of them has its own cache.
+    experimental: { fsModuleCache: true, fsModuleCachePath: `node_modules/.cache/vitest-${scenarioDigest}` },
     projects: [
       {
         test: {

@@ -6,6 +6,7 @@ import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/pr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { progressQuery } from '../../../contracts/recovery/messages.ts';
 import { type OwnNamespace, openNamespace } from '../../matrix/temporal-namespace.ts';
 import { repositoryPaths, repositoryRoot } from '../../unit/architecture/source-file.ts';
 import { sharedSandbox } from '../shared-sandbox.ts';
@@ -112,7 +113,7 @@ afterAll(async () => {
 
 it('runs from the command line, in its own words', async () => {
   const start = ['start', 'release-rollback', '-c', 'prod', '--deployment', 'web'];
-  const planned = await run('bin/rekindle.js', ...start, '--dry-run');
+  const planned = await run('bin/rekindle.js', ...start, '--dry-run', '--wait');
   expect(planned.output).toContain('Restore the previous ReplicaSet');
   const ended = await run('bin/rekindle.js', ...start, '--approval', 'automatic', '--wait');
   expect(ended).toMatchObject({ code: 0, output: expect.stringMatching(/Rolled back.*Deployment web/) });
@@ -127,12 +128,21 @@ it('runs from the API', async () => {
   const body = JSON.stringify({ cluster: 'prod', deployment: 'api', dryRun: true });
   const started = await fetch(`${url}/v1/recoveries/release-rollback`, { method: 'POST', headers, body });
   expect(started.status).toBe(202);
-  const result = await temporal.client.workflow.getHandle('release-rollback/prod/api').result();
-  expect(result.plan.steps).toMatchObject([{ id: 'restore', label: 'Restore the previous ReplicaSet' }]);
+  const handle = temporal.client.workflow.getHandle('release-rollback/prod/api');
+  expect(await handle.result()).toMatchObject({ status: 'planned' });
+  expect((await handle.query(progressQuery)).plan.steps).toMatchObject([
+    { id: 'restore', label: 'Restore the previous ReplicaSet' },
+  ]);
 });
 
 it("lacks only the library's input type, which the type checker names", async () => {
-  await writeFile(join(copy, 'tsconfig.added.json'), JSON.stringify({ extends: './tsconfig.json' }));
+  const exclude = ['node_modules', 'dist', 'vitest.config.ts'];
+  const sources = {
+    extends: './tsconfig.json',
+    exclude,
+    compilerOptions: { incremental: false, tsBuildInfoFile: null },
+  };
+  await writeFile(join(copy, 'tsconfig.added.json'), JSON.stringify(sources));
   const { output } = await run('node_modules/typescript/bin/tsc', '--project', 'tsconfig.added.json');
   const files = [...output.matchAll(/^(\S+)\(\d+,\d+\): error/gm)].map(([, file]) => file);
   expect([...new Set(files)]).toEqual(['client/recoveries/scenario-input.ts']);
